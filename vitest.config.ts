@@ -59,7 +59,11 @@ export default defineConfig(({ mode }) => {
           plugins: plugins(),
           test: { name: "built", include: BUILT, exclude: SLOW, globalSetup, isolate: false },
         },
-        { extends: true, plugins: plugins(), test: { name: "slow", include: SLOW, globalSetup } },
+        {
+          extends: true,
+          plugins: plugins(),
+          test: { name: "slow", include: SLOW, globalSetup, isolate: false },
+        },
       ],
     },
   };

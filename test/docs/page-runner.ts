@@ -11,10 +11,11 @@
  * - `file: PATH` quotes a file of the repository.
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect } from "vitest";
+import { WORKER_COMMANDS } from "../worker-commands.js";
 import { ROOT } from "./pages.js";
 
 const BLOCK = /^(?: *<!-- ([^\n]*) -->\n)?( *)```(\w+)\n(.*?)^\2```$/gms;
@@ -93,7 +94,11 @@ class Shell {
   }
 
   installCommand(): void {
-    symlinkSync(join(ROOT, "dist/cli/main.js"), join(this.#bin, "seatrial"));
+    const script = `#!/bin/sh
+case $1 in ${WORKER_COMMANDS.join("|")}) name=$1; shift; set -- "$name" --workers=0 "$@";; esac
+exec '${join(ROOT, "dist/cli/main.js")}' "$@"
+`;
+    writeFileSync(join(this.#bin, "seatrial"), script, { mode: 0o755 });
   }
 
   /** Runs a shell script, checks its exit code and returns its standard output. */

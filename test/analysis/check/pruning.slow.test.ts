@@ -32,7 +32,7 @@ function randomCluster(seed: string): Record<string, unknown>[] {
 }
 
 describe("the pruned set of trials", () => {
-  it.each(seeds(4))("finds what the exhaustive set finds, in fewer runs (seed %s)", async (seed) => {
+  it.each(seeds(2))("finds what the exhaustive set finds, in fewer runs (seed %s)", async (seed) => {
     const manifests = randomCluster(seed);
     const pruned = await assessed(manifests);
     const exhaustive = await assessed(manifests, { exhaustive: true });

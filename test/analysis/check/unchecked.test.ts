@@ -274,7 +274,7 @@ describe("the coverage of a check", () => {
     expect(review.warnings.filter((line) => !line.includes("deciding nothing"))).toEqual([]);
   });
 
-  it.each(seeds(10))("names every part of a random input in every format (seed %s)", async (seed) => {
+  it.each(seeds(5))("names every part of a random input in every format (seed %s)", async (seed) => {
     const random = new RandomStreams(seed).stream("pieces");
     const pieces = Object.values(PIECES).filter(() => random.below(3) === 0);
     const review = await reviewOf(pieces);

@@ -34,7 +34,7 @@ afterAll(() => workspace.remove());
 
 describe("run", () => {
   it("runs the first policy, prints the summary, writes the files and exits with 0", async () => {
-    const { code, stdout, stderr } = await workspace.seatrial("run", "scenario.yaml");
+    const { code, stdout, stderr } = await workspace.start("run", "scenario.yaml").ended;
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli", Kubernetes 1\.34$/m);
     expect(stdout).toMatch(/^PASS {2}None of the 5 pods was Pending at the end\.\n {6}The objective is met:/);
@@ -46,7 +46,7 @@ describe("run", () => {
   });
 
   it("exits with 1 and names the objective that was missed", async () => {
-    const { code, stdout } = await workspace.seatrial("run", "full/scenario.yaml", "--out", "missed");
+    const { code, stdout } = await workspace.inProcess("run", "full/scenario.yaml", "--out", "missed");
     expect(code).toBe(1);
     expect(stdout).toMatch(
       /^1 pod of Deployment web was still Pending at the end: 0\/3 nodes are available/m,
@@ -57,12 +57,12 @@ describe("run", () => {
 
   it("overrides the node count of a pool with --nodes", async () => {
     const args = ["run", "full/scenario.yaml", "--nodes", "one/web=4", "--out", "four", "--quiet"];
-    expect(await workspace.seatrial(...args)).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await workspace.inProcess(...args)).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
   it("writes the events of only the requested replication", async () => {
     const args = ["run", "scenario.yaml", "--events", "1", "--out", "events", "--quiet", "--workers", "1"];
-    expect((await workspace.seatrial(...args)).code).toBe(0);
+    expect((await workspace.inProcess(...args)).code).toBe(0);
     const [header, ...rows] = workspace.read("events/events.csv").trim().split("\n");
     expect(header).toBe("policy,replication,timeSeconds,kind,subject,detail");
     expect(rows.length).toBeGreaterThan(10);
@@ -71,14 +71,20 @@ describe("run", () => {
 
   it("gives a single replication the same result as in a full run", async () => {
     const args = ["run", "scenario.yaml", "--quiet", "--workers", "0"];
-    await workspace.seatrial(...args, "--out", "both");
-    await workspace.seatrial(...args, "--replication", "1", "--out", "alone");
+    await workspace.inProcess(...args, "--out", "both");
+    await workspace.inProcess(...args, "--replication", "1", "--out", "alone");
     const cells = (folder: string) => JSON.parse(workspace.read(`${folder}/manifest.json`)).cells;
     expect(cells("alone")).toEqual([cells("both")[1]]);
   });
 
   it("prints the results as JSON", async () => {
-    const { code, stdout } = await workspace.seatrial("run", "full/scenario.yaml", "--json", "--out", "json");
+    const { code, stdout } = await workspace.inProcess(
+      "run",
+      "full/scenario.yaml",
+      "--json",
+      "--out",
+      "json",
+    );
     expect(code).toBe(1);
     const result = JSON.parse(stdout);
     expect(result).toMatchObject({ name: "placement", seed: "cli", policies: ["default"], complete: true });
@@ -89,7 +95,7 @@ describe("run", () => {
 
   it("checks every invariant with --check", async () => {
     const args = ["run", "scenario.yaml", "--check", "--quiet", "--out", "checked", "--replications", "1"];
-    expect(await workspace.seatrial(...args)).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(await workspace.inProcess(...args)).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 });
 
@@ -176,6 +182,7 @@ profiles:
       "1",
       "--horizon",
       "50s",
+      "--workers=1",
     );
     expect(code).toBe(3);
     expect(stderr).toMatch(
@@ -329,7 +336,7 @@ describe("validate", () => {
 
 describe("policies", () => {
   it("lists every built-in policy with its origin and rule", async () => {
-    const { code, stdout } = await workspace.seatrial("policies");
+    const { code, stdout } = await workspace.inProcess("policies");
     expect(code).toBe(0);
     for (const { name, origin, description } of POLICY_REGISTRY) {
       expect(stdout.split("\n")).toContainEqual(expect.stringMatching(new RegExp(`^${name} +${origin} +`)));

@@ -97,8 +97,8 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
   it("produce different results with another seed", async () => {
     const file = join(ROOT, "scenarios/node-failure-defaults/scenario.yaml");
     const args = ["run", file, "--replications", "1", "--horizon", "3m", "--quiet", "--workers", "0"];
-    await workspace.seatrial(...args, "--seed", "a", "--out", "seed-a");
-    await workspace.seatrial(...args, "--seed", "b", "--out", "seed-b");
+    await workspace.inProcess(...args, "--seed", "a", "--out", "seed-a");
+    await workspace.inProcess(...args, "--seed", "b", "--out", "seed-b");
     expect(workspace.read("seed-a/pods.csv")).not.toEqual(workspace.read("seed-b/pods.csv"));
   });
 });

@@ -14,6 +14,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../src/app/cli/program.js";
 import { type Line, plainText } from "../../../src/report/terminal/styles.js";
+import { WORKER_COMMANDS } from "../../worker-commands.js";
 
 export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const MAIN = join(ROOT, "dist/cli/main.js");
@@ -59,7 +60,7 @@ export class Workspace {
 
   /** Runs the command as a child process and waits for it to exit. */
   seatrial(...args: string[]): Promise<CommandResult> {
-    return this.#run(process.execPath, [MAIN, ...args]);
+    return this.#run(process.execPath, [MAIN, ...withoutDefaultWorkers(args)]);
   }
 
   /** Runs the command in this process, which is faster. Use it unless the test needs a real process. */
@@ -75,7 +76,7 @@ export class Workspace {
     const resolved = args.map((arg, index) =>
       args[index - 1] === "--out" || this.has(arg) ? join(this.folder, arg) : arg,
     );
-    const code = await main(resolved, terminal);
+    const code = await main(withoutDefaultWorkers(resolved), terminal);
     return { code, stdout: stdout.join(""), stderr: stderr.join("") };
   }
 
@@ -118,6 +119,11 @@ export class Workspace {
       });
     });
   }
+}
+
+/** A `--workers` in `args` comes later, and therefore wins. */
+function withoutDefaultWorkers(args: readonly string[]): string[] {
+  return WORKER_COMMANDS.includes(args[0] ?? "") ? args.toSpliced(1, 0, "--workers=0") : [...args];
 }
 
 /**

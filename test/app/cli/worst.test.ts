@@ -16,9 +16,10 @@ function scenarioWithObjective(atMost: string): string {
 describe("seatrial worst", () => {
   it("finds a failure that breaks a recovery time objective, with the same result on workers", async () => {
     const scenario = `${ROOT}scenarios/node-failure-defaults/scenario.yaml`;
-    const found = await workspace.seatrial("worst", scenario, "--workers=0");
+    const args = ["worst", scenario, "--out", "worst.yaml"];
+    const found = await workspace.inProcess(...args, "--workers=0");
     expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/^1 failure breaks an objective/) });
-    expect(await workspace.seatrial("worst", scenario, "--workers=2")).toEqual(found);
+    expect(await workspace.inProcess(...args, "--workers=2")).toEqual(found);
   });
 
   it("writes a runnable study for a fullCapacity objective", async () => {

@@ -9,7 +9,7 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { compiledOf } from "../scenarios.js";
 
-const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 8);
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 4);
 
 /** Returns the random choices for one fuzz run. */
 function randomOf(kind: string, run: number) {

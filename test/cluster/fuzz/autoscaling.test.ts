@@ -128,7 +128,7 @@ describe("fuzz runs with autoscalers", () => {
           cluster.nodeGroups?.onResize(() => resizes++);
           cluster.sim.run(compiled.model.horizonUs);
         } catch (cause) {
-          throw new Error(`seed ${seed}: autoscalingStudy(${seed})`, { cause });
+          throw new Error(`seed ${seed}: autoscalingScenario(${seed})`, { cause });
         }
       }
       expect(scalings).toBeGreaterThan(FUZZ_RUNS);

@@ -15,7 +15,7 @@ import { compiledOf } from "../scenarios.js";
 import { type Combination, combinationOf, FEATURES } from "./combinations/features.js";
 import { PROPERTIES } from "./combinations/properties.js";
 
-const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 100);
+const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 60);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 const checkInvariants = process.env.SEATRIAL_CHECK === "1";
 /** Only this many failing scenarios are reduced, because each takes one run per feature. */

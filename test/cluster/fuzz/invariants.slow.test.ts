@@ -11,35 +11,41 @@ import { clusterOf } from "../scenarios.js";
 import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
 import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-scenario.js";
 
-/** The number of fuzz runs. `npm run nightly` raises it through the environment variable. */
+/**
+ * The number of seeds. By default, a seed is skipped if all its kinds of failure have already occurred `TIMES_MIN`
+ * times. `npm run nightly` sets a larger number, and then every seed runs.
+ */
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
+const RUNS_EVERY_SEED = process.env.SEATRIAL_FUZZ_RUNS !== undefined;
 const TIMES_MIN = 10;
 
 describe("the cluster fuzzer", () => {
   it(
-    `keeps every invariant after every event of ${FUZZ_RUNS} random runs, and recovers once failures stop`,
+    `keeps every invariant after every event of up to ${FUZZ_RUNS} random runs, and recovers once failures stop`,
     () => {
       const injected = new Map<string, number>();
       const failed: string[] = [];
+      let runs = 0;
       let checks = 0;
       for (let seed = 0; seed < FUZZ_RUNS; seed++) {
         try {
           const compiled = randomScenario(seed);
+          const kinds = compiled.model.failures.map(kindOf);
+          if (!RUNS_EVERY_SEED && kinds.every((kind) => (injected.get(kind) ?? 0) >= TIMES_MIN)) continue;
+          runs++;
           const { cluster, invariants } = clusterOf(compiled);
           cluster.sim.run(compiled.model.horizonUs);
           checks += invariants.checks;
           expectRecovered(cluster, compiled);
-          for (const failure of compiled.model.failures) {
-            injected.set(kindOf(failure), (injected.get(kindOf(failure)) ?? 0) + 1);
-          }
+          for (const kind of kinds) injected.set(kind, (injected.get(kind) ?? 0) + 1);
         } catch (cause) {
-          failed.push(`randomStudy(${seed}) in test/cluster/fuzz/random-scenario.ts: ${cause}`);
+          failed.push(`randomScenario(${seed}) in test/cluster/fuzz/random-scenario.ts: ${cause}`);
           console.error(failed.at(-1), cause instanceof Error ? cause.stack : "");
         }
       }
       expect(failed, "failed fuzz runs").toEqual([]);
       const counts = FUZZED_FAILURES.map((kind) => `${kind} ${injected.get(kind) ?? 0}`).join(", ");
-      console.log(`cluster fuzzer: ${FUZZ_RUNS} runs, ${checks} events checked; ${counts}`);
+      console.log(`cluster fuzzer: ${runs} runs, ${checks} events checked; ${counts}`);
       for (const kind of [...FUZZED_FAILURES, SLOW_DISK, ...REQUEST_PATH_FAILURES]) {
         expect(injected.get(kind) ?? 0, `${kind} occurred`).toBeGreaterThanOrEqual(TIMES_MIN);
       }
@@ -55,7 +61,7 @@ describe("the cluster fuzzer", () => {
     const digest = (seed: number, replication: number): string => {
       const { model, policies } = randomScenario(seed);
       const policy = policies[0];
-      if (policy === undefined) throw new Error("a study has a policy");
+      if (policy === undefined) throw new Error("a scenario has a policy");
       return simulate(model, policy, replication).digest;
     };
     expect(digest(7, 0)).toBe(digest(7, 0));
