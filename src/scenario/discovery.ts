@@ -2,7 +2,9 @@
  * The schemas and compiler of service discovery: `workload.calls`, `network.dns` and Services that are
  * created during the run.
  */
+
 import { z } from "zod";
+import { parseSubject, withNamespace } from "../base/metrics/subject.js";
 import { hostVariable } from "../cluster/discovery/rules/environment.js";
 import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.js";
 import type { ContainerModel } from "../cluster/model/network.js";
@@ -172,7 +174,7 @@ function serviceNamed(
   place: Place,
   problems: Problems,
 ): ServiceName | undefined {
-  const name = input.includes("/") ? input : `default/${input}`;
+  const name = withNamespace(input);
   const all = servicesOf(loaded);
   const found = all.find(({ namespace, service }) => `${namespace}/${service}` === name);
   if (found === undefined && loaded.complete) {
@@ -206,7 +208,7 @@ function checkEnvironmentVariables(
   const variable = hostVariable(service);
   const report = (message: string, severity: "error" | "warning" = "error"): void =>
     addProblem(place, ["by"], { message, value: "environment", severity }, problems);
-  if (from.split("/")[1] !== namespace) {
+  if (parseSubject(from).namespace !== namespace) {
     report(
       `${variable} is not set, because containers get environment variables only for Services in their own namespace`,
     );

@@ -1,5 +1,6 @@
 /** Works out which of a scenario's traffic flows the NetworkPolicies in the manifests deny, and when. */
 
+import { withNamespace } from "../base/metrics/subject.js";
 import { MILLISECOND, type Micros } from "../base/units/time.js";
 import { type AddressRange, readRange } from "../cluster/container-network/rules/addresses/range.js";
 import {
@@ -125,7 +126,7 @@ function laterPolicies(
   const found = new Map<NetworkPolicy, Micros>();
   for (const [index, { at, networkPolicy }] of rollouts.entries()) {
     if (networkPolicy === undefined) continue;
-    const name = networkPolicy.includes("/") ? networkPolicy : `default/${networkPolicy}`;
+    const name = withNamespace(networkPolicy);
     const known = policies.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
     const policy = policies[known.indexOf(name)];
     if (policy !== undefined) found.set(policy, durationUs(at));

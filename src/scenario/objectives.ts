@@ -2,8 +2,10 @@
  * Validates and compiles objectives (SLOs). An objective is a lower or upper bound on one of the result
  * metrics.
  */
+
 import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricTable } from "../base/metrics/metric-table.js";
+import { parseSubject } from "../base/metrics/subject.js";
 import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.js";
 import { DOMAINS } from "../cluster/isolation/rules/dimensions.js";
@@ -89,7 +91,7 @@ export function checkMetricName(
     report([...path, "metric"], message, { value: name.metric, suggestion });
     return undefined;
   }
-  const prefix = (name.of ?? "cluster").split("/")[0] ?? "";
+  const prefix = parseSubject(name.of ?? "cluster").kind;
   const prefixes = subjectPrefixes(metric);
   if (name.of !== "*" && !prefixes.includes(prefix)) {
     const message = `expected ${metric.name} of one of ${prefixes.join(", ")}`;

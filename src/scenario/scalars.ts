@@ -2,8 +2,10 @@
  * The schemas and parsers of the scalar values and distributions in a scenario. Values are written as in
  * Kubernetes. They are parsed to whole microseconds, rates per second, fractions and exact quantities.
  */
+
 import { z } from "zod";
 import { assert, present } from "../base/assert.js";
+import { formatSubject, parseSubject } from "../base/metrics/subject.js";
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../base/units/quantity.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
@@ -113,8 +115,7 @@ export const workloadReference = text(
 
 /** Adds the namespace `default` to a workload reference that has none. */
 export function fullReference(input: string): string {
-  const [kind = "", ...rest] = input.split("/");
-  return rest.length > 1 ? input : `${kind}/default/${rest[0]}`;
+  return formatSubject({ namespace: "default", ...parseSubject(input) });
 }
 
 /** The schema title that marks a field as a file path, so that `mapPaths` can find such fields. */

@@ -3,6 +3,7 @@
  * and path that Ingress and HTTPRoute rules route to Services.
  */
 
+import { parseNamespacedName, withNamespace } from "../base/metrics/subject.js";
 import { canaryOf } from "../cluster/traffic/rules/canaries.js";
 import {
   backendFractions,
@@ -134,7 +135,7 @@ function backendsOfService(
   report: Report,
 ): Backend[] {
   const { routes, services, objects } = routing;
-  const name = value.includes("/") ? value : `default/${value}`;
+  const name = withNamespace(value);
   const service = services.get(name);
   const isRouted =
     routing.hasIngress && input.inCluster !== true && routes.length > 0 && !routing.direct.has(name);
@@ -240,7 +241,7 @@ function backendsOfRule(
           `${backend.other.kind} ${backend.service}, which is not simulated: they are left out of the results`,
         );
       const { suffix, fault } = describeInvalid(backend, refusal?.missing ?? "Service");
-      const [namespace = "", name = ""] = backend.service.split("/");
+      const { namespace, name } = parseNamespacedName(backend.service);
       const placeholder = placeholderService(
         namespace,
         name + suffix,

@@ -39,7 +39,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "kube/machines": ["base", "kube/api"],
   "kube/read": [...OBJECTS, "kube/rules/snapshot"],
   "kube/rules": ["base", "kube/api", WORKLOAD_KINDS, "kube/read/problems.ts", "kube/read/kinds/resources.ts"],
-  [WORKLOAD_KINDS]: ["kube/api", "kube/read/field.ts", "kube/read/kinds"],
+  [WORKLOAD_KINDS]: ["base", "kube/api", "kube/read/field.ts", "kube/read/kinds"],
   "kube/traces": [...OBJECTS, ...RANDOM, "kube/read"],
   policies: [...OBJECTS, ...RANDOM],
   etcd: ["base", "engine", "raft"],

@@ -6,6 +6,7 @@
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import type { PodRow, Replication } from "../../base/metrics/replication.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
@@ -113,7 +114,7 @@ export class LossSimulator {
     const strandingRun = runs.find((run) => strandedPods(run, allowPending).size > 0);
     const stranded = strandingRun === undefined ? [] : [...strandedPods(strandingRun, allowPending)];
     const isLeft = ({ outcome, workload }: PodRow): boolean =>
-      outcome === "Pending" && this.#input.mustRun.has(workload.slice(workload.indexOf("/") + 1));
+      outcome === "Pending" && this.#input.mustRun.has(qualifiedName(workload));
     const failing = runs.find(({ pods }) => pods.some(isLeft)) ?? strandingRun;
     const left = (failing?.pods ?? [])
       .filter(isLeft)
@@ -210,8 +211,7 @@ function objectiveName({ objective: { metric, of } }: Verdict): string {
  */
 function waiting(allowPending: readonly string[]): (workload: string) => boolean {
   const patterns = allowPending.map(namePattern);
-  return (workload) =>
-    patterns.some((pattern) => pattern.test(`${workload.slice(workload.indexOf("/") + 1)}-0`));
+  return (workload) => patterns.some((pattern) => pattern.test(`${qualifiedName(workload)}-0`));
 }
 
 /** Why lost pods are not replaced, if the cause has nothing to do with the number of nodes. */

@@ -2,9 +2,11 @@
  * Compares findings with those of a baseline. An edit to a workload changes the random numbers of its trials,
  * so figures count as worse only if they grow by more than such an edit can explain.
  */
+
 import { type CheckResult, type Finding, SEVERITIES, TRIAL_NOUNS } from "../../base/check/result.js";
 import type { BaselineChanges, BaselineState, FormerFinding } from "../../base/check/review.js";
 import { amountText, percentText, requestsText } from "../../base/metrics/metric-text.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -73,7 +75,8 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
   const checked = new Set(result.services);
   const lostNames = new Set(lost.map(({ subject }) => subject));
   const isRechecked = ({ subject, workloads }: BaselineFinding): boolean =>
-    (!subject.startsWith("service/") || checked.has(subject)) && !workloads.some((one) => lostNames.has(one));
+    (parseSubject(subject).kind !== "service" || checked.has(subject)) &&
+    !workloads.some((one) => lostNames.has(one));
   const former = (findings: readonly BaselineFinding[]): FormerFinding[] =>
     findings.map(({ id, severity, subject, title }) => ({ id, severity, subject, title }));
   return {

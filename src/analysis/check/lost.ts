@@ -2,8 +2,10 @@
  * Finds the Services and workloads that a baseline had checked, and that have since lost their pods or their
  * coverage. They have no findings, so a comparison of findings would take such a change for an improvement.
  */
+
 import type { CheckResult, Unchecked } from "../../base/check/result.js";
 import type { LostSubject } from "../../base/check/review.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { nameText } from "../../base/words.js";
 import type { Baseline } from "../../scenario/check/baseline.js";
@@ -17,7 +19,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
     const entry = entries.get(subject)?.find(({ type }) => type === "service" || type === "workload");
     if (entry !== undefined) return isLoss(entry, checked) ? [lossAt(entry, subject, entry.reason)] : [];
     // A deletion is deliberate, unless the Service may only have moved to where it is not checked.
-    if (!subject.startsWith("service/")) return [];
+    if (parseSubject(subject).kind !== "service") return [];
     // A baseline of an earlier release names a Service's workloads only in its findings.
     const backends = baseline.findings.flatMap((one) => (one.subject === subject ? one.workloads : []));
     const namesake = added.find(
@@ -33,7 +35,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
 /** A Service keeps its name if its namespace is mistyped. */
 function isNamesake({ type, subject }: Unchecked, service: string): boolean {
   return type === "service"
-    ? subject.split("/").at(-1) === service.split("/").at(-1)
+    ? parseSubject(subject).name === parseSubject(service).name
     : nameText(subject) === nameText(service);
 }
 

@@ -2,7 +2,9 @@
  * Lists what a check has not covered. The list is a difference: all Services and workloads of the input, minus those
  * that the trials covered. The rules below only give the reasons, so a case that none of them knows is still listed.
  */
+
 import type { Unchecked, UncheckedType } from "../../base/check/result.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Service } from "../../kube/api/services.js";
@@ -140,7 +142,7 @@ function serviceReason(service: Service, context: Context): Reason {
 function hasOtherMemberService(subject: string, { backends, servicesOf, clients }: Context): boolean {
   return (backends.get(subject) ?? [])
     .flatMap((workload) => servicesOf.get(workload) ?? [])
-    .some(({ service }) => service !== subject && clients.get(service.slice("service/".length)) === "member");
+    .some(({ service }) => service !== subject && clients.get(qualifiedName(service)) === "member");
 }
 
 function workloadReason(workload: KubernetesObject, { servicesOf, checked, started }: Context): Reason {

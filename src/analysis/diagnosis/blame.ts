@@ -1,8 +1,9 @@
 /** Names the field behind each root cause. A root without one has no remedy in the manifests. */
+
 import { unreachable } from "../../base/assert.js";
 import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import type { Setting } from "../../base/metrics/settings.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import type { Binding } from "./binding.js";
 import type { BlamedField, Root } from "./types.js";
 
@@ -57,7 +58,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
 export function strategyOf(workload: string): BlamedField {
   return {
     object: workload,
-    setting: subjectOf(workload).kind === "deployment" ? "strategy" : "updateStrategy",
+    setting: parseSubject(workload).kind === "deployment" ? "strategy" : "updateStrategy",
   };
 }
 

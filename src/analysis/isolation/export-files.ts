@@ -3,6 +3,7 @@
  * original manifests with the fields added.
  */
 
+import { parseSubject } from "../../base/metrics/subject.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import { taintOf } from "../../cluster/isolation/rules/fields.js";
 import { applyChanges, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.js";
@@ -124,7 +125,7 @@ export class IsolationExport {
     return this.#input.isolation.rules.flatMap((rule) => {
       if (rule.demand.kind === "security" && rule.level === "required") {
         const { least } = rule.demand;
-        const namespaces = new Set(rule.of.map((key) => key.split("/")[1] ?? ""));
+        const namespaces = new Set(rule.of.map((key) => parseSubject(key).namespace ?? ""));
         return [...namespaces].map(
           (name) => `kubectl label namespace ${name} pod-security.kubernetes.io/enforce=${least}`,
         );

@@ -2,10 +2,11 @@
  * What to change, for each diagnosis. The root of the diagnosis selects the entry, or its cause if it has no root.
  * Each entry returns an imperative clause, or "" if the model knows of nothing that would help in this case.
  */
+
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Effect } from "../../base/metrics/causes.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { budgetText, listText, nameText, subjectText } from "../../base/words.js";
 import { percent, RULE_NAMES } from "../diagnosis/root-text.js";
 import type { Diagnosis, Explanation, Root } from "../diagnosis/types.js";
@@ -25,7 +26,7 @@ export function adviceFor(diagnosis: Explanation & Partial<Pick<Diagnosis, "caus
   const { detail = "", effect = "noReadyPod", facts: own = {} } = cause ?? {};
   // The other facts describe the application, and not its operator.
   const facts = own.operator ? { replicas: own.operator.replicas } : own;
-  const words = { object: subjectText(object), kind: subjectOf(object).kind, detail, effect, facts };
+  const words = { object: subjectText(object), kind: parseSubject(object).kind, detail, effect, facts };
   const root = chain.at(-1);
   if (root !== undefined) return adviceForRoot(root, words);
   return cause === undefined ? "" : CAUSE_REMEDIES[cause.kind](words);

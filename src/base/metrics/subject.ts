@@ -1,16 +1,51 @@
-/** The subject of a result is the thing that it is about. Its name, in the `of` column, has the form `KIND/NAME`. */
+/**
+ * The subject of a result is the thing that it is about. Files, results and random streams name it as
+ * `KIND/NAMESPACE/NAME`, `KIND/NAME` or `KIND`.
+ */
 
 export interface Subject {
-  /**
-   * The part before the first slash, such as `deployment`, `service` or `resource`. If there is no slash, as
-   * in `cluster`, it is the whole name.
-   */
+  /** Such as `deployment`, `service`, `resource` or `cluster`. */
   readonly kind: string;
-  /** The part after the first slash, such as `shop/web` or `cpu`. It is empty if there is no slash. */
+  /** Only a Kubernetes object has one. It is empty if the object is cluster-scoped. */
+  readonly namespace?: string;
+  /** Without the namespace, such as `web`, `cpu` or `nvidia.com/gpu`. It is empty for `cluster`. */
   readonly name: string;
 }
 
+/** The kinds whose names can contain a slash that does not follow a namespace, as in `resource/nvidia.com/gpu`. */
+const WITHOUT_NAMESPACE = ["resource", "utilisation", "pool", "nodes", "site", "centre", "rack", "node"];
+
+export function parseSubject(text: string): Subject {
+  const [kind = "", ...rest] = text.split("/");
+  const name = rest.join("/");
+  return rest.length < 2 || WITHOUT_NAMESPACE.includes(kind)
+    ? { kind, name }
+    : { kind, ...parseNamespacedName(name) };
+}
+
+export function formatSubject({ kind, namespace, name }: Subject): string {
+  if (namespace !== undefined) return `${kind}/${namespace}/${name}`;
+  return name === "" ? kind : `${kind}/${name}`;
+}
+
+/** Returns all of a subject but its kind: `shop/web` for `deployment/shop/web`, and `cpu` for `resource/cpu`. */
+export function qualifiedName(text: string): string {
+  const { namespace, name } = parseSubject(text);
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
+
+/** Reads `NAMESPACE/NAME`, or `NAME` in the namespace `default`. */
+export function parseNamespacedName(text: string): { readonly namespace: string; readonly name: string } {
+  const [namespace = "", ...name] = withNamespace(text).split("/");
+  return { namespace, name: name.join("/") };
+}
+
+/** Adds the namespace `default` to a name that has none. */
+export function withNamespace(name: string): string {
+  return name.includes("/") ? name : `default/${name}`;
+}
+
+/** @deprecated Use `parseSubject` or `qualifiedName`. */
 export function subjectOf(of: string): Subject {
-  const slash = of.indexOf("/");
-  return slash < 0 ? { kind: of, name: "" } : { kind: of.slice(0, slash), name: of.slice(slash + 1) };
+  return { kind: parseSubject(of).kind, name: qualifiedName(of) };
 }

@@ -5,6 +5,7 @@
  */
 
 import type { FailureRow, Replication } from "../../base/metrics/replication.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import type { Micros } from "../../base/units/time.js";
 
 type Violations = Generator<string, void, undefined>;
@@ -51,7 +52,7 @@ function* metricViolations({ metrics }: Replication): Violations {
 
 function* seriesViolations({ series: { columns, rows } }: Replication): Violations {
   for (const [index, column] of columns.entries()) {
-    const max = column.startsWith("availability/") ? 1 : undefined;
+    const max = parseSubject(column).kind === "availability" ? 1 : undefined;
     const row = rows.find((values) => !isWithin(values[index] ?? 0, max));
     if (row !== undefined) yield `the time series ${column} has the value ${row[index]}`;
   }

@@ -2,7 +2,7 @@
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type FailureRow, type ServiceRecovery, STAGES } from "../../base/metrics/replication.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model/model.js";
 import {
@@ -174,7 +174,8 @@ function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Me
   const longest = new Map<string, { readonly us: Micros; readonly censored: boolean }>();
   for (const { workload, atUs, capacity } of failures) {
     // The pods of an arrival stream have no controller and are never replaced, so they are skipped.
-    if (capacity === undefined || capacity.lostPods === 0 || subjectOf(workload).kind === "arrival") continue;
+    if (capacity === undefined || capacity.lostPods === 0 || parseSubject(workload).kind === "arrival")
+      continue;
     const us = capacity.fullUs ?? horizonUs - atUs;
     const before = longest.get(workload);
     const censored = capacity.fullUs === null || before?.censored === true;

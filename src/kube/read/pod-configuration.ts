@@ -4,6 +4,7 @@
  * is compiled, and must never be copied into a model, a message or a result.
  */
 
+import { parseSubject } from "../../base/metrics/subject.js";
 import { isMapping } from "../../base/units/plain-data.js";
 import type { KubernetesObject } from "../api/objects.js";
 import { isWorkload, subjectOf, workloadKindOf } from "../rules/workload-kinds.js";
@@ -67,7 +68,7 @@ export class PodConfiguration {
       // In the copy of a snapshot, a workload also loses its owners.
       copy.#manifests.set(
         subject,
-        field.derive(subject.startsWith("pod/") ? manifest : { spec: manifest.spec }),
+        field.derive(parseSubject(subject).kind === "pod" ? manifest : { spec: manifest.spec }),
       );
     }
     return copy;

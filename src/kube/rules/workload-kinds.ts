@@ -6,6 +6,7 @@
  * resource that behaves like a built-in kind needs only an entry here and a member in `WorkloadObject`.
  */
 
+import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
 import type { KubernetesObject } from "../api/objects.js";
 import type { PodSpec } from "../api/pods.js";
 import type {
@@ -141,8 +142,8 @@ export function workloadKindOf(kind: string): WorkloadKind | undefined {
  * not name a workload.
  */
 export function workloadKindOfSubject(subject: string): WorkloadKind | undefined {
-  const [prefix] = subject.split("/", 1);
-  return Object.values(WORKLOAD_KINDS).find(({ subjectPrefix }) => subjectPrefix === prefix);
+  const { kind } = parseSubject(subject);
+  return Object.values(WORKLOAD_KINDS).find(({ subjectPrefix }) => subjectPrefix === kind);
 }
 
 /**
@@ -158,8 +159,9 @@ export function subjectOf(object: {
   readonly kind: string;
   readonly metadata: { readonly namespace: string; readonly name: string };
 }): string {
-  const { kind, metadata } = object;
-  return `${BY_KIND.get(kind)?.subjectPrefix ?? kind.toLowerCase()}/${metadata.namespace}/${metadata.name}`;
+  const { namespace, name } = object.metadata;
+  const kind = BY_KIND.get(object.kind)?.subjectPrefix ?? object.kind.toLowerCase();
+  return formatSubject({ kind, namespace, name });
 }
 
 export function isWorkload(object: KubernetesObject): object is WorkloadObject {

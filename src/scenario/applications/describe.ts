@@ -1,4 +1,5 @@
 /** Puts an application's serving rule into words. */
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
 import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.js";
@@ -39,6 +40,5 @@ export function describeRule(model: ApplicationModel, profile: ApplicationProfil
     ...model.services.map((one) => one.endpoints === "primaryLabel" && `${one.name} follows the leader`),
     profile?.assumes,
   ].filter((fact) => typeof fact === "string");
-  const subject = name.slice(name.indexOf("/") + 1);
-  return `${subject} ${profile === undefined ? "has a serving rule" : `is ${profile.title}`} (${facts.join("; ")})`;
+  return `${qualifiedName(name)} ${profile === undefined ? "has a serving rule" : `is ${profile.title}`} (${facts.join("; ")})`;
 }

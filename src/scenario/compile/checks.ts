@@ -5,6 +5,7 @@
 
 import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { parseSubject, withNamespace } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
 import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
@@ -156,16 +157,16 @@ function subjectsOf(
   { spec }: Scenario,
   model: Model,
 ): readonly [names: readonly string[], what: string] {
-  const kind = of.split("/")[0];
+  const subject = parseSubject(of);
+  const { kind } = subject;
   if (kind === "service") {
     const input = (spec.workload?.traffic ?? []).flatMap(({ service = [] }) => service);
     const byHost = model.traffic.map(({ namespace, service }) => `${namespace}/${service}`);
-    const named = input.map((service) => (service.includes("/") ? service : `default/${service}`));
-    const services = [...new Set([...named, ...byHost])];
+    const services = [...new Set([...input.map(withNamespace), ...byHost])];
     const centres = model.topology.centres.map(({ name }) => name);
     // Results for the clients in one centre are named `service/<namespace>/<name>/<centre>`.
     const perCentre = services.flatMap((service) => centres.map((centre) => `service/${service}/${centre}`));
-    const isPerCentre = of.split("/").length > 3;
+    const isPerCentre = subject.name.includes("/");
     return [
       isPerCentre ? perCentre : services.map((service) => `service/${service}`),
       "a Service with traffic",
@@ -199,10 +200,8 @@ function subjectsOf(
     const workloads = workloadsOf(model.objects).filter(({ replicas = 0 }) => replicas > 0);
     return [workloads.map(({ key }) => `${kind}/${key}`), "a workload in the manifests"];
   }
-  const names = model.objects.map(
-    ({ kind: objectKind, metadata }) => `${objectKind.toLowerCase()}/${metadata.namespace}/${metadata.name}`,
-  );
-  return [names.filter((name) => name.startsWith(`${kind}/`)), `a ${kind} in the manifests`];
+  const names = model.objects.map(subjectOf);
+  return [names.filter((name) => parseSubject(name).kind === kind), `a ${kind} in the manifests`];
 }
 
 function dataSubjects(

@@ -1,4 +1,5 @@
 /** Compiles `workload.defaultTraffic`, which gives requests to the Services that `workload.traffic` does not list. */
+import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Problems } from "../../kube/read/problems.js";
@@ -23,7 +24,7 @@ export function withDefaultTraffic(
   const known = [...clients.keys()];
   const excluded = new Set(listed.map(({ namespace, service }) => `${namespace}/${service}`));
   for (const [index, value] of (input.except ?? []).entries()) {
-    const pattern = namePattern(value.includes("/") ? value : `default/${value}`);
+    const pattern = namePattern(withNamespace(value));
     const names = known.filter((name) => pattern.test(name));
     for (const name of names) excluded.add(name);
     if (names.length > 0 || !complete) continue;
@@ -36,7 +37,7 @@ export function withDefaultTraffic(
   );
   const added = [...clients].flatMap(([name, from]): TrafficModel[] => {
     if (excluded.has(name) || (from !== "outside" && from !== "inCluster")) return [];
-    const [namespace = "", service = ""] = name.split("/");
+    const { namespace, name: service } = parseNamespacedName(name);
     return [{ namespace, service, ratePerSecond: rates, ...(from === "inCluster" && { inCluster: true }) }];
   });
   return [...listed, ...added];

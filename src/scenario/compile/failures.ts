@@ -5,6 +5,7 @@
 
 import { FAILURE_KINDS, hasTrait, recordedKind } from "../../base/failures/failure-kinds.js";
 import { type FailureTarget, isMachine } from "../../base/failures/targets.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
@@ -322,7 +323,7 @@ function checkWorkloadExists(
   place: Place,
   problems: Problems,
 ) {
-  if (workload.startsWith("pod/")) return true;
+  if (parseSubject(workload).kind === "pod") return true;
   const known = objects.flatMap((object) => (isWorkload(object) ? [subjectOf(object)] : []));
   if (known.includes(workload)) return true;
   if (complete)

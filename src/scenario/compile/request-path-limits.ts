@@ -1,4 +1,5 @@
 /** Tells the user where a scenario combines settings of the request path in a way that the simulation simplifies. */
+import { withNamespace } from "../../base/metrics/subject.js";
 import type { Service } from "../../kube/api/services.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { addAssumption } from "../assumptions.js";
@@ -48,7 +49,7 @@ function noteServicesWithoutPods({ spec, users, services, warn, assume }: Contex
       path: ["workload", "traffic", index, input.host === undefined ? "service" : "host"],
     })),
     ...(spec.workload?.calls ?? []).map(({ to }, index) => ({
-      name: to.includes("/") ? to : `default/${to}`,
+      name: withNamespace(to),
       path: ["workload", "calls", index, "to"],
     })),
   ];

@@ -1,4 +1,5 @@
 /** Warns about Services whose `targetPort` leads to no container. The simulation has no ports, so they seem healthy. */
+import { withNamespace } from "../../base/metrics/subject.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
@@ -21,7 +22,7 @@ export function warnOfUnreachablePorts(
   // A later entry replaces an earlier one, so the most specific field gets the warning.
   const requested = new Map<string, YamlPath>([
     ...traffic.map(({ namespace, service }) => [`${namespace}/${service}`, ["defaultTraffic"]] as const),
-    ...calls.map(({ to }, index) => [to.includes("/") ? to : `default/${to}`, ["calls", index]] as const),
+    ...calls.map(({ to }, index) => [withNamespace(to), ["calls", index]] as const),
     ...users.map(({ service, index }) => [service, ["traffic", index]] as const),
   ]);
   if (requested.size === 0) return;

@@ -3,6 +3,7 @@
  * centres.
  */
 
+import { parseNamespacedName } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
 import type { ArrivalModel, RolloutModel } from "../../cluster/model/workload.js";
@@ -326,7 +327,7 @@ function findObject(
   place: Place,
   problems: Problems,
 ): KubernetesObject | undefined {
-  const [namespace, name] = reference.includes("/") ? reference.split("/") : ["default", reference];
+  const { namespace, name } = parseNamespacedName(reference);
   const found = objects.find(
     (object) =>
       object.kind === kind && object.metadata.name === name && object.metadata.namespace === namespace,

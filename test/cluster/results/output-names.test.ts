@@ -9,7 +9,7 @@ import { describe, expect, it } from "vitest";
 import { CAUSES, CONDITIONS } from "../../../src/base/metrics/conditions.js";
 import { METRICS } from "../../../src/base/metrics/metric-table.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../../../src/base/metrics/recovery-breakdown.js";
-import { subjectOf } from "../../../src/base/metrics/subject.js";
+import { parseSubject } from "../../../src/base/metrics/subject.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -48,7 +48,7 @@ describe("docs/reference/output-files.md", () => {
     for (const { metric, of, unit } of metrics) {
       const definition = METRICS.Scenario.find(metric);
       expect(definition?.unit, metric).toBe(unit);
-      expect(definition && subjectPrefixes(definition), metric).toContain(subjectOf(of).kind);
+      expect(definition && subjectPrefixes(definition), metric).toContain(parseSubject(of).kind);
     }
   });
 

@@ -1,11 +1,13 @@
 /** Looks up the remedies for a finding. */
+
 import type { Finding } from "../../../base/check/result.js";
+import { parseSubject } from "../../../base/metrics/subject.js";
 import { ruleOf } from "../rules/list.js";
 import type { Treatment } from "../rules/rule.js";
 
 export function treatmentOf(finding: Pick<Finding, "rule" | "object">): Treatment {
   const { treatment, treatmentOverQuota = treatment } = ruleOf(finding);
-  return finding.object?.startsWith("resourcequota/") === true ? treatmentOverQuota : treatment;
+  return parseSubject(finding.object ?? "").kind === "resourcequota" ? treatmentOverQuota : treatment;
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Runs each kind of trial on one placement, and has the outcomes diagnosed. */
+
 import type { Trial } from "../../../base/check/result.js";
+import { parseSubject } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
 import { RULES } from "../rules/list.js";
@@ -82,7 +84,7 @@ export class Trials {
     const replay = rollingUpgrade(setup, placement, nodes);
     const run = this.#simulator.run(this.#simulator.compile(replay));
     const rows = (run.result.conditions ?? []).filter(({ condition }) => condition === "drain");
-    const starts = [...groupedBy(rows, ({ of }) => of.slice("node/".length))]
+    const starts = [...groupedBy(rows, ({ of }) => parseSubject(of).name)]
       .map(([node, own]) => ({ node, fromUs: Math.min(...own.map(({ fromUs }) => fromUs)) }))
       .sort((a, b) => a.fromUs - b.fromUs);
     const targetsOn = targetFinder(setup, run);

@@ -1,5 +1,6 @@
 /** Explains why the pods of a snapshot are Pending, or on which node the scheduler would place a pod. */
 
+import { withNamespace } from "../../../base/metrics/subject.js";
 import { unknownName, unknownValue, type Warn } from "../../input/bad-input.js";
 import { openSnapshot, type SnapshotFiles } from "../../input/open-snapshot.js";
 import { PlacementCluster } from "../cluster.js";
@@ -68,7 +69,7 @@ function answerOf(
   query: ExplainQuery,
 ): Pick<ExplainedSnapshot, "explanations" | "queued"> {
   const { pod } = query;
-  const key = pod === undefined || pod.includes("/") ? pod : `default/${pod}`;
+  const key = pod === undefined ? undefined : withNamespace(pod);
   const queued = workloads.filter(
     ({ namespace, name }) => key === undefined || key === `${namespace}/${name}`,
   );
@@ -88,7 +89,7 @@ function explanationsOf(cluster: PlacementCluster, { pod, node }: ExplainQuery):
   const options = node === undefined ? {} : { node };
   const explainer = new Explainer(cluster);
   if (pod === undefined) return explainer.explainPending(options);
-  const key = pod.includes("/") ? pod : `default/${pod}`;
+  const key = withNamespace(pod);
   if (cluster.find(key) === undefined) {
     const known = Array.from(cluster.pods, (one) => one.key);
     throw unknownName("--pod", "a pod of the snapshot as namespace/name", pod, known);

@@ -1,5 +1,6 @@
 /** Reports where each pod is scheduled after what-if changes to a snapshot, such as a drain or a lost zone. */
 
+import { parseNamespacedName } from "../../../base/metrics/subject.js";
 import { placeOf } from "../../../kube/read/snapshot.js";
 import { constraintsOf } from "../../diagnosis/binding.js";
 import type { PlacementCluster } from "../cluster.js";
@@ -67,7 +68,7 @@ export function placementRows(
 ): PlacementRow[] {
   const { moved } = result;
   return result.placements.map(({ pod, priority, outcome }) => {
-    const [namespace = "", name = ""] = pod.split("/");
+    const { namespace, name } = parseNamespacedName(pod);
     const node = outcome.kind === "placed" ? outcome.node : undefined;
     const at = node === undefined ? undefined : cluster.node(node);
     return {

@@ -1,5 +1,7 @@
 /** The one-screen view of a run, which follows the address and lets the user make the selected element fail. */
+
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { parseSubject, qualifiedName } from "../../../base/metrics/subject.js";
 import type { ShownRun } from "../../../report/data/run-screen.js";
 import type { Playback } from "../../../report/playback/playback.js";
 import { indexOf, type Selection } from "../../../report/playback/selection.js";
@@ -99,7 +101,6 @@ function useCursor({ shown: { address }, navigation, isPaused }: ViewProps, run:
 
 /** Returns undefined if the run has no such element. */
 function selectionOf(text: string, playback: Playback): Selection | undefined {
-  const [kind = "", ...name] = text.split("/");
-  const selection = { kind, name: name.join("/") } as Selection;
+  const selection = { kind: parseSubject(text).kind, name: qualifiedName(text) } as Selection;
   return indexOf(playback, selection) < 0 ? undefined : selection;
 }

@@ -3,6 +3,7 @@
  * and counts how many pods the loss of one failure domain would take down.
  */
 
+import { parseSubject } from "../../../base/metrics/subject.js";
 import type { Labels } from "../../../kube/api/metadata.js";
 import type { Node } from "../../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
@@ -146,7 +147,7 @@ function workloadKeyOf(pod: Pod, homes: WorkloadResolver): string {
   const { namespace, labels, ownerReferences } = pod.metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   const workloadKey = homes.of(pod);
-  if (owner === undefined || !workloadKey.startsWith("pod/")) return workloadKey;
+  if (owner === undefined || parseSubject(workloadKey).kind !== "pod") return workloadKey;
   const suffix = `-${labels[LABEL_POD_TEMPLATE_HASH]}`;
   return owner.kind === "ReplicaSet" && owner.name.endsWith(suffix)
     ? `deployment/${namespace}/${owner.name.slice(0, -suffix.length)}`
@@ -160,7 +161,9 @@ function workloadKeyOf(pod: Pod, homes: WorkloadResolver): string {
 export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workload[] {
   const pods = placedPods(objects);
   const homes = new Set(pods.map(({ workload }) => workload));
-  const written = workloadsOf(objects).filter(({ key }) => !key.startsWith("pod/") || homes.has(key));
+  const written = workloadsOf(objects).filter(
+    ({ key }) => parseSubject(key).kind !== "pod" || homes.has(key),
+  );
   const known = new Set(written.map(({ key }) => key));
   const found = new Map<string, PlacedPod[]>();
   for (const one of pods) {

@@ -2,6 +2,7 @@
  * Builds stand-ins for the claims and volumes that a snapshot's running pods use but that are not in the
  * snapshot. A volume that is used on one node is assumed to be a disk in that node's zone, as on every cloud.
  */
+import { parseNamespacedName } from "../../../base/metrics/subject.js";
 import { counted } from "../../../base/text-table.js";
 import { newMetadata, type ObjectMeta } from "../../api/metadata.js";
 import type { Node } from "../../api/nodes.js";
@@ -61,7 +62,7 @@ function nodesByClaim(objects: readonly KubernetesObject[]): Map<string, Set<Nod
 }
 
 function claimFor(key: string, nodeCount: number, volumeName: string | undefined): PersistentVolumeClaim {
-  const [namespace = "", name = ""] = key.split("/");
+  const { namespace, name } = parseNamespacedName(key);
   return {
     kind: "PersistentVolumeClaim",
     metadata: metadataOf(namespace, name, { "pv.kubernetes.io/bind-completed": "yes" }),
