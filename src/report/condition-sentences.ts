@@ -6,6 +6,7 @@
 
 import { diagnosePending } from "../analysis/diagnosis/diagnose.js";
 import { chainText } from "../analysis/diagnosis/root-text.js";
+import type { DiagnosedRun } from "../analysis/diagnosis/types.js";
 import { present } from "../base/assert.js";
 import { CAUSES, type CauseName, type ConditionRow, type LaunchOutcome } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
@@ -34,8 +35,8 @@ import type { ReportInput } from "./report-input.js";
 interface ConditionGroup {
   /** The first of the rows. */
   readonly row: ConditionRow;
-  /** All conditions of the run that `row` is from. */
-  readonly conditions: readonly ConditionRow[];
+  /** The run that `row` is from. */
+  readonly run: DiagnosedRun;
   readonly rows: readonly ConditionRow[];
   /** The `amount` of each row. The Pending pods of all workloads add up within a run. */
   readonly amounts: readonly number[];
@@ -82,25 +83,25 @@ export function describedConditions(runs: ReportInput["runs"]): DescribedConditi
 }
 
 function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
-  const entries = runs.flatMap(({ replication, conditions = [] }) =>
-    largestPendingFirst(conditions.flatMap(splitByOutcome)).map((row) => ({
+  const entries = runs.flatMap((run) => {
+    const { conditions = [] } = run;
+    return largestPendingFirst(conditions.flatMap(splitByOutcome)).map((row) => ({
       row,
-      replication,
-      conditions,
+      run,
       key: keyOf(row, conditions),
-    })),
-  );
+    }));
+  });
   return [...groupedBy(entries, ({ key }) => key).values()].map((same) => {
     const rows = same.map(({ row }) => row);
-    const { row, conditions } = present(same[0], "a group has a row");
-    const byRun = [...groupedBy(same, ({ replication }) => replication).values()];
+    const { row, run } = present(same[0], "a group has a row");
+    const byRun = [...groupedBy(same, ({ run }) => run).values()];
     const amounts =
       row.condition === "unscheduled"
         ? byRun.map((own) => own.reduce((sum, one) => sum + one.row.amount, 0))
         : rows.map(({ amount }) => amount);
     return {
       row,
-      conditions,
+      run,
       rows,
       amounts,
       subjects: [...new Set(rows.map(({ of }) => of))],
@@ -209,9 +210,16 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "nodesKept",
 ];
 
-/** The scheduler's message names only the first filter that rejects each node, which need not be the one to act on. */
-function pendingRootText({ row: { of, facts }, conditions, subjects }: ConditionGroup): string {
-  if (facts?.pending?.obstacles === undefined) return "";
+/**
+ * The scheduler's message names only the first filter that rejects each node, which need not be the one to act on.
+ * If the pods are a cause of failed requests, that cause gives the reason.
+ */
+function pendingRootText({ row: { of, facts }, run, subjects }: ConditionGroup): string {
+  const { causes = [], conditions = [] } = run;
+  const isCause = causes.some(
+    ({ kind, object, ongoing }) => kind === "unschedulable" && object === of && ongoing,
+  );
+  if (facts?.pending?.obstacles === undefined || isCause) return "";
   const atEnd = conditions.filter(({ untilUs }) => untilUs === null);
   const { chain } = diagnosePending(atEnd, of, facts.pending);
   const owner = subjects.length > 1 ? ` for ${subjectText(of)}` : "";

@@ -92,14 +92,20 @@ export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: 
   return [...Array.from(stages, ([stage, durationUs]) => ({ stage, durationUs })), ...(open ? [open] : [])];
 }
 
-/** Rounds the end of each stage to a multiple of `stepUs`, so that the stages add up to their rounded total. */
+/**
+ * Rounds the stages to multiples of `stepUs` so that they add up to their rounded total. Those with the largest
+ * remainders are rounded up, so a timer of exactly 10s stays 10s.
+ */
 export function roundedStages(stages: readonly Stage[], stepUs: Micros): Stage[] {
-  let endUs = 0;
-  return stages.flatMap((stage) => {
-    const steps = Math.round((endUs + stage.durationUs) / stepUs) - Math.round(endUs / stepUs);
-    endUs += stage.durationUs;
-    return steps === 0 && !stage.isOpen ? [] : [{ ...stage, durationUs: steps * stepUs }];
-  });
+  const stepsOf = ({ durationUs }: Stage): number => Math.floor(durationUs / stepUs);
+  const remainderUs = stages.reduce((sum, { durationUs }) => sum + (durationUs % stepUs), 0);
+  const missing = Math.round(remainderUs / stepUs);
+  const roundedUp = stages
+    .toSorted((a, b) => (b.durationUs % stepUs) - (a.durationUs % stepUs))
+    .slice(0, missing);
+  return stages
+    .map((stage) => ({ ...stage, durationUs: (stepsOf(stage) + Number(roundedUp.includes(stage))) * stepUs }))
+    .filter(({ durationUs, isOpen }) => durationUs > 0 || isOpen);
 }
 
 /** Returns the events of a period in order, with absolute times. The last one is at its end. */
