@@ -16,7 +16,7 @@ export type { CapacityPlan } from "./analysis/capacity/plan-capacity.js";
 export { type PlanOptions, PlanStopped } from "./analysis/capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./analysis/capacity/single-pool.js";
 export { checkJsonSchema } from "./analysis/check/config.js";
-export { type BindingConstraint, bindingConstraints } from "./analysis/diagnosis/binding.js";
+export { type BindingConstraint, bindingConstraints } from "./analysis/diagnosis/constraints.js";
 export type { ExecuteOptions } from "./analysis/experiments/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./analysis/experiments/kind.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./analysis/import/init.js";

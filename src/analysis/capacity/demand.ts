@@ -134,8 +134,8 @@ export function copiesIn(free: Amounts, requests: Amounts): number {
 }
 
 /**
- * Names a workload whose pods fit on no node of the suppliers for which `isUsable` holds, and the reason. Returns
- * undefined if each pod fits on some empty node.
+ * Names a workload whose pods are too large for all suppliers that they may use and for which `isUsable` holds.
+ * Returns undefined if there is none.
  */
 export function obstacleOf(
   { suppliers, classes }: Demand,
@@ -146,8 +146,7 @@ export function obstacleOf(
   if (blocked === undefined) return undefined;
   const { workload, requests, isAllowed } = blocked;
   const allowed = usable.filter(([index]) => isAllowed[index]).map(([, { free }]) => free);
-  if (allowed.length === 0)
-    return `the nodeSelector, node affinity and tolerations of ${workload} allow none of these nodes`;
+  if (allowed.length === 0) return undefined;
   for (const [resource, amount] of requests) {
     const most = Math.max(...allowed.map((free) => free.get(resource) ?? 0));
     if (most >= amount) continue;

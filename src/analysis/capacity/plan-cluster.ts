@@ -15,6 +15,8 @@ import type { Pod } from "../../kube/api/pods.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { objectKey } from "../../kube/rules/snapshot/controllers.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
+import { withObstacles } from "../../policies/framework/obstacles.js";
 import {
   LABEL_HOSTNAME,
   LABEL_RACK,
@@ -23,14 +25,13 @@ import {
   type TopologyNode,
 } from "../../topology/topology.js";
 import { Budgets } from "../snapshot/budgets.js";
-import { type ClusterOptions, PlacementCluster } from "../snapshot/cluster.js";
+import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../snapshot/cluster.js";
 import { Displacement, fateOnFailedNode, type ObjectLookup } from "../snapshot/displacement.js";
 import { isDrained } from "../snapshot/nodes.js";
 import { schedulePending } from "../snapshot/schedule.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../snapshot/what-if.js";
 import { type Demand, demandOf } from "./demand.js";
-import { type Refusal, refusalOf } from "./refusal.js";
 import type { Counts } from "./search/space.js";
 import { type Loss, lossesOf, type Survival } from "./survivals.js";
 
@@ -327,11 +328,12 @@ export class PlanCluster {
     );
     // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
     // reason is cached. Pods with volumes are not cached, because their claims differ.
-    const known = new Map<number, Refusal>();
-    return pods.map(({ key, info: { shape } }) => {
-      const refusal = known.get(shape.id) ?? refusalOf(cluster, key);
+    const known = new Map<number, Omit<PendingPod, "pod">>();
+    return pods.map((pod) => {
+      const { shape } = pod.info;
+      const refusal = known.get(shape.id) ?? refusalOf(cluster, pod);
       if (shape.volumes.length === 0) known.set(shape.id, refusal);
-      return { pod: key, ...refusal };
+      return { pod: pod.key, ...refusal };
     });
   }
 
@@ -342,6 +344,16 @@ export class PlanCluster {
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
     return this.#allowPending.some((pattern) => pattern.test(key));
   }
+}
+
+/** The message is empty if the scheduler accepts the pod, which then waits for a gate or for its PodGroup. */
+function refusalOf(cluster: PlacementCluster, { info, object }: PlacedPod): Omit<PendingPod, "pod"> {
+  const decision = cluster.framework(info)?.schedule(info);
+  if (decision?.kind !== "unschedulable") return { message: "" };
+  return {
+    message: decision.message,
+    reasons: withObstacles(pendingReasonsOf(decision), cluster, info, object.spec),
+  };
 }
 
 function poolOf({ centres }: Topology, { centre, pool }: TopologyNode): string {

@@ -1,6 +1,7 @@
 /** Plans node counts by scheduling the pods, without simulating time. */
 
 import { groupedBy } from "../../base/units/lists.js";
+import { constraintOf } from "../diagnosis/constraints.js";
 import { obstacleOf } from "./demand.js";
 import type { FitResult, PlanCluster } from "./plan-cluster.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
@@ -211,9 +212,24 @@ export class Planner {
     if (missed === undefined) return undefined;
     const helpful = pools.filter(({ max }, index) => max > 0 && (missed.perNode[index] ?? 0) > 0);
     if (helpful.length === 0)
-      return `the plan needs ${missed.text}, but no pool that the pods may use is left`;
+      return (
+        this.#blockingRule(most) ?? `the plan needs ${missed.text}, but no pool that the pods may use is left`
+      );
     const limits = helpful.map(({ name, max }) => `${max} in ${name}`).join(", ");
     return `the plan needs ${missed.text}, which takes more nodes than the limits allow (${limits})`;
+  }
+
+  /** Names the rule that keeps a pod Pending although every pool has ample nodes, up to the counts in `most`. */
+  #blockingRule(most: Counts): string | undefined {
+    if (this.isLarge) return undefined;
+    const ample = this.space.pools.map(({ name }, index) => Math.min(most[name] ?? 0, this.ample(index)));
+    const { lost, left } = this.cluster.answer({ ...most, ...countsOf(this.space, ample) });
+    for (const { pod, reasons } of left) {
+      const constraint = reasons && constraintOf(reasons);
+      if (constraint?.moreNodesHelp === false)
+        return `${pod} stays Pending${lost === undefined ? "" : ` after the loss of ${lost}`}, because ${constraint.text}`;
+    }
+    return undefined;
   }
 
   /** Returns the scheduling result with one node fewer in each pool, or in one pool per group of a large cluster. */

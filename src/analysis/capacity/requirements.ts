@@ -37,6 +37,8 @@ interface Measure {
 
 /** A loss, as the fraction of each supplier's nodes that remains. */
 interface Outage {
+  /** The name of the `Loss`, if it stands for a single one. */
+  readonly name?: string;
   readonly text: string;
   readonly remaining: readonly number[];
   readonly losesNode: boolean;
@@ -80,7 +82,7 @@ export function repairsOf(
     const measure = { text: `room for ${largest.workload}`, capacities, replaced: 0, notReplaced: 0 };
     const rows = outages.map((outage) => requirementOf(input, measure, outage));
     const missing = group.flatMap(({ pods }) => pods).filter((pod) => pending.has(pod)).length;
-    const failed = rows.find(({ text }) => text.endsWith(` ${lost}`));
+    const failed = lost === undefined ? undefined : rows[outages.findIndex(({ name }) => name === lost)];
     const had = Math.min(
       ...(failed === undefined ? rows : [failed]).map((row) => supplyOf(row, point) - row.need),
     );
@@ -157,7 +159,8 @@ function outagesOf({ demand: { suppliers }, survive, racks }: BoundInput): Outag
     const domains = suppliers.map(({ node }) => node.metadata.labels[label] ?? "");
     for (const domain of new Set(domains)) {
       const remaining = domains.map((own) => (own === domain ? 1 - lost(domain) : 1));
-      outages.push({ text: ` after the loss of ${scope} ${domain}`, remaining, losesNode: false, keeps: 0 });
+      const name = `${scope} ${domain}`;
+      outages.push({ name, text: ` after the loss of ${name}`, remaining, losesNode: false, keeps: 0 });
     }
     return new Set(domains).size;
   };

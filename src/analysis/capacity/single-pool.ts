@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { VERSION } from "../../base/version.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
-import type { BindingConstraint } from "../diagnosis/binding.js";
+import type { BindingConstraint } from "../diagnosis/constraints.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
 import {
   checkPool,

@@ -2,16 +2,13 @@
  * Identifies the constraint that keeps a pod Pending (the "binding constraint"). It uses only the rejection
  * reasons of the scheduler's plugins, so it also works on finished runs, whose cluster state is gone.
  */
-import {
-  NO_REASONS,
-  type Obstacle,
-  type PendingReasons,
-  type ReasonCode,
-  type ReasonCount,
-  type SchedulerReason,
+import type {
+  Obstacle,
+  PendingReasons,
+  ReasonCode,
+  ReasonCount,
+  SchedulerReason,
 } from "../../base/metrics/pending-reasons.js";
-import { parseReasons } from "../../base/metrics/reasons-from-messages.js";
-import { pendingRemedy } from "../remedies/pending.js";
 
 /**
  * If a pod is rejected for several reasons, the one with the highest `rank` binds. Reasons such as insufficient
@@ -47,20 +44,6 @@ const CODES = {
   other: { kind: "other", rank: 0 },
 } as const satisfies Record<ReasonCode, { kind: string; rank: number }>;
 
-/** The constraint that keeps a number of pods Pending. */
-export interface BindingConstraint {
-  readonly kind: (typeof CODES)[ReasonCode]["kind"];
-  readonly code: ReasonCode;
-  /** kube-scheduler's reason, such as `Insufficient cpu`. */
-  readonly reason: string;
-  /** The number of pods that it blocks. */
-  readonly pods: number;
-  /** Whether more nodes of an existing type would help. */
-  readonly moreNodesHelp: boolean;
-  /** The problem and its remedy, as one sentence without a full stop. */
-  readonly text: string;
-}
-
 /** What keeps a pod from the nodes that come closest to accepting it. The reason with the highest rank is first. */
 export interface Binding extends Obstacle {
   /** Set if the nodes that the pod is meant for are down or cordoned. */
@@ -91,9 +74,10 @@ export function bindingOf(pending: PendingReasons): Binding | undefined {
   return own.length === 0 ? other : { ...other, ownNodes: nodes > 0 ? "cordoned" : "down" };
 }
 
-/** Returns the reason that keeps a pod Pending, or undefined if the scheduler gave none. */
-export function bindingReason(reasons: PendingReasons): SchedulerReason | undefined {
-  return bindingOf(reasons)?.reasons[0];
+export type ConstraintKind = (typeof CODES)[ReasonCode]["kind"];
+
+export function kindOfReason({ code }: SchedulerReason): ConstraintKind {
+  return CODES[code].kind;
 }
 
 /** Returns the obstacle that needs the fewest changes. */
@@ -109,6 +93,7 @@ function closest(obstacles: readonly Obstacle[]): Obstacle | undefined {
   return ranked.sort(
     (a, b) =>
       changes(a) - changes(b) ||
+      Number(a.isTooLarge ?? false) - Number(b.isTooLarge ?? false) ||
       rankOf(b.reasons[0]) - rankOf(a.reasons[0]) ||
       b.nodes - a.nodes ||
       (textOf(a) < textOf(b) ? -1 : 1),
@@ -127,35 +112,6 @@ function only(code: ReasonCode, obstacles: readonly Obstacle[]): Obstacle {
     reasons: reasons.slice(0, 1),
     rules: [],
   };
-}
-
-/** Returns the constraints that keep pods Pending. The constraint that blocks the most pods comes first. */
-export function constraintsOf(
-  pending: Iterable<{ readonly reasons?: PendingReasons | undefined; readonly pods?: number }>,
-): BindingConstraint[] {
-  const found = new Map<string, BindingConstraint>();
-  for (const { reasons = NO_REASONS, pods = 1 } of pending) {
-    const binding = bindingReason(reasons);
-    if (binding === undefined) continue;
-    const { code, reason } = binding;
-    const { moreNodesHelp, problem, advice } = pendingRemedy(binding);
-    const text = advice === undefined ? problem : `${problem}; ${advice}`;
-    const total = pods + (found.get(text)?.pods ?? 0);
-    found.set(text, { kind: CODES[code].kind, code, reason, moreNodesHelp, text, pods: total });
-  }
-  return [...found.values()].sort((a, b) => b.pods - a.pods);
-}
-
-/**
- * Like {@link constraintsOf}, for users of the library who have only each pod's last FailedScheduling message, such
- * as the `message` column of pods.csv or the events of a real cluster.
- */
-export function bindingConstraints(
-  pending: Iterable<{ readonly message: string; readonly pods?: number }>,
-): BindingConstraint[] {
-  return constraintsOf(
-    Array.from(pending, ({ message, pods = 1 }) => ({ reasons: parseReasons(message), pods })),
-  );
 }
 
 /**

@@ -3,7 +3,6 @@ import { unreachable } from "../../base/assert.js";
 import type { NodeRule } from "../../base/metrics/cause-facts.js";
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
-import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import { pendingRemedy } from "../remedies/pending.js";
@@ -96,24 +95,17 @@ function allowText(rules: readonly NodeRule[]): string {
   return `${listText(rules.map((rule) => RULE_NAMES[rule]))} ${isSingular ? "allows" : "allow"}`;
 }
 
-/** The reasons that are one of the pod's own rules. */
-const OWN_RULES: Partial<Record<ReasonCode, string>> = {
-  spread: "its spread constraint",
-  affinity: "its required pod affinity",
-  antiAffinity: "its required pod anti-affinity",
-};
-
-function bindingText({ reasons, rules, ownNodes, countsTaintedNodes }: Binding): string {
+function bindingText(binding: Binding): string {
+  const { reasons, rules, ownNodes } = binding;
   const only = `only nodes that are ${ownNodes}`;
   const clauses = reasons.map((reason) => {
     const { code } = reason;
     if (code === "nodeSelector" && rules.length > 0)
       return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
-    if (code === "volumeZone" && ownNodes) return `its volume can only be mounted on nodes that are ${ownNodes}`;
+    if (code === "volumeZone" && ownNodes)
+      return `its volume can only be mounted on nodes that are ${ownNodes}`;
     if (code === "taint" && ownNodes) return `${allowText(["tolerations"])} ${only}`;
-    const own = OWN_RULES[code];
-    if (own === undefined) return pendingRemedy(reason).problem;
-    return `${own} rejects the available nodes${code === "spread" && countsTaintedNodes ? " (with nodeTaintsPolicy: Ignore, lost and cordoned nodes still count)" : ""}`;
+    return pendingRemedy(reason, binding).problem;
   });
   return [...new Set(clauses)].join(", and ");
 }

@@ -12,14 +12,17 @@ export interface PendingRemedy {
 }
 
 type Remedies = {
-  readonly [Code in ReasonCode]: (reason: SchedulerReason & { readonly code: Code }) => PendingRemedy;
+  readonly [Code in ReasonCode]: (
+    reason: SchedulerReason & { readonly code: Code },
+    binding: Binding,
+  ) => PendingRemedy;
 };
 
 const REMEDIES: Remedies = {
-  resource: ({ resource }) => ({
-    moreNodesHelp: true,
+  resource: ({ resource }, { isTooLarge }) => ({
+    moreNodesHelp: !isTooLarge,
     problem: `no single node has enough free ${resource}`,
-    advice: "add more or larger nodes, or lower the request",
+    advice: `add ${isTooLarge ? "nodes that are large enough" : "more or larger nodes"}, or lower the request`,
   }),
   pods: () => ({
     moreNodesHelp: true,
@@ -31,12 +34,10 @@ const REMEDIES: Remedies = {
     problem: "its host port is in use on every node",
     advice: "add nodes or use another port",
   }),
-  spread: () => ({
+  spread: (_, { countsTaintedNodes }) => ({
     moreNodesHelp: false,
-    problem:
-      "a spread constraint rejects the nodes that have free capacity, and it also counts domains that cannot take a pod",
-    advice:
-      "set nodeTaintsPolicy: Honor to exclude tainted and failed nodes, raise maxSkew, or use ScheduleAnyway",
+    problem: `its spread constraint rejects the available nodes${countsTaintedNodes ? " (with nodeTaintsPolicy: Ignore, lost and cordoned nodes still count)" : ""}`,
+    advice: `${countsTaintedNodes ? "set nodeTaintsPolicy: Honor to exclude tainted and failed nodes, " : ""}raise maxSkew, or use ScheduleAnyway`,
   }),
   label: () => ({
     moreNodesHelp: false,
@@ -45,17 +46,23 @@ const REMEDIES: Remedies = {
   }),
   affinity: () => ({
     moreNodesHelp: false,
-    problem:
-      "the pods that its required pod affinity selects do not exist or have no free capacity near them",
+    problem: "its required pod affinity rejects the available nodes",
     advice: "remove the term or make it preferred",
   }),
-  antiAffinity,
-  existingAntiAffinity: antiAffinity,
-  nodeSelector: () => ({
+  antiAffinity: () => ({
+    moreNodesHelp: true,
+    problem: "its required pod anti-affinity rejects the available nodes",
+    advice: "add nodes or zones, or make the rule preferred",
+  }),
+  existingAntiAffinity: () => ({
+    moreNodesHelp: true,
+    problem: "the required anti-affinity of other pods rejects the available nodes",
+    advice: "add nodes or zones, or make the rule preferred",
+  }),
+  nodeSelector: (_, { rules, isPinned, ownNodes }) => ({
     moreNodesHelp: false,
-    problem:
-      "no node matches the pod's nodeSelector or node affinity, so more nodes of the same kind will not help",
-    advice: "label a node or relax the rule",
+    problem: "no node matches the pod's nodeSelector or node affinity",
+    advice: `relax ${rules.map((rule) => `its ${rule}`).join(" and ") || "the rule"}${isPinned ? "" : `, or add nodes${ownNodes ? " elsewhere" : ""} that match`}`,
   }),
   addedAffinity: () => ({
     moreNodesHelp: false,
@@ -65,13 +72,17 @@ const REMEDIES: Remedies = {
   taint: ({ taint, reason }) => ({
     moreNodesHelp: false,
     problem: `the nodes have a taint that the pod does not tolerate (${taint === undefined ? reason : `{${taint.key}: ${taint.value}}`})`,
+    advice: "tolerate the taint, or add nodes without it",
   }),
   cordon: () => ({ moreNodesHelp: true, problem: "the nodes are cordoned", advice: "run kubectl uncordon" }),
   nodeDown: () => ({ moreNodesHelp: false, problem: "the nodes that could run it are down" }),
-  volumeZone: () => ({
-    moreNodesHelp: true,
+  volumeZone: (_, { ownNodes }) => ({
+    moreNodesHelp: ownNodes !== "down",
     problem: "its volume cannot be mounted on the available nodes",
-    advice: "free some capacity or add a node in the volume's zone",
+    advice:
+      ownNodes === "down"
+        ? "replicate the data, or use storage that spans zones"
+        : "free some capacity or add a node in the volume's zone",
   }),
   volumeLimit: () => ({
     moreNodesHelp: true,
@@ -115,33 +126,23 @@ const REMEDIES: Remedies = {
   other: unknownRemedy,
 };
 
+/** `reason` is one of the reasons of `binding`. */
 export function pendingRemedy<Code extends ReasonCode>(
   reason: SchedulerReason & { readonly code: Code },
+  binding: Binding,
 ): PendingRemedy {
   const code: Code = reason.code;
-  return REMEDIES[code](reason);
+  return REMEDIES[code](reason, binding);
 }
 
 /** Returns what must be done about all of a pod's obstacles, as an imperative clause, or "" if nothing is known to help. */
-export function pendingAdvice({ reasons, rules, ownNodes, countsTaintedNodes }: Binding): string {
-  const advice = reasons.map((reason) => {
-    if (reason.code === "nodeSelector" && rules.length > 0)
-      return `relax ${rules.map((rule) => `its ${rule}`).join(" and ")}, or add nodes${ownNodes ? " elsewhere" : ""} that match`;
-    if (reason.code === "spread" && !countsTaintedNodes) return "raise maxSkew, or use ScheduleAnyway";
-    if (reason.code === "volumeZone" && ownNodes === "down")
-      return "replicate the data, or use storage that spans zones";
-    if (reason.code === "taint") return "tolerate the taint, or add nodes without it";
-    return pendingRemedy(reason).advice;
-  });
+export function pendingAdvice(binding: Binding): string {
+  const advice = binding.reasons.map((reason) => pendingRemedy(reason, binding).advice);
   return advice.includes(undefined) ? "" : [...new Set(advice)].join("; and ");
 }
 
-function antiAffinity(): PendingRemedy {
-  return {
-    moreNodesHelp: true,
-    problem: "required pod anti-affinity rejects the nodes",
-    advice: "add nodes or zones, or make the rule preferred",
-  };
+export function moreNodesHelp(binding: Binding): boolean {
+  return binding.reasons.every((reason) => pendingRemedy(reason, binding).moreNodesHelp);
 }
 
 function unknownRemedy({ reason }: SchedulerReason): PendingRemedy {

@@ -2,10 +2,11 @@
 
 import { formatQuantity } from "../../base/units/quantity.js";
 import { labelOf } from "../../kube/api/selectors.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
+import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
 import type { PodInfo, SpreadConstraint } from "../../policies/framework/pod-info.js";
 import type { NodeInfo } from "../../policies/framework/view.js";
 import { claimNameOf } from "../../policies/framework/volumes.js";
+import type { Binding } from "../diagnosis/binding.js";
 import type { PlacementCluster } from "./cluster.js";
 import { deviceCauses } from "./device-causes.js";
 import { quantityOf } from "./fixes-resources.js";
@@ -23,16 +24,23 @@ const NAMES_MAX = 3;
 /**
  * Explains why the pod is unschedulable, with one sentence (without a full stop) for each cause. Resource
  * shortages come first, then topology spread constraints, then volumes. `answers` holds the scheduler's
- * result for each node.
+ * result for each node. It names only the first filter that rejects a node, so `binding` says whether a spread
+ * constraint matters.
  */
-export function causesOf(sandbox: Sandbox, answers: readonly NodeAnswer[]): string[] {
+export function causesOf(
+  sandbox: Sandbox,
+  answers: readonly NodeAnswer[],
+  binding: Binding | undefined,
+): string[] {
   const { cluster, info } = sandbox;
   const refused = answers.filter((answer) => answer.kind === "refused");
   const by = (plugin: string): Refused[] => refused.filter((answer) => answer.plugin === plugin);
   return [
     ...(by("NodeResourcesFit").length > 0 ? absentResourceCauses(cluster, info) : []),
     ...fragmentationCauses(cluster, info, by("NodeResourcesFit")),
-    ...(by("PodTopologySpread").length > 0 ? spreadCauses(cluster, info) : []),
+    ...(binding?.reasons.some(({ code }) => code === "spread" || code === "label")
+      ? spreadCauses(cluster, info)
+      : []),
     ...volumeCauses(cluster, info),
     ...deviceCauses(
       cluster,
@@ -156,7 +164,7 @@ function domainsOf(
     const value = labelOf(node.labels, constraint.topologyKey);
     if (value === undefined) continue;
     const why = whyUnavailable(cluster, node, info);
-    if (constraint.nodeTaintsPolicy === "Honor" && hasUntolerated(node, info)) continue;
+    if (constraint.nodeTaintsPolicy === "Honor" && untoleratedTaint(node, info)) continue;
     if (constraint.nodeAffinityPolicy === "Honor" && shape.nodeAffinity?.(node) === false) continue;
     const domain = domains.get(value) ?? { pods: 0, open: false, closed: [] };
     domains.set(value, domain);
@@ -172,8 +180,8 @@ function domainsOf(
   return domains;
 }
 
-function hasUntolerated({ taints }: NodeInfo, { shape }: PodInfo): boolean {
-  return taints.some(
+function untoleratedTaint({ taints }: NodeInfo, { shape }: PodInfo): Taint | undefined {
+  return taints.find(
     (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(shape.tolerations, taint),
   );
 }
@@ -182,9 +190,7 @@ function whyUnavailable(cluster: PlacementCluster, node: NodeInfo, info: PodInfo
   const object = cluster.node(node.name);
   if (object !== undefined && isNodeDown(object)) return `node ${node.name} is down`;
   if (node.unschedulable) return `node ${node.name} is cordoned`;
-  const taint = node.taints.find(
-    (one) => one.effect !== "PreferNoSchedule" && !isTolerated(info.shape.tolerations, one),
-  );
+  const taint = untoleratedTaint(node, info);
   return taint === undefined ? undefined : `node ${node.name} has the taint ${taint.key}`;
 }
 

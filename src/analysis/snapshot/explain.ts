@@ -6,8 +6,11 @@ import { assert } from "../../base/assert.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import type { Decision, Rejection } from "../../policies/framework/decision.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
-import { excludedByPreFilter } from "../../policies/framework/failure.js";
+import { excludedByPreFilter, pendingReasonsOf } from "../../policies/framework/failure.js";
+import { withObstacles } from "../../policies/framework/obstacles.js";
 import type { PreemptionResult } from "../../policies/framework/post-filter.js";
+import { bindingOf } from "../diagnosis/binding.js";
+import { type BindingConstraint, constraintOf } from "../diagnosis/constraints.js";
 import { causesOf } from "./causes.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { deviceRelief } from "./device-causes.js";
@@ -73,6 +76,8 @@ export interface Explanation {
   readonly message: string | undefined;
   /** The scheduler's result for each node, in the scheduler's node order. */
   readonly nodes: readonly NodeAnswer[];
+  /** Why no node accepts the pod, and the general remedy. */
+  readonly limitingFactor?: Omit<BindingConstraint, "pods"> | undefined;
   /** The blocking constraints with their amounts, each as one sentence without a full stop. */
   readonly causes: readonly string[];
   /** Alternatives, each of which makes the pod schedulable. */
@@ -161,13 +166,18 @@ export class Explainer {
       const nodes = all.filter(({ node }) => options.node === undefined || node === options.node);
       const ofGang = fits && gate === undefined ? explainGang(this.#cluster, pod, all) : undefined;
       if (ofGang !== undefined) return { ...head, ...ofGang, nodes, suggestions: [] };
+      const reasons =
+        decision?.kind === "unschedulable"
+          ? withObstacles(pendingReasonsOf(decision), sandbox.cluster, sandbox.info, sandbox.pod.spec)
+          : undefined;
       return {
         ...head,
         verdict: verdictOf(sandbox, all, decision),
         message:
           gate?.reasons.join(", ") ?? (decision?.kind === "unschedulable" ? decision.message : undefined),
         nodes,
-        causes: fits ? [] : causesOf(sandbox, all),
+        limitingFactor: reasons && constraintOf(reasons),
+        causes: fits ? [] : causesOf(sandbox, all, reasons && bindingOf(reasons)),
         suggestions:
           options.suggestions === false ? [] : evaluateForGroup(sandbox, pods, suggest(sandbox, options)),
       };

@@ -21,7 +21,7 @@ export function explanationText(explanation: Explanation, width: number): string
     headText(explanation),
     ...nodesText(explanation.nodes, width),
     ...needsText(explanation.nodes),
-    ...causesText(explanation.causes),
+    ...causesText(explanation),
     ...suggestionsText(explanation.suggestions),
   ].join("\n");
 }
@@ -193,8 +193,10 @@ function amountOf(shortages: readonly NodeShortage[], resource: string): bigint 
   return parseQuantity(shortages.find((shortage) => shortage.resource === resource)?.by ?? "0") ?? 0n;
 }
 
-function causesText(causes: readonly string[]): string[] {
-  return causes.length === 0 ? [] : ["", ...causes.map((cause) => `  ${cause}`)];
+function causesText({ limitingFactor, causes }: Explanation): string[] {
+  const lines =
+    limitingFactor === undefined ? causes : [`Limiting factor: ${limitingFactor.text}.`, ...causes];
+  return lines.length === 0 ? [] : ["", ...lines.map((line) => `  ${line}`)];
 }
 
 /** Lists the suggestions that help all pods of the explanation, and then those that help only some. */

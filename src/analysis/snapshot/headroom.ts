@@ -9,6 +9,7 @@ import type { Pod } from "../../kube/api/pods.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
+import { withObstacles } from "../../policies/framework/obstacles.js";
 import { movedPod } from "./changes.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
 import { recreated } from "./displacement.js";
@@ -62,7 +63,7 @@ export function headroomFor(cluster: PlacementCluster, pod: Pod, limit = HEADROO
         limited: false,
         nodes: inOrder(copy, nodes),
         message: decision.message,
-        reasons: pendingReasonsOf(decision),
+        reasons: withObstacles(pendingReasonsOf(decision), copy, info, spec),
       };
     }
     const node = copy.cache.node(decision.node).name;

@@ -3,10 +3,12 @@
  * filter rejection after another until the node is feasible. It also tries adding a node, moving running pods
  * and raising the pod's priority. Each suggestion is verified on a copy of the cluster.
  */
+
 import type { Labels } from "../../kube/api/metadata.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
+import { placeOf } from "../../kube/read/snapshot.js";
 import type { Rejection } from "../../policies/framework/decision.js";
+import { obstaclesByNode } from "../../policies/framework/obstacles.js";
 import { type Change, isPodChange } from "./changes.js";
 import { podKey } from "./cluster.js";
 import type { Fix, Side } from "./fix.js";
@@ -161,9 +163,20 @@ class Search {
     const { node, candidates = CANDIDATES } = this.#options;
     if (node !== undefined) return [node];
     const perRefusal = new Map<string, number>();
+    const { cluster, info, pod } = this.#sandbox;
+    const obstacles = obstaclesByNode(cluster, info, pod.spec);
     return [...refused]
-      .map(([name, rejection]) => ({ name, rejection, ...this.#distance(name) }))
-      .sort((a, b) => a.obstacles - b.obstacles || a.lack - b.lack)
+      .map(([name, rejection]) => ({
+        name,
+        rejection,
+        reasons: obstacles.get(name)?.reasons.length ?? 0,
+        // The sum of the missing fractions of the pod's requests.
+        lack: shortagesOf(cluster, info, cluster.nodeId(name)).reduce(
+          (sum, { by, requested }) => sum + by / requested,
+          0,
+        ),
+      }))
+      .sort((a, b) => a.reasons - b.reasons || a.lack - b.lack)
       .filter(({ rejection }) => {
         const key = `${rejection?.plugin}: ${rejection?.reasons.join()}`;
         const count = perRefusal.get(key) ?? 0;
@@ -172,30 +185,6 @@ class Search {
       })
       .slice(0, candidates)
       .map(({ name }) => name);
-  }
-
-  /**
-   * Estimates how far a node is from being feasible for the pod. `obstacles` counts the failed checks, and
-   * `lack` sums the missing fractions of the pod's requests. Pod affinity and spread constraints are ignored.
-   */
-  #distance(name: string): { readonly obstacles: number; readonly lack: number } {
-    const { cluster, info } = this.#sandbox;
-    const { cache } = cluster;
-    const id = cluster.nodeId(name);
-    const facts = cache.node(id);
-    const { tolerations, nodeAffinity, hostPorts } = info.shape;
-    let obstacles = facts.taints.filter(
-      (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint),
-    ).length;
-    if (facts.unschedulable) obstacles++;
-    if (nodeAffinity !== undefined && !nodeAffinity(facts)) obstacles++;
-    if (hostPorts.length > 0 && cache.portsConflict(id, hostPorts)) obstacles++;
-    let lack = 0;
-    for (const { by, requested } of shortagesOf(cluster, info, id)) {
-      obstacles++;
-      lack += by / requested;
-    }
-    return { obstacles, lack };
   }
 
   /**
@@ -249,7 +238,7 @@ class Search {
     let added = 0;
     for (const like of candidates) {
       if (added >= NEW_NODES || this.#isBudgetSpent()) return;
-      if (this.#addNodeLike(gates, like, ungatedMark)) added++;
+      if (!isInLostZone(this.#sandbox, like) && this.#addNodeLike(gates, like, ungatedMark)) added++;
     }
   }
 
@@ -342,6 +331,13 @@ class Search {
 function isAlive({ cluster }: Sandbox, name: string): boolean {
   const node = cluster.node(name);
   return node !== undefined && !isNodeDown(node);
+}
+
+/** Whether all nodes of the node's zone are down, so that a new node would not start there either. */
+function isInLostZone({ cluster }: Sandbox, name: string): boolean {
+  const like = cluster.node(name);
+  const zone = like && placeOf(like).zone;
+  return cluster.nodes.every((node) => isNodeDown(node) || placeOf(node).zone !== zone);
 }
 
 /**

@@ -6,7 +6,7 @@ export interface PendingReasons {
   readonly filters: readonly ReasonCount[];
   /** Why the nodes still reject the pod in preemption's dry run. Empty if there was no dry run. */
   readonly preemption: readonly ReasonCount[];
-  /** What all filters together say, and not only the first that rejects a node. Only a simulation finds this out. */
+  /** What all filters together say, and not only the first that rejects a node. A message does not say this. */
   readonly obstacles?: readonly Obstacle[];
 }
 
@@ -16,7 +16,11 @@ export interface Obstacle {
   readonly reasons: readonly SchedulerReason[];
   /** The fields behind a reason with the code `nodeSelector`. */
   readonly rules: readonly ("nodeSelector" | "nodeAffinity")[];
-  /** Set if a required spread constraint of the pod has `nodeTaintsPolicy: Ignore`. */
+  /** Set if one of `rules` selects by zone, region, rack or node name, so that no node elsewhere can match it. */
+  readonly isPinned?: true;
+  /** Set if the pod requests more than these nodes have allocatable. */
+  readonly isTooLarge?: true;
+  /** Set if a required spread constraint has `nodeTaintsPolicy: Ignore`, and some node has a taint that matters. */
   readonly countsTaintedNodes?: true;
 }
 

@@ -3,7 +3,7 @@
 import { type MultiPoolPlan, type MultiPoolReport, workersIn } from "../../analysis/capacity/multi-pool.js";
 import type { Trial } from "../../analysis/capacity/plan.js";
 import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
-import { constraintsOf } from "../../analysis/diagnosis/binding.js";
+import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
 import { costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";

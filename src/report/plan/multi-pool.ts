@@ -7,7 +7,7 @@ import type { PlanPool } from "../../analysis/capacity/pools.js";
 import type { SearchResult } from "../../analysis/capacity/search/search.js";
 import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
-import { constraintsOf } from "../../analysis/diagnosis/binding.js";
+import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";

@@ -155,7 +155,9 @@ function limitNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): Note[] {
   return [
     ...missed.map(({ verdict }) => `With ${nodes}, ${missedText(verdict)}.`),
     ...(binding === undefined ? [] : [`Limiting factor with ${nodes}: ${binding.text}.`]),
-    ...(binding?.moreNodesHelp === false ? ["Adding nodes to this pool does not help."] : []),
+    ...(binding?.moreNodesHelp === false && plan.report.enough === null
+      ? ["Adding nodes to this pool does not help."]
+      : []),
   ].map((text) => ({ text, health: "down" }));
 }
 

@@ -2,7 +2,7 @@
 
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
-import { constraintsOf } from "../../analysis/diagnosis/binding.js";
+import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
 

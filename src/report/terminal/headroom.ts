@@ -1,6 +1,6 @@
 /** The output of `schedule --fit`: how many more pods fit, and on which nodes. */
 
-import { constraintsOf } from "../../analysis/diagnosis/binding.js";
+import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import type { Headroom } from "../../analysis/snapshot/headroom.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { counted, listLines } from "../../base/text-table.js";

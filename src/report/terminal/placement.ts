@@ -23,7 +23,7 @@ export function placementText(report: PlacementReport, width = 80): string {
   const blocks = admittedBlocks(queued);
   if (placed.length > 0) blocks.push(placedLines(placed));
   if (placed.length > ROWS_TO_COUNT) blocks.push(countLines(placed));
-  if (unplaced.length > 0) blocks.push(unplacedLines(unplaced, report.causes));
+  if (unplaced.length > 0) blocks.push(unplacedLines(unplaced));
   blocks.push(...waitingBlocks(queued));
   if (report.held.size > 0) blocks.push(heldLines(report.held));
   if (report.stranded.size > 0) blocks.push(strandedLines(report));
@@ -68,25 +68,21 @@ function countLines(rows: readonly PlacementRow[]): string[] {
   return listLines([["NODE", "PLACED"], ...ordered.map(([node, count]) => [node, String(count)])]);
 }
 
-/** Groups the unplaced pods by the scheduler's message. */
-function unplacedLines(
-  rows: readonly PlacementRow[],
-  causes: ReadonlyMap<string, readonly string[]>,
-): string[] {
-  const byMessage = new Map<string, PlacementRow[]>();
-  for (const row of rows) {
-    const group = byMessage.get(row.message ?? "");
-    if (group === undefined) byMessage.set(row.message ?? "", [row]);
-    else group.push(row);
-  }
-  return [...byMessage].flatMap(([message, group], index) => [
-    ...(index === 0 ? [] : [""]),
-    `${STATUS[group[0]?.outcome ?? "pending"]}: ${message}`,
-    ...(causes.get(message) ?? []).map((cause) => `  Limiting factor: ${cause}.`),
-    ...group.map(
-      ({ namespace, name, from }) => `  ${namespace}/${name}${from === undefined ? "" : ` (from ${from})`}`,
-    ),
-  ]);
+/** Groups the unplaced pods by the scheduler's message and by their causes, which one message can hide. */
+function unplacedLines(rows: readonly PlacementRow[]): string[] {
+  const groups = groupedBy(rows, ({ message, causes = [] }) => [message, ...causes].join("\n"));
+  return [...groups.values()].flatMap((group, index) => {
+    const { outcome = "pending", message = "", causes: [limit, ...details] = [] } = group[0] ?? {};
+    return [
+      ...(index === 0 ? [] : [""]),
+      `${STATUS[outcome]}: ${message}`,
+      ...(limit === undefined ? [] : [`  Limiting factor: ${limit}.`]),
+      ...details.map((detail) => `    ${detail}`),
+      ...group.map(
+        ({ namespace, name, from }) => `  ${namespace}/${name}${from === undefined ? "" : ` (from ${from})`}`,
+      ),
+    ];
+  });
 }
 
 const STATUS: Readonly<Record<PlacementRow["outcome"], string>> = {

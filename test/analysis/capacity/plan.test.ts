@@ -9,7 +9,7 @@ import { PlanCluster } from "../../../src/analysis/capacity/plan-cluster.js";
 import { priceOfReplica } from "../../../src/analysis/capacity/replicas.js";
 import { cheapest } from "../../../src/analysis/capacity/search/search.js";
 import type { Survival } from "../../../src/analysis/capacity/survivals.js";
-import { constraintsOf } from "../../../src/analysis/diagnosis/binding.js";
+import { constraintsOf } from "../../../src/analysis/diagnosis/constraints.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";

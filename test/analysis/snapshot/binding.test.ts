@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { bindingConstraints } from "../../../src/analysis/diagnosis/binding.js";
+import { bindingConstraints } from "../../../src/analysis/diagnosis/constraints.js";
 import { parseReasons } from "../../../src/base/metrics/reasons-from-messages.js";
 
 const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";

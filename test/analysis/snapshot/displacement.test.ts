@@ -10,10 +10,10 @@ import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import { TAINT_UNREACHABLE } from "../../../src/kube/api/well-known.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
-import { compiledOf } from "../../cluster/scenarios.js";
 import { application } from "../check/fixes/applications.js";
 import { assessed } from "../check/harness.js";
 import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";
+import { twoZones } from "./two-zones.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 const BRIEFLY =
@@ -21,26 +21,6 @@ const BRIEFLY =
 const FOREVER = "{ operator: Exists, effect: NoExecute }";
 const SCRATCH = `volumes: [{ name: scratch, ephemeral: { volumeClaimTemplate: { spec: { storageClassName: disk, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } } } }]`;
 const DISK = `{ apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: { name: disk }, provisioner: disk.csi.example.com, volumeBindingMode: WaitForFirstConsumer }`;
-
-/** Two zones with one node each, and a workload with two replicas. The zone a fails. */
-function twoZones(kind: string, podSpec: string, ...others: string[]) {
-  const zone = (name: string) =>
-    `{ name: ${name}, nodePools: [{ name: p, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }`;
-  const template = `{ metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: i, resources: { requests: { cpu: "1" } } }], ${podSpec} } }`;
-  const workload = `{ apiVersion: apps/v1, kind: ${kind}, metadata: { name: web }, spec: { replicas: 2, selector: { matchLabels: { app: web } }, template: ${template} } }`;
-  return compiledOf(`
-apiVersion: seatrial.dev/v1alpha1
-kind: Scenario
-metadata: { name: displacement }
-spec:
-  warmUp: 1m
-  horizon: 10m
-  controlPlane: { managed: true }
-  topology: { sites: [{ name: s, centres: [${zone("a")}, ${zone("b")}] }] }
-  workload: { objects: [${[workload, ...others].join(", ")}] }
-  failures: [{ at: 2m, kind: power, scope: { centre: a } }]
-`);
-}
 
 function planOf(model: Model): PlanCluster {
   return new PlanCluster(model, { profiles: [defaultProfile()], survive: ["anyNode"] });

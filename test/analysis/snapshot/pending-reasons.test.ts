@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bindingConstraints, constraintsOf } from "../../../src/analysis/diagnosis/binding.js";
+import { bindingConstraints, constraintsOf } from "../../../src/analysis/diagnosis/constraints.js";
 import { present } from "../../../src/base/assert.js";
 import { lacksCapacity } from "../../../src/base/metrics/pending-reasons.js";
 import { simulate } from "../../../src/cluster/simulate.js";

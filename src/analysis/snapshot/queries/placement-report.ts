@@ -1,8 +1,10 @@
 /** Reports where each pod is scheduled after what-if changes to a snapshot, such as a drain or a lost zone. */
 
 import { parseNamespacedName } from "../../../base/metrics/subject.js";
+import { groupedBy } from "../../../base/units/lists.js";
 import { placeOf } from "../../../kube/read/snapshot.js";
-import { constraintsOf } from "../../diagnosis/binding.js";
+import { withObstacles } from "../../../policies/framework/obstacles.js";
+import { constraintOf } from "../../diagnosis/constraints.js";
 import type { PlacementCluster } from "../cluster.js";
 import type { DisplacedPods } from "../displacement.js";
 import { Explainer } from "../explain.js";
@@ -26,13 +28,15 @@ export interface PlacementRow {
   /** The pods that were preempted so that this pod could be scheduled. */
   readonly evicted: readonly string[];
   readonly message: string | undefined;
+  /** For a Pending pod: its diagnosis with the remedy, and then the amounts and names behind it. */
+  readonly causes?: readonly string[] | undefined;
 }
 
 export interface PlacementReport extends Omit<DisplacedPods, "moved"> {
   readonly kubernetesVersion: string;
   readonly rows: readonly PlacementRow[];
   readonly evicted: ReadonlyMap<string, string>;
-  /** Explanations of the constraints that keep pods Pending, keyed by the scheduler's failure message. */
+  /** The causes of the first Pending pod with each of the scheduler's failure messages. */
   readonly causes: ReadonlyMap<string, readonly string[]>;
   /** What Kueue decided. A Job that waits for admission has no pods among the rows. */
   readonly queued?: readonly QueuedWorkload[];
@@ -42,23 +46,39 @@ export interface PlacementReport extends Omit<DisplacedPods, "moved"> {
   readonly autoscaler?: DryRun | undefined;
 }
 
-/** At most this many distinct messages are explained, because each explanation evaluates every node. */
-const CAUSES_MAX = 8;
+/** Only this many kinds of pod get the amounts and names behind their diagnosis, which need a copy of the cluster. */
+const DETAILED_MAX = 8;
 
-export function causesByMessage(
+/** Returns the causes of each Pending pod. Pods of one shape share them, unless they have volumes. */
+function causesByPod(
   cluster: PlacementCluster,
-  result: ScheduledChanges,
+  { placements }: ScheduledChanges,
 ): Map<string, readonly string[]> {
   const explainer = new Explainer(cluster);
+  const known = new Map<string | number, readonly string[]>();
   const causes = new Map<string, readonly string[]>();
-  for (const { pod, outcome } of result.placements) {
-    if (outcome.kind !== "pending" || causes.has(outcome.message)) continue;
-    if (causes.size >= CAUSES_MAX) break;
-    const found = explainer.explain(pod, { suggestions: false }).causes;
-    const [binding] = constraintsOf([outcome]);
-    causes.set(outcome.message, found.length > 0 || binding === undefined ? found : [binding.text]);
+  for (const { pod, outcome } of placements) {
+    if (outcome.kind !== "pending") continue;
+    const { info, object } = cluster.pod(pod);
+    const key = info.shape.volumes.length === 0 ? info.shape.id : pod;
+    let own = known.get(key);
+    if (own === undefined) {
+      const constraint = constraintOf(withObstacles(outcome.reasons, cluster, info, object.spec));
+      const details = known.size < DETAILED_MAX ? explainer.explain(pod, { suggestions: false }).causes : [];
+      own = constraint === undefined ? [] : [constraint.text, ...details];
+    }
+    known.set(key, own);
+    causes.set(pod, own);
   }
   return causes;
+}
+
+export function causesByMessage(rows: readonly PlacementRow[]): Map<string, readonly string[]> {
+  const groups = groupedBy(
+    rows.filter(({ causes }) => causes !== undefined),
+    ({ message = "" }) => message,
+  );
+  return new Map(Array.from(groups, ([message, [first]]) => [message, first?.causes ?? []]));
 }
 
 export function placementRows(
@@ -67,6 +87,7 @@ export function placementRows(
   { added }: ChangedSnapshot,
 ): PlacementRow[] {
   const { moved } = result;
+  const causes = causesByPod(cluster, result);
   return result.placements.map(({ pod, priority, outcome }) => {
     const { namespace, name } = parseNamespacedName(pod);
     const node = outcome.kind === "placed" ? outcome.node : undefined;
@@ -88,6 +109,7 @@ export function placementRows(
       outcome: outcome.kind,
       evicted: outcome.kind === "placed" ? outcome.evicted : [],
       message: outcome.kind === "placed" ? undefined : outcome.message,
+      causes: causes.get(pod),
     };
   });
 }

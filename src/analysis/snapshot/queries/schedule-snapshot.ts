@@ -35,16 +35,17 @@ export interface ScheduledSnapshot {
 
 export function scheduleSnapshot(query: ScheduleQuery, warn: Warn): ScheduledSnapshot {
   const { opened, settings, changed, cluster, result } = schedule(query, hasChanges(query), warn);
+  const rows = placementRows(cluster, result, changed);
   const report: PlacementReport = {
     kubernetesVersion: opened.kubernetesVersion,
-    rows: placementRows(cluster, result, changed),
+    rows,
     evicted: result.evicted,
     lost: result.lost,
     held: result.held,
     stranded: changed.stranded,
     strandedBy: changed.strandedBy,
     ...(changed.queued.length > 0 && { queued: changed.queued }),
-    causes: causesByMessage(cluster, result),
+    causes: causesByMessage(rows),
     before: utilisationOf(PlacementCluster.of(opened.snapshot.objects, settings)),
     after: utilisationOf(cluster),
     autoscaler: autoscalerDryRun(opened, cluster, changed, query),

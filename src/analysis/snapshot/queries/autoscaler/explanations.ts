@@ -3,7 +3,7 @@ import { AUTOSCALER_NAMES } from "../../../../cluster/autoscaling/rules/verdicts
 import type { Explanation } from "../../explain.js";
 import type { DryRun } from "./types.js";
 
-/** If the autoscaler launches nodes for all of the pods, nothing needs fixing, so the suggestions are dropped. */
+/** If the autoscaler launches nodes for all of the pods, nothing needs fixing, so all advice is dropped. */
 export function withLaunches(
   explanations: readonly Explanation[],
   run: DryRun | undefined,
@@ -18,6 +18,7 @@ export function withLaunches(
     return {
       ...explanation,
       verdict: { kind: "untilNewNode", autoscaler: AUTOSCALER_NAMES[run.by] },
+      limitingFactor: undefined,
       suggestions: [],
     };
   });

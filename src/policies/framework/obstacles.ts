@@ -1,0 +1,115 @@
+/**
+ * Finds everything that keeps a Pending pod from each node.
+ *
+ * kube-scheduler stops at the first filter that rejects a node, so its message cannot tell which change would help: a
+ * node that lacks CPU may also violate a spread constraint. Here every filter runs on every node. The result is only
+ * reported, and has no influence on scheduling.
+ */
+import {
+  type Obstacle,
+  type PendingReasons,
+  type ReasonCode,
+  type SchedulerReason,
+  untoleratedTaintReason,
+} from "../../base/metrics/pending-reasons.js";
+import type { PodSpec } from "../../kube/api/pods.js";
+import { isTolerated } from "../../kube/api/tolerations.js";
+import type { SchedulerCache } from "./cache.js";
+import { codedReasons, type Rejection } from "./decision.js";
+import type { SchedulingFramework } from "./framework.js";
+import { compileRequiredNodeAffinity } from "./node-selector.js";
+import type { PodInfo } from "./pod-info.js";
+import type { NodeInfo } from "./view.js";
+
+/** The scheduler's view in a simulation, or the cluster of a snapshot. */
+interface Cluster {
+  readonly cache: SchedulerCache;
+  framework(pod: PodInfo): SchedulingFramework | undefined;
+}
+
+/** Adds nothing if PreFilter rejects the pod, or if a node accepts it that is reserved for a nominated pod. */
+export function withObstacles(
+  reasons: PendingReasons,
+  cluster: Cluster,
+  pod: PodInfo,
+  spec: PodSpec,
+): PendingReasons {
+  const all = [...obstaclesByNode(cluster, pod, spec).values()];
+  if (all.length === 0 || all.some((one) => one.reasons.length === 0)) return reasons;
+  const countsTaintedNodes =
+    spec.topologySpreadConstraints.some(
+      ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
+        whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
+    ) && all.some((one) => one.reasons.some(({ code }) => TAINT_CODES.includes(code)));
+  const found = new Map<string, Obstacle>();
+  for (const one of all) {
+    const key = [...one.reasons.map(({ reason }) => reason), ...one.rules, one.isTooLarge].join("\n");
+    const nodes = 1 + (found.get(key)?.nodes ?? 0);
+    found.set(key, { ...one, nodes, ...(countsTaintedNodes && { countsTaintedNodes }) });
+  }
+  return { ...reasons, obstacles: [...found.values()] };
+}
+
+const TAINT_CODES: readonly ReasonCode[] = ["taint", "nodeDown", "cordon"];
+
+/** The keys are node names. A node that accepts the pod has no reasons. The map is empty if PreFilter rejects the pod. */
+export function obstaclesByNode(cluster: Cluster, pod: PodInfo, spec: PodSpec): Map<string, Obstacle> {
+  const { cache } = cluster;
+  const selectors = selectorsOf(spec);
+  const found = new Map<string, Obstacle>();
+  for (const [id, rejections] of cluster.framework(pod)?.allRejections(pod) ?? []) {
+    const node = cache.node(id);
+    const reasons = reasonsOf(rejections, node, spec);
+    const unmet = selectors.filter(({ matches }) => matches?.(node) === false);
+    const isTooLarge = pod.shape.requests.some(
+      ({ resource, amount }) =>
+        amount > cache.allocatable(id, resource) &&
+        reasons.some((one) => one.code === "resource" && one.resource === cache.resources.nameOf(resource)),
+    );
+    found.set(node.name, {
+      nodes: 1,
+      reasons,
+      rules: unmet.map(({ rule }) => rule),
+      ...(unmet.some(({ keys }) => keys.some(isLocationKey)) && { isPinned: true }),
+      ...(isTooLarge && { isTooLarge }),
+    });
+  }
+  return found;
+}
+
+/** The plugin NodeAffinity checks both fields together, and does not say which of them failed. */
+function selectorsOf({ nodeSelector, affinity }: PodSpec) {
+  const terms = affinity?.nodeAffinity?.required ?? [];
+  return [
+    {
+      rule: "nodeSelector",
+      matches: compileRequiredNodeAffinity(nodeSelector, undefined),
+      keys: Object.keys(nodeSelector),
+    },
+    {
+      rule: "nodeAffinity",
+      matches: compileRequiredNodeAffinity({}, affinity?.nodeAffinity),
+      keys: terms.flatMap((term) => [...term.matchExpressions, ...term.matchFields].map(({ key }) => key)),
+    },
+  ] as const;
+}
+
+/** Covers the well-known labels, their former names, those of CSI drivers, and the field `metadata.name`. */
+function isLocationKey(key: string): boolean {
+  return /(^|\/)(zone|region|rack|hostname)$|^metadata\.name$/.test(key);
+}
+
+/** The plugin TaintToleration names only the first taint, and since Kubernetes 1.34.3 none. */
+function reasonsOf(
+  rejections: readonly Rejection[],
+  { taints }: NodeInfo,
+  { tolerations }: PodSpec,
+): SchedulerReason[] {
+  return rejections.flatMap((rejection) =>
+    rejection.plugin === "TaintToleration"
+      ? taints
+          .filter((taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint))
+          .map(({ key, value }) => untoleratedTaintReason(key, value))
+      : codedReasons(rejection),
+  );
+}
