@@ -44,7 +44,7 @@ export type FailureTrait =
   | "pausesProcesses"
   /** Messages between running components are held up until the repair. */
   | "partitionsNetwork"
-  /** On a centre or site, only the network is affected, so no pod and no leader is lost. */
+  /** Packets are delayed or lost. On a centre or site, only the network is affected, so no pod and no leader is lost. */
   | "degradesNetwork"
   | "slowsDisks"
   | "skewsClocks"

@@ -4,6 +4,7 @@
  * the path, by how many requests each would fail on its own. If only their sum is too slow, the slowest is blamed.
  * An instance caches its answers, so it is valid for one load step.
  */
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
 import { Blame } from "../requests/blame.js";
@@ -153,7 +154,9 @@ export class TimeoutDiagnosis {
   }
 
   #ofLink({ isLossy }: Hop, { workload: object }: PodRecord): Cause {
-    const failure = this.#parts.requests.losses.failures.find(({ kind }) => kind === "slow")?.name;
+    const failure = this.#parts.requests.losses.failures.find(({ kind }) =>
+      hasTrait(kind, "degradesNetwork"),
+    )?.name;
     return { kind: isLossy ? "packetLoss" : "slowNetwork", object, effect: "direct", failure };
   }
 

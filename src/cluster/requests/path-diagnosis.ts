@@ -3,6 +3,7 @@
  * (request-outcomes.ts) decides which requests fail, and this file names the cause of each. An instance caches its
  * answers, so it is valid for one instant.
  */
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
 import type { EntryLoss } from "../entry-points/entry-point-chain.js";
@@ -171,7 +172,7 @@ export class PathDiagnosis {
   #addServed(blame: Blame, entry: number, { pod, centre }: Endpoint, weight: number): void {
     const loss = this.#outcomes.routes.loss(entry, centre);
     if (loss > 0) {
-      const failure = this.#losses.failures.active(({ kind }) => kind === "slow")?.name;
+      const failure = this.#losses.failures.active(({ kind }) => hasTrait(kind, "degradesNetwork"))?.name;
       blame.add({ kind: "packetLoss", object: pod.workload, effect: "direct", failure }, weight * loss);
     }
     const failing = 1 - this.#outcomes.callSuccessRate(pod, centre);
