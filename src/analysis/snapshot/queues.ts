@@ -48,6 +48,8 @@ export function admitWorkloads(objects: readonly KubernetesObject[]): QueueOutco
     if (running.has(workload)) continue;
     const { namespace, name, queueName, queue, demand, admission } = workload;
     const by = preemptors.get(workload);
+    const { message, causes } =
+      admission === undefined ? whyWaiting(kueue, workload) : { message: "", causes: [] };
     workloads.push({
       kind: owner.kind === "Job" ? "Job" : "Workload",
       namespace,
@@ -58,7 +60,8 @@ export function admitWorkloads(objects: readonly KubernetesObject[]): QueueOutco
       outcome: admission === undefined ? "waiting" : "admitted",
       flavors: [...new Set(admission?.podSets.flatMap(({ flavors }) => Object.values(flavors)))],
       preemptedBy: by && `${by.namespace}/${by.name}`,
-      ...(admission === undefined ? whyWaiting(kueue, workload) : { message: "", causes: [] }),
+      message,
+      causes,
     });
     if (owner.kind !== "Job") continue;
     const assignment = admission?.podSets[0];

@@ -106,13 +106,8 @@ export class QueueResults {
     return [...alike.values()].flatMap((workloads) => {
       const [first] = workloads;
       if (first === undefined) return [];
-      const { message } = whyWaiting(this.#kueue, first);
-      const mayFit = message.includes("insufficient unused quota") && !message.includes("maximum capacity");
-      const isBlocked =
-        /^(Local|Cluster)Queue |^workload namespace|^couldn't/.test(message) ||
-        first.queue === undefined ||
-        first.demand.refusal !== undefined;
-      return mayFit || !isBlocked ? [] : [`Kueue has not admitted ${namesOf(workloads)}: ${message}`];
+      const { message, isBlocked } = whyWaiting(this.#kueue, first);
+      return isBlocked ? [`Kueue has not admitted ${namesOf(workloads)}: ${message}`] : [];
     });
   }
 

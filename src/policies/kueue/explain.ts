@@ -12,11 +12,15 @@ export interface WaitReason {
   readonly causes: readonly string[];
 }
 
-/** Kueue's condition may be missing or stale, so the Workload is tried afresh. This changes nothing. */
-export function whyWaiting(kueue: Kueue, workload: Workload): WaitReason {
+/**
+ * Kueue's condition may be missing or stale, so the Workload is tried afresh. This changes nothing. `isBlocked` tells
+ * that no release of quota could help.
+ */
+export function whyWaiting(kueue: Kueue, workload: Workload): WaitReason & { readonly isBlocked: boolean } {
   const { queue, condition, namespace } = workload;
   if (queue === undefined || condition?.reason === "Inadmissible") {
-    return { message: condition?.message ?? "", causes: queue === undefined ? [] : inactivity(kueue, queue) };
+    const causes = queue === undefined ? [] : inactivity(kueue, queue);
+    return { message: condition?.message ?? "", causes, isBlocked: true };
   }
   const name = `ClusterQueue ${queue.node.name}`;
   if (!kueue.selects(queue, namespace)) {
@@ -24,11 +28,18 @@ export function whyWaiting(kueue: Kueue, workload: Workload): WaitReason {
       queue.spec.namespaceSelector === undefined
         ? `${name} has no namespaceSelector, so it selects no namespace; {} selects all`
         : `The namespaceSelector of ${name} does not select the namespace ${namespace}`;
-    return { message: "workload namespace doesn't match ClusterQueue selector", causes: [cause] };
+    return {
+      message: "workload namespace doesn't match ClusterQueue selector",
+      causes: [cause],
+      isBlocked: true,
+    };
   }
-  const { message } = nominate({ queue, workload: { ...workload, scan: undefined } }, kueue.state).assignment;
+  const { message, shortages } = nominate(
+    { queue, workload: { ...workload, scan: undefined } },
+    kueue.state,
+  ).assignment;
   const causes = kueue.state.pairs.all
-    .filter(({ flavor, resource }) => message.includes(` for ${resource} in flavor ${flavor},`))
+    .filter(({ id }) => shortages.some(({ pair }) => pair === id))
     .flatMap((pair) => shortage(kueue, queue, pair));
   const head = kueue.headOf(queue);
   if (head !== undefined && head !== workload) {
@@ -39,6 +50,7 @@ export function whyWaiting(kueue: Kueue, workload: Workload): WaitReason {
   return {
     message: message || (condition?.message ?? "the quota is free, but another Workload goes first"),
     causes,
+    isBlocked: message !== "" && (shortages.length === 0 || shortages.some((one) => one.exceedsCapacity)),
   };
 }
 

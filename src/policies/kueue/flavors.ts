@@ -24,8 +24,22 @@ export interface Assignment {
   readonly borrowingLevel: number;
   /** Kueue's explanation of what does not fit. */
   readonly message: string;
+  /** The quotas that the message names. */
+  readonly shortages: readonly Shortage[];
   /** Set if a scan stopped before the last flavor. */
   readonly nextScan: ScanPositions | undefined;
+}
+
+export interface Shortage {
+  readonly pair: number;
+  /** Whether the request would not fit even if all quota were unused. */
+  readonly exceedsCapacity: boolean;
+}
+
+/** One reason why a flavor does not fit. */
+interface Note {
+  readonly text: string;
+  readonly shortage?: Shortage;
 }
 
 /** From worst to best. PREEMPT needs victims in the Workload's own queue, and RECLAIM only in others. */
@@ -46,7 +60,7 @@ interface Choice extends Rating {
 interface Scan {
   /** Empty if no flavor is possible. */
   readonly choices: readonly Choice[];
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** The flavor at which the next attempt starts. */
   readonly next: number;
 }
@@ -64,13 +78,16 @@ export function assignFlavors(head: Head, counts: readonly number[], state: Queu
   const podSets: PodSetAssignment[] = [];
   const chosen: Choice[] = [];
   const messages: string[] = [];
+  const shortages: Shortage[] = [];
   const positions: ReadonlyMap<string, number>[] = [];
   for (const [index, podSet] of head.workload.demand.podSets.entries()) {
     const count = counts[index] ?? podSet.count;
     const scans = assigner.scansOf(podSet, count, head.workload.scan?.next[index]);
-    const notes = scans.flatMap((scan) => scan.notes).sort();
+    const notes = scans.flatMap((scan) => scan.notes);
+    const texts = notes.map(({ text }) => text).sort();
+    shortages.push(...notes.flatMap(({ shortage }) => shortage ?? []));
     if (notes.length > 0)
-      messages.push(`couldn't assign flavors to pod set ${podSet.name}: ${notes.join(", ")}`);
+      messages.push(`couldn't assign flavors to pod set ${podSet.name}: ${texts.join(", ")}`);
     if (scans[0]?.choices.length === 0) break;
     const choices = scans.flatMap((scan) => scan.choices);
     for (const { pair, amount } of choices) usage.set(pair, (usage.get(pair) ?? 0) + amount);
@@ -87,6 +104,7 @@ export function assignFlavors(head: Head, counts: readonly number[], state: Queu
     contested,
     borrowingLevel: Math.max(0, ...chosen.map(({ level }) => level)),
     message: messages.join("; "),
+    shortages,
     nextScan: isUnfinished ? positions : undefined,
   };
 }
@@ -113,7 +131,9 @@ class Assigner {
       );
       if (group === undefined) {
         if (amount === 0 || resource === PODS) continue;
-        return [{ choices: [], notes: [`resource ${resource} unavailable in ClusterQueue`], next: 0 }];
+        return [
+          { choices: [], notes: [{ text: `resource ${resource} unavailable in ClusterQueue` }], next: 0 },
+        ];
       }
       if (scans.has(group)) continue;
       const covered = requests.filter(([name]) => group.coveredResources.includes(name));
@@ -126,7 +146,7 @@ class Assigner {
 
   #scan({ flavors }: ResourceGroup, start: number, pod: PodSpec, requests: Requests): Scan {
     const fungibility = this.#head.queue.spec.flavorFungibility;
-    const notes: string[] = [];
+    const notes: Note[] = [];
     let best: { rating: Rating; choices: Choice[] } = { rating: { grade: NO_FIT, level: 0 }, choices: [] };
     let next = 0;
     for (const [index, { name }] of flavors.entries()) {
@@ -134,7 +154,7 @@ class Assigner {
       const flavor = this.#state.flavors.get(name);
       const mismatch = flavor === undefined ? `flavor ${name} not found` : flavorMismatch(flavor, pod);
       if (mismatch !== undefined) {
-        notes.push(mismatch);
+        notes.push({ text: mismatch });
         continue;
       }
       const choices = requests.map(([resource, amount]) => this.#choice(name, resource, amount, notes));
@@ -150,7 +170,7 @@ class Assigner {
   }
 
   /** Grades one resource in one flavor, and adds the reason to `notes` if it does not fit (fitsResourceQuota). */
-  #choice(flavor: string, resource: string, amount: number, notes: string[]): Choice {
+  #choice(flavor: string, resource: string, amount: number, notes: Note[]): Choice {
     const { node, spec } = this.#head.queue;
     const pair = this.#state.pairs.idOf(flavor, resource);
     const quota = node.quota(pair);
@@ -166,15 +186,17 @@ class Assigner {
     });
     const text = (value: number): string => amountText(resource, value);
     if (total > quota.capacity) {
-      notes.push(
-        `insufficient quota for ${resource} in flavor ${flavor}, previously considered podsets requests (${text(taken)}) + current podset request (${text(amount)}) > maximum capacity (${text(quota.capacity)})`,
-      );
+      notes.push({
+        text: `insufficient quota for ${resource} in flavor ${flavor}, previously considered podsets requests (${text(taken)}) + current podset request (${text(amount)}) > maximum capacity (${text(quota.capacity)})`,
+        shortage: { pair, exceedsCapacity: true },
+      });
       return rated(NO_FIT);
     }
     if (total <= quota.available) return rated(FIT);
-    notes.push(
-      `insufficient unused quota for ${resource} in flavor ${flavor}, ${text(total - quota.available)} more needed`,
-    );
+    notes.push({
+      text: `insufficient unused quota for ${resource} in flavor ${flavor}, ${text(total - quota.available)} more needed`,
+      shortage: { pair, exceedsCapacity: false },
+    });
     const mayPreempt =
       total <= quota.nominal ||
       quota.lenderOf(total).parent !== undefined ||
