@@ -20,7 +20,8 @@ const quota = (hard: object) => ({
 function admitted(items: readonly object[]): { objects: readonly KubernetesObject[]; messages: string[] } {
   const problems = new Problems();
   const objects = admitObjects(objectsOf(items as never), { ...DEFAULT_ADMISSION, file: "f" }, problems);
-  return { objects: withinQuotas(objects, "f", problems), messages: problems.list().map(formatProblem) };
+  const warn = (message: string) => problems.add({ file: "f", path: "", message, severity: "warning" });
+  return { objects: withinQuotas(objects, warn), messages: problems.list().map(formatProblem) };
 }
 
 function requestsOf(objects: readonly KubernetesObject[]) {

@@ -5,6 +5,7 @@
  */
 
 import type { PriorityClass } from "../api/disruptions.js";
+import type { ResourceQuota } from "../api/namespaces.js";
 import type { KubernetesObject } from "../api/objects.js";
 import type { PodSpec } from "../api/pods.js";
 import { qosClassOf } from "../api/qos.js";
@@ -144,15 +145,14 @@ function enforcedLevels(objects: readonly KubernetesObject[]): Map<string, Secur
 }
 
 /**
- * Warns about each workload whose pods do not all fit in the ResourceQuotas, and drops the bare pods that do not
+ * Reports each workload whose pods do not all fit in the ResourceQuotas, and drops the bare pods that do not
  * fit. A workload keeps its replicas, because its controller retries until quota is free.
  * Earlier workloads in `objects` use the quota first. All pods are treated as new, so the usage in a quota's
  * status is ignored.
  */
 export function withinQuotas(
   objects: readonly KubernetesObject[],
-  file: string,
-  problems: Problems,
+  onRejected: (message: string, quota: ResourceQuota) => void,
 ): readonly KubernetesObject[] {
   const unused = objects.flatMap((object) =>
     object.kind === "ResourceQuota" ? [{ ...object, used: {} }] : [],
@@ -168,10 +168,10 @@ export function withinQuotas(
     // Skip objects without pods, and DaemonSets, whose number of pods is not known here. A DaemonSet's pods
     // are checked against the quota when they are created.
     if (spec === undefined || wanted === undefined) return [object];
-    const { pods, reason } = quotas.create(spec, namespace, wanted);
-    if (reason === undefined) return [object];
+    const { pods, reason, quota } = quotas.create(spec, namespace, wanted);
+    if (quota === undefined) return [object];
     const message = `${object.kind} ${namespace}/${name}: ${pods} of ${wanted} pods are created at first: ${reason}`;
-    problems.add({ file, path: "", message, severity: "warning" });
+    onRejected(message, quota);
     return isWorkload(object) ? [object] : [];
   });
 }

@@ -18,7 +18,7 @@ import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isol
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { NodeSelectorRequirement } from "../../kube/api/affinity.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import { withinQuotas } from "../../kube/rules/admission.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { LABEL_POOL, type Topology } from "../../topology/topology.js";
@@ -99,12 +99,10 @@ function warnOfRejectedPods(
   place: Place,
   problems: Problems,
 ): void {
-  const rejections = new Problems();
-  withinQuotas(objects, "", rejections);
-  for (const { message } of rejections.list()) {
-    const index = rules.findIndex(({ name }) => /quota: ([^:,]+)/.exec(message)?.[1] === `isolation-${name}`);
+  withinQuotas(objects, (message, { metadata }) => {
+    const index = rules.findIndex(({ name }) => metadata.name === `isolation-${name}`);
     if (index >= 0) addProblem(place, [index], { message, severity: "warning" }, problems);
-  }
+  });
 }
 
 /** Resolves the names in the rules, without enforcing them. */

@@ -147,7 +147,9 @@ export function compileObjects(
   }
   checkRunTimes(rest, context.place, problems);
   const admitted = admitObjects(rest, admissionOptions(context), problems);
-  return { objects: withinQuotas(admitted, context.file, problems), nodes, complete, ...collected };
+  const warn = (message: string): void =>
+    problems.add({ file: context.file, path: "", message, severity: "warning" });
+  return { objects: withinQuotas(admitted, warn), nodes, complete, ...collected };
 }
 
 /**
