@@ -43,6 +43,7 @@ describe("an axis", () => {
   it("has round ticks, which for times are whole minutes", () => {
     expect(axisOf(0, 400, "s", 4).ticks).toEqual([0, 120, 240, 360, 480]);
     expect(axisOf(0.9841, 0.9938, "share", 3).ticks).toEqual([0.98, 0.985, 0.99, 0.995]);
+    expect(axisOf(0, 6 * 86_400, "s", 4).ticks.map((tick) => tick / 86_400)).toEqual([0, 2, 4, 6]);
     expect(axisOf(0, 0, "pods", 1).ticks).toEqual([0, 1]);
   });
 

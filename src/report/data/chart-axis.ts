@@ -1,4 +1,4 @@
-/** Chooses the range and the ticks of a chart's value axis. */
+/** Chooses the range and the ticks of a chart's axis. */
 
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
 import { decimalExponent } from "../../base/units/decimal.js";
@@ -11,8 +11,9 @@ export interface Axis {
   readonly ticks: readonly number[];
 }
 
-/** The steps of a time axis from 10s on, in seconds. */
-const TIME_STEPS = [10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200, 86_400];
+const DAY_SECONDS = 86_400;
+/** The steps of a time axis from 10s to 12h, in seconds. Shorter steps are decimal, and so are longer ones in days. */
+const TIME_STEPS = [10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200];
 
 /** If the smallest value is below this fraction of the largest, an axis from 0 still shows their differences. */
 const FROM_ZERO_RATIO = 0.7;
@@ -46,7 +47,7 @@ export function estimatesAxis(
 /** Extends the range to round ticks, of which there are about `tickCount`. */
 export function axisOf(low: number, high: number, unit: string, tickCount: number): Axis {
   const span = high - low || 1;
-  const step = stepOf(span / Math.max(1, tickCount), unit);
+  const step = roundStep(span / Math.max(1, tickCount), unit);
   const first = Math.floor(low / step + 1e-9);
   const last = Math.max(first + 1, Math.ceil((low + span) / step - 1e-9));
   const ticks = Array.from({ length: last - first + 1 }, (_, index) =>
@@ -64,10 +65,16 @@ export function scaleOf(
   return (value) => from + ((Math.min(max, Math.max(min, value)) - min) / (max - min)) * (to - from);
 }
 
-function stepOf(least: number, unit: string): number {
-  const seconds = (timeUnitUs(unit) ?? 0) / SECOND;
-  const timeStep = least * seconds > 5 ? TIME_STEPS.find((step) => step >= least * seconds) : undefined;
-  if (timeStep !== undefined) return timeStep / seconds;
+/** Returns the smallest round distance between two ticks that is at least `least`. */
+export function roundStep(least: number, unit: string): number {
+  const unitSeconds = (timeUnitUs(unit) ?? 0) / SECOND;
+  const seconds = least * unitSeconds;
+  if (seconds <= 5) return decimalStep(least);
+  const step = TIME_STEPS.find((one) => one >= seconds) ?? decimalStep(seconds / DAY_SECONDS) * DAY_SECONDS;
+  return step / unitSeconds;
+}
+
+function decimalStep(least: number): number {
   const power = Number(`1e${decimalExponent(least)}`);
   return power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10);
 }

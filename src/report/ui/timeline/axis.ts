@@ -4,6 +4,7 @@ import { timeUnitUs } from "../../../base/metrics/metric-text.js";
 import { decimalExponent } from "../../../base/units/decimal.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
+import { roundStep } from "../../data/chart-axis.js";
 import type { TimeRange } from "../../data/timeline-types.js";
 
 /** Maps the visible range of time to the pixels from `left` to `right`. */
@@ -51,19 +52,13 @@ export function shifted({ from, to }: TimeRange, seconds: number): TimeRange {
   return { from: from + seconds, to: to + seconds };
 }
 
-const STEPS_SECONDS = [
-  0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800,
-  3600, 7200, 14_400, 21_600, 43_200, 86_400,
-];
-
-/** The shortest round duration that divides the range into at most `countMax` steps. */
-export function roundStep({ from, to }: TimeRange, countMax: number): number {
-  const least = (to - from) / Math.max(1, countMax);
-  return STEPS_SECONDS.find((step) => step >= least) ?? Math.ceil(least / 86_400) * 86_400;
+/** The shortest round duration that divides the range into at most `countMax` steps, and is at least 1 ms. */
+export function timeStep({ from, to }: TimeRange, countMax: number): number {
+  return roundStep(Math.max(0.001, (to - from) / Math.max(1, countMax)), "s");
 }
 
 export function timeTicks(range: TimeRange, countMax: number): number[] {
-  const step = roundStep(range, countMax);
+  const step = timeStep(range, countMax);
   const first = Math.ceil(range.from / step);
   return Array.from(
     { length: Math.floor(range.to / step) - first + 1 },

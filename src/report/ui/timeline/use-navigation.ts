@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Mark, TimeRange } from "../../data/timeline-types.js";
-import { clamp, contains, roundStep, shifted, within, zoomed } from "./axis.js";
+import { clamp, contains, shifted, timeStep, within, zoomed } from "./axis.js";
 import { type Player, usePlayer } from "./use-player.js";
 
 /** The page may control the time and the zoom. The timeline keeps whichever it does not. */
@@ -90,7 +90,7 @@ export function useNavigation(
         : (times.findLast((at) => at < now) ?? extent.from),
     );
   };
-  const step = roundStep(range, KEY_STEPS);
+  const step = timeStep(range, KEY_STEPS);
   const move = (steps: number): void => seek(Number(((Math.round(now / step) + steps) * step).toFixed(6)));
   const keys: Readonly<Record<string, (() => void) | undefined>> = {
     ArrowLeft: () => move(-1),
