@@ -4,11 +4,13 @@
  */
 
 import { parseSubject } from "../../base/metrics/subject.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import { taintOf } from "../../cluster/isolation/rules/fields.js";
 import { applyChanges, changesOf, type SpecChange } from "../../cluster/isolation/rules/manifests.js";
 import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
+import { componentYaml } from "../../kube/read/kustomize-component.js";
 import { apiVersionOf } from "../../kube/read/unmodelled.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -56,7 +58,7 @@ export class IsolationExport {
    * Returns the kustomization.yaml of a kustomize component that patches the manifests. If the argument is
    * given, the component also includes that file, which must hold the output of {@link resources}.
    */
-  component(resources?: string): string {
+  component(...resources: string[]): string {
     const patches = this.#manifests
       .filter(({ changes }) => changes.length > 0)
       .map(({ object, raw, changes }) => {
@@ -75,12 +77,7 @@ export class IsolationExport {
           patch: writeYaml(this.#withRackLabel(patchOperations(object, raw, changes))).trimEnd(),
         };
       });
-    const head = {
-      apiVersion: "kustomize.config.k8s.io/v1alpha1",
-      kind: "Component",
-      ...(resources === undefined ? {} : { resources: [resources] }),
-    };
-    return writeYaml(patches.length === 0 ? head : { ...head, patches });
+    return componentYaml(resources, patches);
   }
 
   /**
@@ -182,11 +179,10 @@ function patchOperations(
   changes: readonly SpecChange[],
 ): object[] {
   const path = specPath(object);
-  const spec = path.reduce<unknown>((value, step) => asJsonObject(value)[step], raw);
   return changes.flatMap(({ path: subPath, change }) => {
     const at = `/${[...path, ...subPath].join("/")}`;
     if ("value" in change) return [{ op: "add", path: at, value: change.value }];
-    if (!Array.isArray(asJsonObject(spec)[subPath[0] ?? ""]))
+    if (!Array.isArray(valueAt(raw, [...path, ...subPath.slice(0, 1)])))
       return [{ op: "add", path: at, value: change.append }];
     return change.append.map((value) => ({ op: "add", path: `${at}/-`, value }));
   });
@@ -198,12 +194,8 @@ function withSpec(
   change: (spec: JsonObject) => JsonObject,
 ): JsonObject {
   const within = (value: unknown, [step, ...rest]: readonly string[]): JsonObject => {
-    const plain = asJsonObject(value);
+    const plain = isMapping(value) ? value : {};
     return step === undefined ? change(plain) : { ...plain, [step]: within(plain[step], rest) };
   };
   return within(raw, specPath(object));
-}
-
-function asJsonObject(value: unknown): JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as JsonObject) : {};
 }

@@ -4,6 +4,8 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
+import { IsolationExport } from "../../../src/analysis/isolation/export-files.js";
+import { present } from "../../../src/base/assert.js";
 import type { IsolationRow } from "../../../src/base/metrics/isolation.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { DIMENSIONS, DOMAINS, TOPOLOGY_KEYS } from "../../../src/cluster/isolation/rules/dimensions.js";
@@ -140,6 +142,17 @@ describe("seatrial isolation export", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     return stdout;
   }
+
+  it("writes an empty list of patches if no rule changes a manifest, because kustomize rejects an empty file", () => {
+    const [scenario, objects] = randomIsolation(2, { ideal: true });
+    const { isolation } = compiledOf(scenario, { "objects.yaml": objects }).model;
+    const unchanged = new IsolationExport({
+      isolation: present(isolation, "the scenario has rules"),
+      objects: [],
+      raw: new Map(),
+    });
+    expect(unchanged.component()).toContain("patches: []");
+  });
 
   it("writes manifests that, without the rules, produce the same run as the scenario with rules", async () => {
     // The seed must not generate a rule that reserves nodes for one workload. Such a rule needs node taints,

@@ -1,6 +1,7 @@
 /** Writes the fixes as the folder `fixes`, with a kustomize component and instructions. */
 import { quoted } from "../../../base/shell-word.js";
 import { valueAt } from "../../../base/units/plain-data.js";
+import { componentYaml } from "../../../kube/read/kustomize-component.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
@@ -41,17 +42,13 @@ function componentFiles(folder: string, { changes }: FixSet): TextFile[] {
     isNew: change.before === undefined,
   }));
   const resources = files.flatMap(({ isNew, path }) => (isNew ? [path] : []));
-  const component = {
-    apiVersion: "kustomize.config.k8s.io/v1alpha1",
-    kind: "Component",
-    ...(resources.length > 0 && { resources }),
-    // kustomize rejects a component without any field, so the list is written even if it is empty.
-    patches: files.flatMap(({ isNew, path, target }) => (isNew ? [] : [{ path, target }])),
-  };
-  return [{ path: "kustomization.yaml", text: writeYaml(component) }, ...files].map(({ path, text }) => ({
-    path: `${folder}/${path}`,
-    text,
-  }));
+  const patches = files.flatMap(({ isNew, path, target }) => (isNew ? [] : [{ path, target }]));
+  return [{ path: "kustomization.yaml", text: componentYaml(resources, patches) }, ...files].map(
+    ({ path, text }) => ({
+      path: `${folder}/${path}`,
+      text,
+    }),
+  );
 }
 
 function unusedFileName(manifest: Mapping, taken: Set<string>): string {
