@@ -156,7 +156,7 @@ export class RequestOutcomes {
     const finalCount = endpoints.length - retried;
     const exhausted =
       finalCount === 0 ? 1 : allTriesFailFraction(retryPolicy.tries, retried, endpoints.length);
-    return { endpoints, ejected, finalCount, exhausted };
+    return { endpoints, ejected, finalCount, exhausted, answering: undefined };
   }
 
   /** Decides whether a request reaches a pod. For `from`, see {@link Client}, and for `service`, {@link ServingPods}. */
@@ -189,16 +189,22 @@ export class RequestOutcomes {
     );
   }
 
-  #successRateOf({ endpoints, finalCount, exhausted }: Targets, entry: number): number {
+  #successRateOf(targets: Targets, entry: number): number {
+    const { finalCount, exhausted } = targets;
     if (finalCount === 0) return 0;
-    const byCentre = this.#core.model.topology.centres.map(() => 0);
-    for (const { pod, centre, fate } of endpoints)
-      if (fate === "served") byCentre[centre] = (byCentre[centre] ?? 0) + this.callSuccessRate(pod, centre);
-    const answered = byCentre.reduce(
+    targets.answering ??= this.#answeringByCentre(targets.endpoints);
+    const answered = targets.answering.reduce(
       (sum, pods, centre) => (pods === 0 ? sum : sum + pods * (1 - this.routes.loss(entry, centre))),
       0,
     );
     return (answered / finalCount) * (1 - exhausted);
+  }
+
+  #answeringByCentre(endpoints: readonly Endpoint[]): number[] {
+    const byCentre = this.#core.model.topology.centres.map(() => 0);
+    for (const { pod, centre, fate } of endpoints)
+      if (fate === "served") byCentre[centre] = (byCentre[centre] ?? 0) + this.callSuccessRate(pod, centre);
+    return byCentre;
   }
 
   /** Returns the probability that the pod's calls to other Services succeed. */

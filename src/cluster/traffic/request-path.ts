@@ -61,6 +61,8 @@ export interface Targets {
   readonly finalCount: number;
   /** The fraction of the requests that reaches none of those. */
   readonly exhausted: number;
+  /** Caches the number of pods that serve in each centre, each weighted by the success rate of its calls. */
+  answering: readonly number[] | undefined;
 }
 
 /** By the list of pods. It is valid for one client at one instant. */
