@@ -3,6 +3,8 @@ import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { FileSource } from "../../src/kube/read/files.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readSnapshotFiles, type Snapshot } from "../../src/kube/read/snapshot.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { readManifestYaml, readYaml } from "../../src/kube/read/yaml-reader.js";
 
 /** Returns a FileSource for in-memory files, keyed by path. */
@@ -47,4 +49,8 @@ export function messagesFor(text: string): string[] {
   const problems = new Problems();
   readManifests(readManifestYaml(text, "f.yaml", problems), problems);
   return problems.list().map(formatProblem);
+}
+
+export function readSnapshot(text: string, path: string, problems: Problems): Snapshot {
+  return readSnapshotFiles([path], withTexts(NO_FILES, "", [{ path, text }]), problems);
 }

@@ -9,8 +9,9 @@ import { JsonScanner } from "../../src/kube/read/json-scanner.js";
 import { readJsonStream } from "../../src/kube/read/json-stream.js";
 import { loadManifests, readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readSnapshot, readSnapshotFiles } from "../../src/kube/read/snapshot.js";
+import { readSnapshotFiles, readWithRaw } from "../../src/kube/read/snapshot.js";
 import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
+import { readManifestYaml } from "../../src/kube/read/yaml-reader.js";
 
 /** Arbitrary strings, including the brackets, quotes and escapes that could confuse a scanner. */
 const text = fc.oneof(
@@ -373,7 +374,7 @@ describe("JSON files", () => {
     expect(read(1)[1]).toHaveLength(1);
     const problems = new Problems();
     expect(readSnapshotFiles(["list.json"], from, problems)).toEqual(
-      readSnapshot(pretty, "list.json", new Problems()),
+      readWithRaw(readManifestYaml(pretty, "list.json", problems), problems),
     );
   });
 

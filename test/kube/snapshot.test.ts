@@ -2,14 +2,13 @@ import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import {
   placeOf,
-  readSnapshot,
   reducedSnapshot,
   renderManifests,
   type Snapshot,
   unlabelledNodeCount,
 } from "../../src/kube/read/snapshot.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { objectsOf } from "./helpers.js";
+import { objectsOf, readSnapshot } from "./helpers.js";
 
 /** Shortened output of `kubectl get nodes,pods,deployments,replicasets,configmaps,namespaces -A -o yaml`. */
 const SNAPSHOT = `apiVersion: v1
@@ -283,6 +282,7 @@ describe("A snapshot", () => {
 
   it("is rejected if the file contains no objects", () => {
     expect(read("").messages).toEqual([
+      "cluster.yaml: warning: the file is empty",
       "cluster.yaml: expected the output of kubectl get -o yaml or -o json, found no object",
     ]);
   });

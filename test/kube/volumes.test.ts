@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../src/base/units/quantity.js";
 import { Problems } from "../../src/kube/read/problems.js";
-import { readSnapshot, reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.js";
-import { messagesFor, objectOf } from "./helpers.js";
+import { reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.js";
+import { messagesFor, objectOf, readSnapshot } from "./helpers.js";
 
 const GI = parseQuantity("1Gi") ?? -1n;
 const META = { namespace: "", uid: "", labels: {}, annotations: {}, ownerReferences: [] };

@@ -40,7 +40,7 @@ export function scenarioOfSnapshot(file: string, options: PlanOptions, warn: War
   if (!snapshot.objects.some(({ kind }) => kind === "Node"))
     throw new BadInput([`${file}: expected a scenario, or a snapshot with its Node objects`]);
   const folder = convertedFolder(options, name);
-  const facts = clusterFacts(snapshot, { cluster: {}, file, from });
+  const facts = clusterFacts(snapshot, { cluster: {} });
   const { spec, files } = pooledCluster(snapshot, facts, snapshotPlanSpec(facts), MANIFESTS_FOLDER, warn);
   writeFiles(folder, [...files, { path: SCENARIO_FILE, text: writeYaml(scenarioData(name, spec)) }]);
   return join(folder, SCENARIO_FILE);
@@ -59,7 +59,7 @@ export function withNodesAsPools(opened: Opened, warn: Warn): Opened | undefined
   stopOrWarn(problems, warn);
   const folder = convertedFolder(options, scenario.metadata.name);
   const manifests = relative(dirname(parsed.file), join(folder, MANIFESTS_FOLDER)).replaceAll("\\", "/");
-  const facts = clusterFacts(snapshot, { cluster: scenario.spec, file: parsed.file, from });
+  const facts = clusterFacts(snapshot, { cluster: scenario.spec, document: parsed.document, from });
   const { spec, files } = pooledCluster(snapshot, facts, scenario.spec, manifests, warn);
   writeFiles(folder, files);
   return withScenario(opened, { ...scenario, spec });

@@ -6,7 +6,7 @@ import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { ClusterFacts } from "../../scenario/init/facts.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
-import { type CheckedCluster, describeCluster } from "./cluster.js";
+import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
 import { inspectManifests } from "./detection/inspect.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
@@ -113,8 +113,7 @@ function coverageOf(
   { name }: CheckInput,
   cluster: CheckedCluster,
   results: readonly TrialResults[],
-): Omit<CheckResult, "findings" | "unchecked"> &
-  Pick<Assessment, "facts" | "zones" | "knowsNodes" | "snapshotPods"> {
+): Omit<CheckResult, "findings" | "unchecked"> & Pick<Assessment, "facts" | "snapshotPods"> {
   const { model, facts } = cluster;
   const zones = facts.zones.length > 1 ? facts.zones.length : 0;
   const nodes =
@@ -122,7 +121,7 @@ function coverageOf(
     (model.downNodes?.length ?? 0);
   const sum = (count: (part: TrialResults) => number): number =>
     results.reduce((total, part) => total + count(part), 0);
-  const { file } = facts.own;
+  const file = facts.own.document?.file ?? SETTINGS_FILE;
   return {
     name,
     services: sortTexts(results.flatMap(({ checked }) => checked)),
@@ -140,20 +139,13 @@ function coverageOf(
       ...cluster.assumptions,
     ],
     facts,
-    zones: facts.zones,
-    knowsNodes: facts.layout === undefined,
     snapshotPods: facts.isSnapshot ? facts.given.filter(({ kind }) => kind === "Pod").length : 0,
   };
 }
 
-function ownAssumptions({
-  zones,
-  layout,
-  isSnapshot,
-  own,
-}: ClusterFacts): Pick<Assumption, "text" | "field">[] {
+function ownAssumptions({ zones, knowsNodes, isSnapshot, own }: ClusterFacts) {
   return [
-    ...(layout === undefined
+    ...(knowsNodes
       ? []
       : [{ text: `${zones.length} zones with enough nodes for all pods`, field: "topology" }]),
     ...(zones.length > 1 ? [] : [{ text: `the only zone, ${zones[0]}, does not fail`, field: "topology" }]),

@@ -6,7 +6,6 @@ import type { Model } from "../../cluster/model/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Field } from "../../kube/read/field.js";
 import { formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
-import { NO_FILES } from "../../kube/read/texts.js";
 import { missingControllers } from "../../kube/rules/snapshot/controllers.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -15,12 +14,11 @@ import { type ClusterFacts, clusterFacts, isSnapshot } from "../../scenario/init
 import { compileFields } from "../../scenario/init/fields.js";
 import { readWithGroups } from "../../scenario/init/manifests.js";
 import { combined, type Guess } from "../../scenario/init/part.js";
-import { applicationsPart } from "../../scenario/init/parts/applications.js";
-import { entryPointsPart } from "../../scenario/init/parts/entry-points.js";
+import { dependenciesPart } from "../../scenario/init/parts/dependencies.js";
 import { zonesOfGroups } from "../../scenario/init/parts/node-groups.js";
-import { timingsPart } from "../../scenario/init/parts/timings.js";
 import { trafficPart } from "../../scenario/init/parts/traffic.js";
-import { CLUSTER_PARTS, objectsOf } from "../../scenario/init/starter.js";
+import { transientDataPart } from "../../scenario/init/parts/transient-data.js";
+import { INFRASTRUCTURE_PARTS, objectsOf } from "../../scenario/init/starter.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
 import { estimatedNodes, spareNodeDocuments, withSpareNodes } from "./nodes.js";
@@ -42,7 +40,7 @@ export interface CheckedCluster {
 
 export function describeCluster(input: CheckInput, changed: readonly string[]): CheckedCluster {
   const { settings } = input;
-  const { spareNodesPerZone: spares = 0, document, from = NO_FILES } = settings;
+  const { spareNodesPerZone: spares = 0 } = settings;
   let read = readObjects(input.documents);
   const spareNodes = spareNodeDocuments(read.fields, spares);
   if (spareNodes.length > 0) read = readObjects([...input.documents, ...spareNodes]);
@@ -55,10 +53,10 @@ export function describeCluster(input: CheckInput, changed: readonly string[]): 
   );
   const facts = clusterFacts(
     { ...read, objects: withoutChangedPods(read.objects, new Set(changed)), nodeGroups },
-    { cluster, file: document?.file ?? SETTINGS_FILE, from },
+    { ...settings, cluster },
     estimatedNodes,
   );
-  const whole = compileWhole(input, facts);
+  const whole = compileWhole(input.name, facts);
   const { nodes, centres } = whole.model.topology;
   const zones = [...new Set(nodes.flatMap(({ centre }) => centres[centre]?.name ?? []))];
   return {
@@ -98,15 +96,14 @@ function readObjects(documents: CheckInput["documents"]) {
 }
 
 /** The trials choose their own timings and entry points, and the settings already say how to find applications. */
-const PARTS = CLUSTER_PARTS.filter(
-  (part) => ![timingsPart, entryPointsPart, applicationsPart].includes(part),
-);
+const PARTS = [...INFRASTRUCTURE_PARTS, dependenciesPart, transientDataPart];
 
 function compileWhole(
-  { name, settings: { document } }: CheckInput,
+  name: string,
   facts: ClusterFacts,
 ): Pick<CheckedCluster, "model" | "assumptions" | "omissions"> {
-  const { cluster, file, from } = facts.own;
+  const { cluster, document } = facts.own;
+  const file = document?.file ?? SETTINGS_FILE;
   const described = combined(PARTS.map((part) => part(facts)));
   // The check states its own estimate of the nodes, and lists what gets no traffic as not checked.
   const stated = described.assumptions.filter(
@@ -115,7 +112,7 @@ function compileWhole(
   const guessed = combined([{ ...described, assumptions: stated }, trafficPart()]);
   const assumptions = guessed.assumptions.filter((guess) => !isReplaced(guess, cluster));
   const spec = { ...withOwnFields(guessed.spec, cluster), horizon: "1m", assumptions };
-  const { compiled, problems } = compileFields("check", spec, from, objectsOf(facts), document);
+  const { compiled, problems } = compileFields("check", spec, objectsOf(facts), facts.own);
   if (compiled === undefined) {
     // An error that is in none of the user's files names the input.
     const located = ({ line, column, ...rest }: Problem): Problem => ({ ...rest, file: name });

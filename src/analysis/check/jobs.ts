@@ -11,21 +11,17 @@ import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kind
 import type { ClusterFacts } from "../../scenario/init/facts.js";
 import { scenarioName } from "../../scenario/init/name.js";
 import { combined, mergedFields, type Part } from "../../scenario/init/part.js";
-import { controlPlanePart } from "../../scenario/init/parts/control-plane.js";
-import { controlPlaneFlagsPart } from "../../scenario/init/parts/control-plane-flags.js";
 import { entryPointsPart } from "../../scenario/init/parts/entry-points.js";
-import { placeholdersPart } from "../../scenario/init/parts/placeholders.js";
 import { timingsPart } from "../../scenario/init/parts/timings.js";
-import { topologyPart } from "../../scenario/init/parts/topology.js";
 import { trafficPart } from "../../scenario/init/parts/traffic.js";
-import { versionPart } from "../../scenario/init/parts/version.js";
 import { MANIFESTS_FOLDER } from "../../scenario/init/snapshot.js";
+import { INFRASTRUCTURE_PARTS } from "../../scenario/init/starter.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { CheckedCluster } from "./cluster.js";
 import { excerptOf } from "./excerpt.js";
 import { GROUPED_KINDS, type Group, minimumReplicas } from "./groups.js";
-import { estimatedNodes, estimatedTopology, namedNodes, withNodesFor, withoutSurplusNodes } from "./nodes.js";
+import { estimatedNodes, namedNodes, withNodesFor, withoutSurplusNodes } from "./nodes.js";
 import { withOwnFields } from "./own-fields.js";
 import { fixedSettings } from "./trials/fixed-settings.js";
 import type { TrialJob, TrialScope } from "./trials/types.js";
@@ -40,14 +36,7 @@ export interface PendingJob {
 
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
 const PARTS: readonly Part[] = [
-  versionPart,
-  (facts) =>
-    facts.layout
-      ? { spec: { topology: estimatedTopology(facts.objects, facts.layout) } }
-      : topologyPart(facts),
-  controlPlanePart,
-  controlPlaneFlagsPart,
-  placeholdersPart,
+  ...INFRASTRUCTURE_PARTS,
   // Fixed times keep the findings about probes and preStop hooks independent of chance.
   () => ({
     spec: {
@@ -71,15 +60,14 @@ export function jobsOf(
   focus?: ReadonlySet<string>,
 ): PendingJob[] {
   const { facts } = cluster;
-  const { isSnapshot } = facts;
   const unused = unusedServices(cluster);
-  const everything = (isSnapshot ? facts.given : sortedByName(facts.given)).filter(
+  const everything = (facts.isSnapshot ? facts.given : sortedByName(facts.given)).filter(
     (object) =>
       object.kind !== "CronJob" && object.kind !== "NetworkPolicy" && !isSwitchoverBudget(object, cluster),
   );
   const whole = (scope: TrialScope) =>
     jobFor(cluster, everything, { name: "cluster", scope, supporting: [], unused, exhaustive });
-  if (isSnapshot && focus !== undefined) {
+  if (facts.isSnapshot && focus !== undefined) {
     const { objects, supporting, otherPods } = excerptOf(
       everything,
       [...groups, ...quotaGroups(everything, groups)],
@@ -95,7 +83,7 @@ export function jobsOf(
       ]),
     ];
   }
-  if (isSnapshot) return [whole("snapshot")];
+  if (facts.isSnapshot) return [whole("snapshot")];
   const objectsOf = objectFinder(everything);
   const jobOf = (scope: TrialScope, { own, supporting }: Group): PendingJob[] => {
     const objects = objectsOf([...own, ...supporting]);
@@ -106,9 +94,7 @@ export function jobsOf(
     return [jobFor(cluster, objects, { name, scope, supporting, unused: ownUnused, exhaustive })];
   };
   return [
-    ...(facts.layout === undefined || facts.own.cluster.controlPlane !== undefined
-      ? [whole("capacity")]
-      : []),
+    ...(facts.knowsNodes || facts.own.cluster.controlPlane !== undefined ? [whole("capacity")] : []),
     ...quotaGroups(everything, groups).flatMap((group) => jobOf("quota", group)),
     ...groups.flatMap((group) => jobOf("sampled", group)),
   ];
@@ -164,7 +150,7 @@ function jobFor(
   more: readonly ManifestGroup[] = [],
 ): PendingJob {
   const { fields, own } = cluster;
-  const knowsNodes = cluster.facts.layout === undefined;
+  const { knowsNodes } = cluster.facts;
   const { scope } = settings;
   const isWhole = scope === "snapshot" || scope === "capacity";
   const facts = isWhole ? cluster.facts : groupFacts(cluster, objects);

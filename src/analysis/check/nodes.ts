@@ -17,13 +17,12 @@ import {
   type ClusterLayout,
   dedicatedNodeCount,
   estimateLayout,
-  layoutTopology,
   type NodePool,
   namedValues,
   type PodGroup,
 } from "../../scenario/init/nodes.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { NodePoolInput, TopologyInput } from "../../scenario/schema/topology.js";
+import type { NodePoolInput } from "../../scenario/schema/topology.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
 /** The pods per node that the estimate allows for, of the kubelet's default limit of 110. */
@@ -65,7 +64,13 @@ export function estimatedNodes(objects: readonly KubernetesObject[]): ClusterLay
   );
   const count = Math.max(NODES_PER_ZONE_MIN, Math.ceil(nodes / SURVIVING_ZONES));
   const allocatable = allocatableFor(workloads);
-  return { ...layout, zones, pools: layout.pools.map((pool) => ({ ...pool, count, allocatable })) };
+  const sized = (pool: NodePool) => ({
+    ...pool,
+    count,
+    allocatable,
+    zoneLabels: zoneLabelsFor(workloads, pool),
+  });
+  return { ...layout, zones, pools: layout.pools.map(sized) };
 }
 
 function hasHardNodeSpread({ topologySpreadConstraints }: PodSpec): boolean {
@@ -87,24 +92,13 @@ function allocatableFor(workloads: readonly PodGroup[]): NodePool["allocatable"]
   return { ...LARGE_NODE, ...Object.fromEntries(larger) };
 }
 
-/**
- * Writes estimated nodes as a scenario's topology. Each label over which pods are spread gets the zone's name as its
- * value, because a node without the label would accept none of those pods.
- */
-export function estimatedTopology(
-  objects: readonly KubernetesObject[],
-  layout: ClusterLayout,
-): TopologyInput {
-  const keys = objects
-    .flatMap((object) => podSpecOf(object) ?? [])
-    .flatMap((spec) => [...spec.topologySpreadConstraints, ...podAffinityTermsOf(spec)])
+/** A node without a label over which pods are spread would accept none of those pods. */
+function zoneLabelsFor(workloads: readonly PodGroup[], { labels }: NodePool): string[] {
+  const keys = workloads
+    .flatMap(({ spec }) => [...spec.topologySpreadConstraints, ...podAffinityTermsOf(spec)])
     .map(({ topologyKey }) => topologyKey)
-    .filter((key) => ![LABEL_HOSTNAME, LABEL_ZONE, ...REGION_LABELS].includes(key));
-  return layoutTopology(layout, ({ labels }, zone) => ({
-    ...Object.fromEntries(keys.map((key) => [key, zone])),
-    ...labels,
-    ...(OLD_ZONE in labels && { [OLD_ZONE]: zone }),
-  }));
+    .filter((key) => ![LABEL_HOSTNAME, LABEL_ZONE, ...REGION_LABELS].includes(key) && !(key in labels));
+  return OLD_ZONE in labels ? [...keys, OLD_ZONE] : keys;
 }
 
 /** Returns a Node for each host that the objects name, since no estimated node has such a name. */

@@ -17,9 +17,9 @@ export interface OwnFields {
 
 /** Replays are shared, so they get only those parts of the user's files that the trials read. */
 export function ownFieldsOf(facts: ClusterFacts): OwnFields {
-  const { cluster, file, from } = facts.own;
+  const { cluster, document, from } = facts.own;
   const textOf = (path: string) =>
-    present(from.readFile(pathBeside(file, path)), "the settings have compiled");
+    present(from?.readFile(pathBeside(document?.file ?? "", path)), "the settings have compiled");
   const fields = structuredClone({ ...cluster, applications: withoutDetection(facts) });
   const { topology, controlPlane: { scheduler } = {}, applications } = fields;
   delete topology?.prices;

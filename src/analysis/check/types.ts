@@ -1,11 +1,9 @@
 /** The input of a check, and the interface between the trials and the search for fixes. */
 import type { CheckResult, Finding, Severity, TrialOutcome, Unchecked } from "../../base/check/result.js";
 import type { Micros } from "../../base/units/time.js";
-import type { FileSource } from "../../kube/read/file-source.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import type { ClusterFacts } from "../../scenario/init/facts.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { ClusterFacts, OwnSettings } from "../../scenario/init/facts.js";
 
 export interface CheckInput {
   readonly name: string;
@@ -17,17 +15,8 @@ export interface CheckInput {
 }
 
 /** What seatrial.yaml says about the cluster and its objectives. */
-export interface CheckSettings {
-  /**
-   * Validated fields of a Scenario's `spec` that replace the guesses: `kubernetesVersion`, `topology`,
-   * `controlPlane`, `applications`, `workload.timings` and `workload.calls`.
-   */
-  readonly cluster: ScenarioFields;
+export interface CheckSettings extends OwnSettings {
   readonly objectives: readonly CheckObjective[];
-  /** The file that has `cluster` below its `spec`, for the positions in messages. */
-  readonly document?: YamlDocument;
-  /** Has the files that `cluster` refers to, with paths relative to `document`. */
-  readonly from?: FileSource;
   /** Nodes that are added to every zone, to try spare capacity as a fix. Each is a copy of the zone's largest node. */
   readonly spareNodesPerZone?: number;
 }
@@ -45,9 +34,6 @@ export interface Assessment extends CheckResult {
   /** For each workload and Service, the worst trial of each kind, also if it did no harm. */
   readonly outcomes: ReadonlyMap<string, readonly TrialOutcome[]>;
   readonly facts: ClusterFacts;
-  readonly zones: readonly string[];
-  /** True if the nodes come from the input or from seatrial.yaml, and are not an estimate. */
-  readonly knowsNodes: boolean;
   /** The number of pods in a snapshot, and 0 for manifests. */
   readonly snapshotPods: number;
   /** The ids of the findings that any workload can cause, because they concern the nodes, a quota or the control plane. */

@@ -1,10 +1,10 @@
 /** Converts the output of `kubectl get -o yaml` to manifests and a scenario. */
 
 import { basename } from "node:path";
-import { formatDuration, MINUTE, type Micros } from "../../base/units/time.js";
+import { formatDuration, type Micros } from "../../base/units/time.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readSnapshotFiles, unlabelledNodeCount } from "../../kube/read/snapshot.js";
-import type { ClusterFacts } from "../../scenario/init/facts.js";
+import { type ClusterFacts, warmUpFor } from "../../scenario/init/facts.js";
 import type { Contribution } from "../../scenario/init/part.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "../../scenario/init/snapshot.js";
 import { CLUSTER_PARTS, SCENARIO_FILE, starterScenario } from "../../scenario/init/starter.js";
@@ -39,14 +39,14 @@ export function importSnapshot(
     isCopied: true,
     name: nameOfPath(options.out),
     manifests: [MANIFESTS_FOLDER],
-    parts: [...CLUSTER_PARTS, (facts) => durationPart(owned && facts.warmUpUs === 0 ? 0 : WARM_UP_US, files)],
+    parts: [
+      ...CLUSTER_PARTS,
+      (facts) => durationPart(owned && facts.warmUpUs === 0 ? 0 : warmUpFor(0), files),
+    ],
   });
   const scenario = { path: SCENARIO_FILE, text: scenarioText(starter) + suggestionsFor(starter.facts) };
   return writeScenario([scenario, ...snapshotFiles(snapshot, owned)], options, warn);
 }
-
-/** The warm-up of a scenario whose pods are scheduled anew. */
-const WARM_UP_US = 2 * MINUTE;
 
 function durationPart(warmUpUs: Micros, files: readonly string[]): Contribution {
   const names = files.map((file) => basename(file)).join(", ");

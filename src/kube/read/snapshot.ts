@@ -23,7 +23,6 @@ import { templateStamp } from "./template-stamp.js";
 import type { TextFile } from "./texts.js";
 import { apiVersionOf } from "./unmodelled.js";
 import type { YamlDocument } from "./yaml-document.js";
-import { readManifestYaml } from "./yaml-reader.js";
 
 /** The topology labels from before Kubernetes 1.17, which old clusters still have. */
 export const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";
@@ -41,10 +40,6 @@ export interface Snapshot {
   readonly configuration?: PodConfiguration;
 }
 
-export function readSnapshot(text: string, file: string, problems: Problems): Snapshot {
-  return snapshotOf(readManifestYaml(text, file, problems), file, problems);
-}
-
 /**
  * Reads one snapshot from files, folders and globs, such as a dump with one file per kind. JSON may have any
  * size.
@@ -54,13 +49,12 @@ export function readSnapshotFiles(paths: readonly string[], from: FileSource, pr
   const documents = function* (): Generator<YamlDocument, void, undefined> {
     for (const file of files) yield* readDocuments(file, from, problems);
   };
-  return snapshotOf(documents(), paths.join(" "), problems);
-}
-
-function snapshotOf(documents: Iterable<YamlDocument>, file: string, problems: Problems): Snapshot {
-  const snapshot = readWithRaw(documents, problems);
+  const snapshot = readWithRaw(documents(), problems);
   if (snapshot.objects.length === 0 && !problems.hasErrors) {
-    problems.addFileError(file, "expected the output of kubectl get -o yaml or -o json, found no object");
+    problems.addFileError(
+      paths.join(" "),
+      "expected the output of kubectl get -o yaml or -o json, found no object",
+    );
   }
   return snapshot;
 }

@@ -9,7 +9,7 @@ import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
 import { placeOf } from "../../kube/read/snapshot.js";
 import { NO_FILES } from "../../kube/read/texts.js";
-import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { type FoundApplications, findApplications } from "../applications/find.js";
@@ -29,10 +29,11 @@ export interface ClusterInput {
 
 /** What the user has said about the cluster, in seatrial.yaml or in a scenario. */
 export interface OwnSettings {
+  /** Validated fields of a Scenario's `spec`, which replace the guesses. */
   readonly cluster: ScenarioFields;
-  /** The paths in `cluster` are relative to this file. */
-  readonly file: string;
-  readonly from: FileSource;
+  /** The file that has `cluster` below its `spec`. Errors point into it, and paths are relative to it. */
+  readonly document?: YamlDocument;
+  readonly from?: FileSource;
 }
 
 export interface ClusterFacts extends ClusterInput {
@@ -44,7 +45,8 @@ export interface ClusterFacts extends ClusterInput {
   readonly own: OwnSettings;
   readonly applications: FoundApplications;
   readonly nodes: readonly Node[];
-  /** The estimated node pools. It is undefined if there are Node objects, node groups or a topology of the user. */
+  /** True if there are Node objects, node groups or a topology of the user. Otherwise `layout` is the estimate. */
+  readonly knowsNodes: boolean;
   readonly layout?: ClusterLayout;
   /** The zones of the Node objects, the node groups or the estimate. */
   readonly zones: readonly string[];
@@ -52,7 +54,7 @@ export interface ClusterFacts extends ClusterInput {
   readonly warmUpUs: Micros;
 }
 
-const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } }, file: "", from: NO_FILES };
+const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } } };
 
 /** `estimate` chooses the nodes for the workloads if neither the input nor the user's settings have any. */
 export function clusterFacts(
@@ -64,14 +66,14 @@ export function clusterFacts(
   const nodes = objects.filter((object) => object.kind === "Node");
   const applications = applicationsIn(objects, configuration, own);
   const read = { objects, given, configuration, isCopied, isSnapshot: isSnapshot(given), nodes };
-  const facts = { ...read, own, applications, warmUpUs: 0 };
+  const facts = { ...read, own, applications, knowsNodes: true, warmUpUs: 0 };
   if (nodes.length > 0 || own.cluster.topology !== undefined) {
     const byRegion = [...groupedBy(nodes.map(placeOf), ({ region }) => region).values()].flat();
     return { ...facts, zones: [...new Set(byRegion.map(({ zone }) => zone))] };
   }
   if (nodeGroups.length > 0) return { ...facts, nodeGroups, zones: zonesOfGroups(nodeGroups) };
   const layout = estimate(topLevelObjects(objects));
-  return { ...facts, layout, zones: layout.zones };
+  return { ...facts, knowsNodes: false, layout, zones: layout.zones };
 }
 
 /** The objects show where the pods of a cluster are if a pod is running on one of their Nodes. */
@@ -86,14 +88,9 @@ export function isSnapshot(objects: readonly KubernetesObject[]): boolean {
 export function applicationsIn(
   objects: readonly KubernetesObject[],
   configuration = new PodConfiguration(),
-  { cluster, file, from }: OwnSettings,
+  { cluster, document = generatedDocument(""), from = NO_FILES }: OwnSettings,
 ): FoundApplications {
-  const context = {
-    file,
-    from,
-    place: { document: generatedDocument(file), at: [] },
-    problems: new Problems(),
-  };
+  const context = { file: document.file, from, place: { document, at: ["spec"] }, problems: new Problems() };
   return findApplications(cluster.applications, { objects, configuration, complete: true }, context);
 }
 

@@ -1,11 +1,13 @@
 /** Makes a whole scenario of generated fields: as the data of its file, or compiled. */
-import type { FileSource } from "../../kube/read/file-source.js";
+
 import { Problems } from "../../kube/read/problems.js";
-import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
+import { NO_FILES } from "../../kube/read/texts.js";
+import { generatedDocument } from "../../kube/read/yaml-document.js";
 import { withTopologyTerms } from "../aliases.js";
 import { type CompiledScenario, type CompileOverrides, compile } from "../compile/compile.js";
 import { validateScenario } from "../scenario.js";
 import { SCENARIO_API_VERSION, type ScenarioFields, scenarioSchema } from "../schema/scenario.js";
+import type { OwnSettings } from "./facts.js";
 
 /** A generated file says "zone" and "region", as the user's manifests do. */
 export function scenarioData(name: string, fields: ScenarioFields) {
@@ -13,19 +15,18 @@ export function scenarioData(name: string, fields: ScenarioFields) {
   return { apiVersion: SCENARIO_API_VERSION, kind: "Scenario", metadata: { name }, spec: spec as object };
 }
 
-/**
- * Gives what `loadScenario` would give for the file with these fields. `own` is the user's file from which some of them
- * come: errors point into it, and paths are relative to it.
- */
+/** Gives what `loadScenario` would give for the file with these fields. */
 export function compileFields(
   name: string,
   fields: ScenarioFields,
-  from: FileSource,
   overrides: CompileOverrides,
-  own?: YamlDocument,
+  { document, from = NO_FILES }: Omit<OwnSettings, "cluster"> = {},
 ): Pick<CompiledScenario, "compiled" | "problems"> {
   const data = scenarioData(name, fields);
-  const document = own ?? generatedDocument("", data);
-  const { scenario, problems } = validateScenario(data, document, new Problems());
+  const { scenario, problems } = validateScenario(
+    data,
+    document ?? generatedDocument("", data),
+    new Problems(),
+  );
   return scenario === undefined ? { problems } : compile(scenario, from, overrides);
 }

@@ -20,6 +20,8 @@ export interface NodePool {
   readonly allocatable: Readonly<Record<string, string>>;
   /** The labels that the pods' selectors need, in addition to those that every node has. */
   readonly labels: Labels;
+  /** The labels whose value is the name of the node's zone. */
+  readonly zoneLabels?: readonly string[];
 }
 
 export interface ClusterLayout {
@@ -78,16 +80,11 @@ export function estimateLayout(objects: readonly KubernetesObject[], scale = 1):
   };
 }
 
-/** Writes a layout as the `topology` of a scenario. `labelsOf` gives the labels of a pool's nodes in one zone. */
-export function layoutTopology(
-  { region, zones, pools }: ClusterLayout,
-  labelsOf: (pool: NodePool, zone: string) => Labels = ({ labels }) => labels,
-): TopologyInput {
+export function layoutTopology({ region, zones, pools }: ClusterLayout): TopologyInput {
   const poolsIn = (zone: string) =>
-    pools.map((pool) => {
-      const { name, count, allocatable } = pool;
-      const labels = labelsOf(pool, zone);
-      return { name, count, allocatable, ...(Object.keys(labels).length > 0 && { labels }) };
+    pools.map(({ labels: common, zoneLabels = [], ...pool }) => {
+      const labels = { ...common, ...Object.fromEntries(zoneLabels.map((key) => [key, zone])) };
+      return { ...pool, ...(Object.keys(labels).length > 0 && { labels }) };
     });
   return { sites: [{ name: region, centres: zones.map((name) => ({ name, nodePools: poolsIn(name) })) }] };
 }

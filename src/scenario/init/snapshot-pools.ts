@@ -28,7 +28,7 @@ import { placeholdersPart } from "./parts/placeholders.js";
 import { timingsPart } from "./parts/timings.js";
 import { manifestFiles } from "./snapshot.js";
 import { withDeviceTemplates } from "./snapshot-devices.js";
-import { staticPodFiles } from "./static-pods.js";
+import { staticPodManifests } from "./static-pods.js";
 
 /** Returns the `spec` with which a plan of a snapshot starts, before {@link pooledCluster} adds the cluster. */
 export function snapshotPlanSpec(facts: ClusterFacts): ScenarioSpec {
@@ -76,7 +76,7 @@ export function pooledCluster(
       topology: { ...spec.topology, sites: regionsOf(nodes, selectedLabels(snapshot.objects)) },
       workload: { ...workload, manifests: [manifests], ...placeholders },
     },
-    files: [...manifestFiles(groups), ...staticPodFiles(snapshot, warn)],
+    files: manifestFiles([...groups, ...staticPodManifests(snapshot, warn)]),
   };
 }
 

@@ -31,13 +31,17 @@ import { runTrial, TRIAL_US } from "./trial.js";
 
 export const SCENARIO_FILE = "scenario.yaml";
 
-/** The parts that describe the cluster as it is. */
-export const CLUSTER_PARTS: readonly Part[] = [
+/** The parts without which the pods could not run. */
+export const INFRASTRUCTURE_PARTS = [
   versionPart,
   topologyPart,
   controlPlanePart,
   controlPlaneFlagsPart,
   placeholdersPart,
+];
+/** The parts that describe the cluster as it is. */
+export const CLUSTER_PARTS: readonly Part[] = [
+  ...INFRASTRUCTURE_PARTS,
   timingsPart,
   applicationsPart,
   dependenciesPart,
@@ -90,7 +94,7 @@ export function starterScenario(
   if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : WARM_UP_MIN_US });
   for (let attempt = 1; ; attempt++) {
     const spec = { ...combined(contributions(facts, CLUSTER_PARTS)).spec, horizon: formatDuration(TRIAL_US) };
-    const trial = runTrial(compileFields(name, spec, NO_FILES, objectsOf(facts)).compiled);
+    const trial = runTrial(compileFields(name, spec, objectsOf(facts)).compiled);
     if (!trial.lacksCapacity || facts.layout === undefined || attempt === ATTEMPTS_MAX) {
       const warmUpUs = Math.max(WARM_UP_MIN_US, warmUpFor(trial.readyUs));
       return starter({ ...facts, warmUpUs }, trial.warnings);

@@ -6,14 +6,15 @@ import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMirrorPod } from "../../kube/api/pods.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.js";
-import type { Snapshot } from "../../kube/read/snapshot.js";
-import type { TextFile } from "../../kube/read/texts.js";
+import { reducedManifest } from "../../kube/read/reduce/reduce.js";
+import type { ManifestGroup, Snapshot } from "../../kube/read/snapshot.js";
 import { detectControlPlane } from "../../kube/rules/control-plane-detection.js";
-import { MANIFESTS_FOLDER } from "./snapshot.js";
 
-/** Returns a file with a DaemonSet for each static pod that runs on most of the worker nodes. */
-export function staticPodFiles({ objects, raw }: Snapshot, warn: (line: string) => void): TextFile[] {
+/** Returns a DaemonSet for each static pod that runs on most of the worker nodes. */
+export function staticPodManifests(
+  { objects, raw }: Snapshot,
+  warn: (line: string) => void,
+): ManifestGroup[] {
   const nodes = objects.filter((object) => object.kind === "Node");
   const controlPlane = detectControlPlane(nodes);
   const servers = controlPlane?.kind === "stacked" ? controlPlane.nodes : [];
@@ -35,10 +36,7 @@ export function staticPodFiles({ objects, raw }: Snapshot, warn: (line: string) 
       return [];
     },
   );
-  if (daemonSets.length === 0) return [];
-  return [
-    { path: `${MANIFESTS_FOLDER}/static-pods.yaml`, text: reducedYaml(daemonSets.map(reducedManifest)) },
-  ];
+  return daemonSets.length === 0 ? [] : [{ name: "static-pods", manifests: daemonSets.map(reducedManifest) }];
 }
 
 function daemonSetOf(pod: { name: string; namespace: string; spec: Mapping }): Mapping {

@@ -63,15 +63,15 @@ beforeEach(() => {
 afterEach(() => workspace.remove());
 
 describe("the files that seatrial.yaml refers to", () => {
-  it("reach the workers and the replays, without their credentials", async () => {
-    const args = ["check", "k8s", "--format", "json", "--workers", "1", "--no-fixes"];
-    const { stdout, stderr } = await workspace.seatrial(...args);
+  it("reach the trials and the replays, without their credentials", async () => {
+    const args = ["check", "k8s", "--format", "json", "--workers", "0", "--out", "out", "--no-fixes"];
+    const { stdout, stderr } = await workspace.inProcess(...args);
     expect(stdout, stderr).not.toBe("");
     const { findings, files } = JSON.parse(stdout) as CheckReview & { readonly files: string[] };
-    const scenario = `results/check/${findings.find(({ rule }) => rule === "quorum-size")?.scenario}`;
+    const scenario = `out/${findings.find(({ rule }) => rule === "quorum-size")?.scenario}`;
     expect(workspace.read(scenario)).toContain("podMaxBackoffSeconds: 7");
     expect(files).toContainEqual(expect.stringMatching(/profiles\/1\.yaml$/));
-    expect(files.filter((file) => workspace.read(`results/check/${file}`).includes("hunter2"))).toEqual([]);
+    expect(files.filter((file) => workspace.read(`out/${file}`).includes("hunter2"))).toEqual([]);
 
     workspace.write("shared/p.yaml", "");
     const replay = await workspace.inProcess("run", scenario, "--workers", "0", "--out", "replay");

@@ -52,7 +52,7 @@ export function describeFix(
 }
 
 export function describeSpareNodes(finding: Finding, { perZone, evaluation }: SpareNodes): Fix {
-  const { zones } = evaluation.assessment;
+  const { zones } = evaluation.assessment.facts;
   const where = zones.length > 1 ? " in each zone" : "";
   return {
     file: finding.file,

@@ -17,7 +17,7 @@ export async function findSpareNodes(
 ): Promise<Map<string, SpareNodes>> {
   const found = new Map<string, SpareNodes>();
   // Estimated nodes always have enough free capacity.
-  if (!fixed.assessment.knowsNodes) return found;
+  if (!fixed.assessment.facts.knowsNodes) return found;
   const evaluations = new Map<number, Evaluation>();
   const focus = new Set(workloadsThatNodesMayHelp(findings));
   const excerpts = new Map<number, Evaluation>();

@@ -64,7 +64,7 @@ async function searchStage(
   evaluate: Evaluate,
   onProgress: OnProgress,
 ): Promise<Stage> {
-  const options = { cluster: original.assessment, triesUnsafe: applicability === "unsafe" };
+  const options = { cluster: original.assessment.facts, triesUnsafe: applicability === "unsafe" };
   const related = lanesOf(original.findings, original.manifests()).filter(({ findings }) =>
     findings.some(({ id }) => wanted.has(id)),
   );

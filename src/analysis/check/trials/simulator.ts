@@ -53,7 +53,7 @@ export class Simulator {
   compile(fields: ScenarioFields): Model {
     const { name, spec, files } = this.#job;
     const from = withTexts(NO_FILES, "", files);
-    const { compiled, problems } = compileFields(name, mergedFields(spec, fields), from, this.#overrides);
+    const { compiled, problems } = compileFields(name, mergedFields(spec, fields), this.#overrides, { from });
     if (compiled === undefined) return failWith(problems);
     this.#policy = compiled.policies[0];
     return compiled.model;

@@ -6,7 +6,7 @@ import type { Setting } from "../../../kube/read/pod-configuration.js";
 import { dataStoreKind, imageName } from "../../applications/data-stores.js";
 import { keyOfAny } from "../../applications/workloads.js";
 import { type Address, addressesIn } from "./addresses.js";
-import { PRIMARY_LABELS, type ServiceGraph } from "./service-graph.js";
+import type { ServiceGraph } from "./service-graph.js";
 
 export interface InferredCall {
   readonly from: WorkloadObject;
@@ -52,7 +52,9 @@ export function inferCalls(graph: ServiceGraph): InferredCalls {
     const isOwn = ({ service }: Address): boolean =>
       graph.applicationsBehind(service).includes(graph.applicationOf(from));
     const own = all.filter(isOwn);
-    const named = all.filter((one) => !isOwn(one)).sort((a, b) => rankOf(a.service) - rankOf(b.service));
+    const named = all
+      .filter((one) => !isOwn(one))
+      .sort((a, b) => rankOf(a.service, graph) - rankOf(b.service, graph));
     // A client that is given several Services of one application needs only one of them.
     for (const [callee, addresses] of groupedBy(named, (one) => graph.applicationsBehind(one.service)[0])) {
       const needed = addresses.find(
@@ -127,8 +129,8 @@ function isOptional(from: WorkloadObject, { metadata }: Service, context: string
 }
 
 /** Requests are treated as writes, so the primary's Service comes first, and a headless one last. */
-function rankOf({ selector = {}, metadata, headless }: Service): number {
-  if (keyOfAny(selector, PRIMARY_LABELS) !== undefined || /-(?:master|primary)$/.test(metadata.name))
+function rankOf({ selector = {}, metadata, headless }: Service, graph: ServiceGraph): number {
+  if (keyOfAny(selector, graph.primaryLabels) !== undefined || /-(?:master|primary)$/.test(metadata.name))
     return 0;
   return headless ? 2 : 1;
 }

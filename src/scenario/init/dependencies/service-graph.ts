@@ -10,20 +10,15 @@ import { type ServiceClients, serviceClients } from "../../../kube/rules/service
 import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.js";
 import { isWorkload, managedBy, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import type { FoundApplications } from "../../applications/find.js";
-import { BUILT_IN_PROFILES } from "../../applications/registry.js";
 import { keyOfAny } from "../../applications/workloads.js";
 import type { ServiceLookup } from "./addresses.js";
-
-const RULES = BUILT_IN_PROFILES.map(({ rule }) => rule);
-export const PRIMARY_LABELS = RULES.flatMap(({ primaryLabel = [] }) => primaryLabel);
-/** The labels that an application puts on its pods while it runs. They are in no pod template. */
-const ROLE_LABELS = [...PRIMARY_LABELS, ...RULES.flatMap(({ replicaLabel = [] }) => replicaLabel)];
 
 export interface ServiceGraph {
   /** The running workloads that each Service selects. */
   readonly backends: ReadonlyMap<Service, readonly WorkloadObject[]>;
   /** All workloads that keep running, with or without a Service. */
   readonly running: readonly WorkloadObject[];
+  readonly primaryLabels: readonly string[];
   /** The settings of each workload that is behind a Service. */
   readonly settings: ReadonlyMap<WorkloadObject, readonly Setting[]>;
   readonly clientsOf: (service: Service) => ServiceClients | undefined;
@@ -36,17 +31,20 @@ export interface ServiceGraph {
 export function serviceGraph(
   objects: readonly KubernetesObject[],
   configuration: PodConfiguration,
-  { detected, found }: FoundApplications,
+  { detected, found, profiles }: FoundApplications,
 ): ServiceGraph {
   const services = objects.filter((object) => object.kind === "Service");
   const running = topLevelObjects(objects)
     .filter(isWorkload)
     .filter((one) => workloadSize(one) !== 0 && managedBy("Job", one) === undefined);
   const byNamespace = groupedBy(running, ({ metadata }) => metadata.namespace);
+  const primaryLabels = profiles.flatMap(({ rule }) => rule.primaryLabel ?? []);
+  // An application puts these labels on its pods while it runs. They are in no pod template.
+  const roleLabels = [...primaryLabels, ...profiles.flatMap(({ rule }) => rule.replicaLabel ?? [])];
   const backends = new Map(
     services.map((service) => [
       service,
-      backendsOf(service, byNamespace.get(service.metadata.namespace) ?? []),
+      backendsOf(service, byNamespace.get(service.metadata.namespace) ?? [], roleLabels),
     ]),
   );
   const served = new Set([...backends.values()].flat());
@@ -61,6 +59,7 @@ export function serviceGraph(
   return {
     backends,
     running,
+    primaryLabels,
     settings: new Map([...served].map((one) => [one, configuration.settingsOf(one)])),
     clientsOf: (service) => clients.get(nameOf(service)),
     lookUpFrom: lookUpIn(services, configuration),
@@ -90,6 +89,7 @@ function lookUpIn(services: readonly Service[], configuration: PodConfiguration)
 function backendsOf(
   { selector, metadata, type }: Service,
   workloads: readonly WorkloadObject[],
+  roleLabels: readonly string[],
 ): WorkloadObject[] {
   const selecting = (labels: Labels): WorkloadObject[] => {
     const selects = compileMatchLabels(labels);
@@ -100,7 +100,7 @@ function backendsOf(
   const exact = type === "ExternalName" ? [] : selecting(selector ?? {});
   // Patroni's Service has no selector, but the labels of the primary.
   const written = selector ?? metadata.labels;
-  const role = keyOfAny(written, ROLE_LABELS);
+  const role = keyOfAny(written, roleLabels);
   if (exact.length > 0 || role === undefined) return exact;
   return selecting(Object.fromEntries(Object.entries(written).filter(([key]) => key !== role))).filter(
     (one) => managedBy("StatefulSet", one) !== undefined,

@@ -23,11 +23,7 @@ export function outagePart(facts: ClusterFacts): Contribution {
   const atUs = warmUpUs + BEFORE_FAILURE_US;
   const outage = { at: formatDuration(atUs), for: formatDuration(OUTAGE_US), separateRuns: true };
   const busiest = what === "node" && nodes.length > NODES_MAX ? busiestNodes(facts) : undefined;
-  const failures: FailureInput[] = busiest?.map((node) => ({
-    kind: "power",
-    scope: { node },
-    ...outage,
-  })) ?? [
+  const failures = busiest?.map((node): FailureInput => ({ kind: "power", scope: { node }, ...outage })) ?? [
     {
       name: `${what}-lost`,
       kind: "power",

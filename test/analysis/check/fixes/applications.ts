@@ -5,7 +5,6 @@ import { fail, present } from "../../../../src/base/assert.js";
 import type { Mapping } from "../../../../src/kube/read/operators/manifest.js";
 import { Problems } from "../../../../src/kube/read/problems.js";
 import { readWithRaw } from "../../../../src/kube/read/snapshot.js";
-import { NO_FILES } from "../../../../src/kube/read/texts.js";
 import { writeYaml } from "../../../../src/kube/read/yaml.js";
 import { readYaml } from "../../../../src/kube/read/yaml-reader.js";
 import { clusterFacts } from "../../../../src/scenario/init/facts.js";
@@ -81,7 +80,7 @@ export function autoscaler(name: string, maxReplicas: number): string {
 
 export function manifestsOf(text: string, applications?: ApplicationsInput): Manifests {
   const documents = readYaml(text, "a.yaml", new Problems());
-  const own = { cluster: { applications: { detect: true, ...applications } }, file: "", from: NO_FILES };
+  const own = { cluster: { applications: { detect: true, ...applications } } };
   return new Manifests(documents, clusterFacts(readWithRaw(documents, new Problems()), own));
 }
 

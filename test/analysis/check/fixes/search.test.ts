@@ -61,7 +61,7 @@ async function search(
     const facts = clusterFacts(readWithRaw(documents, new Problems()));
     const deployments = facts.given.filter((object) => object.kind === "Deployment");
     return {
-      facts,
+      facts: { ...facts, zones: ZONES, knowsNodes: true },
       findings: script(deployments, podsMax + ZONES.length * (settings.spareNodesPerZone ?? 0)),
       trials: { zoneOutage: 3, zonePartition: 0, nodeFailure: 0, drain: 0, rollout: 0 },
       ...{
@@ -73,7 +73,7 @@ async function search(
         assumptions: [],
         outcomes: new Map(),
       },
-      ...{ zones: ZONES, knowsNodes: true, replayFiles: () => [] },
+      replayFiles: () => [],
       ...{
         snapshotPods,
         sharedCauses: new Set(["insufficient-capacity:cluster"]),

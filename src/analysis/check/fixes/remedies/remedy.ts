@@ -3,7 +3,7 @@ import { isDeepEqual, valueAt } from "../../../../base/units/plain-data.js";
 import type { LabelSelector } from "../../../../kube/api/metadata.js";
 import type { Mapping } from "../../../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../../../kube/read/yaml-document.js";
-import type { Assessment } from "../../types.js";
+import type { ClusterFacts } from "../../../../scenario/init/facts.js";
 import type { Edit, WrittenObject } from "../edits.js";
 import type { FixTarget } from "../targets.js";
 
@@ -29,7 +29,7 @@ export interface Obstacle {
   readonly obstacle: string;
 }
 
-export type ClusterTraits = Pick<Assessment, "zones" | "knowsNodes">;
+export type ClusterTraits = Pick<ClusterFacts, "zones" | "knowsNodes">;
 
 /** Returns undefined if the remedy does not apply, or if the workload already has it. */
 export type Remedy = (target: FixTarget, cluster: ClusterTraits) => RemedyStep | Obstacle | undefined;
