@@ -3,60 +3,23 @@
 import { policyRankings } from "../analysis/results/rankings.js";
 import type { CompactResult } from "../analysis/runner/experiment.js";
 import type { Verdict } from "../analysis/runner/objectives.js";
+import type { ComparisonRow, SummaryRow } from "../analysis/statistics/summary.js";
 import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
-import type { Replication, RunValue } from "../base/metrics/replication.js";
+import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
-export interface MetricSummary {
-  readonly policy: string;
-  readonly metric: string;
-  readonly of: string;
-  readonly unit: string;
-  readonly n: number;
-  readonly censored: number;
-  readonly mean: number | null;
-  readonly ci95Low: number | null;
-  readonly ci95High: number | null;
-  readonly runs?: readonly RunValue[];
-}
-
-/** One metric of one policy compared with the first policy, as in comparison.csv. */
-export interface MetricComparison {
-  readonly metric: string;
-  readonly of: string;
-  readonly unit: string;
-  readonly policy: string;
-  readonly difference: {
-    readonly n: number;
-    readonly mean: number | null;
-    readonly ci95Low: number | null;
-    readonly ci95High: number | null;
-    readonly significant: boolean | null;
-  };
-}
+export type MetricSummary = Pick<
+  SummaryRow,
+  "policy" | "metric" | "of" | "unit" | "n" | "censored" | "mean" | "ci95Low" | "ci95High" | "runs"
+>;
 
 /** An objective with its result under one policy. */
-export interface EvaluatedObjective {
-  readonly policy: string;
-  readonly of: string;
-  readonly met: boolean;
-  readonly judged?: false;
-  readonly value: number | null;
-  readonly unit: string;
-  /** The number of evaluated runs, and how many of them missed the bound. */
-  readonly runs: number;
-  readonly missedRuns: number;
-  readonly objective: MetricRef & {
-    readonly atLeast?: number;
-    readonly atMost?: number;
-    readonly runsFraction?: number;
-  };
-}
+export type EvaluatedObjective = Omit<Verdict, "mean" | "detail">;
 
 export interface ReportInput {
   readonly name: string;
@@ -89,7 +52,7 @@ export interface ReportInput {
   > &
     Partial<Pick<Replication, "backends" | "series" | "queues">>)[];
   readonly summary: readonly MetricSummary[];
-  readonly comparison: readonly MetricComparison[];
+  readonly comparison: readonly ComparisonRow[];
   readonly objectives: readonly EvaluatedObjective[];
   /** The policies, ranked by each metric that matters. The deciding metric comes first. */
   readonly rankings?: readonly Ranking[];

@@ -1,6 +1,6 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
 import type { RankedCause } from "../../causes.js";
-import type { Health } from "../../data/report.js";
+import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";
 import type { Selection } from "../../playback/selection.js";
 import type { ReportInput } from "../../report-input.js";
@@ -46,18 +46,11 @@ export interface FactSources {
 }
 
 /** One of the large numbers beside the verdict of a page. */
-export interface FactNumber {
-  readonly label: string;
-  /** What the number is about, such as a Service. */
-  readonly subject?: string;
+export interface FactNumber extends Omit<LargeNumber, "value"> {
   readonly value: number;
   readonly unit: string;
   /** The value as it is shown. */
   readonly text: string;
-  /** Short lines below the value. */
-  readonly notes: readonly string[];
-  /** Omitted for a number that is neither good nor bad. */
-  readonly health?: Health;
 }
 
 /** A block of the panel beside the topology. */
