@@ -1,6 +1,7 @@
 /** Formats numbers and names for use in sentences. */
+
 import type { BudgetLimit } from "./metrics/cause-facts.js";
-import { subjectOf } from "./metrics/subject.js";
+import { parseSubject, qualifiedName } from "./metrics/subject.js";
 
 /** The number of nines of an availability: 0.999 has 3, and 0.9995 has 3.3. */
 export function ninesText(availability: number): string {
@@ -48,17 +49,15 @@ const KINDS: Readonly<Record<string, string>> = {
   centre: "centre",
 };
 
-const DEFAULT_NAMESPACE = "default/";
-
 /** Returns `shop/web` for `deployment/shop/web`. The namespace `default` is omitted. */
 export function nameText(of: string): string {
-  const { name } = subjectOf(of);
-  return (name.startsWith(DEFAULT_NAMESPACE) ? name.slice(DEFAULT_NAMESPACE.length) : name) || of;
+  const { namespace, name } = parseSubject(of);
+  return (namespace === "default" ? name : qualifiedName(of)) || of;
 }
 
 /** Returns `StatefulSet db` for `statefulset/default/db`. */
 export function subjectText(of: string): string {
-  const kind = KINDS[subjectOf(of).kind];
+  const kind = KINDS[parseSubject(of).kind];
   return kind === undefined ? of : `${kind} ${nameText(of)}`;
 }
 

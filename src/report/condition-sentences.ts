@@ -12,7 +12,7 @@ import { CAUSES, type CauseName, type ConditionRow, type LaunchOutcome } from ".
 import { percentText } from "../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
-import { subjectOf } from "../base/metrics/subject.js";
+import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import { SECOND } from "../base/units/time.js";
@@ -286,7 +286,7 @@ function textOf(group: ConditionGroup): string {
       return notReplacedText(row, amounts);
     case "jobFailed": {
       const why = row.cause === null ? "" : `: ${CAUSES[row.cause].replaceAll("`", "")}`;
-      return subjectOf(of).kind === "job"
+      return parseSubject(of).kind === "job"
         ? `${subjectText(of)} failed at ${from}${why}`
         : `${subjectText(of)} had ${rangeText(amounts, "failed Job")}${why}`;
     }

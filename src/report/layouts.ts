@@ -3,6 +3,7 @@
  * the table that compares layouts and for its details.
  */
 
+import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { boundsText, countText } from "../base/words.js";
@@ -77,7 +78,7 @@ function dataTexts(summary: readonly MetricSummary[]): string[] {
   return summary
     .filter(({ metric }) => metric === "writesLost")
     .flatMap(({ of, mean, censored }) => {
-      const owner = of === "etcd" ? "etcd" : (of.split("/").at(-1) ?? of);
+      const owner = of === "etcd" ? "etcd" : parseSubject(of).name;
       if (censored > 0) return [`${owner} data lost`];
       const writes = Math.round(mean ?? 0);
       return writes === 0 ? [] : [`${owner} lost ${countText(writes, "write")}`];
@@ -119,7 +120,7 @@ export function applicationLatencies({ layouts }: LayoutsView): { header: string
     cells.flatMap(({ result }) => result.summary.filter(({ metric }) => metric === "writeLatency")),
   );
   return [...new Set(rows.flat().map(({ of }) => of))].map((application) => ({
-    header: `${application.split("/").at(-1)} write latency`,
+    header: `${parseSubject(application).name} write latency`,
     texts: rows.map((own) => {
       const ms = own.find(({ of }) => of === application)?.mean ?? undefined;
       return ms === undefined ? "–" : `+${Number(ms.toPrecision(2))}ms`;

@@ -1,4 +1,5 @@
 /** Turns each group of workloads, or the whole cluster, into a self-contained scenario for a worker. */
+import { parseSubject } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import { isMapping } from "../../base/units/plain-data.js";
@@ -111,7 +112,7 @@ function quotaGroups(objects: readonly KubernetesObject[], groups: readonly Grou
   const quotas = objects.filter(({ kind }) => kind === "ResourceQuota");
   const names = groupedBy(
     groups.flatMap(({ own }) => own),
-    (name) => name.split("/")[1],
+    (name) => parseSubject(name).namespace,
   );
   return [...groupedBy(quotas, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => ({
     own: [...new Set([...own.map(subjectOf), ...(names.get(namespace) ?? [])])],

@@ -13,7 +13,17 @@ export interface Subject {
 }
 
 /** The kinds whose names can contain a slash that does not follow a namespace, as in `resource/nvidia.com/gpu`. */
-const WITHOUT_NAMESPACE = ["resource", "utilisation", "pool", "nodes", "site", "centre", "rack", "node"];
+const WITHOUT_NAMESPACE = [
+  "resource",
+  "utilisation",
+  "pool",
+  "nodes",
+  "replicas",
+  "site",
+  "centre",
+  "rack",
+  "node",
+];
 
 export function parseSubject(text: string): Subject {
   const [kind = "", ...rest] = text.split("/");
@@ -43,9 +53,4 @@ export function parseNamespacedName(text: string): { readonly namespace: string;
 /** Adds the namespace `default` to a name that has none. */
 export function withNamespace(name: string): string {
   return name.includes("/") ? name : `default/${name}`;
-}
-
-/** @deprecated Use `parseSubject` or `qualifiedName`. */
-export function subjectOf(of: string): Subject {
-  return { kind: parseSubject(of).kind, name: qualifiedName(of) };
 }

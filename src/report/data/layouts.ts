@@ -1,5 +1,6 @@
 /** The data of the report that compares layouts. */
 
+import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { countText, listText } from "../../base/words.js";
@@ -109,7 +110,7 @@ function matrixOf(
       ...failures,
       LATENCY_HEADER,
       ...applications.map(({ header }) => header),
-      ...replicated.map((of) => `${of.split("/").at(-1)} replication`),
+      ...replicated.map((of) => `${parseSubject(of).name} replication`),
     ],
     rows: view.layouts.map((layout, index) => ({
       name: layout.name,

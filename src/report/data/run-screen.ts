@@ -1,4 +1,5 @@
 /** The data of the first screen of a run report: the runs that can be replayed, and the timeline. */
+import { formatSubject, parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { reportPlaybacks } from "../playback/choose-runs.js";
 import { openingSeconds } from "../playback/moments.js";
 import type { Playback } from "../playback/playback.js";
@@ -64,8 +65,9 @@ function openingSeries(
   { keyNumbers: [first], services: [service] }: Summary,
   runs: RunReportInput["runs"],
 ): string | undefined {
-  if (first?.of.startsWith("resource/")) return first.of.replace("resource/", "utilisation/");
-  if (service !== undefined && isHarmed(service)) return service.of.replace("service/", "availability/");
+  const subject = first && parseSubject(first.of);
+  if (subject?.kind === "resource") return formatSubject({ ...subject, kind: "utilisation" });
+  if (service !== undefined && isHarmed(service)) return `availability/${qualifiedName(service.of)}`;
   // Kueue keeps Jobs suspended while they wait, so their pods are never Pending.
   return service === undefined && runs.some(({ queues }) => queues !== undefined) ? "podsReady" : undefined;
 }

@@ -1,7 +1,8 @@
 /** The tables below the first screen of the report, with every value formatted. */
+
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
@@ -230,7 +231,7 @@ function subjectTable(
     note: results.runs.length > 1 ? `Medians of ${results.runs.length} runs.` : "",
     columns: [{ title: subjectTitle }, ...numeric(...metrics.map(({ label }) => label))],
     rows: subjects.map((of) => [
-      subjectOf(of).name,
+      qualifiedName(of),
       ...metrics.map(({ name, unit }) => {
         const spread = results.spread({ metric: name, of });
         return spread === null ? NO_VALUE : runValueText(spread.median, unit);

@@ -1,6 +1,7 @@
 /** Names the columns of timeseries.csv, and orders them by how much they say about the scenario. */
+
 import type { SeriesTable } from "../../base/metrics/replication.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { nameText } from "../../base/words.js";
 import { metricTitle } from "../summary/spread.js";
 import type { Series } from "./timeline-types.js";
@@ -30,7 +31,7 @@ const KINDS: Readonly<Record<string, { label: string; unit?: string; isOfService
 const COLUMNS_PER_KIND_MAX = 24;
 
 export function columnTitle(id: string): ColumnTitle {
-  const { kind, name } = subjectOf(id);
+  const [{ kind }, name] = [parseSubject(id), qualifiedName(id)];
   const { label = kind, unit = "", isOfService } = KINDS[kind] ?? {};
   if (kind === "utilisation") {
     const title = metricTitle(label, `resource/${name}`).replace(/^memory/, "Memory");
@@ -52,11 +53,11 @@ export function chosenColumns(
 ): { columns: string[]; omitted: number } {
   const statistics = statisticsOf(tables, warmUpUs);
   const failedSum = (column: string): number =>
-    statistics.get(`availability/${subjectOf(column).name}`)?.belowOneSum ?? 0;
+    statistics.get(`availability/${qualifiedName(column)}`)?.belowOneSum ?? 0;
   const isUnusedResource = (column: string): boolean =>
-    column.startsWith("utilisation/") && statistics.get(column)?.max === 0;
+    parseSubject(column).kind === "utilisation" && statistics.get(column)?.max === 0;
   const all = [...statistics.keys()].filter((column) => !isUnusedResource(column));
-  const kindOf = (column: string): string => subjectOf(column).kind;
+  const kindOf = (column: string): string => parseSubject(column).kind;
   const columns = [...new Set([...Object.keys(KINDS), ...all.map(kindOf)])].flatMap((kind) =>
     all
       .filter((column) => kindOf(column) === kind)

@@ -7,7 +7,7 @@
 import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { FailureRow, RunValue } from "../../base/metrics/replication.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
@@ -132,7 +132,7 @@ function staysDown(
   untilUs: number,
 ): boolean {
   if (series === undefined) return false;
-  const column = series.columns.indexOf(`availability/${subjectOf(of).name}`);
+  const column = series.columns.indexOf(`availability/${qualifiedName(of)}`);
   const rows = series.rows.slice(
     Math.ceil(fromUs / series.intervalUs),
     Math.floor(untilUs / series.intervalUs),

@@ -1,7 +1,9 @@
 /** Describes what happened around a Service's longest outage: autoscaling, a late recovery, and a further outage. */
+
 import { rowsWithin } from "../../analysis/diagnosis/main-cause.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { FailureRow, SeriesTable } from "../../base/metrics/replication.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
@@ -66,7 +68,7 @@ export function furtherOutageSentence(
 /** Says how the autoscalers reacted to the failure of `row`. Returns "" if they changed nothing. */
 export function scalingSentence({ series, conditions = [] }: Run, row: FailureRow): string {
   if (series === undefined) return "";
-  const isPool = (column: string): boolean => column.startsWith("nodes/");
+  const isPool = (column: string): boolean => parseSubject(column).kind === "nodes";
   const replicas = courseOf(series, (column) => column === `replicas/${row.workload}`, row);
   const nodes = courseOf(series, isPool, row);
   const nodeChange = nodes && nodeClause(nodes, removedAfter(conditions, row.atUs));

@@ -3,7 +3,7 @@
 import { isDown } from "../../base/metrics/down.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
@@ -85,7 +85,7 @@ export function runHarms(results: PolicyResults, of: string, runs = indexedRuns(
     const { run, failures, columns } = runs.get(replication) ?? {};
     const own = workloads.flatMap((workload) => failures?.get(workload) ?? []);
     const value = Math.min(
-      lowestInSeries(run?.series, columns?.get(`availability/${subjectOf(of).name}`), results.warmUpUs),
+      lowestInSeries(run?.series, columns?.get(`availability/${qualifiedName(of)}`), results.warmUpUs),
       lowestAfterFailures(own.map((row) => ownPart(row, of) ?? row)),
     );
     const successRate = successRates.get(replication)?.[0];

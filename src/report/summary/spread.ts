@@ -5,7 +5,7 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
@@ -139,7 +139,7 @@ export function metricTitle(label: string, of: string): string {
 
 /** A resource or an event becomes part of the label. */
 export function metricTitleParts(label: string, of: string): { label: string; subject?: string } {
-  const { kind, name } = subjectOf(of);
+  const { kind, name } = parseSubject(of);
   if (kind === "resource") {
     const resource = nameText(of).replace(/^.*\//, "");
     const title = /^gpu/.test(resource) ? "GPU" : resource === "cpu" ? "CPU" : resource;

@@ -6,7 +6,7 @@
 import type { CompactResult } from "../../analysis/runner/experiment.js";
 import { scenarioMetric } from "../../base/metrics/metric-table.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { subjectOf } from "../../base/metrics/subject.js";
+import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -47,7 +47,7 @@ export function timelineLines(result: CompactResult, model: Model, width: number
 }
 
 function chartsOf(columns: readonly string[], result: CompactResult): Chart[] {
-  const services = columns.filter((column) => column.startsWith("availability/"));
+  const services = columns.filter((column) => parseSubject(column).kind === "availability");
   if (services.length > 0) {
     return services.slice(0, SHOWN_MAX).map((column) => ({
       column,
@@ -61,13 +61,13 @@ function chartsOf(columns: readonly string[], result: CompactResult): Chart[] {
     }));
   }
   const [scarce] = columns
-    .filter((column) => column.startsWith("utilisation/"))
+    .filter((column) => parseSubject(column).kind === "utilisation")
     .map((column) => ({ column, top: Math.max(0, ...valuesOf(column, result)) }))
     .sort((a, b) => b.top - a.top);
   const last = (bin: readonly number[]): number => bin[bin.length - 1] ?? 0;
   const charts: Chart[] = [];
   if (scarce !== undefined) {
-    const title = `Requested ${subjectOf(scarce.column).name}`;
+    const title = `Requested ${qualifiedName(scarce.column)}`;
     charts.push({ column: scarce.column, title, pick: last, scale: () => [0, 1], percent: true });
   }
   if (columns.includes("podsPending")) {

@@ -1,5 +1,7 @@
 /** Writes trials as the fields of a scenario. Several trials share a run by taking turns. */
+
 import type { Trial } from "../../../base/check/result.js";
+import { parseSubject, qualifiedName } from "../../../base/metrics/subject.js";
 import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import type { Variate } from "../../../base/units/variate.js";
 import type { PodTimings } from "../../../cluster/model/kubelet.js";
@@ -125,9 +127,8 @@ function fieldsOf(
       return { actors: lengthUs === undefined ? [start] : [start, end(lengthUs)] };
     }
     case "rollout": {
-      const [prefix = "", ...name] = target.split("/");
-      const key = ROLLOUT_KEYS[prefix] ?? "deployment";
-      return { workload: { rollouts: [{ at, [key]: name.join("/"), change: "template" }] } };
+      const key = ROLLOUT_KEYS[parseSubject(target).kind] ?? "deployment";
+      return { workload: { rollouts: [{ at, [key]: qualifiedName(target), change: "template" }] } };
     }
   }
 }

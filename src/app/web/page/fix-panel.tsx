@@ -1,4 +1,7 @@
 /** The cause of the finding whose trial is replayed, and its fix. */
+
+import { parseSubject } from "../../../base/metrics/subject.js";
+import { nameText } from "../../../base/words.js";
 import { costText, locationText } from "../../../report/check/words.js";
 import { CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
@@ -15,7 +18,7 @@ interface FixProps {
 export function FixPanel({ trial: { finding, canCompare }, isApplied, navigation }: FixProps) {
   const { id, subject, why, fix, noFix } = finding;
   // The verdict above is about the Service that suffers most in the trial, which may be another one.
-  const service = /^service\/(?:default\/)?(.*)/.exec(subject)?.[1];
+  const service = parseSubject(subject).kind === "service" ? nameText(subject) : undefined;
   return (
     <section class="fix-panel">
       <h3>{fix ? `Fix: ${fix.summary}` : "No fix was found"}</h3>

@@ -1,5 +1,5 @@
 /** Which isolation rules held. */
-import { subjectOf } from "../../../base/metrics/subject.js";
+import { qualifiedName } from "../../../base/metrics/subject.js";
 import { listText, nameText } from "../../../base/words.js";
 import type { Health } from "../../data/report.js";
 import { type PolicyResults, runValueText } from "../spread.js";
@@ -61,7 +61,7 @@ export interface RuleResult {
 export function isolationResults(results: PolicyResults): RuleResult[] {
   return ["violation", "preferenceKept"].flatMap((metric) =>
     results.subjects(metric).flatMap((of): RuleResult | [] => {
-      const [rule, worst] = [subjectOf(of).name, results.spread({ metric, of })?.worst];
+      const [rule, worst] = [qualifiedName(of), results.spread({ metric, of })?.worst];
       if (worst === undefined) return [];
       if (metric === "preferenceKept") {
         const shortText = runValueText(worst, "share");

@@ -1,5 +1,5 @@
 /** What happened to the requests. */
-import { subjectOf } from "../../../base/metrics/subject.js";
+import { qualifiedName } from "../../../base/metrics/subject.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
@@ -82,7 +82,7 @@ function lowestSuccessNumber(results: PolicyResults, service: ServiceRow): FactN
   if (spread === null) return undefined;
   const number = worstNumber("Lowest success rate", spread, "share");
   const { columns = [], rows = [], intervalUs = 0 } = results.run(spread.worst.replication)?.series ?? {};
-  const column = columns.indexOf(`availability/${subjectOf(of).name}`);
+  const column = columns.indexOf(`availability/${qualifiedName(of)}`);
   const isAveragedAway =
     column >= 0 &&
     rows
