@@ -64,7 +64,7 @@ beforeAll(async () => {
   workspace.write("one.yaml", scenario("one", ["a"], CENTRE_LOST));
   workspace.write("three.yaml", scenario("three", ["a", "b", "c"], CENTRE_LOST));
   for (const [out, command] of Object.entries(COMMANDS)) {
-    const { code, stdout, stderr } = await workspace.seatrial(
+    const { code, stdout, stderr } = await workspace.inFolder(
       ...command.split(" "),
       "--workers",
       "0",

@@ -13,7 +13,7 @@ const SINGLETON = application("invoicer", { spec: { strategy: { type: "Recreate"
 let workspace: Workspace;
 const pathOf = (file: string): string => join(workspace.folder, file);
 const check = (...args: string[]) =>
-  workspace.seatrial("check", "k8s", "--workers", "0", "--out", "out", ...args);
+  workspace.inFolder("check", "k8s", "--workers", "0", "--out", "out", ...args);
 
 beforeEach(() => {
   workspace = new Workspace();

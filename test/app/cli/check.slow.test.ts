@@ -16,7 +16,7 @@ beforeEach(() => {
 afterEach(() => workspace.remove());
 
 async function check(...args: string[]) {
-  const { code, stdout, stderr } = await workspace.seatrial(
+  const { code, stdout, stderr } = await workspace.inFolder(
     "check",
     "--format",
     "json",

@@ -63,21 +63,25 @@ export class Workspace {
     return this.#run(process.execPath, [MAIN, ...withoutDefaultWorkers(args)]);
   }
 
-  /** Runs the command in this process, which is faster. Use it unless the test needs a real process. */
-  async inProcess(...args: string[]): Promise<CommandResult> {
-    const [stdout, stderr]: [string[], string[]] = [[], []];
-    const terminal = {
-      out: (text: string) => stdout.push(`${text}\n`),
-      styled: (lines: readonly Line[]) => stdout.push(...lines.map((line) => `${plainText(line)}\n`)),
-      err: (text: string) => stderr.push(`${text}\n`),
-      status: () => {},
-      width: 80,
-    };
-    const resolved = args.map((arg, index) =>
-      args[index - 1] === "--out" || this.has(arg) ? join(this.folder, arg) : arg,
+  /**
+   * Runs the command in this process, which is faster. Use it unless the test needs a real process. `--out` and
+   * the names of the workspace's files become absolute paths.
+   */
+  inProcess(...args: string[]): Promise<CommandResult> {
+    return runMain(
+      args.map((arg, index) => (args[index - 1] === "--out" || this.has(arg) ? join(this.folder, arg) : arg)),
     );
-    const code = await main(withoutDefaultWorkers(resolved), terminal);
-    return { code, stdout: stdout.join(""), stderr: stderr.join("") };
+  }
+
+  /** Like `inProcess`, but with the workspace as the working directory. No other command may run meanwhile. */
+  async inFolder(...args: string[]): Promise<CommandResult> {
+    const before = process.cwd();
+    process.chdir(this.folder);
+    try {
+      return await runMain(args);
+    } finally {
+      process.chdir(before);
+    }
   }
 
   /**
@@ -119,6 +123,19 @@ export class Workspace {
       });
     });
   }
+}
+
+async function runMain(args: readonly string[]): Promise<CommandResult> {
+  const [stdout, stderr]: [string[], string[]] = [[], []];
+  const terminal = {
+    out: (text: string) => stdout.push(`${text}\n`),
+    styled: (lines: readonly Line[]) => stdout.push(...lines.map((line) => `${plainText(line)}\n`)),
+    err: (text: string) => stderr.push(`${text}\n`),
+    status: () => {},
+    width: 80,
+  };
+  const code = await main(withoutDefaultWorkers(args), terminal);
+  return { code, stdout: stdout.join(""), stderr: stderr.join("") };
 }
 
 /** A `--workers` in `args` comes later, and therefore wins. */

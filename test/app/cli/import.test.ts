@@ -99,7 +99,7 @@ describe("import of a published trace", () => {
 
 describe("import snapshot", () => {
   it("creates manifests and a scenario that validates and runs", async () => {
-    const imported = await workspace.seatrial("import", "snapshot", "cluster.yaml", "--out", "mine");
+    const imported = await workspace.inFolder("import", "snapshot", "cluster.yaml", "--out", "mine");
     expect(imported.code).toBe(0);
     expect(imported.stderr).toBe(
       "cluster.yaml: warning: ignored (deciding nothing in the simulation): 1 ConfigMap\n",
@@ -111,7 +111,7 @@ describe("import snapshot", () => {
     expect(compiled?.model.topology.centres.map(({ name }) => name)).toEqual(["east", "west"]);
     const validated = await workspace.inProcess("validate", "mine/scenario.yaml");
     expect(validated.code).toBe(0);
-    const run = await workspace.seatrial(
+    const run = await workspace.inFolder(
       "run",
       "mine/scenario.yaml",
       "--horizon",
@@ -166,10 +166,10 @@ describe("import openb", () => {
 
   it("creates a scenario with sequential arrivals that validates and runs", async () => {
     const args = ["import", "openb", "--nodes", nodes, "--pods", pods, "--limit", "100", "--out", "gpu"];
-    expect((await workspace.seatrial(...args)).code).toBe(0);
+    expect((await workspace.inFolder(...args)).code).toBe(0);
     const validated = await workspace.inProcess("validate", "gpu/scenario.yaml");
     expect({ code: validated.code, stderr: validated.stderr }).toEqual({ code: 0, stderr: "" });
-    const run = await workspace.seatrial(
+    const run = await workspace.inFolder(
       "run",
       "gpu/scenario.yaml",
       "--replications",

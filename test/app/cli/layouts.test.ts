@@ -39,7 +39,7 @@ describe("a comparison of layouts", () => {
   it("has a column for each failure, and a report with the causes", async () => {
     workspace.write("both/one.yaml", layout("one", ["a"], [LOST]));
     workspace.write("both/two.yaml", layout("two", ["a", "b", "c"], [NODE, LOST]));
-    const { code, stdout, stderr } = await workspace.seatrial(
+    const { code, stdout, stderr } = await workspace.inFolder(
       "compare",
       "both",
       "--json",
@@ -66,11 +66,11 @@ describe("a comparison of layouts", () => {
     workspace.write("a.yaml", layout("one", ["a"], [LOST]));
     workspace.write("b.yaml", layout("one", ["a"], [LOST]));
     workspace.write("c.yaml", layout("calm", ["a"], []));
-    expect(await workspace.seatrial("compare", "a.yaml", "b.yaml")).toMatchObject({
+    expect(await workspace.inFolder("compare", "a.yaml", "b.yaml")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("got one twice"),
     });
-    expect(await workspace.seatrial("compare", "a.yaml", "c.yaml")).toMatchObject({
+    expect(await workspace.inFolder("compare", "a.yaml", "c.yaml")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("c.yaml: expected failures"),
     });

@@ -51,7 +51,7 @@ describe("a plan for several pools", () => {
     const pools = "pools: { a/web: { min: 60, max: 60 }, b/web: { min: 60, max: 60 }, c/web: { max: 0 } }";
     workspace.write("many.yaml", deployment(120));
     workspace.write("large.yaml", SCENARIO.replace("pods.yaml", "many.yaml").replace(/pools: .*/, pools));
-    const { code, stdout } = await workspace.seatrial("plan", "large.yaml", "--json", "--workers", "0");
+    const { code, stdout } = await workspace.inFolder("plan", "large.yaml", "--json", "--workers", "0");
     const { proofs } = JSON.parse(stdout) as Printed;
     expect(proofs.map(({ met }) => met)).toEqual([true, true, true]);
     expect(code).toBe(0);
@@ -78,14 +78,14 @@ spec:
     ];
     workspace.write("jobs.yaml", objects.join("\n---\n"));
     workspace.write("queued.yaml", SCENARIO.replace("[pods.yaml]", "[pods.yaml, jobs.yaml]"));
-    const { stdout } = await workspace.seatrial("plan", "queued.yaml", "--no-simulate", "--out", "queued");
+    const { stdout } = await workspace.inFolder("plan", "queued.yaml", "--no-simulate", "--out", "queued");
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(
       "only the Jobs that Kueue admits under the current quotas need nodes (default/second and 1 more are not admitted)",
     );
   });
 
   it("finds the cheapest counts that survive the loss of any centre, and verifies them and their neighbours", async () => {
-    const { code, stdout } = await workspace.seatrial(
+    const { code, stdout } = await workspace.inFolder(
       "plan",
       "three.yaml",
       "--json",
@@ -187,7 +187,7 @@ describe("a counter-example", () => {
       "own/service.yaml",
       "{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }",
     );
-    const planned = await workspace.seatrial(
+    const planned = await workspace.inFolder(
       "plan",
       "own",
       "--survive",
@@ -202,7 +202,7 @@ describe("a counter-example", () => {
     expect(workspace.read(file)).toMatch(
       /regions:.*zones:.*file: \.\.\/own\/net\.yaml.*series: \.\.\/own\/day\.csv/s,
     );
-    const validated = await workspace.seatrial("validate", file);
+    const validated = await workspace.inFolder("validate", file);
     expect(validated.code, validated.stderr).toBe(0);
   });
 });

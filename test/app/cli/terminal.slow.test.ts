@@ -54,7 +54,7 @@ describe("completion", () => {
     [["completion", "z"], ["zsh"]],
     [["run", ""], []],
   ])("of %j is %j", async (words, expected) => {
-    const { stdout } = await workspace.seatrial("__complete", ...words);
+    const { stdout } = await workspace.inFolder("__complete", ...words);
     expect(stdout.match(/^[^\t\n]+/gm) ?? []).toEqual(expected);
   });
 
