@@ -6,17 +6,21 @@ import type { PodShape } from "../../policies/framework/pod-info.js";
 import type { SchedulerView } from "./scheduler-view.js";
 import type { WaitingPod } from "./scheduling-queue.js";
 
-/** The replicas of a workload share one search for this long, as long as the scheduler gives them the same reasons. */
-const REUSE_US = MINUTE;
+/**
+ * The replicas of a workload share one search for as long as the scheduler gives them the same reasons. It is repeated
+ * after this time, and then after twice as long each time, because it visits every node.
+ */
+const FIRST_REUSE_US = MINUTE;
 
 interface Search {
-  readonly atUs: Micros;
-  readonly key: string;
+  readonly untilUs: Micros;
+  readonly reuseUs: Micros;
   readonly obstacles: PendingReasons["obstacles"];
 }
 
 export class ObstacleFinder {
-  readonly #latest = new WeakMap<PodShape, Search>();
+  /** By the set of the scheduler's reasons. */
+  readonly #searches = new WeakMap<PodShape, Map<string, Search>>();
 
   /** Batch pods get no search, because waiting is normal for them and each may have a shape of its own. */
   withObstacles(
@@ -28,14 +32,13 @@ export class ObstacleFinder {
     const { pod, record } = waiting;
     if (record.owner.kind !== "ReplicaSet" && record.owner.kind !== "StatefulSet") return reasons;
     const key = pendingReasonSet(reasons.filters);
-    let search = this.#latest.get(pod.shape);
-    if (search?.key !== key || now - search.atUs > REUSE_US) {
-      search = {
-        atUs: now,
-        key,
-        obstacles: withObstacles(reasons, view, pod, record.template.spec).obstacles,
-      };
-      this.#latest.set(pod.shape, search);
+    const searches = this.#searches.get(pod.shape) ?? new Map<string, Search>();
+    let search = searches.get(key);
+    if (search === undefined || now > search.untilUs) {
+      const reuseUs = search === undefined ? FIRST_REUSE_US : 2 * search.reuseUs;
+      const { obstacles } = withObstacles(reasons, view, pod, record.template.spec);
+      search = { untilUs: now + reuseUs, reuseUs, obstacles };
+      this.#searches.set(pod.shape, searches.set(key, search));
     }
     return search.obstacles === undefined ? reasons : { ...reasons, obstacles: search.obstacles };
   }

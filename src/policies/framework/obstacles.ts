@@ -5,6 +5,7 @@
  * node that lacks CPU may also violate a spread constraint. Here every filter runs on every node. The result is only
  * reported, and has no influence on scheduling.
  */
+
 import {
   type Obstacle,
   type PendingReasons,
@@ -12,6 +13,7 @@ import {
   type SchedulerReason,
   untoleratedTaintReason,
 } from "../../base/metrics/pending-reasons.js";
+import { groupedBy } from "../../base/units/lists.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { isTolerated } from "../../kube/api/tolerations.js";
 import type { SchedulerCache } from "./cache.js";
@@ -41,13 +43,14 @@ export function withObstacles(
       ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
         whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
     ) && all.some((one) => one.reasons.some(({ code }) => TAINT_CODES.includes(code)));
-  const found = new Map<string, Obstacle>();
-  for (const one of all) {
-    const key = [...one.reasons.map(({ reason }) => reason), ...one.rules, one.isTooLarge].join("\n");
-    const nodes = 1 + (found.get(key)?.nodes ?? 0);
-    found.set(key, { ...one, nodes, ...(countsTaintedNodes && { countsTaintedNodes }) });
-  }
-  return { ...reasons, obstacles: [...found.values()] };
+  const keyOf = (one: Obstacle): string =>
+    [...one.reasons.map(({ reason }) => reason), ...one.rules, one.isTooLarge].join("\n");
+  const obstacles = [...groupedBy(all, keyOf).values()].flatMap((same) =>
+    same
+      .slice(-1)
+      .map((one) => ({ ...one, nodes: same.length, ...(countsTaintedNodes && { countsTaintedNodes }) })),
+  );
+  return { ...reasons, obstacles };
 }
 
 const TAINT_CODES: readonly ReasonCode[] = ["taint", "nodeDown", "cordon"];
