@@ -46,6 +46,8 @@ interface ConditionGroup {
    */
   readonly subjects: readonly string[];
   readonly runs: number;
+  /** The first row of each run. */
+  readonly firstOfRuns: readonly { readonly row: ConditionRow; readonly run: ReportInput["runs"][number] }[];
 }
 
 export interface DescribedCondition extends ConditionGroup {
@@ -77,9 +79,24 @@ export function describedConditions(runs: ReportInput["runs"]): DescribedConditi
       // The sentence about an upgrade covers the drains that nothing held up.
       if (hasUpgrade && condition === "drain" && cause === null && untilUs !== null) return [];
       const text = textOf(group);
-      const often = group.runs < runs.length ? ` (in ${group.runs} of ${runs.length} runs)` : "";
-      return text === "" ? [] : { ...group, sentence: `${capitalised(text)}${often}.` };
+      const notes = [
+        ...(group.runs < runs.length ? [`in ${group.runs} of ${runs.length} runs`] : []),
+        ...(detailsDiffer(group)
+          ? [`the details are those of run ${group.firstOfRuns[0]?.run.replication}, for example`]
+          : []),
+      ];
+      const note = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
+      return text === "" ? [] : { ...group, sentence: `${capitalised(text)}${note}.` };
     });
+}
+
+/** Whether the sentence names something, such as a node, that is another one in another run. */
+function detailsDiffer(group: ConditionGroup): boolean {
+  const text = textOf(group);
+  return group.firstOfRuns.some(
+    ({ row: { of, detail, facts = {} }, run }) =>
+      textOf({ ...group, run, row: { ...group.row, of, detail, facts } }) !== text,
+  );
 }
 
 function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
@@ -106,6 +123,7 @@ function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
       amounts,
       subjects: [...new Set(rows.map(({ of }) => of))],
       runs: byRun.length,
+      firstOfRuns: byRun.flatMap((own) => own.slice(0, 1)),
     };
   });
 }

@@ -71,6 +71,23 @@ describe("a count or a time that differs between runs", () => {
   });
 });
 
+describe("a node that differs between runs", () => {
+  const findingsWith = (nodes: readonly string[]): readonly string[] => {
+    const row = { ...rollout("db", 1), condition: "notReplaced", cause: "waitsForNode" } as const;
+    const runs = nodes.map((detail, replication) =>
+      runOf(replication, [], { conditions: [{ ...row, detail }] }),
+    );
+    return summaryOf(inputOf(runs)).findings;
+  };
+
+  it("is named as an example from one run", () => {
+    expect(findingsWith(["a-0", "b-0"])[0]).toMatch(
+      /node a-0: .* \(the details are those of run 0, for example\)\.$/,
+    );
+    expect(findingsWith(["a-0", "a-0"])[0]).toMatch(/node a-0: .* by an operator\.$/);
+  });
+});
+
 describe("the scope of a failure's row", () => {
   it("is read as it was written, in the released format", () => {
     const targets: TargetName[] = [
