@@ -7,7 +7,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { formatQuantity, fromMilli, fromWhole } from "../../base/units/quantity.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { Pod } from "../../kube/api/pods.js";
-import { toleratesTaint } from "../../kube/api/tolerations.js";
+import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
 import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
 import { compileNode } from "../../policies/framework/node.js";
@@ -182,13 +182,7 @@ function allows(node: NodeInfo, shape: PodShape, filters: ReadonlySet<string>): 
   const variesInPool =
     shape.nodeLabelsAsked?.some((key) => key === LABEL_HOSTNAME || key === LABEL_RACK) ?? true;
   if (filters.has("NodeAffinity") && !variesInPool && shape.nodeAffinity?.(node) === false) return false;
-  return (
-    !filters.has("TaintToleration") ||
-    node.taints.every(
-      (taint) =>
-        taint.effect === "PreferNoSchedule" || shape.tolerations.some((one) => toleratesTaint(one, taint)),
-    )
-  );
+  return !filters.has("TaintToleration") || untoleratedTaints(shape.tolerations, node.taints).length === 0;
 }
 
 function isAloneOnNode(shape: PodShape, filters: ReadonlySet<string>): boolean {

@@ -13,7 +13,7 @@ import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
-import { objectKey } from "../../kube/rules/snapshot/controllers.js";
+import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { withObstacles } from "../../policies/framework/obstacles.js";
@@ -106,9 +106,7 @@ export class PlanCluster {
     }
     this.#pools = pools;
     this.#allowPending = (options.allowPending ?? []).map(namePattern);
-    const byKey = new Map(
-      model.objects.map((one) => [objectKey(one.kind, one.metadata.namespace, one.metadata.name), one]),
-    );
+    const byKey = new Map(model.objects.map((object) => [keyOf(object), object]));
     this.#objectAt = (key) => byKey.get(key);
   }
 
@@ -338,9 +336,7 @@ export class PlanCluster {
   }
 
   #mayStayPending(key: string, { metadata }: Pod): boolean {
-    const ofJob = metadata.ownerReferences.some(
-      ({ controller, kind }) => controller && workloadKindOf(kind)?.controller === "Job",
-    );
+    const ofJob = workloadKindOf(controllerOf(metadata)?.kind ?? "")?.controller === "Job";
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
     return this.#allowPending.some((pattern) => pattern.test(key));
   }

@@ -1,5 +1,6 @@
 /** Plans node counts by scheduling the pods, without simulating time. */
 
+import { smallestBetween } from "../../base/units/bisect.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { constraintOf } from "../diagnosis/constraints.js";
 import { obstacleOf } from "./demand.js";
@@ -255,14 +256,8 @@ export class Planner {
       existing.map(({ name, min, max }) => {
         const fits = (count: number): boolean => this.fits({ [name]: count });
         const current = Math.max(min, Math.min(max, now[name] ?? 0));
-        let high = fits(current) ? current : max;
-        if (!fits(high)) return [name, null];
-        for (let low = min - 1; high - low > 1; ) {
-          const middle = (low + high) >> 1;
-          if (fits(middle)) high = middle;
-          else low = middle;
-        }
-        return [name, high];
+        const high = fits(current) ? current : max;
+        return [name, fits(high) ? smallestBetween(min - 1, high, fits) : null];
       }),
     );
   }

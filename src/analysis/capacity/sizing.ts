@@ -2,11 +2,13 @@
  * Changes the workloads to the need that a plan is made for: HorizontalPodAutoscalers at a given load or at their
  * maximum, and measured use instead of requests. Placement and simulation both see the changed workloads.
  */
+
 import { counted } from "../../base/text-table.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import type { PodUsage } from "../../kube/read/usage.js";
+import { keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, isWorkload, podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { measuredSpecs } from "./measured-use.js";
@@ -75,10 +77,6 @@ export function sizingOf(
     ],
     applyTo: (model) => (isChanged ? { ...model, objects: model.objects.map(resize) } : model),
   };
-}
-
-export function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind}/${metadata.namespace}/${metadata.name}`;
 }
 
 function autoscaledOf(

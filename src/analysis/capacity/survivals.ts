@@ -2,6 +2,7 @@
  * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre or
  * site.
  */
+import { groupedBy } from "../../base/units/lists.js";
 import type { Node } from "../../kube/api/nodes.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 
@@ -29,14 +30,13 @@ export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): 
   const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));
   return kinds.flatMap((kind) => {
     const scope = SCOPES[kind];
-    const groups = new Map<string, string[]>();
-    for (const { metadata } of nodes) {
-      const of = kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]];
-      if (of === undefined) continue;
-      const group = groups.get(of);
-      if (group === undefined) groups.set(of, [metadata.name]);
-      else group.push(metadata.name);
-    }
-    return Array.from(groups, ([of, names]): Loss => ({ name: `${scope} ${of}`, scope, of, nodes: names }));
+    const groups = groupedBy(nodes, ({ metadata }) =>
+      kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]],
+    );
+    return [...groups].flatMap(([of, group]): Loss[] =>
+      of === undefined
+        ? []
+        : [{ name: `${scope} ${of}`, scope, of, nodes: group.map(({ metadata }) => metadata.name) }],
+    );
   });
 }

@@ -7,7 +7,7 @@ import type { Pod } from "../../kube/api/pods.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { type BudgetStatus, budgetStatus } from "../../kube/rules/disruption-budgets.js";
 import { evictionVerdict } from "../../kube/rules/eviction.js";
-import { controllerOf, objectKey } from "../../kube/rules/snapshot/controllers.js";
+import { controllerKeyOf, controllerOf, keyOf, objectKey } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, managedBy, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { hasEnded } from "./cluster.js";
 
@@ -140,16 +140,11 @@ function expectedScale(pods: readonly Pod[], scalable: ScalableWorkloads): numbe
       if (!hasEnded(pod)) scales.set(key, (scales.get(key) ?? 0) + 1);
       continue;
     }
-    const above = controllerOf(workload.metadata);
-    const parent = above && scalable.get(objectKey(above.kind, pod.metadata.namespace, above.name));
+    const parent = scalable.get(controllerKeyOf(workload.metadata) ?? "");
     const counted = (parent && managedBy("Deployment", parent)) ?? workload;
     scales.set(keyOf(counted), counted.replicas);
   }
   return [...scales.values()].reduce((sum, scale) => sum + scale, 0);
-}
-
-function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind}/${metadata.namespace}/${metadata.name}`;
 }
 
 function boundText({ minAvailable, maxUnavailable }: PodDisruptionBudget): string {

@@ -1,25 +1,18 @@
 /** Explains an unschedulable pod with the amounts and names that the scheduler's message leaves out. */
 
 import { formatQuantity } from "../../base/units/quantity.js";
-import { labelOf } from "../../kube/api/selectors.js";
-import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
-import type { PodInfo, SpreadConstraint } from "../../policies/framework/pod-info.js";
-import type { NodeInfo } from "../../policies/framework/view.js";
+import type { PodInfo } from "../../policies/framework/pod-info.js";
 import { claimNameOf } from "../../policies/framework/volumes.js";
 import type { Binding } from "../diagnosis/binding.js";
+import { namesText } from "./change-text.js";
 import type { PlacementCluster } from "./cluster.js";
 import { deviceCauses } from "./device-causes.js";
 import { quantityOf } from "./fixes-resources.js";
 import type { NodeAnswer } from "./node-answer.js";
-import { isNodeDown } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
+import { domainsOf, hardConstraints } from "./spread-domains.js";
 
 type Refused = Extract<NodeAnswer, { kind: "refused" }>;
-
-/**
- * The number of names to list before "and n more". A list with only one name more than this is shown in full.
- */
-const NAMES_MAX = 3;
 
 /**
  * Explains why the pod is unschedulable, with one sentence (without a full stop) for each cause. Resource
@@ -112,16 +105,13 @@ function fragmentationCauses(cluster: PlacementCluster, info: PodInfo, full: rea
  * also reports a missing topology label, or fewer domains than minDomains.
  */
 function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
-  const hard = info.shape.spreadConstraints.filter(
-    ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
-  );
-  return hard.flatMap((constraint) => {
+  return hardConstraints(info).flatMap((constraint) => {
     const { topologyKey: key, minDomains = 1, maxSkew } = constraint;
     const domains = domainsOf(cluster, info, constraint);
     if (domains.size === 0)
       return [`no node has the label ${key}, which is the topologyKey of a spread constraint`];
     if (domains.size < minDomains) {
-      const there = `there ${domains.size === 1 ? "is" : "are"} ${domains.size} (${namesOf([...domains.keys()])})`;
+      const there = `there ${domains.size === 1 ? "is" : "are"} ${domains.size} (${namesText([...domains.keys()])})`;
       return [
         `minDomains requires ${minDomains} domains of ${key}, but ${there}; add a node in another domain`,
       ];
@@ -132,66 +122,9 @@ function spreadCauses(cluster: PlacementCluster, info: PodInfo): string[] {
     const why = blocking.flatMap(([, { closed }]) => closed)[0] ?? "";
     const verb = blocking.length === 1 ? "counts as a domain" : "count as domains";
     return [
-      `${namesOf(blocking.map(([value]) => value))} ${verb} of ${key} with ${least} matching pods but cannot take a new one${why === "" ? "" : ` (${why})`}, so no other domain may have more than ${least + maxSkew}`,
+      `${namesText(blocking.map(([value]) => value))} ${verb} of ${key} with ${least} matching pods but cannot take a new one${why === "" ? "" : ` (${why})`}, so no other domain may have more than ${least + maxSkew}`,
     ];
   });
-}
-
-interface Domain {
-  pods: number;
-  /**
-   * Whether at least one node of the domain is up, uncordoned and free of taints that the pod does not
-   * tolerate. `closed` says why each of the other nodes is unusable.
-   */
-  open: boolean;
-  readonly closed: string[];
-}
-
-/**
- * Returns the topology domains that the spread constraint takes into account, each with its number of
- * matching pods. It mirrors `countHard` in the PodTopologySpread plugin.
- */
-function domainsOf(
-  cluster: PlacementCluster,
-  info: PodInfo,
-  constraint: SpreadConstraint,
-): Map<string, Domain> {
-  const { cache } = cluster;
-  const { shape } = info;
-  const domains = new Map<string, Domain>();
-  for (const id of cache.nodeOrder) {
-    const node = cache.node(id);
-    const value = labelOf(node.labels, constraint.topologyKey);
-    if (value === undefined) continue;
-    const why = whyUnavailable(cluster, node, info);
-    if (constraint.nodeTaintsPolicy === "Honor" && untoleratedTaint(node, info)) continue;
-    if (constraint.nodeAffinityPolicy === "Honor" && shape.nodeAffinity?.(node) === false) continue;
-    const domain = domains.get(value) ?? { pods: 0, open: false, closed: [] };
-    domains.set(value, domain);
-    domain.pods += cache
-      .podsOn(id)
-      .filter(
-        (pod) =>
-          !pod.terminating && pod.shape.namespace === shape.namespace && constraint.matches(pod.shape.labels),
-      ).length;
-    if (why === undefined) domain.open = true;
-    else domain.closed.push(why);
-  }
-  return domains;
-}
-
-function untoleratedTaint({ taints }: NodeInfo, { shape }: PodInfo): Taint | undefined {
-  return taints.find(
-    (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(shape.tolerations, taint),
-  );
-}
-
-function whyUnavailable(cluster: PlacementCluster, node: NodeInfo, info: PodInfo): string | undefined {
-  const object = cluster.node(node.name);
-  if (object !== undefined && isNodeDown(object)) return `node ${node.name} is down`;
-  if (node.unschedulable) return `node ${node.name} is cordoned`;
-  const taint = untoleratedTaint(node, info);
-  return taint === undefined ? undefined : `node ${node.name} has the taint ${taint.key}`;
 }
 
 /** Names the nodes and the topology to which a bound volume restricts its pod. */
@@ -210,14 +143,9 @@ function volumeCauses(cluster: PlacementCluster, info: PodInfo): string[] {
       .map((id) => cluster.cache.node(id))
       .filter((node) => bound.reaches(node))
       .map(({ name }) => name);
-    const nodes = reachable.length === 0 ? "no node" : `only ${namesOf(reachable)}`;
+    const nodes = reachable.length === 0 ? "no node" : `only ${namesText(reachable)}`;
     return [
       `volume ${bound.object.metadata.name} of its claim ${claim.metadata.name} is restricted to ${places.join(", ")}, so ${nodes} can mount it`,
     ];
   });
-}
-
-function namesOf(names: readonly string[]): string {
-  if (names.length <= NAMES_MAX + 1) return names.join(", ");
-  return `${names.slice(0, NAMES_MAX).join(", ")} and ${names.length - NAMES_MAX} more`;
 }

@@ -90,3 +90,10 @@ function termText({ labelSelector, topologyKey }: PodAffinityTerm): string {
   const what = [...labels, ...others].join(", ");
   return `pods ${what === "" ? "with any labels" : `with ${what}`} over ${topologyKey}`;
 }
+
+/** Formats names as `a, b, c and 97 more`. */
+export function namesText(names: readonly string[], shown = 3): string {
+  // "and 1 more" would be no shorter than the name itself.
+  if (names.length <= shown + 1) return names.join(", ");
+  return `${names.slice(0, shown).join(", ")} and ${names.length - shown} more`;
+}

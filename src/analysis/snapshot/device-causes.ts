@@ -108,14 +108,12 @@ export function deviceRelief(
   });
   const isOneEnough = possible.slice(0, TRIAL_NODES_MAX).some((node) => {
     const { name } = cache.node(node);
-    return cluster.podsOn(name).some(({ key, info: other }) => {
-      if (!devices.isNeededBy(other.shape)) return false;
-      const mark = sandbox.mark();
-      sandbox.apply({ kind: "removePod", pod: key, node: name });
-      const fits = sandbox.check(name) === undefined;
-      sandbox.rollBack(mark);
-      return fits;
-    });
+    return cluster
+      .podsOn(name)
+      .filter((other) => devices.isNeededBy(other.info.shape))
+      .some(
+        ({ key }) => sandbox.checkWith([{ kind: "removePod", pod: key, node: name }], name) === undefined,
+      );
   });
   if (isOneEnough) return "onePod";
   return possible.length > 0 ? "severalPods" : undefined;

@@ -22,6 +22,7 @@ import {
   statefulPodLabels,
   statefulPodName,
 } from "../../kube/rules/desired-pods.js";
+import { controllerKeyOf, objectKey } from "../../kube/rules/snapshot/controllers.js";
 import {
   isScalable,
   type ManagedBy,
@@ -58,27 +59,20 @@ export class Existing {
 
   /** Returns all pods that the owner controls, including terminal ones. */
   podsOf(owner: Owner): readonly Pod[] {
-    return this.#pods.get(ownerKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
+    return this.#pods.get(objectKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
   }
 
   replicaSetsOf(owner: Owner): readonly ReplicaSet[] {
-    return this.#replicaSets.get(ownerKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
+    return this.#replicaSets.get(objectKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
   }
 }
 
 function addTo<T extends KubernetesObject>(byOwner: Map<string, T[]>, object: T): void {
-  const { namespace, ownerReferences } = object.metadata;
-  for (const { controller, kind, name } of ownerReferences) {
-    if (!controller) continue;
-    const key = ownerKey(kind, namespace, name);
-    const owned = byOwner.get(key);
-    if (owned === undefined) byOwner.set(key, [object]);
-    else owned.push(object);
-  }
-}
-
-function ownerKey(kind: string, namespace: string, name: string): string {
-  return `${kind}/${namespace}/${name}`;
+  const key = controllerKeyOf(object.metadata);
+  if (key === undefined) return;
+  const owned = byOwner.get(key);
+  if (owned === undefined) byOwner.set(key, [object]);
+  else owned.push(object);
 }
 
 const NO_PODS: Expansion = { pods: [], replicaSets: [], surplus: 0 };

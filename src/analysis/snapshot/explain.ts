@@ -2,7 +2,9 @@
  * Explains a pod's placement, or why it is Pending: the scheduler's result for each node, and the changes
  * that would help.
  */
+
 import { assert } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import type { Decision, Rejection } from "../../policies/framework/decision.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
@@ -116,13 +118,10 @@ export class Explainer {
    * one explanation.
    */
   explainPending(options: ExplainOptions = {}): Explanation[] {
-    const groups = new Map<string, PlacedPod[]>();
-    for (const pod of pendingPods(this.#cluster)) {
-      const key = `${pod.info.shape.id}/${pod.info.nominatedNode}`;
-      const group = groups.get(key);
-      if (group === undefined) groups.set(key, [pod]);
-      else group.push(pod);
-    }
+    const groups = groupedBy(
+      pendingPods(this.#cluster),
+      ({ info }) => `${info.shape.id}/${info.nominatedNode}`,
+    );
     const candidates = groups.size > 1 ? { candidates: CANDIDATES_PER_GROUP } : {};
     return Array.from(groups.values(), (pods) => {
       const [first] = pods;

@@ -1,15 +1,15 @@
 /** Formats the explanation of a pod's scheduling result, such as why it is Pending, for the terminal. */
 
 import { counted, listLines, tableBlocks } from "../../base/text-table.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { formatQuantity, parseQuantity } from "../../base/units/quantity.js";
-import { describeChanges } from "./change-text.js";
+import { describeChanges, namesText } from "./change-text.js";
 import { type Explanation, eventNote, type Preemption } from "./explain.js";
 import type { NodeAnswer, NodeShortage } from "./node-answer.js";
 import type { Suggestion } from "./suggestions.js";
 
 /** Up to this many nodes are listed individually. Beyond that, rejected nodes are grouped by reason. */
 const NODES_SHOWN = 20;
-const NAMES_SHOWN = 3;
 const PODS_SHOWN = 5;
 
 type Refused = Extract<NodeAnswer, { kind: "refused" }>;
@@ -127,23 +127,14 @@ function refusalsText(refused: readonly Refused[]): string[] {
       ...refused.map((node) => [node.node, node.plugin, reasonText(node)]),
     ]);
   }
-  const groups = new Map<string, Refused[]>();
-  for (const node of refused) {
-    const key = JSON.stringify([node.plugin, node.reasons]);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [node]);
-    else group.push(node);
-  }
+  const groups = groupedBy(refused, ({ plugin, reasons }) => JSON.stringify([plugin, reasons]));
   const rows = [...groups.values()]
     .sort((a, b) => b.length - a.length)
     .map((group) => [
       String(group.length),
       group[0]?.plugin ?? "",
       group[0]?.reasons.join(", ") ?? "",
-      namesText(
-        group.map(({ node }) => node),
-        NAMES_SHOWN,
-      ),
+      namesText(group.map(({ node }) => node)),
     ]);
   return listLines([["NODES", "REJECTED BY", "REASON", "NAMES"], ...rows]);
 }
@@ -161,14 +152,8 @@ function reasonText({ reasons, shortages }: Refused): string {
  */
 function needsText(nodes: readonly NodeAnswer[]): string[] {
   if (nodes.some(({ kind }) => kind === "feasible")) return [];
-  const groups = new Map<string, Refused[]>();
-  for (const node of nodes) {
-    if (node.kind !== "refused" || node.shortages.length === 0) continue;
-    const key = node.shortages.map(({ resource }) => resource).join();
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [node]);
-    else group.push(node);
-  }
+  const full = nodes.filter((node): node is Refused => node.kind === "refused" && node.shortages.length > 0);
+  const groups = groupedBy(full, ({ shortages }) => shortages.map(({ resource }) => resource).join());
   if (groups.size === 0) return [];
   const lines = [...groups.values()].map((group) => {
     const [first] = group;
@@ -220,20 +205,13 @@ function suggestionsText(suggestions: readonly Suggestion[]): string[] {
 function suggestionText({ changes, nodes, evicts }: Suggestion): string {
   const where =
     evicts !== undefined
-      ? `, preempting ${namesText(evicts, NAMES_SHOWN)} on node ${nodes.join()}`
+      ? `, preempting ${namesText(evicts)} on node ${nodes.join()}`
       : changes.some(namesNode)
         ? ""
-        : ` (then fits on ${namesText(nodes, NAMES_SHOWN)})`;
+        : ` (then fits on ${namesText(nodes)})`;
   return `${describeChanges(changes)}${where}`;
 }
 
 function namesNode(change: Suggestion["changes"][number]): boolean {
   return "node" in change || ["addNode", "labelNodes", "movePod"].includes(change.kind);
-}
-
-/** Formats names as `a, b, c and 97 more`. */
-function namesText(names: readonly string[], shown: number): string {
-  // "and 1 more" would be no shorter than the name itself.
-  if (names.length <= shown + 1) return names.join(", ");
-  return `${names.slice(0, shown).join(", ")} and ${names.length - shown} more`;
 }

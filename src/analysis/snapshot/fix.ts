@@ -8,3 +8,6 @@ export interface Fix {
 
 /** What a fix changes: the pod's spec, the node, or the other pods that block it. */
 export type Side = "pod" | "node" | "evict";
+
+/** A suggested fix may evict at most this many pods. */
+export const EVICTIONS_MAX = 5;

@@ -6,14 +6,12 @@ import { CPU } from "../../policies/framework/resource-ids.js";
 import { isExtendedResource } from "../../policies/framework/resources.js";
 import { type Change, roundedUp } from "./changes.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
-import type { Fix } from "./fix.js";
+import { EVICTIONS_MAX, type Fix } from "./fix.js";
 import { areSiblings, isTiedToNode } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /** The resource name of a node's pod limit. */
 const PODS = "pods";
-/** A suggested fix may evict at most this many pods. */
-const EVICTIONS_MAX = 5;
 /** A suggested fix never lowers a resource request below this fraction of its original value. */
 const REQUEST_FRACTION_MIN = 0.5;
 
@@ -50,6 +48,11 @@ export function shortagesOf(cluster: PlacementCluster, pod: PodInfo, node: numbe
     if (amount > free) shortages.push({ resource, name, requested: amount, by: amount - free });
   }
   return shortages;
+}
+
+/** Sums the fractions of the pod's requests that the node lacks. */
+export function shortfallOf(cluster: PlacementCluster, pod: PodInfo, node: number): number {
+  return shortagesOf(cluster, pod, node).reduce((sum, { by, requested }) => sum + by / requested, 0);
 }
 
 function ignoredBy(cluster: PlacementCluster, { shape }: PodInfo): (name: string) => boolean {

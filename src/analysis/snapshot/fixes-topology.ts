@@ -1,17 +1,16 @@
 /** Proposes changes that let a pod satisfy its spread constraints and pod affinity on a node. */
 
+import { smallestByDoubling } from "../../base/units/bisect.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import { labelOf } from "../../kube/api/selectors.js";
 import { hasReason, type Rejection } from "../../policies/framework/decision.js";
 import type { AffinityTerm, PodInfo, SpreadConstraint } from "../../policies/framework/pod-info.js";
 import type { AffinityRule, Change } from "./changes.js";
 import { keyOfInfo, type PlacementCluster, podKey } from "./cluster.js";
-import type { Fix, Side } from "./fix.js";
+import { EVICTIONS_MAX, type Fix, type Side } from "./fix.js";
 import { areSiblings } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
-
-/** A suggested fix may evict at most this many pods. */
-const EVICTIONS_MAX = 5;
+import { domainsOf, hardConstraints, isCounted } from "./spread-domains.js";
 
 // ── PodTopologySpread ──
 
@@ -61,11 +60,7 @@ function relaxations(
 }
 
 function passesSpread(sandbox: Sandbox, node: string, changes: readonly Change[]): boolean {
-  const mark = sandbox.mark();
-  for (const change of changes) sandbox.apply(change);
-  const passed = sandbox.check(node)?.plugin !== "PodTopologySpread";
-  sandbox.rollBack(mark);
-  return passed;
+  return sandbox.checkWith(changes, node)?.plugin !== "PodTopologySpread";
 }
 
 function isLabelKnown({ cluster }: Sandbox, key: string): boolean {
@@ -84,51 +79,27 @@ function labelNodes(key: string): Change {
  * Returns the pod's DoNotSchedule constraints that reject the node even if the other constraints are relaxed.
  */
 function violatedConstraints(sandbox: Sandbox, node: string): SpreadConstraint[] {
-  const hard = sandbox.info.shape.spreadConstraints.filter(
-    ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
-  );
+  const hard = hardConstraints(sandbox.info);
   if (hard.length <= 1) return hard;
-  const pod = podKey(sandbox.pod);
-  return hard.filter((constraint) => {
-    const mark = sandbox.mark();
-    for (const other of hard) {
-      if (other.topologyKey !== constraint.topologyKey) {
-        sandbox.apply({ kind: "softenSpreadConstraint", pod, topologyKey: other.topologyKey });
-      }
-    }
-    const refused = sandbox.check(node)?.plugin === "PodTopologySpread";
-    sandbox.rollBack(mark);
-    return refused;
-  });
+  return hard.filter((constraint) => !passesSpread(sandbox, node, othersSoftened(sandbox, constraint)));
 }
 
-/** Finds the smallest maxSkew with which the node passes, by doubling and then bisection. */
+function othersSoftened({ info, pod }: Sandbox, kept: SpreadConstraint): Change[] {
+  return hardConstraints(info)
+    .filter(({ topologyKey }) => topologyKey !== kept.topologyKey)
+    .map(({ topologyKey }) => ({ kind: "softenSpreadConstraint", pod: podKey(pod), topologyKey }));
+}
+
+/** Finds the smallest maxSkew with which the node passes. */
 function skewChange(sandbox: Sandbox, node: string, constraint: SpreadConstraint): Change | undefined {
   const pod = podKey(sandbox.pod);
   const { topologyKey, maxSkew } = constraint;
   const change = (skew: number): Change => ({ kind: "setMaxSkew", pod, topologyKey, maxSkew: skew });
-  const passes = (skew: number): boolean => {
-    const mark = sandbox.mark();
-    for (const other of sandbox.info.shape.spreadConstraints) {
-      if (other.topologyKey === topologyKey || other.whenUnsatisfiable !== "DoNotSchedule") continue;
-      sandbox.apply({ kind: "softenSpreadConstraint", pod, topologyKey: other.topologyKey });
-    }
-    sandbox.apply(change(skew));
-    const passed = sandbox.check(node)?.plugin !== "PodTopologySpread";
-    sandbox.rollBack(mark);
-    return passed;
-  };
-  let step = 1;
-  while (step <= SKEW_STEP_MAX && !passes(maxSkew + step)) step *= 2;
-  if (step > SKEW_STEP_MAX) return undefined;
-  let low = maxSkew + Math.floor(step / 2);
-  let high = maxSkew + step;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (passes(middle)) high = middle;
-    else low = middle;
-  }
-  return change(high);
+  const others = othersSoftened(sandbox, constraint);
+  const step = smallestByDoubling(0, SKEW_STEP_MAX, (more) =>
+    passesSpread(sandbox, node, [...others, change(maxSkew + more)]),
+  );
+  return step === undefined ? undefined : change(maxSkew + step);
 }
 
 const SKEW_STEP_MAX = 4096;
@@ -138,22 +109,10 @@ const SKEW_STEP_MAX = 4096;
  * pods, because one more pod there does not increase the skew beyond 1.
  */
 function domainLabel(sandbox: Sandbox, node: string, constraint: SpreadConstraint): Change[] {
-  const counts = new Map<string, number>();
-  const { cache } = sandbox.cluster;
-  for (const id of cache.nodeOrder) {
-    const value = labelOf(cache.node(id).labels, constraint.topologyKey);
-    if (value === undefined) continue;
-    const matching = cache.podsOn(id).filter((pod) => isCounted(constraint, sandbox.info, pod)).length;
-    counts.set(value, (counts.get(value) ?? 0) + matching);
-  }
-  const [least] = [...counts].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
+  const domains = domainsOf(sandbox.cluster, sandbox.info, constraint);
+  const [least] = [...domains].sort(([a, x], [b, y]) => x.pods - y.pods || (a < b ? -1 : 1));
   if (least === undefined) return [];
   return [{ kind: "setNodeLabel", node, key: constraint.topologyKey, value: least[0] }];
-}
-
-function isCounted(constraint: SpreadConstraint, incoming: PodInfo, pod: PodInfo): boolean {
-  if (constraint.selectorIsEmpty || pod.terminating) return false;
-  return pod.shape.namespace === incoming.shape.namespace && constraint.matches(pod.shape.labels);
 }
 
 /**
@@ -249,13 +208,7 @@ function dropAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
     term,
   });
   if (terms.length <= 1) return terms.length === 0 ? [] : [{ side: "pod", changes: terms.map(removal) }];
-  const single = terms.find((term) => {
-    const mark = sandbox.mark();
-    sandbox.apply(removal(term));
-    const refusal = sandbox.check(node);
-    sandbox.rollBack(mark);
-    return !hasReason(refusal, "affinity");
-  });
+  const single = terms.find((term) => !hasReason(sandbox.checkWith([removal(term)], node), "affinity"));
   return [{ side: "pod", changes: (single === undefined ? terms : [single]).map(removal) }];
 }
 

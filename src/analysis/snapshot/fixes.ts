@@ -4,7 +4,7 @@
  */
 import type { NodeSelectorRequirement, NodeSelectorTerm } from "../../kube/api/affinity.js";
 import { labelOf } from "../../kube/api/selectors.js";
-import { isTolerated, type Taint, type Toleration } from "../../kube/api/tolerations.js";
+import { type Taint, type Toleration, untoleratedTaints } from "../../kube/api/tolerations.js";
 import type { Rejection } from "../../policies/framework/decision.js";
 import {
   compileExpression,
@@ -12,7 +12,7 @@ import {
   compileNodeSelectorTerms,
   parseInt64,
 } from "../../policies/framework/node-selector.js";
-import type { HostPort } from "../../policies/framework/pod-info.js";
+import { UsedPorts } from "../../policies/framework/ports.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import type { NodeInfo } from "../../policies/framework/view.js";
 import type { Change } from "./changes.js";
@@ -72,10 +72,7 @@ function cordonFixes(sandbox: Sandbox, node: string): Fix[] {
  * TaintToleration plugin reports only the first.
  */
 function taintFixes(sandbox: Sandbox, node: string): Fix[] {
-  const { tolerations } = sandbox.pod.spec;
-  const taints = (sandbox.cluster.node(node)?.taints ?? []).filter(
-    (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint),
-  );
+  const taints = untoleratedTaints(sandbox.pod.spec.tolerations, sandbox.cluster.node(node)?.taints ?? []);
   const dead = taints.filter(isNodeDownTaint);
   const removed = [...taints.filter((taint) => !isNodeDownTaint(taint)), ...dead.slice(0, 1)];
   const fixes: Fix[] = [
@@ -115,12 +112,9 @@ function nodeAffinityFixes(sandbox: Sandbox, node: string): Fix[] {
  * does not match.
  */
 function ownAffinityChanges({ pod }: Sandbox, info: NodeInfo): Change[] {
-  const changes: Change[] = [];
-  for (const [key, value] of Object.entries(pod.spec.nodeSelector)) {
-    if (labelOf(info.labels, key) !== value) {
-      changes.push({ kind: "removeNodeSelector", pod: podKey(pod), key });
-    }
-  }
+  const changes = unmetSelectors(pod, info).map(
+    ([key]): Change => ({ kind: "removeNodeSelector", pod: podKey(pod), key }),
+  );
   const required = pod.spec.affinity?.nodeAffinity?.required;
   if (required !== undefined && !required.some((term) => termHolds(term, info))) {
     changes.push({ kind: "removeRequiredNodeAffinity", pod: podKey(pod) });
@@ -130,12 +124,9 @@ function ownAffinityChanges({ pod }: Sandbox, info: NodeInfo): Change[] {
 
 /** Returns the label changes that the node needs, or undefined if no labels make it match. */
 function labelChanges({ pod, cluster }: Sandbox, info: NodeInfo): Change[] | undefined {
-  const changes: Change[] = [];
-  for (const [key, value] of Object.entries(pod.spec.nodeSelector)) {
-    if (labelOf(info.labels, key) !== value) {
-      changes.push({ kind: "setNodeLabel", node: info.name, key, value });
-    }
-  }
+  const changes = unmetSelectors(pod, info).map(
+    ([key, value]): Change => ({ kind: "setNodeLabel", node: info.name, key, value }),
+  );
   const added = addedAffinityOf(cluster.profiles.find((p) => p.schedulerName === pod.spec.schedulerName));
   for (const terms of [pod.spec.affinity?.nodeAffinity?.required, added]) {
     if (terms === undefined || terms.some((term) => termHolds(term, info))) continue;
@@ -149,6 +140,10 @@ function labelChanges({ pod, cluster }: Sandbox, info: NodeInfo): Change[] | und
   // Give up if the changes would alter the hostname label, or would change the same label key twice.
   const keys = changes.map((change) => ("key" in change ? change.key : ""));
   return keys.includes("kubernetes.io/hostname") || new Set(keys).size < keys.length ? undefined : changes;
+}
+
+function unmetSelectors({ spec }: Sandbox["pod"], { labels }: NodeInfo): [key: string, value: string][] {
+  return Object.entries(spec.nodeSelector).filter(([key, value]) => labelOf(labels, key) !== value);
 }
 
 function addedAffinityOf(profile: ProfileSpec | undefined): readonly NodeSelectorTerm[] | undefined {
@@ -212,13 +207,13 @@ function portFixes(sandbox: Sandbox, node: string): Fix[] {
   const taken = [...others.map(({ info }) => info), ...nominated].flatMap(({ shape }) => shape.hostPorts);
   const wanted = sandbox.info.shape.hostPorts;
   const evictions = others
-    .filter(({ info }) => info.shape.hostPorts.some((held) => wanted.some((port) => clash(port, held))))
+    .filter(({ info }) => new UsedPorts(info.shape.hostPorts).conflicts(wanted))
     .filter(({ object }) => !areSiblings(object, sandbox.pod))
     .map(({ key }): Change => ({ kind: "removePod", pod: key, node }));
   const moves: Change[] = [];
   const used = new Set([...taken, ...wanted].map(({ port }) => port));
   for (const port of wanted) {
-    if (!taken.some((held) => clash(port, held))) continue;
+    if (!new UsedPorts(taken).conflicts([port])) continue;
     if (moves.some((move) => "from" in move && move.from === port.port)) continue;
     let to = port.port + 1;
     while (to <= PORT_MAX && used.has(to)) to++;
@@ -230,9 +225,4 @@ function portFixes(sandbox: Sandbox, node: string): Fix[] {
   if (moves.length > 0) fixes.push({ side: "pod", changes: moves });
   if (evictions.length > 0) fixes.push({ side: "evict", changes: evictions });
   return fixes;
-}
-
-function clash(a: HostPort, b: HostPort): boolean {
-  if (a.protocol !== b.protocol || a.port !== b.port) return false;
-  return a.ip === "0.0.0.0" || b.ip === "0.0.0.0" || a.ip === b.ip;
 }

@@ -1,4 +1,5 @@
 /** Evaluates suggestions for a whole group of identical Pending pods, and not only for the first. */
+import { smallestByDoubling } from "../../base/units/bisect.js";
 import { type Change, changePod, isPodChange, movedPod } from "./changes.js";
 import { keyOfInfo } from "./cluster.js";
 import type { Sandbox } from "./sandbox.js";
@@ -36,7 +37,7 @@ export function evaluateForGroup(
 
 type EvaluatedSuggestion = Suggestion & { readonly places: { readonly pods: number; readonly of: number } };
 
-/** Finds the number of new nodes that all pods need, by doubling and then bisection. */
+/** Finds the number of new nodes that all pods need. */
 function withMoreNodes(
   sandbox: Sandbox,
   pods: readonly string[],
@@ -51,17 +52,9 @@ function withMoreNodes(
     );
   const enough = (count: number): boolean => placedWith(sandbox, pods, nodes(count)) === pods.length;
   // Each useful node takes at least one pod, so more nodes than pods cannot help.
-  let [low, high] = [1, 2];
-  while (!enough(high)) {
-    if (high >= pods.length) return undefined;
-    [low, high] = [high, Math.min(2 * high, pods.length)];
-  }
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (enough(middle)) high = middle;
-    else low = middle;
-  }
-  return { ...suggestion, changes: nodes(high), places: { pods: pods.length, of: pods.length } };
+  const count = smallestByDoubling(1, pods.length, enough);
+  if (count === undefined) return undefined;
+  return { ...suggestion, changes: nodes(count), places: { pods: pods.length, of: pods.length } };
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { Change } from "./changes.js";
 import type { PlacedPod } from "./cluster.js";
-import { isMovable, podsToRemove, shortagesOf } from "./fixes-resources.js";
+import { isMovable, podsToRemove, shortagesOf, shortfallOf } from "./fixes-resources.js";
 import { isNodeDown } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
@@ -121,16 +121,11 @@ function moveAway(sandbox: Sandbox, key: string, from: string, state: SearchStat
   const { cluster } = sandbox;
   const { info } = cluster.pod(key);
   if (sandbox.work > state.until) return undefined;
-  const shortfall = (node: string): number =>
-    shortagesOf(cluster, info, cluster.nodeId(node)).reduce(
-      (sum, { by, requested }) => sum + by / requested,
-      0,
-    );
   const targets = cluster.nodes
     .filter((node) => !isNodeDown(node) && !node.unschedulable)
     .map(({ metadata }) => metadata.name)
     .filter((name) => !state.cleared.has(name))
-    .map((name) => ({ name, lack: shortfall(name) }))
+    .map((name) => ({ name, lack: shortfallOf(cluster, info, cluster.nodeId(name)) }))
     .sort((a, b) => a.lack - b.lack)
     .slice(0, TARGETS);
   for (const { name: to } of targets) {

@@ -1,4 +1,5 @@
 /** Helpers for copying nodes with their DaemonSet pods, and for classifying nodes and pods. */
+
 import { type Labels, newMetadata } from "../../kube/api/metadata.js";
 import type { Node } from "../../kube/api/nodes.js";
 import { isMirrorPod, type Pod } from "../../kube/api/pods.js";
@@ -11,6 +12,7 @@ import {
 } from "../../kube/api/well-known.js";
 import { pinnedToNode } from "../../kube/rules/daemon-pods.js";
 import { isEvictedByDrain } from "../../kube/rules/eviction.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 
@@ -50,19 +52,12 @@ export function isNodeDown({ ready, taints }: Node): boolean {
 /** Whether two pods have the same controller, which replaces either if it is removed. */
 export function areSiblings(a: Pod, b: Pod): boolean {
   if (a.metadata.namespace !== b.metadata.namespace) return false;
-  const owner = a.metadata.ownerReferences.find(({ controller }) => controller);
-  return (
-    owner !== undefined &&
-    b.metadata.ownerReferences.some(
-      ({ controller, kind, name }) => controller && kind === owner.kind && name === owner.name,
-    )
-  );
+  const [owner, other] = [controllerOf(a.metadata), controllerOf(b.metadata)];
+  return owner !== undefined && owner.kind === other?.kind && owner.name === other.name;
 }
 
 export function isDaemonPod({ metadata }: Pod): boolean {
-  return metadata.ownerReferences.some(
-    ({ controller, kind }) => controller && workloadKindOf(kind)?.controller === "DaemonSet",
-  );
+  return workloadKindOf(controllerOf(metadata)?.kind ?? "")?.controller === "DaemonSet";
 }
 
 /** Whether a drain of the pod's node tries to evict the pod. */

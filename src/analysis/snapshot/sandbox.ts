@@ -109,6 +109,15 @@ export class Sandbox {
     return this.#check(this.info, node);
   }
 
+  /** Like {@link check}, with changes that are rolled back afterwards. */
+  checkWith(changes: readonly Change[], node: string): Rejection | undefined {
+    const mark = this.mark();
+    for (const change of changes) this.apply(change);
+    const rejection = this.check(node);
+    this.rollBack(mark);
+    return rejection;
+  }
+
   /** Like {@link check}, for any pod that is not on that node. */
   checkPod(info: PodInfo, node: string): Rejection | undefined {
     if (info === this.#pod?.info) return this.check(node);

@@ -145,11 +145,8 @@ class Scheduling {
   /** Sorts the pods with the profile's QueueSort plugin. */
   #queue(keys: readonly string[]): string[] {
     const queued = keys.map((key, sequence) => ({ key, entry: queuedPod(this.#cluster.pod(key), sequence) }));
-    const [profile] = this.#cluster.profiles;
-    const framework =
-      queued.map(({ entry }) => this.#cluster.framework(entry.pod)).find((found) => found !== undefined) ??
-      undefined;
-    if (framework === undefined || profile === undefined) return [...keys];
+    const framework = queued.map(({ entry }) => this.#cluster.framework(entry.pod)).find(Boolean);
+    if (framework === undefined) return [...keys];
     return queued.sort((a, b) => framework.compareQueued(a.entry, b.entry)).map(({ key }) => key);
   }
 

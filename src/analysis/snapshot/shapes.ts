@@ -3,11 +3,13 @@
  * including the selectors for its default spread constraints. Pods with the same scheduling requirements
  * share one shape.
  */
+
 import type { Container } from "../../kube/api/containers.js";
 import type { LabelSelector, ObjectMeta, ResourceList } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { countedSpec, type Pod, type PodSpec } from "../../kube/api/pods.js";
 import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
+import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
 import { managedBy } from "../../kube/rules/workload-kinds.js";
 import type { LabelPredicate, PodShape } from "../../policies/framework/pod-info.js";
 import { PodShapes } from "../../policies/framework/pod-shapes.js";
@@ -56,9 +58,7 @@ export class ShapesByContent {
       shapes = new Map();
       this.#bySpec.set(spec, shapes);
     }
-    const { namespace, labels, ownerReferences } = metadata;
-    const owner = ownerReferences.find(({ controller }) => controller);
-    const key = JSON.stringify([namespace, labels, owner?.kind, owner?.name]);
+    const key = JSON.stringify([metadata.namespace, metadata.labels, controllerKeyOf(metadata)]);
     let shape = shapes.get(key);
     if (shape === undefined) {
       shape = this.#ofAlike(pod);
@@ -185,10 +185,10 @@ class SpreadSelectors {
     }
   }
 
-  of({ namespace, labels, ownerReferences }: ObjectMeta): SpreadSelector[] {
-    const parts = (this.#services.get(namespace) ?? []).filter(({ matches }) => matches(labels));
-    const owner = ownerReferences.find(({ controller }) => controller);
-    const selector = owner && this.#owners.get(`${owner.kind}/${namespace}/${owner.name}`);
+  of(metadata: ObjectMeta): SpreadSelector[] {
+    const parts =
+      this.#services.get(metadata.namespace)?.filter(({ matches }) => matches(metadata.labels)) ?? [];
+    const selector = this.#owners.get(controllerKeyOf(metadata) ?? "");
     if (selector !== undefined) {
       parts.push({ key: JSON.stringify(selector), matches: compileLabelSelector(selector) });
     }

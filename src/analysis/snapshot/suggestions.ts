@@ -4,6 +4,7 @@
  * and raising the pod's priority. Each suggestion is verified on a copy of the cluster.
  */
 
+import { pendingReasonSet } from "../../base/metrics/pending-reasons.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
 import { placeOf } from "../../kube/read/snapshot.js";
@@ -13,11 +14,12 @@ import { type Change, isPodChange } from "./changes.js";
 import { podKey } from "./cluster.js";
 import type { Fix, Side } from "./fix.js";
 import { fixesFor } from "./fixes.js";
-import { shortagesOf } from "./fixes-resources.js";
+import { shortfallOf } from "./fixes-resources.js";
 import { movesFor } from "./moves.js";
 import { isNodeDown } from "./nodes.js";
 import { priorityFor } from "./priority.js";
 import type { Sandbox } from "./sandbox.js";
+import { hardConstraints } from "./spread-domains.js";
 
 /** A set of changes that together make the pod schedulable. */
 export interface Suggestion {
@@ -112,12 +114,11 @@ class Search {
         : [{ kind: "removeSchedulingGates", pod: podKey(pod), gates: pod.spec.schedulingGates }];
     for (const gate of gates) this.#sandbox.apply(gate);
     const ungatedMark = this.#sandbox.mark();
-    const { fits, refused } = this.#refusals();
-    if (fits) {
+    if (this.#sandbox.feasible().some((node) => node === (this.#options.node ?? node))) {
       this.#sandbox.rollBack(this.#base);
       return gates.length === 0 ? [] : this.#toSuggestions([{ changes: gates, node: "" }]);
     }
-    const candidates = this.#candidates(refused);
+    const candidates = this.#candidates();
     for (const node of candidates) {
       for (const strategy of STRATEGIES) {
         if (!this.#isBudgetSpent()) this.#add(gates, this.#repair(node, strategy, ungatedMark), node);
@@ -136,49 +137,21 @@ class Search {
     return this.#sandbox.work - this.#start > WORK_MAX;
   }
 
-  /** Returns the rejection of each infeasible node, in node order. */
-  #refusals(): { readonly fits: boolean; readonly refused: ReadonlyMap<string, Rejection | undefined> } {
-    const { cluster, info } = this.#sandbox;
-    const { cache } = cluster;
-    const { nodes, preFilter } = cluster.framework(info)?.diagnose(info) ?? {
-      nodes: [],
-      preFilter: undefined,
-    };
-    const refused = new Map<string, Rejection | undefined>();
-    for (const node of cache.nodeOrder) refused.set(cache.node(node).name, preFilter);
-    let fits = false;
-    for (const node of nodes) {
-      const { name } = cache.node(node.node);
-      if (node.kind === "rejected") refused.set(name, node.rejection);
-      else {
-        refused.delete(name);
-        fits ||= this.#options.node === undefined || this.#options.node === name;
-      }
-    }
-    return { fits, refused };
-  }
-
-  /** Returns the nodes that are closest to feasible, with only a few for each rejection reason. */
-  #candidates(refused: ReadonlyMap<string, Rejection | undefined>): string[] {
+  /** Returns the nodes that are closest to feasible, with only a few for each set of rejection reasons. */
+  #candidates(): string[] {
     const { node, candidates = CANDIDATES } = this.#options;
     if (node !== undefined) return [node];
-    const perRefusal = new Map<string, number>();
     const { cluster, info, pod } = this.#sandbox;
     const obstacles = obstaclesByNode(cluster, info, pod.spec);
-    return [...refused]
-      .map(([name, rejection]) => ({
-        name,
-        rejection,
-        reasons: obstacles.get(name)?.reasons.length ?? 0,
-        // The sum of the missing fractions of the pod's requests.
-        lack: shortagesOf(cluster, info, cluster.nodeId(name)).reduce(
-          (sum, { by, requested }) => sum + by / requested,
-          0,
-        ),
-      }))
-      .sort((a, b) => a.reasons - b.reasons || a.lack - b.lack)
-      .filter(({ rejection }) => {
-        const key = `${rejection?.plugin}: ${rejection?.reasons.join()}`;
+    const perRefusal = new Map<string, number>();
+    return [...cluster.cache.nodeOrder]
+      .map((id) => {
+        const { name } = cluster.cache.node(id);
+        return { name, reasons: obstacles.get(name)?.reasons ?? [], lack: shortfallOf(cluster, info, id) };
+      })
+      .sort((a, b) => a.reasons.length - b.reasons.length || a.lack - b.lack)
+      .filter(({ reasons }) => {
+        const key = pendingReasonSet(reasons);
         const count = perRefusal.get(key) ?? 0;
         perRefusal.set(key, count + 1);
         return count < CANDIDATES_PER_REFUSAL;
@@ -205,8 +178,7 @@ class Search {
       for (const change of fix.changes) sandbox.apply(change);
       changes.push(...fix.changes);
     }
-    const after = sandbox.cluster.node(node);
-    const alive = after !== undefined && !isNodeDown(after);
+    const alive = isAlive(sandbox, node);
     sandbox.rollBack(from);
     return done && alive ? changes : undefined;
   }
@@ -255,10 +227,7 @@ class Search {
     const alternatives: Change[] =
       elsewhere === undefined ? [plain] : [plain, { ...plain, labels: elsewhere }];
     for (const addition of alternatives) {
-      sandbox.apply(addition);
-      const fits = sandbox.check(name) === undefined;
-      sandbox.rollBack(ungatedMark);
-      if (!fits) continue;
+      if (sandbox.checkWith([addition], name) !== undefined) continue;
       this.#add(gates, [addition], name);
       return true;
     }
@@ -299,18 +268,11 @@ class Search {
       for (const change of changes) {
         if (change.kind === "addNode") continue;
         const without = needed.filter((other) => other !== change);
-        if (without.length > 0 && this.#works([...gates, ...without], node)) needed = without;
+        if (without.length > 0 && this.#sandbox.checkWith([...gates, ...without], node) === undefined)
+          needed = without;
       }
     }
     this.#found.push({ changes: [...gates, ...needed], node });
-  }
-
-  #works(changes: readonly Change[], node: string): boolean {
-    const mark = this.#sandbox.mark();
-    for (const change of changes) this.#sandbox.apply(change);
-    const works = this.#sandbox.check(node) === undefined;
-    this.#sandbox.rollBack(mark);
-    return works;
   }
 
   /**
@@ -346,10 +308,8 @@ function isInLostZone({ cluster }: Sandbox, name: string): boolean {
  * pod has no such constraint on a label other than the hostname.
  */
 function newDomainOf({ cluster, info }: Sandbox, like: string): Labels | undefined {
-  const { spreadConstraints, requiredAntiAffinity } = info.shape;
-  const hard = spreadConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
   const labels = cluster.node(like)?.metadata.labels ?? {};
-  const keys = [...hard, ...requiredAntiAffinity]
+  const keys = [...hardConstraints(info), ...info.shape.requiredAntiAffinity]
     .map(({ topologyKey }) => topologyKey)
     .filter((key) => key !== LABEL_HOSTNAME && Object.hasOwn(labels, key));
   if (keys.length === 0) return undefined;

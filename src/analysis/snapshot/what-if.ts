@@ -1,4 +1,5 @@
 /** Applies changes to a snapshot: adding nodes, losing zones, draining nodes and applying manifests. */
+
 import { counted } from "../../base/text-table.js";
 import { withClaimsReleased } from "../../kube/api/devices.js";
 import type { Node } from "../../kube/api/nodes.js";
@@ -9,6 +10,7 @@ import { placeOf } from "../../kube/read/snapshot.js";
 import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../../kube/rules/admission.js";
 import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
 import { Quotas } from "../../kube/rules/quotas.js";
+import { keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { sliceForNode } from "../../policies/devices/pools.js";
 import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
@@ -68,24 +70,8 @@ export function whatIf(
   for (const zone of changes.withoutZones ?? []) editor.loseZone(zone, changes.nodesDeleted === true);
   for (const node of changes.drain ?? []) editor.drain(node);
   editor.apply(changes.add ?? []);
-  const { moved, lost, held, stranded, strandedBy } = editor.displaced;
   const { added, queued, budgets, volumes } = editor;
-  return {
-    objects: editor.objects,
-    moved,
-    lost,
-    held,
-    stranded,
-    strandedBy,
-    added,
-    queued,
-    budgets,
-    volumes,
-  };
-}
-
-function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind}/${metadata.namespace}/${metadata.name}`;
+  return { ...editor.displaced, objects: editor.objects, added, queued, budgets, volumes };
 }
 
 class SnapshotEditor implements EditableCluster {

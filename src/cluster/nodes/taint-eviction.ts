@@ -9,6 +9,7 @@ import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { gracePeriodUs } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import { toleratedUs } from "../../kube/rules/taint-eviction.js";
+import { sameTaints } from "../../policies/framework/node-taints.js";
 import { EventRecorder } from "../controllers/event-recorder.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
 import type { PodRecord } from "../store/records.js";
@@ -158,10 +159,4 @@ export class TaintEviction implements Controller {
       this.#evictions.delete(pod.id);
     }
   }
-}
-
-function sameTaints(a: readonly Taint[], b: readonly Taint[]): boolean {
-  return (
-    a.length === b.length && a.every((taint, i) => taint.key === b[i]?.key && taint.value === b[i]?.value)
-  );
 }

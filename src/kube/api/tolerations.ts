@@ -44,3 +44,8 @@ export function isTolerated(tolerations: readonly Toleration[], taint: Taint): b
   for (const toleration of tolerations) if (toleratesTaint(toleration, taint)) return true;
   return false;
 }
+
+/** Returns the NoSchedule and NoExecute taints that keep a pod with these tolerations off a node. */
+export function untoleratedTaints(tolerations: readonly Toleration[], taints: readonly Taint[]): Taint[] {
+  return taints.filter((taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint));
+}

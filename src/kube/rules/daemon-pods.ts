@@ -1,7 +1,7 @@
 /** Which nodes get a pod of a DaemonSet, and what the controller adds to that pod (pkg/controller/daemon). */
 import type { Affinity } from "../api/affinity.js";
 import type { PodSpec, PodTemplate } from "../api/pods.js";
-import { isTolerated, type Taint, type Toleration } from "../api/tolerations.js";
+import { type Taint, type Toleration, untoleratedTaints } from "../api/tolerations.js";
 import {
   TAINT_DISK_PRESSURE,
   TAINT_MEMORY_PRESSURE,
@@ -48,9 +48,7 @@ export function daemonEligibility(
   matchesAffinity: boolean,
 ): DaemonEligibility {
   if (!matchesAffinity || (nodeName !== undefined && nodeName !== node.name)) return NOT_ELIGIBLE;
-  const untolerated = node.taints.filter(
-    (taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint),
-  );
+  const untolerated = untoleratedTaints(tolerations, node.taints);
   return { run: untolerated.length === 0, keep: untolerated.every(({ effect }) => effect !== "NoExecute") };
 }
 

@@ -15,7 +15,7 @@ import {
 } from "../../base/metrics/pending-reasons.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { PodSpec } from "../../kube/api/pods.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
+import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import type { SchedulerCache } from "./cache.js";
 import { codedReasons, type Rejection } from "./decision.js";
 import type { SchedulingFramework } from "./framework.js";
@@ -110,9 +110,7 @@ function reasonsOf(
 ): SchedulerReason[] {
   return rejections.flatMap((rejection) =>
     rejection.plugin === "TaintToleration"
-      ? taints
-          .filter((taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint))
-          .map(({ key, value }) => untoleratedTaintReason(key, value))
+      ? untoleratedTaints(tolerations, taints).map(({ key, value }) => untoleratedTaintReason(key, value))
       : codedReasons(rejection),
   );
 }

@@ -10,6 +10,10 @@ export class UsedPorts {
   /** The bound addresses, by protocol and port. */
   readonly #addresses = new Map<string, Set<string>>();
 
+  constructor(ports: readonly HostPort[] = []) {
+    this.add(ports);
+  }
+
   add(ports: readonly HostPort[]): void {
     for (const port of ports) {
       const key = keyOf(port);

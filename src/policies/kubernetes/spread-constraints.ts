@@ -1,4 +1,4 @@
-import { isTolerated, type Taint, type Toleration } from "../../kube/api/tolerations.js";
+import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../topology/topology.js";
 import type { PodTopologySpreadArgs } from "../args.js";
 import { ShapeMap } from "../fast/shape-map.js";
@@ -102,11 +102,16 @@ export function hasAllKeys(constraints: readonly CountedConstraint[], node: Node
   return true;
 }
 
+/** Like {@link hasAllKeys}, but it reads the node's labels instead of the cached domains. */
+export function hasAllLabels(constraints: readonly CountedConstraint[], { labels }: NodeInfo): boolean {
+  return constraints.every(({ topologyKey }) => Object.hasOwn(labels, topologyKey));
+}
+
 /** Returns true if the constraint's nodeAffinityPolicy and nodeTaintsPolicy make the node eligible. */
 export function includesNode(constraint: CountedConstraint, shape: PodShape, node: NodeInfo): boolean {
   if (constraint.honorsNodeAffinity && shape.nodeAffinity !== undefined && !shape.nodeAffinity(node))
     return false;
-  return !constraint.honorsNodeTaints || toleratesAll(shape.tolerations, node.taints);
+  return !constraint.honorsNodeTaints || untoleratedTaints(shape.tolerations, node.taints).length === 0;
 }
 
 /** Returns true if the constraint of an incoming pod in `namespace` counts this pod. */
@@ -151,14 +156,6 @@ function counted(constraint: SpreadConstraint, shape: PodShape, domains: DomainC
     countsNothing: constraint.selectorIsEmpty,
     selfMatch: constraint.matches(shape.labels) ? 1 : 0,
   };
-}
-
-/** Returns true if all NoSchedule and NoExecute taints are tolerated. */
-function toleratesAll(tolerations: readonly Toleration[], taints: readonly Taint[]): boolean {
-  for (const taint of taints) {
-    if (taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint)) return false;
-  }
-  return true;
 }
 
 /** Returns the remaining fields of the system default constraints, as API defaulting sets them. */

@@ -4,7 +4,7 @@ import type { QueueEvent } from "../framework/cluster-events.js";
 import { sameTaints } from "../framework/node-taints.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { NodeInfo } from "../framework/view.js";
-import type { CountedConstraint } from "./spread-constraints.js";
+import { type CountedConstraint, hasAllLabels } from "./spread-constraints.js";
 
 /**
  * Returns true if the event may make the pod schedulable after one of these DoNotSchedule constraints
@@ -18,9 +18,9 @@ export function mayRebalance(hard: readonly CountedConstraint[], pod: PodInfo, e
       return namespace === pod.shape.namespace && hard.some(({ matches }) => matches(labels));
     }
     case "NodeAdd":
-      return hasAllKeys(hard, event.node.info);
+      return hasAllLabels(hard, event.node.info);
     case "NodeDelete":
-      return hasAllKeys(hard, event.before.info);
+      return hasAllLabels(hard, event.before.info);
     case "NodeLabelUpdate":
     case "NodeTaintUpdate":
       return mayMatter(hard, event.before.info, event.node.info);
@@ -30,15 +30,11 @@ export function mayRebalance(hard: readonly CountedConstraint[], pod: PodInfo, e
 }
 
 function mayMatter(hard: readonly CountedConstraint[], before: NodeInfo, now: NodeInfo): boolean {
-  const has = hasAllKeys(hard, now);
-  if (has !== hasAllKeys(hard, before)) return true;
+  const has = hasAllLabels(hard, now);
+  if (has !== hasAllLabels(hard, before)) return true;
   if (!has) return false;
   return (
     hard.some(({ topologyKey }) => before.labels[topologyKey] !== now.labels[topologyKey]) ||
     !sameTaints(before.taints, now.taints)
   );
-}
-
-function hasAllKeys(hard: readonly CountedConstraint[], { labels }: NodeInfo): boolean {
-  return hard.every(({ topologyKey }) => topologyKey in labels);
 }

@@ -3,6 +3,7 @@
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { Pod } from "../../../kube/api/pods.js";
 import { reducedManifest, reducedYaml } from "../../../kube/read/reduce/reduce.js";
+import { controllerKeyOf, keyOf } from "../../../kube/rules/snapshot/controllers.js";
 import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import type { PlacementCluster } from "../cluster.js";
 import { isDaemonPod } from "../nodes.js";
@@ -60,25 +61,16 @@ class WrittenSpecs {
       }
     }
     for (const object of objects) {
-      const owner = object.kind === "ReplicaSet" ? controllerOf(object) : undefined;
+      const owner = object.kind === "ReplicaSet" ? controllerKeyOf(object.metadata) : undefined;
       if (owner !== undefined) this.#deployments.set(keyOf(object), owner);
     }
   }
 
   of(pod: Pod): RawObject {
-    const owner = controllerOf(pod) ?? "";
+    const owner = controllerKeyOf(pod.metadata) ?? "";
     const deployment = this.#deployments.get(owner) ?? "";
     return this.#specs.get(keyOf(pod)) ?? this.#specs.get(owner) ?? this.#specs.get(deployment) ?? {};
   }
-}
-
-function controllerOf({ metadata }: KubernetesObject): string | undefined {
-  const owner = metadata.ownerReferences.find(({ controller }) => controller);
-  return owner && `${owner.kind}/${metadata.namespace}/${owner.name}`;
-}
-
-function keyOf({ kind, metadata }: KubernetesObject): string {
-  return `${kind}/${metadata.namespace}/${metadata.name}`;
 }
 
 function asObject(value: unknown): RawObject {

@@ -50,12 +50,17 @@ export function objectKey(kind: string, namespace: string, name: string): string
   return `${kind}/${namespace}/${name}`;
 }
 
+export function keyOf({ kind, metadata }: KubernetesObject): string {
+  return objectKey(kind, metadata.namespace, metadata.name);
+}
+
+export function controllerKeyOf(metadata: ObjectMeta): string | undefined {
+  const owner = controllerOf(metadata);
+  return owner && objectKey(owner.kind, metadata.namespace, owner.name);
+}
+
 export function missingControllers(objects: readonly KubernetesObject[]): MissingControllers {
-  const taken = new Set(
-    objects
-      .filter(isWorkload)
-      .map(({ kind, metadata }) => objectKey(kind, metadata.namespace, metadata.name)),
-  );
+  const taken = new Set(objects.filter(isWorkload).map(keyOf));
   const deployments = groupedBy(
     objects.filter((object) => object.kind === "Deployment"),
     ({ metadata }) => metadata.namespace,
@@ -74,8 +79,7 @@ export function missingControllers(objects: readonly KubernetesObject[]): Missin
     standIns.set(objectKey(owner.kind, namespace, owner.name), standIn);
   }
   const adopt = (object: KubernetesObject): KubernetesObject => {
-    const owner = object.kind === "Pod" ? controllerOf(object.metadata) : undefined;
-    const standIn = owner && standIns.get(objectKey(owner.kind, object.metadata.namespace, owner.name));
+    const standIn = object.kind === "Pod" ? standIns.get(controllerKeyOf(object.metadata) ?? "") : undefined;
     if (standIn === undefined) return object;
     return { ...object, metadata: { ...object.metadata, ownerReferences: [referenceTo(standIn)] } };
   };

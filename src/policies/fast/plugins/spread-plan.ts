@@ -5,12 +5,13 @@
  */
 
 import { orEmpty } from "../../../base/units/lists.js";
-import { labelOf, neededLabels } from "../../../kube/api/selectors.js";
+import { neededLabels } from "../../../kube/api/selectors.js";
 import type { PodShape } from "../../framework/pod-info.js";
 import type { NodeInfo } from "../../framework/view.js";
 import {
   type ConstraintCache,
   type CountedConstraint,
+  hasAllLabels,
   includesNode,
   type ShapeConstraints,
 } from "../../kubernetes/spread-constraints.js";
@@ -175,21 +176,17 @@ function rulesFor(shape: PodShape, { hard, soft, scoreNeedsAllKeys }: ShapeConst
     index,
     isEligible: new GroupPredicate((node) => !isExcluded(node) && includesNode(rule, shape, node)),
   });
-  const isIgnored = (node: NodeInfo): boolean => scoreNeedsAllKeys && !hasAllKeys(soft, node);
+  const isIgnored = (node: NodeInfo): boolean => scoreNeedsAllKeys && !hasAllLabels(soft, node);
   const all = [...hard, ...soft];
   const honorsNames = shape.nodeLabelsAsked === undefined && all.some((rule) => rule.honorsNodeAffinity);
   const hostnameCount = (rules: readonly CountedConstraint[]) =>
     rules.filter((rule) => rule.isHostname).length;
   const keys = all.filter((rule) => !rule.isHostname).map((rule) => rule.topologyKey);
   return {
-    hard: orEmpty(hard.map((rule, i) => grouped(rule, i, (node) => !hasAllKeys(hard, node)))),
+    hard: orEmpty(hard.map((rule, i) => grouped(rule, i, (node) => !hasAllLabels(hard, node)))),
     soft: soft.map((rule, i) => grouped(rule, hard.length + i, isIgnored)),
     isIgnored: new GroupPredicate(isIgnored),
     labels: all.length === 0 ? [] : [...keys, ...(shape.nodeLabelsAsked ?? [])],
     needsReferenceScan: honorsNames || hostnameCount(hard) > 1 || hostnameCount(soft) > 1,
   };
-}
-
-function hasAllKeys(constraints: readonly CountedConstraint[], { labels }: NodeInfo): boolean {
-  return constraints.every((rule) => labelOf(labels, rule.topologyKey) !== undefined);
 }
