@@ -2,6 +2,7 @@
  * Identifies the constraint that keeps a pod Pending (the "binding constraint"). It uses only the rejection
  * reasons of the scheduler's plugins, so it also works on finished runs, whose cluster state is gone.
  */
+
 import type {
   Obstacle,
   PendingReasons,
@@ -9,6 +10,7 @@ import type {
   ReasonCount,
   SchedulerReason,
 } from "../../base/metrics/pending-reasons.js";
+import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
 
 /**
  * If a pod is rejected for several reasons, the one with the highest `rank` binds. Reasons such as insufficient
@@ -62,16 +64,27 @@ export function bindingOf(pending: PendingReasons): Binding | undefined {
     );
   const has = ({ reasons }: Obstacle, ...codes: readonly ReasonCode[]): boolean =>
     reasons.some(({ code }) => codes.includes(code));
+  const workers = obstacles.filter(({ reasons }) => !reasons.some(isControlPlaneTaint));
+  if (workers.length > 0 && workers.length < obstacles.length)
+    return bindingOf({ ...pending, obstacles: workers });
   const own = obstacles.filter((one) => !has(one, ...LASTING));
   const usable = closest(own.filter((one) => !has(one, "nodeDown", "cordon")));
   if (usable !== undefined) return usable;
   const cordoned = own.filter((one) => !has(one, "nodeDown"));
-  const other = closest(obstacles.filter((one) => has(one, ...LASTING) && !has(one, "nodeDown", "cordon")));
+  const available = obstacles.filter((one) => has(one, ...LASTING) && !has(one, "nodeDown", "cordon"));
+  // The nodes that a pod selects are the ones that it is meant for, even if it does not tolerate their taints.
+  const other = closest(available.filter((one) => !has(one, "nodeSelector"))) ?? closest(available);
   const nodes = cordoned.reduce((sum, one) => sum + one.nodes, 0);
   // A drain of a pod's only node is routine, so the fault lies with the rule that allows no other.
   if (nodes > (other === undefined ? 0 : 1)) return only("cordon", cordoned);
   if (other === undefined) return own.length > 0 ? only("nodeDown", own) : closest(obstacles);
-  return own.length === 0 ? other : { ...other, ownNodes: nodes > 0 ? "cordoned" : "down" };
+  const meant = has(other, "nodeSelector") ? obstacles.filter((one) => !has(one, "nodeSelector")) : own;
+  if (meant.length === 0) return other;
+  return { ...other, ownNodes: meant.every((one) => has(one, "nodeDown")) ? "down" : "cordoned" };
+}
+
+function isControlPlaneTaint(reason: SchedulerReason): boolean {
+  return reason.code === "taint" && CONTROL_PLANE_TAINTS.includes(reason.taint?.key ?? "");
 }
 
 export type ConstraintKind = (typeof CODES)[ReasonCode]["kind"];

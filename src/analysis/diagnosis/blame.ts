@@ -4,6 +4,7 @@ import { unreachable } from "../../base/assert.js";
 import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import type { Setting } from "../../base/metrics/settings.js";
 import { parseSubject } from "../../base/metrics/subject.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import type { Binding } from "./binding.js";
 import type { BlamedField, Root } from "./types.js";
 
@@ -13,6 +14,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     setting && { object: workload, setting };
   switch (root.kind) {
     case "oneReplica":
+      if (workloadKindOfSubject(workload)?.size !== "replicas") return undefined;
       return root.autoscaler ? { object: root.autoscaler, setting: "minReplicas" } : own("spec.replicas");
     case "tooFewMembers":
       return own("spec.replicas");
@@ -47,6 +49,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "nowhereElse":
     case "cordoned":
     case "noLeader":
+    case "noNewNode":
     case "noFailover":
     case "operatorLost":
       return undefined;

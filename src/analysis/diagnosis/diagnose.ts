@@ -38,12 +38,15 @@ const REPLACEMENT_WAITS: readonly CauseKindName[] = [
 ];
 
 /** These causes take single pods away, which does no lasting harm if the Service can use the others. */
-const POD_LOSSES: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "drain", "rollout"];
+const POD_LOSSES: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "drain", "rollout", "noPods"];
 
 /** Explains the requests that failed for one cause. */
 export function diagnose(run: DiagnosedRun, cause: CauseRow): Diagnosis {
   const object = cause.facts?.operator?.of ?? cause.object;
-  const chain = chainOf(conditionsDuring(run, cause), cause);
+  const atEnd = cause.ongoing
+    ? (run.conditions ?? []).filter(({ condition }) => condition === "noNewNode")
+    : [];
+  const chain = chainOf([...new Set([...conditionsDuring(run, cause), ...atEnd])], cause);
   const root = chain.at(-1);
   return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(cause) };
 }
@@ -121,14 +124,18 @@ function chainOf(
 
 /** Says why one failure could take all pods of a workload. More replicas help only if they could run elsewhere. */
 export function rootOfLoss(replicas: number | undefined, placement: Placement, autoscaler?: string): Root {
-  const isConfined = placement.kind === "pinned" || placement.kind === "nowhereElse";
+  const isConfined = ["pinned", "nowhereElse", "drawnTogether"].includes(placement.kind);
   return replicas === 1 && !isConfined ? { kind: "oneReplica", autoscaler } : placement;
 }
 
 function pendingChain(conditions: readonly ConditionRow[], reasons: PendingReasons): Root[] {
   const binding = bindingOf(reasons);
   if (binding === undefined) return [];
-  if (binding.reasons.some(({ code }) => code !== "cordon")) return [{ kind: "rejected", ...binding }];
+  if (binding.reasons.some(({ code }) => code !== "cordon")) {
+    const isFull =
+      !binding.isTooLarge && binding.reasons.every(({ code }) => code === "resource" || code === "pods");
+    return [{ kind: "rejected", ...binding }, ...(isFull ? refusalToScale(conditions) : [])];
+  }
   const cordoned: Root = { kind: "cordoned", nodes: binding.nodes };
   const drains = conditions.filter(({ condition, facts }) => condition === "drain" && facts?.blockedBy);
   const budgets = new Map(drains.flatMap(({ facts }) => facts?.blockedBy ?? []).map((one) => [one.of, one]));
@@ -137,6 +144,13 @@ function pendingChain(conditions: readonly ConditionRow[], reasons: PendingReaso
     cordoned,
     { kind: "blockedDrain", budgets: [...budgets.values()], nodes: drains.map(({ of }) => of) },
   ];
+}
+
+/** The autoscaler's reasons are not recorded by workload, so only a single one is known to apply. */
+function refusalToScale(conditions: readonly ConditionRow[]): Root[] {
+  const [row, other] = conditions.filter(({ condition }) => condition === "noNewNode");
+  const autoscaler = row?.facts?.autoscaler;
+  return row && autoscaler && !other ? [{ kind: "noNewNode", autoscaler, reason: row.detail }] : [];
 }
 
 function admissionChain(conditions: readonly ConditionRow[]): Root[] {

@@ -35,7 +35,8 @@ export const RULE_NAMES: Readonly<Record<NodeRule, string>> = {
   nodeName: "its nodeName",
   nodeSelector: "its nodeSelector",
   nodeAffinity: "its node affinity",
-  volumes: "the StorageClass of its volumes",
+  volumes: "the location of its volumes",
+  "resources.requests": "its resource requests",
   tolerations: "its tolerations",
 };
 
@@ -44,11 +45,11 @@ export function rootText(root: Root): string {
     case "oneReplica":
       return `it has one replica${root.autoscaler ? " at the minimum of its autoscaler" : ""}`;
     case "nowhereElse":
-      return "the cluster has no node outside the failure";
+      return "the cluster has no worker node outside the failure";
     case "pinned":
       return `${allowText(root.rules)} ${root.node ? `only the node ${root.node}` : "no node elsewhere"}`;
     case "drawnTogether":
-      return "its pod affinity draws its pods together";
+      return "its pod affinity keeps its pods in one place";
     case "sharedClaim":
       return `its pods share the ReadWriteOnce claim ${nameText(root.claim)}, which attaches to one node at a time`;
     case "onePodService":
@@ -57,7 +58,11 @@ export function rootText(root: Root): string {
       return "it has replicas of its data, but nothing promotes one when the primary is lost";
     case "operatorLost":
       return `the same failure took its operator, ${subjectText(root.operator)}`;
+    case "noNewNode":
+      return `${root.autoscaler} adds no node (${root.reason})`;
     case "notKeptApart":
+      if (root.state === "selectsOthers")
+        return "the labelSelector of its spread constraint does not match its own pods";
       if (root.topologyKey === LABEL_HOSTNAME) return "its pods are spread over nodes, but not over zones";
       if (root.topologyKey !== undefined) return `its pods are spread only by ${root.topologyKey}`;
       return `its ${root.rule === "podAntiAffinity" ? "pod anti-affinity" : root.rule} did not keep its pods apart`;
@@ -91,7 +96,7 @@ export function rootText(root: Root): string {
 }
 
 function allowText(rules: readonly NodeRule[]): string {
-  const isSingular = rules.length === 1 && rules[0] !== "tolerations";
+  const isSingular = rules.length === 1 && rules[0] !== "tolerations" && rules[0] !== "resources.requests";
   return `${listText(rules.map((rule) => RULE_NAMES[rule]))} ${isSingular ? "allows" : "allow"}`;
 }
 

@@ -32,6 +32,8 @@ export type Root =
     }
   | { readonly kind: "overQuota"; readonly quota: string | undefined }
   | { readonly kind: "webhook"; readonly webhook: string }
+  /** `reason` is the autoscaler's own. */
+  | { readonly kind: "noNewNode"; readonly autoscaler: string; readonly reason: string }
   | { readonly kind: "noLeader" }
   | { readonly kind: "noFailover" }
   | { readonly kind: "operatorLost"; readonly operator: string }

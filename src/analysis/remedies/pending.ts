@@ -1,5 +1,7 @@
 /** What each of the scheduler's rejections means for a Pending pod, and what to do about it. */
+
 import type { ReasonCode, SchedulerReason } from "../../base/metrics/pending-reasons.js";
+import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
 import type { Binding } from "../diagnosis/binding.js";
 
 export interface PendingRemedy {
@@ -34,11 +36,18 @@ const REMEDIES: Remedies = {
     problem: "its host port is in use on every node",
     advice: "add nodes or use another port",
   }),
-  spread: (_, { countsTaintedNodes }) => ({
-    moreNodesHelp: false,
-    problem: `its spread constraint rejects the available nodes${countsTaintedNodes ? " (with nodeTaintsPolicy: Ignore, lost and cordoned nodes still count)" : ""}`,
-    advice: `${countsTaintedNodes ? "set nodeTaintsPolicy: Honor to exclude tainted and failed nodes, " : ""}raise maxSkew, or use ScheduleAnyway`,
-  }),
+  spread: (_, { countsTaintedNodes, minDomains }) =>
+    minDomains === undefined
+      ? {
+          moreNodesHelp: false,
+          problem: `its spread constraint rejects the available nodes${countsTaintedNodes ? " (with nodeTaintsPolicy: Ignore, lost and cordoned nodes still count)" : ""}`,
+          advice: `${countsTaintedNodes ? "set nodeTaintsPolicy: Honor to exclude tainted and failed nodes, " : ""}raise maxSkew, or use ScheduleAnyway`,
+        }
+      : {
+          moreNodesHelp: false,
+          problem: `its spread constraint has minDomains: ${minDomains}, and fewer domains are available`,
+          advice: "lower or remove minDomains, or add nodes in another domain",
+        },
   label: () => ({
     moreNodesHelp: false,
     problem: "the nodes lack the topologyKey label of a spread constraint",
@@ -72,7 +81,9 @@ const REMEDIES: Remedies = {
   taint: ({ taint, reason }) => ({
     moreNodesHelp: false,
     problem: `the nodes have a taint that the pod does not tolerate (${taint === undefined ? reason : `{${taint.key}: ${taint.value}}`})`,
-    advice: "tolerate the taint, or add nodes without it",
+    advice: CONTROL_PLANE_TAINTS.includes(taint?.key ?? "")
+      ? "add a worker node"
+      : `tolerate the taint${taint ? ` ${taint.key}` : ""}, or add nodes without it`,
   }),
   cordon: () => ({ moreNodesHelp: true, problem: "the nodes are cordoned", advice: "run kubectl uncordon" }),
   nodeDown: () => ({ moreNodesHelp: false, problem: "the nodes that could run it are down" }),
@@ -82,7 +93,7 @@ const REMEDIES: Remedies = {
     advice:
       ownNodes === "down"
         ? "replicate the data, or use storage that spans zones"
-        : "free some capacity or add a node in the volume's zone",
+        : "free some capacity where the volume is or, unless it is local to one node, add a node in its zone",
   }),
   volumeLimit: () => ({
     moreNodesHelp: true,

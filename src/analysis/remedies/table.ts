@@ -8,6 +8,7 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Effect } from "../../base/metrics/causes.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { budgetText, listText, nameText, subjectText } from "../../base/words.js";
+import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.js";
 import { percent, RULE_NAMES } from "../diagnosis/root-text.js";
 import type { Diagnosis, Explanation, Root } from "../diagnosis/types.js";
 import { pendingAdvice } from "./pending.js";
@@ -50,22 +51,25 @@ const ROOT_REMEDIES: {
 } = {
   oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
   nowhereElse: () => "add nodes that do not fail together with these",
-  pinned: ({ rules }, words) => {
-    const nodes = rules.includes("nodeName") ? "" : ", or add nodes elsewhere that it accepts";
-    const free = `change ${listText(rules.map((rule) => RULE_NAMES[rule]))} so that ${words.object} can run elsewhere${nodes}`;
-    return words.facts.replicas === 1 ? `${free}; then ${secondReplica(words)}` : free;
-  },
-  drawnTogether: (_, { object }) =>
-    `remove the pod affinity of ${object}, and spread its pods with ${SPREAD}`,
+  pinned: (root, words) => thenReplicate(unpin(root, words), words),
+  drawnTogether: (_, words) =>
+    words.facts.replicas === 1
+      ? thenReplicate(`remove the pod affinity of ${words.object}`, words)
+      : `remove the pod affinity of ${words.object}, and spread its pods with ${SPREAD}`,
+  noNewNode: () => "remove what keeps the autoscaler from adding a node, or lower the requests",
   sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
   onePodService: ({ service }) =>
     `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
   noFailover: () => "add automatic failover, for example with an operator, Patroni or Sentinel",
   operatorLost: none,
-  notKeptApart: ({ topologyKey }, { object }) =>
-    topologyKey === undefined
-      ? `make the spread of ${object} a requirement, with maxSkew: 1 and DoNotSchedule`
-      : `also spread the pods of ${object} by a label that separates what failed from the rest, with ${SPREAD}`,
+  notKeptApart: ({ topologyKey, state }, { object }) => {
+    if (state === "selectsOthers") return `make that labelSelector match the pods of ${object}`;
+    if (topologyKey !== undefined)
+      return `also spread the pods of ${object} by a label that separates what failed from the rest, with ${SPREAD}`;
+    return state === "strict"
+      ? ""
+      : `make the spread of ${object} a requirement, with maxSkew: 1 and DoNotSchedule`;
+  },
   noRule: ({ domain }, { object }) => `spread the pods of ${object} over ${domain}s with ${SPREAD}`,
   tooFewMembers: ({ over }, { object }) =>
     over !== undefined && over.count < 3
@@ -79,7 +83,8 @@ const ROOT_REMEDIES: {
       : "drain fewer nodes at a time, or add nodes first with maxSurge",
   blockedDrain: ({ budgets, nodes }, { object }) =>
     `${nodes.length > 1 ? "drain one node at a time, " : ""}add nodes first with maxSurge, let PodDisruptionBudget ${listText(budgets.map(({ of }) => nameText(of)))} allow a disruption, or protect ${object} with a budget of its own`,
-  overQuota: () => "raise the ResourceQuota, or fit the pods' requests to it",
+  overQuota: () =>
+    "give the pods the requests and limits that the ResourceQuota admits or, if it is used up, raise it",
   webhook: () => "keep the webhook available, or set its failurePolicy to Ignore",
   noLeader: (_, { facts }) =>
     facts.isControlPlaneManaged
@@ -88,7 +93,7 @@ const ROOT_REMEDIES: {
   evicted: (root, words) => {
     const { object } = words;
     if (root.by === "scheduler")
-      return `give ${object} a priority of at least ${root.priority}, or add nodes for both workloads`;
+      return `${root.priority > HIGHEST_USER_DEFINABLE_PRIORITY ? "" : `give ${object} a priority of at least ${root.priority}, or `}add nodes for both workloads`;
     if (root.by === "karpenter")
       return `${protect(words)}; or annotate its pods with karpenter.sh/do-not-disrupt: "true"`;
     if (root.by === "clusterAutoscaler")
@@ -208,13 +213,29 @@ function lostPods(words: Words): string {
   const { object, effect, facts } = words;
   if (effect === "overload" && !facts.holdsData)
     return `run enough replicas of ${object} for the survivors to carry the load`;
-  if (effect !== "deadEndpoint") return secondReplica(words);
+  // The other replicas were not Ready either, for a reason that has its own advice.
+  if (effect !== "deadEndpoint") return facts.isReplicated && !facts.holdsData ? "" : secondReplica(words);
   return facts.isControlPlaneManaged
     ? RETRY
     : `${RETRY}, or shorten node-monitor-grace-period if you run the control plane`;
 }
 
+function unpin({ rules, isByLocation }: Extract<Root, { kind: "pinned" }>, { object }: Words): string {
+  if (rules.join() === "resources.requests") return `add nodes elsewhere that can hold the pods of ${object}`;
+  if (rules.join() === "volumes") return `provide volumes for ${object} elsewhere too`;
+  const nodes = isByLocation ? "" : ", or add nodes elsewhere that it accepts";
+  return `change ${listText(rules.map((rule) => RULE_NAMES[rule]))} so that ${object} can run elsewhere${nodes}`;
+}
+
+function thenReplicate(first: string, words: Words): string {
+  return words.facts.replicas === 1 && words.kind !== "daemonset"
+    ? `${first}; then ${secondReplica(words)}`
+    : first;
+}
+
 function secondReplica(words: Words): string {
+  if (words.kind === "daemonset") return `let ${words.object} run on more nodes`;
+  if (words.kind === "pod") return `replace ${words.object} with a Deployment of at least 2 replicas`;
   if (words.facts.holdsData) return replicate(words, `spread the copies over zones with ${SPREAD}`);
   // A second pod of a database has its own volume, so it does not help by itself.
   const caveat =

@@ -8,6 +8,8 @@ import type { PendingReasons } from "./pending-reasons.js";
 export interface CauseFacts {
   /** The object keeps data that further replicas would not have. */
   readonly holdsData?: true;
+  /** The object's manifest asks for several replicas. */
+  readonly isReplicated?: true;
   /** The user cannot change the flags of the control plane. */
   readonly isControlPlaneManaged?: true;
   /** The number of replicas that the object had when a failure took all of them, or when one was evicted. */
@@ -29,13 +31,27 @@ export interface CauseFacts {
 }
 
 /** The fields of a pod spec that exclude nodes whatever runs on them. */
-export type NodeRule = "nodeName" | "nodeSelector" | "nodeAffinity" | "volumes" | "tolerations";
+export type NodeRule =
+  | "nodeName"
+  | "nodeSelector"
+  | "nodeAffinity"
+  | "volumes"
+  | "resources.requests"
+  | "tolerations";
 
 /** Why the pods of a workload were on the nodes that failed. */
 export type Placement =
   | { readonly kind: "nowhereElse" }
-  /** Without `rules`, a node outside the failure would accept the pods. `node` is set if they allow only that one. */
-  | { readonly kind: "pinned"; readonly rules: readonly NodeRule[]; readonly node?: string }
+  /**
+   * Without `rules`, a node outside the failure would accept the pods. `node` is set if they allow only that one, and
+   * `isByLocation` if one of them names a zone or node, so that no node elsewhere can match it.
+   */
+  | {
+      readonly kind: "pinned";
+      readonly rules: readonly NodeRule[];
+      readonly node?: string;
+      readonly isByLocation?: true;
+    }
   | { readonly kind: "drawnTogether" }
   /** The pods mount one ReadWriteOnce claim, given as `persistentvolumeclaim/NAMESPACE/NAME`. */
   | { readonly kind: "sharedClaim"; readonly claim: string }
@@ -44,6 +60,8 @@ export type Placement =
       readonly rule: "topologySpreadConstraints" | "podAntiAffinity";
       /** Set if the rule spreads the pods over the values of this label, several of which failed together. */
       readonly topologyKey?: string;
+      /** Set if the rule is already required with the smallest skew, or if its selector misses the workload's own pods. */
+      readonly state?: "strict" | "selectsOthers";
     }
   | { readonly kind: "noRule"; readonly domain: Domain }
   /** No placement keeps a quorum. `over` is set if it would survive the loss of a single member. */

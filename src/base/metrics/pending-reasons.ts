@@ -22,6 +22,8 @@ export interface Obstacle {
   readonly isTooLarge?: true;
   /** Set if a required spread constraint has `nodeTaintsPolicy: Ignore`, and some node has a taint that matters. */
   readonly countsTaintedNodes?: true;
+  /** The `minDomains` of a required spread constraint, if the cluster has fewer domains that count. */
+  readonly minDomains?: number;
 }
 
 /** `nodes` is 0 for a reason that concerns the pod itself rather than any node. */

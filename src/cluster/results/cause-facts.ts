@@ -32,12 +32,16 @@ export function withFacts(
   const placementFacts = placementFinder(model, store, nodesOf);
   return rows.map((row) => {
     const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];
+    const isReplicated = replicated.has(row.object);
+    // A selector that is simply wrong selects no pod from the start.
+    const hasLostItsPod = row.kind === "noPods" && row.fromUs > model.warmUpUs;
     const facts: CauseFacts = {
       ...row.facts,
       ...(stores.has(row.object) && { holdsData: true }),
       ...(model.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
-      ...(forOnePod.has(service) && replicated.has(row.object) && { onePodService: service }),
+      ...(isReplicated && { isReplicated }),
+      ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
       ...placementFacts(row),
     };
     return Object.keys(facts).length === 0 ? row : { ...row, facts };

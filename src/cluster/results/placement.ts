@@ -5,14 +5,23 @@
  * outside the failure. If such a node passes all rules, none of them is the reason. Otherwise the reason is the smallest
  * set of rules that one of these nodes fails, because removing exactly those opens that node.
  */
+
 import type { Domain, NodeRule, Placement } from "../../base/metrics/cause-facts.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { PodSpec } from "../../kube/api/pods.js";
+import { compileLabelSelector } from "../../kube/api/selectors.js";
+import type { ClaimSpec } from "../../kube/api/storage.js";
 import { isTolerated } from "../../kube/api/tolerations.js";
-import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
+import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
+import { isScalable, isWorkload } from "../../kube/rules/workload-kinds.js";
+import {
+  compileNodeSelectorTerms,
+  compileRequiredNodeAffinity,
+} from "../../policies/framework/node-selector.js";
+import { isLocationKey, selectorsOf } from "../../policies/framework/obstacles.js";
+import { podRequestsOf } from "../../policies/framework/pod-requests.js";
 import { compileAffinityTerm } from "../../policies/framework/pod-terms.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import type { Quorum } from "../applications/rules/model.js";
@@ -66,7 +75,7 @@ export class Placements {
     // The sets of rules are bit masks. Of two sets of the same size, the one with the earlier rules has the lower value.
     let best: { readonly rules: NodeRule[]; readonly mask: number } | undefined;
     for (const node of this.#nodes) {
-      if (hasFailed(node)) continue;
+      if (hasFailed(node) || isReservedForControlPlane(node, pod)) continue;
       const failed = rules.flatMap(([rule, accepts], index) => (accepts(node) ? [] : [{ rule, index }]));
       if (failed.length === 0) return this.#whyNotApart(pod, this.#nodes.filter(hasFailed));
       const mask = failed.reduce((sum, { index }) => sum + 2 ** index, 0);
@@ -75,7 +84,16 @@ export class Placements {
     }
     if (best === undefined) return { kind: "nowhereElse" };
     const [node, other] = this.eligibleNodes(pod);
-    return { kind: "pinned", rules: best.rules, ...(node && other === undefined && { node: node.name }) };
+    const blamed = best.rules;
+    const isByLocation =
+      blamed.includes("nodeName") ||
+      selectorsOf(pod.spec).some(({ rule, keys }) => blamed.includes(rule) && keys.some(isLocationKey));
+    return {
+      kind: "pinned",
+      rules: blamed,
+      ...(node && other === undefined && { node: node.name }),
+      ...(isByLocation && { isByLocation }),
+    };
   }
 
   /** Explains the loss of a quorum. `pod` stands for all voting members. */
@@ -101,6 +119,7 @@ export class Placements {
       ["nodeSelector", compileRequiredNodeAffinity(nodeSelector, undefined) ?? always],
       ["nodeAffinity", compileRequiredNodeAffinity({}, affinity?.nodeAffinity) ?? always],
       ["volumes", this.#storageTest(pod)],
+      ["resources.requests", this.#sizeTest(pod)],
       [
         "tolerations",
         ({ taints }) =>
@@ -109,24 +128,46 @@ export class Placements {
     ];
   }
 
-  /** Tests the `allowedTopologies` of the StorageClasses of the pod's claims. */
+  /** Tests whether an empty node could hold the pod. The scheduler may ignore a resource that no node has. */
+  #sizeTest({ spec }: PlacedPod): NodeTest {
+    const requests = [...podRequestsOf(spec).effective].filter(([name]) =>
+      this.#nodes.some(({ allocatable }) => allocatable[name] !== undefined),
+    );
+    return ({ allocatable }) => requests.every(([name, amount]) => amount <= (allocatable[name] ?? 0n));
+  }
+
+  /** Tests where the pod's claims can get a volume. */
   #storageTest({ namespace, spec }: PlacedPod): NodeTest {
-    const allowed = spec.volumes.flatMap(({ claimName, volumeClaimTemplate }) => {
+    const tests = spec.volumes.flatMap(({ claimName, volumeClaimTemplate }) => {
       const claim = volumeClaimTemplate ?? this.#claim(namespace, claimName);
-      if (claim === undefined) return [];
-      const { storageClassName } = claim.spec;
-      const storageClass = this.#objects
-        .get("StorageClass")
-        ?.filter((one) => one.kind === "StorageClass")
-        .find((one) =>
-          storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
-        );
-      return storageClass?.allowedTopologies.length ? [storageClass.allowedTopologies] : [];
+      return claim === undefined ? [] : this.#claimTest(claim.spec);
     });
-    return ({ labels }) =>
-      allowed.every((terms) =>
-        terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? ""))),
+    return (node) => tests.every((accepts) => accepts(node));
+  }
+
+  /** A provisioner is limited by `allowedTopologies`. Without one, the claim needs a PersistentVolume that exists. */
+  #claimTest({ storageClassName, volumeName }: ClaimSpec): NodeTest {
+    const storageClass = this.#objects
+      .get("StorageClass")
+      ?.filter((one) => one.kind === "StorageClass")
+      .find((one) =>
+        storageClassName === undefined ? one.isDefault : one.metadata.name === storageClassName,
       );
+    if (storageClassName === "" || storageClass?.provisioner === "kubernetes.io/no-provisioner") {
+      const volumes = (this.#objects.get("PersistentVolume") ?? [])
+        .filter((one) => one.kind === "PersistentVolume")
+        .filter((one) =>
+          volumeName
+            ? one.metadata.name === volumeName
+            : one.storageClassName === (storageClass?.metadata.name ?? ""),
+        )
+        .map(({ nodeAffinity }) => nodeAffinity && compileNodeSelectorTerms(nodeAffinity));
+      return (node) => volumes.length === 0 || volumes.some((accepts) => accepts?.(node) ?? true);
+    }
+    const terms = storageClass?.allowedTopologies ?? [];
+    return ({ labels }) =>
+      terms.length === 0 ||
+      terms.some((term) => term.every(({ key, values }) => values.includes(labels[key] ?? "")));
   }
 
   #claim(namespace: string, name: string | undefined) {
@@ -143,21 +184,28 @@ export class Placements {
     const separates = ({ topologyKey }: { readonly topologyKey: string }): boolean =>
       new Set(failed.map(({ labels }) => labels[topologyKey])).size === 1;
     const attracts = (term: PodAffinityTerm): boolean =>
-      this.#selectsAny(term, pod) && this.#confines(term, failed);
+      this.#confines(term, failed) && this.#selectsOnePlace(term, pod, failed);
     if (podAffinity?.required.some(attracts)) return { kind: "drawnTogether" };
     const antiAffinity = [
       ...(podAntiAffinity?.required ?? []),
       ...(podAntiAffinity?.preferred ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
     ].filter((term) => this.#selects(term, pod, pod));
+    const constraints = topologySpreadConstraints.map((term) => {
+      const isStrict = term.whenUnsatisfiable === "DoNotSchedule" && term.maxSkew === 1;
+      const isOwn = compileLabelSelector(term.labelSelector)(pod.labels);
+      const state = isOwn ? isStrict && ("strict" as const) : ("selectsOthers" as const);
+      return { rule: "topologySpreadConstraints", term, ...(state && { state }) } as const;
+    });
     const rules = [
-      ...topologySpreadConstraints.map((term) => ({ rule: "topologySpreadConstraints", term }) as const),
+      ...constraints,
       ...antiAffinity.map((term) => ({ rule: "podAntiAffinity", term }) as const),
     ];
     const separating = rules.find(({ term }) => separates(term));
     if (separating !== undefined) {
       // A preference is the reason only if it outweighed a rule that would have kept the pods apart.
       const isOutweighed = podAffinity?.preferred.some(({ podAffinityTerm }) => attracts(podAffinityTerm));
-      return isOutweighed ? { kind: "drawnTogether" } : { kind: "notKeptApart", rule: separating.rule };
+      const { term, ...rule } = separating;
+      return isOutweighed ? { kind: "drawnTogether" } : { kind: "notKeptApart", ...rule };
     }
     const [other] = rules;
     if (other !== undefined)
@@ -177,17 +225,38 @@ export class Placements {
     return this.#nodes.filter((node) => domains.has(domainOf(node))).length === failed.length;
   }
 
-  #selectsAny(term: PodAffinityTerm, owner: PlacedPod): boolean {
-    return this.#model.objects.some((object) => {
-      const labels = isWorkload(object)
-        ? object.template.labels
-        : object.kind === "Pod" && object.metadata.labels;
-      return labels && this.#selects(term, owner, { namespace: object.metadata.namespace, labels });
+  /** Whether the term selects the pod's own kind, or only pods that cannot also be outside the failure. */
+  #selectsOnePlace(term: PodAffinityTerm, owner: PlacedPod, failed: readonly TopologyNode[]): boolean {
+    if (this.#selects(term, owner, owner)) return true;
+    const selected = this.#model.objects.flatMap((object) => {
+      const { namespace, labels } = object.metadata;
+      const template = isWorkload(object)
+        ? object.template
+        : object.kind === "Pod" && { labels, spec: object.spec };
+      const pod = template && { namespace, ...template };
+      return pod && this.#selects(term, owner, pod) ? { object, pod } : [];
     });
+    const [only] = selected;
+    if (
+      selected.length === 1 &&
+      (only?.object.kind === "Pod" || (only && isScalable(only.object) && only.object.replicas === 1))
+    )
+      return true;
+    return (
+      selected.length > 0 &&
+      selected.every(({ pod }) => this.eligibleNodes(pod).every((node) => failed.includes(node)))
+    );
   }
 
   #selects(term: PodAffinityTerm, owner: PlacedPod, pod: Omit<PlacedPod, "spec">): boolean {
     const namespace = this.#objects.get("Namespace")?.find(({ metadata }) => metadata.name === pod.namespace);
     return compileAffinityTerm(term, 1, owner).matches(pod, namespace?.metadata.labels ?? {});
   }
+}
+
+/** Such a node is no place to which an application should be moved. */
+function isReservedForControlPlane({ taints }: TopologyNode, { spec }: PlacedPod): boolean {
+  return taints.some(
+    (taint) => CONTROL_PLANE_TAINTS.includes(taint.key) && !isTolerated(spec.tolerations, taint),
+  );
 }

@@ -93,3 +93,12 @@ export const NODE_GROUP_LABELS: readonly string[] = [
   "worker.gardener.cloud/pool",
   "seatrial.dev/node-pool",
 ];
+
+/** The taints that kubeadm puts on control plane nodes, since and before Kubernetes 1.24. */
+export const CONTROL_PLANE_TAINTS: readonly string[] = [
+  "node-role.kubernetes.io/control-plane",
+  "node-role.kubernetes.io/master",
+];
+
+/** The maximum value of a user-defined PriorityClass (scheduling.HighestUserDefinablePriority). */
+export const HIGHEST_USER_DEFINABLE_PRIORITY = 1_000_000_000;

@@ -43,17 +43,38 @@ export function withObstacles(
       ({ whenUnsatisfiable, nodeTaintsPolicy }) =>
         whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
     ) && all.some((one) => one.reasons.some(({ code }) => TAINT_CODES.includes(code)));
+  const minDomains = unmetMinDomains(cluster, spec, all);
   const keyOf = (one: Obstacle): string =>
     [...one.reasons.map(({ reason }) => reason), ...one.rules, one.isTooLarge].join("\n");
   const obstacles = [...groupedBy(all, keyOf).values()].flatMap((same) =>
-    same
-      .slice(-1)
-      .map((one) => ({ ...one, nodes: same.length, ...(countsTaintedNodes && { countsTaintedNodes }) })),
+    same.slice(-1).map((one) => ({
+      ...one,
+      nodes: same.length,
+      ...(countsTaintedNodes && { countsTaintedNodes }),
+      ...(minDomains && { minDomains }),
+    })),
   );
   return { ...reasons, obstacles };
 }
 
 const TAINT_CODES: readonly ReasonCode[] = ["taint", "nodeDown", "cordon"];
+
+/** With too few domains, the plugin takes the smallest count to be 0. `all` is in the order of the cache's nodes. */
+function unmetMinDomains({ cache }: Cluster, spec: PodSpec, all: readonly Obstacle[]): number | undefined {
+  return spec.topologySpreadConstraints.find(
+    ({ minDomains = 1, topologyKey, nodeAffinityPolicy, nodeTaintsPolicy }) => {
+      if (minDomains === 1) return false;
+      const isExcluded = ({ code }: SchedulerReason): boolean =>
+        code === "nodeSelector"
+          ? nodeAffinityPolicy === "Honor"
+          : nodeTaintsPolicy === "Honor" && TAINT_CODES.includes(code);
+      const domains = Array.from(cache.nodeOrder).flatMap((id, index) =>
+        all[index]?.reasons.some(isExcluded) ? [] : (cache.node(id).labels[topologyKey] ?? []),
+      );
+      return new Set(domains).size < minDomains;
+    },
+  )?.minDomains;
+}
 
 /** The keys are node names. A node that accepts the pod has no reasons. The map is empty if PreFilter rejects the pod. */
 export function obstaclesByNode(cluster: Cluster, pod: PodInfo, spec: PodSpec): Map<string, Obstacle> {
@@ -81,7 +102,7 @@ export function obstaclesByNode(cluster: Cluster, pod: PodInfo, spec: PodSpec): 
 }
 
 /** The plugin NodeAffinity checks both fields together, and does not say which of them failed. */
-function selectorsOf({ nodeSelector, affinity }: PodSpec) {
+export function selectorsOf({ nodeSelector, affinity }: PodSpec) {
   const terms = affinity?.nodeAffinity?.required ?? [];
   return [
     {
@@ -98,7 +119,7 @@ function selectorsOf({ nodeSelector, affinity }: PodSpec) {
 }
 
 /** Covers the well-known labels, their former names, those of CSI drivers, and the field `metadata.name`. */
-function isLocationKey(key: string): boolean {
+export function isLocationKey(key: string): boolean {
   return /(^|\/)(zone|region|rack|hostname)$|^metadata\.name$/.test(key);
 }
 

@@ -92,14 +92,14 @@ export function starterScenario(
   let facts = clusterFacts({ ...options, objects: given });
   const { objects } = facts;
   if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : WARM_UP_MIN_US });
-  for (let attempt = 1; ; attempt++) {
+  for (let attempt = 1, growth = GROWTH; ; attempt++, growth *= GROWTH) {
     const spec = { ...combined(contributions(facts, CLUSTER_PARTS)).spec, horizon: formatDuration(TRIAL_US) };
     const trial = runTrial(compileFields(name, spec, objectsOf(facts)).compiled);
     if (!trial.lacksCapacity || facts.layout === undefined || attempt === ATTEMPTS_MAX) {
       const warmUpUs = Math.max(WARM_UP_MIN_US, warmUpFor(trial.readyUs));
       return starter({ ...facts, warmUpUs }, trial.warnings);
     }
-    facts = { ...facts, layout: estimateLayout(topLevelObjects(objects), GROWTH ** attempt) };
+    facts = { ...facts, layout: estimateLayout(topLevelObjects(objects), growth) };
   }
 }
 

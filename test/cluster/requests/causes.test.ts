@@ -332,7 +332,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a ResourceQuota",
     "notCreated",
-    /ResourceQuota small rejects its new pods.*Raise the ResourceQuota/,
+    /ResourceQuota small rejects its new pods.*if it is used up, raise it/,
     {
       objects: [
         ...app("web"),

@@ -31,9 +31,11 @@ function tooFewMembers(impact: Impact): Explanation | undefined {
   const { main, workloads, voters } = lost;
   const root = placementOf(impact, main, voters);
   if (root.kind !== "tooFewMembers") return undefined;
+  const placement = impact.timed.trial.kind === "rollout" ? undefined : placementOf(impact, main);
+  const pin = placement?.kind === "pinned" ? ` Also, ${rootText(placement)}.` : "";
   return {
     workloads,
-    why: `${subjectText(main)} loses its quorum: ${rootText(root)}.`,
+    why: `${subjectText(main)} loses its quorum: ${rootText(root)}.${pin}`,
     field: fieldOfRoot(root, main),
   };
 }

@@ -5,6 +5,7 @@ import type { ResourceList } from "../../api/metadata.js";
 import type { Namespace } from "../../api/namespaces.js";
 import type { ContainerImage, Node } from "../../api/nodes.js";
 import type { Service, ServicePort } from "../../api/services.js";
+import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../api/well-known.js";
 import type { Field } from "../field.js";
 import { readTaint } from "./affinity.js";
 import { readIntOrPercent, readLabelSelector, readMetadata, readResourceList } from "./metadata.js";
@@ -107,8 +108,6 @@ function readServicePort(field: Field): ServicePort {
   };
 }
 
-/** The maximum value of a user-defined PriorityClass (scheduling.HighestUserDefinablePriority). */
-const HIGHEST_USER_DEFINABLE_PRIORITY = 1_000_000_000;
 const INT32_MIN = -(2 ** 31);
 
 export function readPriorityClass(object: Field): PriorityClass {
