@@ -2,7 +2,6 @@
 import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { STAGE_FRACTION_MIN } from "../summary/facts/recovery.js";
 import {
   assumptionsText,
   causeText,

@@ -33,7 +33,7 @@ export function replicaFacts(sources: FactSources): Fact[] {
 }
 
 /** A stage is listed if it takes at least this fraction of the recovery. */
-export const STAGE_FRACTION_MIN = 0.05;
+const STAGE_FRACTION_MIN = 0.05;
 
 export function recoveryStageFacts(sources: FactSources): Fact[] {
   return breakdownsOf(sources.results.runs).flatMap(({ kind, bars }) => {
