@@ -42,15 +42,23 @@ export function detectApplications(
 
 /** Returns the workload's role, or undefined if the profile does not recognise it. */
 export function roleIn(profile: ApplicationProfile, workload: Workload): Role | undefined {
+  const entry = entryFor(profile, workload);
+  return entry && (entry.role ?? "member");
+}
+
+/** Returns the entry of the profile that recognises the workload, even if that is a single instance. */
+export function entryFor(
+  profile: ApplicationProfile,
+  workload: Workload,
+): ApplicationProfile["workloads"][number] | undefined {
   const matches = (pattern: string): boolean => search(pattern, workload.configuration()) !== null;
-  const entry = profile.workloads.find(
+  return profile.workloads.find(
     ({ image, when = [], unless = [], deployment = false }) =>
       (workload.isStateful || (deployment && workload.object.kind !== "Pod")) &&
       hasImage(workload, image) &&
       when.every(matches) &&
       !unless.some(matches),
   );
-  return entry && (entry.role ?? "member");
 }
 
 /**

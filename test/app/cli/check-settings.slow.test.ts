@@ -63,6 +63,22 @@ beforeEach(() => {
 afterEach(() => workspace.remove());
 
 describe("the files that seatrial.yaml refers to", () => {
+  it("keep a fix from adding a pod to a single instance that a profile limits", async () => {
+    workspace.write(
+      "k8s/ledger.yaml",
+      LEDGER.replace("StatefulSet", "Deployment").replace("replicas: 2", "replicas: 1"),
+    );
+    workspace.write(
+      "shared/p.yaml",
+      PROFILE.replace("when: [^LEDGER_PEERS=]", "deployment: true, onlyOne: It has one licence."),
+    );
+    const { stdout } = await workspace.inProcess("check", "k8s", "--format", "json", "--out", "out");
+    const finding = (JSON.parse(stdout) as CheckReview).findings.find(
+      ({ rule }) => rule === "single-replica",
+    );
+    expect(finding?.fix?.summary).toBe("tolerationSeconds 300 -> 30");
+  });
+
   it("reach the trials and the replays, without their credentials", async () => {
     const args = ["check", "k8s", "--format", "json", "--workers", "0", "--out", "out", "--no-fixes"];
     const { stdout, stderr } = await workspace.inProcess(...args);

@@ -2,6 +2,7 @@
  * Decides whether a workload can really run more pods. The simulation treats the pods of an unknown workload as
  * interchangeable, so it would "prove" that two unrelated copies of a database are highly available.
  */
+
 import { valueAt } from "../../../base/units/plain-data.js";
 import { ROLES, type Role } from "../../../cluster/applications/rules/model.js";
 import type { AccessMode } from "../../../kube/api/storage.js";
@@ -9,6 +10,7 @@ import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
 import { subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { dataStoreOf, imageName } from "../../../scenario/applications/data-stores.js";
 import type { FoundApplication } from "../../../scenario/applications/detect.js";
+import { entryFor } from "../../../scenario/applications/detect.js";
 import type { FixTarget } from "./targets.js";
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
@@ -24,10 +26,8 @@ export function whyNotScalable(target: FixTarget): string | undefined {
   const volume = whyVolumeIsExclusive(target);
   if (volume !== undefined) return volume;
   const role = roleOf(target);
-  const limited = applicationOf(target)?.profile?.workloads.find(
-    (entry) => entry.onlyOne !== undefined && (entry.role ?? "member") === role,
-  );
-  if (limited !== undefined) return limited.onlyOne;
+  const limit = whyOnlyOne(target);
+  if (limit !== undefined) return limit;
   // A further read replica copies the data from the primary.
   if (role === "replica") return undefined;
   if (isInterchangeable(target) || votersOf(target) !== undefined) return undefined;
@@ -35,6 +35,17 @@ export function whyNotScalable(target: FixTarget): string | undefined {
   if (singleton !== undefined || workload.kind !== "StatefulSet") return singleton;
   const bound = hasClaimTemplate(target) ? "Its volume is bound to one zone, and a" : "A";
   return `${bound} second pod of ${name} would not have the data of the first. Only a second copy that the application itself replicates helps. ${DECLARE}`;
+}
+
+/** A single instance is no application, so a profile can limit a workload that it does not otherwise describe. */
+function whyOnlyOne(target: FixTarget): string | undefined {
+  const { profiles, workloads } = target.manifests.applications;
+  const own = workloads.find(({ subject }) => subject === subjectOf(target.workload));
+  const role = roleOf(target);
+  const entries =
+    applicationOf(target)?.profile?.workloads.filter((one) => (one.role ?? "member") === role) ??
+    profiles.map((profile) => own && entryFor(profile, own));
+  return entries.find((entry) => entry?.onlyOne !== undefined)?.onlyOne;
 }
 
 /** Returns why an old and a new pod must not run at the same time during a rollout, or undefined if they can. */
