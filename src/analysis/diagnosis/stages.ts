@@ -125,14 +125,15 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
     const earlier = inOrder([...leader.filter(({ atUs }) => atUs < untilUs), ...steps]);
     return [...earlier, { stage: lastStage(rows, lost, period), atUs: untilUs }];
   }
-  return recovery.users.flatMap(({ stage, ...span }, index, spans) => {
+  const milestones = recovery.users.flatMap(({ stage, ...span }) => {
     const [startUs, endUs] = [recovery.atUs + span.fromUs, recovery.atUs + span.toUs];
     const within = stage === "podsReady" ? steps.filter(({ atUs }) => atUs > startUs && atUs < endUs) : [];
-    return [
-      ...inOrder(within),
-      { stage, atUs: index === spans.length - 1 ? untilUs : Math.min(endUs, untilUs) },
-    ];
+    return [...inOrder(within), { stage, atUs: endUs }];
   });
+  // One of a workload's Services can recover before the workload does, between two events of the breakdown.
+  const last = milestones.findLast(({ atUs }) => Math.abs(atUs - untilUs) <= SAME_TIME_US);
+  const earlier = milestones.filter((one) => one !== last && one.atUs < untilUs);
+  return [...earlier, { stage: last?.stage ?? lastStage(rows, lost, period), atUs: untilUs }];
 }
 
 /** Returns the record of the pods whose loss made most of the requests fail. */
@@ -164,13 +165,12 @@ function recoveryRow(
   rows: readonly CauseRow[],
   { fromUs, untilUs }: Period,
 ): FailureRow | undefined {
-  const workloads = backends?.[rows[0]?.of ?? ""];
-  const ended = failures.filter(
-    ({ workload, atUs, rtoUs, users = [] }) =>
-      users.length > 0 &&
-      Math.abs(atUs + (rtoUs ?? 0) - untilUs) <= SAME_TIME_US &&
-      (workloads?.includes(workload) ?? true),
-  );
+  const service = rows[0]?.of ?? "";
+  const ended = failures.filter(({ workload, atUs, rtoUs, services, users = [] }) => {
+    const ownUs = services?.find(({ of }) => of === service)?.rtoUs ?? rtoUs ?? 0;
+    const isBackend = backends?.[service]?.includes(workload) ?? true;
+    return users.length > 0 && isBackend && Math.abs(atUs + ownUs - untilUs) <= SAME_TIME_US;
+  });
   return ended.find(({ atUs }) => atUs === fromUs) ?? ended[0];
 }
 
