@@ -232,7 +232,7 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
  * The scheduler's message names only the first filter that rejects each node, which need not be the one to act on.
  * If the pods are a cause of failed requests, that cause gives the reason.
  */
-function pendingRootText({ row: { of, facts }, run, subjects }: ConditionGroup): string {
+export function pendingRootSentence({ row: { of, facts }, run }: ConditionGroup): string {
   const { causes = [], conditions = [] } = run;
   const isCause = causes.some(
     ({ kind, object, ongoing }) => kind === "unschedulable" && object === of && ongoing,
@@ -240,8 +240,9 @@ function pendingRootText({ row: { of, facts }, run, subjects }: ConditionGroup):
   if (facts?.pending?.obstacles === undefined || isCause) return "";
   const atEnd = conditions.filter(({ untilUs }) => untilUs === null);
   const { chain } = diagnosePending(atEnd, of, facts.pending);
-  const owner = subjects.length > 1 ? ` for ${subjectText(of)}` : "";
-  return chain.length === 0 ? "" : `. Reason${owner}: ${chainText(chain)}`;
+  return chain.length === 0
+    ? ""
+    : `${capitalised(subjectText(of))} has Pending pods because ${chainText(chain)}.`;
 }
 
 function rankOf(row: ConditionRow): number {
@@ -340,7 +341,7 @@ function textOf(group: ConditionGroup): string {
     case "dataLost":
       return dataLostText(row, amounts);
     case "unscheduled":
-      return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${was} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}${pendingRootText(group)}`;
+      return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${was} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}`;
     case "volume": {
       const { claim = "", nodes = "" } = facts;
       const wait = `${subjectText(of)} waited ${when} for its volume ${nameText(`claim/${claim}`)}`;

@@ -64,12 +64,19 @@ export function bindingOf(pending: PendingReasons): Binding | undefined {
     );
   const has = ({ reasons }: Obstacle, ...codes: readonly ReasonCode[]): boolean =>
     reasons.some(({ code }) => codes.includes(code));
-  const workers = obstacles.filter(({ reasons }) => !reasons.some(isControlPlaneTaint));
+  // Neither the control plane nor a node that is too small is where the pod is meant to run, if there is another.
+  const hasLargeNodes = obstacles.some(
+    (one) => !one.isTooLarge && !has(one, "nodeSelector") && !one.reasons.some(isControlPlaneTaint),
+  );
+  const workers = obstacles.filter(
+    (one) => !one.reasons.some(isControlPlaneTaint) && !(hasLargeNodes && one.isTooLarge),
+  );
   if (workers.length > 0 && workers.length < obstacles.length)
     return bindingOf({ ...pending, obstacles: workers });
   const own = obstacles.filter((one) => !has(one, ...LASTING));
   const usable = closest(own.filter((one) => !has(one, "nodeDown", "cordon")));
   if (usable !== undefined) return usable;
+  if (own.length > 0 && own.every(({ isTooLarge }) => isTooLarge)) return closest(own);
   const cordoned = own.filter((one) => !has(one, "nodeDown"));
   const available = obstacles.filter((one) => has(one, ...LASTING) && !has(one, "nodeDown", "cordon"));
   // The nodes that a pod selects are the ones that it is meant for, even if it does not tolerate their taints.

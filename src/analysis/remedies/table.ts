@@ -79,8 +79,8 @@ const ROOT_REMEDIES: {
   rejected: (binding) => pendingAdvice(binding),
   cordoned: ({ nodes }) =>
     nodes === 1
-      ? "add a node before the drain, for example with maxSurge"
-      : "drain fewer nodes at a time, or add nodes first with maxSurge",
+      ? "run kubectl uncordon; before a drain, add a node, for example with maxSurge"
+      : "run kubectl uncordon; in an upgrade, drain fewer nodes at a time, or add nodes first with maxSurge",
   blockedDrain: ({ budgets, nodes }, { object }) =>
     `${nodes.length > 1 ? "drain one node at a time, " : ""}add nodes first with maxSurge, let PodDisruptionBudget ${listText(budgets.map(({ of }) => nameText(of)))} allow a disruption, or protect ${object} with a budget of its own`,
   overQuota: () =>

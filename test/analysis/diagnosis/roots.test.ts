@@ -73,6 +73,17 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
     },
   ],
   [
+    "a taint on the only nodes that are large enough",
+    "tolerations",
+    /Tolerate the taint gpu/,
+    {
+      objects: [
+        node("gpu", "a", { taint: "gpu", more: 'example.com/gpu: "2"' }),
+        ...app("web", { resources: 'limits: { example.com/gpu: "1" }' }),
+      ],
+    },
+  ],
+  [
     "a single worker beside a control plane node",
     "",
     /no worker node outside the failure/,

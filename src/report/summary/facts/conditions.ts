@@ -3,7 +3,11 @@ import type { ConditionName, ConditionRow } from "../../../base/metrics/conditio
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { capitalised, listText, nameText } from "../../../base/words.js";
-import { type DescribedCondition, describedConditions } from "../../condition-sentences.js";
+import {
+  type DescribedCondition,
+  describedConditions,
+  pendingRootSentence,
+} from "../../condition-sentences.js";
 import { incidentSentence, incidentsOf } from "../../incidents.js";
 import type { Spread } from "../types.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
@@ -34,11 +38,17 @@ export function conditionFacts(sources: FactSources): Fact[] {
       return [own.sort((a, b) => lengthOf(b.row) - lengthOf(a.row))[0], topic];
     }),
   );
-  return conditions.map((condition) => {
+  return conditions.flatMap((condition): Fact[] => {
     const { row, subjects, sentences } = condition;
     const warns = row.condition === "unanswered" || isJobFailure(row) || isStuck(row);
     const fact = leading.get(condition)?.fact(sources) ?? { severity: "detail" };
-    return { ...fact, ...(subjects.length === 1 && { of: row.of }), sentences, isFinding: true, warns };
+    const root = pendingRootSentence(condition);
+    return [
+      { ...fact, ...(subjects.length === 1 && { of: row.of }), sentences, isFinding: true, warns },
+      ...(root === ""
+        ? []
+        : [{ severity: "detail", of: row.of, sentences: [root], isFinding: true } as const]),
+    ];
   });
 }
 
