@@ -23,7 +23,7 @@ describe("the load of calls", () => {
     const { files } = combinationOf(seed);
     const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
     const policy = present(policies[0], "a scenario has a policy");
-    const run = simulate(model, policy, 0);
+    const run = simulate(model, policy, 0, { events: true });
     for (const [name, property] of Object.entries(PROPERTIES)) expect(property(run, model), name).toEqual([]);
     expect(run.requests).toEqual(simulate(model, policy, 0, { reference: true }).requests);
   });

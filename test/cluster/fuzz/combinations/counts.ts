@@ -181,7 +181,7 @@ const CLAIMS: readonly Claim[] = [
       count <= podsOf(run, name).filter(({ readyUs }) => readyUs !== null).length,
   ],
   [
-    /rollout of (\w+ \S+),[^:]* updated (\d+) of (\d+) pods?/,
+    /rollout of (\w+ \S+),[^:]*? (\d+) of (\d+) pods?/,
     ([, updated = 0, wanted = 0], [name], { run }) =>
       updated <= wanted && updated <= podsOf(run, name).filter(({ endedUs }) => endedUs === null).length,
   ],
