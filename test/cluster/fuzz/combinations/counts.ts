@@ -3,9 +3,11 @@
  * are made from other tables, mostly conditions.csv and causes.csv. A count that no claim below reads is an error too, so
  * a new sentence needs a claim.
  */
+
 import { sum } from "d3-array";
 import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
+import { isScalable } from "../../../../src/kube/rules/workload-kinds.js";
 
 interface Evidence {
   readonly run: Replication;
@@ -125,10 +127,6 @@ const CLAIMS: readonly Claim[] = [
         ({ node, outcome, endedUs }) => node !== "" && (outcome === "Terminating" || endedUs !== null),
       ).length,
   ],
-  [
-    /(\d+) members, and however they are spread over (\d+) \w+, one has (\d+)/,
-    ([members = 0, domains = 0, most]) => most === Math.ceil(members / domains),
-  ],
   [/(\d+) Pending pods?/, ([count = 0], _, { run }) => count <= run.pods.filter(isPending).length],
   [
     /Kueue preempted a Workload of ClusterQueue (\S+) (\d+) times?/,
@@ -150,7 +148,7 @@ const CLAIMS: readonly Claim[] = [
   [
     /(\d+) pods? of (\w+ \S+) (?:was|were) preempted/,
     ([count], [, name], { run }) =>
-      count === podsOf(run, name).filter(({ message }) => /preempt/i.test(message)).length,
+      count === podsOf(run, name).filter(({ message }) => message === "PreemptionByScheduler").length,
   ],
   [
     /(\d+) pods? of ((?:arrival )?\w+ \S+) (?:waited|(?:was|were) (?:not replaced|evicted|stuck))/,
@@ -176,7 +174,7 @@ const CLAIMS: readonly Claim[] = [
       ),
   ],
   [
-    /(\w+ \S+) has no readiness probe: (\d+) new pods?/,
+    /(\w+ \S+) has no readiness probe: (?:\d+ to )?(\d+) new pods?/,
     ([, count = 0], [name], { run }) =>
       count <= podsOf(run, name).filter(({ readyUs }) => readyUs !== null).length,
   ],
@@ -187,10 +185,12 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     /(\S+) was scaled (?:up |down )?from (\d+) to (\d+) replicas?/,
-    ([, from = 0, to = 0], [name], { run }) =>
-      from !== to &&
-      Math.min(from, to) <=
-        podsOf(run, `Deployment ${name}`).length + podsOf(run, `StatefulSet ${name}`).length,
+    ([, from = 0, to = 0], [name = ""], evidence) =>
+      from !== to && [from, to].every((count) => count <= replicasMax(evidence, name)),
+  ],
+  [
+    /added no replica to the (\d+)|(?:from \d+ )?to (\d+) at (?=\d)/,
+    (counts, _, evidence) => Math.max(...counts) <= replicasMax(evidence, ""),
   ],
   [
     /(\d+) of (\d+) Jobs completed/,
@@ -209,8 +209,9 @@ const CLAIMS: readonly Claim[] = [
   ],
   [/(\d+) of (\d+) members have to reach/, ([quorum, members = 0]) => quorum === Math.floor(members / 2) + 1],
   [
-    /needs (\d+) of its (?=(\d+) members)(?:\d+ members(?!, and however))?/,
-    ([quorum, members = 0]) => quorum === Math.floor(members / 2) + 1,
+    /needs (\d+) of its (\d+) members(?:, and however they are spread over (\d+) \w+, one has (\d+))?/,
+    ([quorum, members = 0, domains = 0, most]) =>
+      quorum === Math.floor(members / 2) + 1 && (domains === 0 || most === Math.ceil(members / domains)),
   ],
   [
     /up to (\d+) times/,
@@ -273,6 +274,19 @@ function isUndisturbed({ model }: Evidence): boolean {
 
 function isPartOf(byAutoscaler: number, all: number, evidence: Evidence): boolean {
   return isUndisturbed(evidence) ? byAutoscaler === all : byAutoscaler <= all;
+}
+
+/** The most replicas that the manifests, a rollout or an autoscaler ask of the workloads whose names end like this. */
+function replicasMax({ run, model }: Evidence, name: string): number {
+  const declared = model.objects.flatMap((one) =>
+    isScalable(one) && `${one.metadata.namespace}/${one.metadata.name}`.endsWith(name) ? one.replicas : [],
+  );
+  const scaled = model.rollouts.flatMap(({ change }) => (change.kind === "scale" ? change.replicas : []));
+  const autoscaled = run.metrics.flatMap(({ metric, of, value }) =>
+    metric === "replicasMax" && of.endsWith(name) ? value : [],
+  );
+  const created = run.pods.filter(({ workload }) => workload.endsWith(name)).length;
+  return Math.max(created, ...declared, ...scaled, ...autoscaled);
 }
 
 /** Turns `Deployment shop/web` into `deployment/shop/web`. */
