@@ -81,8 +81,8 @@ const CLAIMS: readonly Claim[] = [
   [/(\d+) failures occurred/, ([count], _, { run }) => count === injected(run)],
   [/(?:under|after) (\d+) failures/, ([count = 0], _, { run }) => count > 1 && count <= injected(run)],
   [
-    /(\d+) nodes(?= and | lost | were | failed)(?! were repeatedly)/,
-    ([count = 0], _, { model }) => count <= model.topology.nodes.length,
+    /(\d+) nodes(?= and | lost | were | failed| received)(?! were repeatedly)|available on (\d+) nodes?/,
+    (counts, _, { model }) => Math.max(...counts) <= model.topology.nodes.length,
   ],
   [
     /(?:Karpenter|Autoscaler) added (\d+) nodes?(?: \((.*?)\))?/,
@@ -146,7 +146,7 @@ const CLAIMS: readonly Claim[] = [
     },
   ],
   [
-    /(\d+) pods? of (\w+ \S+) (?:was|were) preempted/,
+    /(\d+) pods? of ((?:arrival )?\w+ \S+) (?:was|were) preempted/,
     ([count], [, name], { run }) =>
       count === podsOf(run, name).filter(({ message }) => message === "PreemptionByScheduler").length,
   ],
