@@ -1,8 +1,10 @@
 /** Puts the chain of a diagnosis into words. */
+
 import { unreachable } from "../../base/assert.js";
 import type { NodeRule } from "../../base/metrics/cause-facts.js";
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
+import { percentText } from "../../base/metrics/metric-text.js";
 import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
 import { pendingRemedy } from "../remedies/pending.js";
@@ -122,21 +124,17 @@ function evictionText(root: Extract<Root, { kind: "evicted" }>): string {
     case "karpenter":
       return "the consolidationPolicy WhenEmptyOrUnderutilized removes a node whose pods fit on other or cheaper ones";
     case "clusterAutoscaler":
-      return `the node's requests were at most ${percent(100 * root.threshold)} of its capacity (scale-down-utilization-threshold)`;
+      return `the node's requests were at most ${percentText(root.threshold)} of its capacity (scale-down-utilization-threshold)`;
     case "descheduler": {
       const { plugin, threshold } = root;
       if (threshold === undefined) return `the DeschedulerPolicy enables the plugin ${plugin}`;
       const { resource, target, podRequests, nodeRequests } = threshold;
-      const rule = `the plugin ${plugin} evicts from nodes above ${percent(target)} of their ${resource} (targetThresholds)`;
+      const rule = `the plugin ${plugin} evicts from nodes above ${percentText(target / 100)} of their ${resource} (targetThresholds)`;
       return podRequests > target
-        ? `${rule}, and one of its pods alone requests ${percent(podRequests)}`
-        : `${rule}, and its node was at ${percent(nodeRequests)}`;
+        ? `${rule}, and one of its pods alone requests ${percentText(podRequests / 100)}`
+        : `${rule}, and its node was at ${percentText(nodeRequests / 100)}`;
     }
     default:
       return unreachable(root);
   }
-}
-
-export function percent(value: number): string {
-  return `${Number(value.toFixed(1))} %`;
 }

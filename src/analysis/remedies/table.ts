@@ -6,10 +6,11 @@
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Effect } from "../../base/metrics/causes.js";
+import { percentText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { budgetText, listText, nameText, subjectText } from "../../base/words.js";
 import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.js";
-import { percent, RULE_NAMES } from "../diagnosis/root-text.js";
+import { RULE_NAMES } from "../diagnosis/root-text.js";
 import type { Diagnosis, Explanation, Root } from "../diagnosis/types.js";
 import { pendingAdvice } from "./pending.js";
 
@@ -102,7 +103,7 @@ const ROOT_REMEDIES: {
     const { threshold } = root;
     // Such a pod overloads whichever node it gets, so further replicas would only be evicted in turn.
     if (threshold !== undefined && threshold.podRequests > threshold.target)
-      return `raise targetThresholds for ${threshold.resource} above the ${percent(threshold.nodeRequests)} of its node, or ${exempt}`;
+      return `raise targetThresholds for ${threshold.resource} above the ${percentText(threshold.nodeRequests / 100)} of its node, or ${exempt}`;
     return `${protect(words)}; or ${exempt}`;
   },
 };

@@ -1,7 +1,7 @@
 /** Applies the rules for PodDisruptionBudgets to a snapshot, and follows their status as pods are evicted and replaced. */
 
 import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
-import type { IntOrPercent } from "../../kube/api/int-or-percent.js";
+import { intOrPercentText } from "../../kube/api/int-or-percent.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
@@ -148,10 +148,8 @@ function expectedScale(pods: readonly Pod[], scalable: ScalableWorkloads): numbe
 }
 
 function boundText({ minAvailable, maxUnavailable }: PodDisruptionBudget): string {
-  const text = (amount: IntOrPercent): string =>
-    "absolute" in amount ? String(amount.absolute) : `${amount.percent}%`;
-  if (maxUnavailable !== undefined) return `maxUnavailable ${text(maxUnavailable)}`;
+  if (maxUnavailable !== undefined) return `maxUnavailable ${intOrPercentText(maxUnavailable)}`;
   return minAvailable === undefined
     ? "no minAvailable or maxUnavailable"
-    : `minAvailable ${text(minAvailable)}`;
+    : `minAvailable ${intOrPercentText(minAvailable)}`;
 }

@@ -2,10 +2,10 @@
  * Evaluates the PodDisruptionBudgets in the store. The disruption controller is not simulated. Instead, a
  * budget's status is computed on demand for preemption, the Eviction API and the node autoscalers.
  */
+
 import type { BudgetLimit } from "../../base/metrics/cause-facts.js";
-import { type BudgetStatus, budgetStatus } from "../../kube/rules/disruption-budgets.js";
+import { type BudgetStatus, budgetLimitOf, budgetStatus } from "../../kube/rules/disruption-budgets.js";
 import { evictionVerdict, isEvictedByDrain } from "../../kube/rules/eviction.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { DisruptionBudget } from "../../policies/framework/post-filter.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -62,21 +62,7 @@ export function podsBlockedByBudgets(store: ClusterStore): PodRecord[] {
 export function blockingBudgets(store: ClusterStore, pods: Iterable<PodRecord>): BudgetLimit[] {
   const budgets = [...new Set([...pods].flatMap((pod) => store.budgetCounts.of(pod)))];
   const exhausted = budgets.filter((budget) => statusOf(store, budget).disruptionsAllowed === 0);
-  return (exhausted.length > 0 ? exhausted : budgets).map(({ record }) => limitOf(record));
-}
-
-export function limitOf({
-  namespace,
-  name,
-  minAvailable,
-  maxUnavailable,
-}: CountedBudget["record"]): BudgetLimit {
-  const limit = minAvailable ?? maxUnavailable;
-  return {
-    of: subjectOf({ kind: "PodDisruptionBudget", metadata: { namespace, name } }),
-    field: minAvailable === undefined ? "maxUnavailable" : "minAvailable",
-    ...(limit && { limit: "absolute" in limit ? String(limit.absolute) : `${limit.percent}%` }),
-  };
+  return (exhausted.length > 0 ? exhausted : budgets).map(({ record }) => budgetLimitOf(record));
 }
 
 function statusOf(store: ClusterStore, budget: Readonly<CountedBudget>): BudgetStatus {

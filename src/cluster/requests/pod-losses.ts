@@ -16,8 +16,8 @@ import { CAUSES } from "../../base/metrics/conditions.js";
 import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { budgetLimitOf } from "../../kube/rules/disruption-budgets.js";
 import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL } from "../autoscaling/node-removals.js";
-import { limitOf } from "../controllers/pod-disruption-budget.js";
 import { isActive } from "../controllers/pods.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf } from "../failures/failure-targets.js";
@@ -418,7 +418,7 @@ export class PodLosses {
     const { taints, unschedulable } = store.node(pod.node);
     const [remover] = taints.flatMap(({ key }) => NODE_REMOVERS.get(key) ?? []);
     const records = store.budgetCounts.of(pod).map(({ record }) => record);
-    const budgets = records.map(limitOf);
+    const budgets = records.map(budgetLimitOf);
     const replicas = this.#workload(pod.workload).spec?.replicas;
     if (remover === "karpenter")
       return {

@@ -13,7 +13,7 @@ import type { Labels } from "../../kube/api/metadata.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { ClaimSpec } from "../../kube/api/storage.js";
-import { isTolerated } from "../../kube/api/tolerations.js";
+import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import { CONTROL_PLANE_TAINTS } from "../../kube/api/well-known.js";
 import { isScalable, isWorkload } from "../../kube/rules/workload-kinds.js";
 import {
@@ -120,11 +120,7 @@ export class Placements {
       ["nodeAffinity", compileRequiredNodeAffinity({}, affinity?.nodeAffinity) ?? always],
       ["volumes", this.#storageTest(pod)],
       ["resources.requests", this.#sizeTest(pod)],
-      [
-        "tolerations",
-        ({ taints }) =>
-          taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint)),
-      ],
+      ["tolerations", ({ taints }) => untoleratedTaints(tolerations, taints).length === 0],
     ];
   }
 
@@ -256,7 +252,5 @@ export class Placements {
 
 /** Such a node is no place to which an application should be moved. */
 function isReservedForControlPlane({ taints }: TopologyNode, { spec }: PlacedPod): boolean {
-  return taints.some(
-    (taint) => CONTROL_PLANE_TAINTS.includes(taint.key) && !isTolerated(spec.tolerations, taint),
-  );
+  return untoleratedTaints(spec.tolerations, taints).some(({ key }) => CONTROL_PLANE_TAINTS.includes(key));
 }

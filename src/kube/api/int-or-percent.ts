@@ -12,3 +12,8 @@ export function resolveIntOrPercent(value: IntOrPercent, total: number, round: "
   const scaled = (value.percent * total) / 100;
   return round === "up" ? Math.ceil(scaled) : Math.floor(scaled);
 }
+
+/** As a manifest writes it, such as `2` or `25%`. */
+export function intOrPercentText(value: IntOrPercent): string {
+  return "absolute" in value ? String(value.absolute) : `${value.percent}%`;
+}

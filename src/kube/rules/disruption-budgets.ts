@@ -1,5 +1,7 @@
 /** The status of a PodDisruptionBudget, as the disruption controller computes it (pkg/controller/disruption). */
-import { type IntOrPercent, resolveIntOrPercent } from "../api/int-or-percent.js";
+import type { BudgetLimit } from "../../base/metrics/cause-facts.js";
+import { type IntOrPercent, intOrPercentText, resolveIntOrPercent } from "../api/int-or-percent.js";
+import { subjectOf } from "./workload-kinds.js";
 
 export interface BudgetSpec {
   readonly minAvailable?: IntOrPercent | undefined;
@@ -41,4 +43,17 @@ export function budgetStatus(
 
 function statusOf(currentHealthy: number, desiredHealthy: number): BudgetStatus {
   return { currentHealthy, desiredHealthy, disruptionsAllowed: Math.max(0, currentHealthy - desiredHealthy) };
+}
+
+/** Returns the budget's limit, as a diagnosis names it. */
+export function budgetLimitOf(
+  budget: BudgetSpec & { readonly namespace: string; readonly name: string },
+): BudgetLimit {
+  const { namespace, name, minAvailable, maxUnavailable } = budget;
+  const limit = minAvailable ?? maxUnavailable;
+  return {
+    of: subjectOf({ kind: "PodDisruptionBudget", metadata: { namespace, name } }),
+    field: minAvailable === undefined ? "maxUnavailable" : "minAvailable",
+    ...(limit && { limit: intOrPercentText(limit) }),
+  };
 }

@@ -1,10 +1,10 @@
 /** Facts about PodDisruptionBudgets that several rules read. */
 import { NO_HARM } from "../../../base/check/result.js";
 import type { BudgetLimit } from "../../../base/metrics/cause-facts.js";
-import { nameText } from "../../../base/words.js";
+import { budgetText } from "../../../base/words.js";
 import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
-import type { IntOrPercent } from "../../../kube/api/int-or-percent.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
+import { budgetLimitOf } from "../../../kube/rules/disruption-budgets.js";
 import type { PodIndex, PodSource } from "../../../kube/rules/pod-index.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { BlamedField } from "../../diagnosis/types.js";
@@ -35,21 +35,16 @@ export function budgetDefect(budget: PodDisruptionBudget, weakness: Rated): Dete
   return { ...weakness, trial, figures: NO_HARM, object: subjectOf(budget), involved: weakness.workloads };
 }
 
-export function limitField(
-  budget: PodDisruptionBudget,
-): BlamedField & { readonly setting: BudgetLimit["field"] } {
-  return {
-    object: subjectOf(budget),
-    setting: budget.minAvailable === undefined ? "maxUnavailable" : "minAvailable",
-  };
+export function limitField(budget: PodDisruptionBudget): BlamedField {
+  const { of, field } = limitOf(budget);
+  return { object: of, setting: field };
 }
 
-export function budgetText(budget: PodDisruptionBudget): string {
-  const key = limitField(budget).setting;
-  const limit = budget[key];
-  return `PodDisruptionBudget ${nameText(subjectOf(budget))}${limit ? ` (${key}: ${limitText(limit)})` : ""}`;
+/** For example `PodDisruptionBudget shop/web (minAvailable: 2)`. */
+export function budgetTitle(budget: PodDisruptionBudget): string {
+  return `PodDisruptionBudget ${budgetText(limitOf(budget))}`;
 }
 
-export function limitText(limit: IntOrPercent): string {
-  return "absolute" in limit ? String(limit.absolute) : `${limit.percent}%`;
+function limitOf(budget: PodDisruptionBudget): BudgetLimit {
+  return budgetLimitOf({ ...budget, ...budget.metadata });
 }

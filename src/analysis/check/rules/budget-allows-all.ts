@@ -9,7 +9,7 @@ import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { ownersOf, type PodSource } from "../../../kube/rules/pod-index.js";
 import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetDefect, budgetText, limitField, podsOfBudget } from "../detection/budgets.js";
+import { budgetDefect, budgetTitle, limitField, podsOfBudget } from "../detection/budgets.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { minimumReplicas } from "../groups.js";
 import type { Defect } from "../trials/types.js";
@@ -60,7 +60,7 @@ function withoutLimit(
   return {
     severity: "warning",
     workloads,
-    why: `${budgetText(budget)} requires no Ready pod among the ${counted(replicas, "replica")} of ${listText(workloads.map(subjectText))}${isRounded ? ", because a percentage is rounded up" : ""}. Drains of several nodes can evict them all before a replacement is Ready.`,
+    why: `${budgetTitle(budget)} requires no Ready pod among the ${counted(replicas, "replica")} of ${listText(workloads.map(subjectText))}${isRounded ? ", because a percentage is rounded up" : ""}. Drains of several nodes can evict them all before a replacement is Ready.`,
     field: limitField(budget),
   };
 }

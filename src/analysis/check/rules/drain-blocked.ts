@@ -1,7 +1,7 @@
 import { counted } from "../../../base/text-table.js";
 import { listText, nameText, subjectText } from "../../../base/words.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetsOf, budgetText, limitField } from "../detection/budgets.js";
+import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
 import { newPodProblem } from "../detection/changes.js";
 import { podsOf } from "../detection/workload-facts.js";
 import { UNBLOCK } from "../fixes/remedies/candidates.js";
@@ -56,10 +56,10 @@ function blockedDrain(impact: Impact, workload: string): Rated | undefined {
   }
   const wait = newPodProblem(impact, workload);
   if (wait !== undefined) {
-    const why = `${budgetText(first)} waits for the new pod of ${name}, but ${wait.text}.`;
+    const why = `${budgetTitle(first)} waits for the new pod of ${name}, but ${wait.text}.`;
     return { ...base, why, ...(wait.needsWholeCluster && { needsWholeCluster: true }) };
   }
   const { length } = podsOf(impact, [workload]).all;
-  const why = `${budgetText(first)} allows no disruption of ${name}, which has ${counted(length, "Ready replica")}.`;
+  const why = `${budgetTitle(first)} allows no disruption of ${name}, which has ${counted(length, "Ready replica")}.`;
   return { ...base, why };
 }

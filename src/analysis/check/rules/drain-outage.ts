@@ -1,7 +1,7 @@
 import { subjectText } from "../../../base/words.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetsOf, budgetText, limitField } from "../detection/budgets.js";
+import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
 import { causeSentence } from "../detection/outages.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { preferSpread } from "../fixes/remedies/placement.js";
@@ -39,7 +39,7 @@ function unprotectedPods(impact: Outage): Explanation | undefined {
   const [workload = ""] = workloads;
   const [budget] = budgetsOf(setup, workload);
   if (budget !== undefined) {
-    const why = `${budgetText(budget)} does not keep enough pods Ready. ${causeSentence(impact)}`;
+    const why = `${budgetTitle(budget)} does not keep enough pods Ready. ${causeSentence(impact)}`;
     return { workloads, why, object: subjectOf(budget), field: limitField(budget) };
   }
   const object = setup.workloads.get(workload);

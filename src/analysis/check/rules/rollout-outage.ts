@@ -1,8 +1,7 @@
 import { counted } from "../../../base/text-table.js";
 import { subjectText } from "../../../base/words.js";
-import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
+import { intOrPercentText, resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import { strategyOf } from "../../diagnosis/blame.js";
-import { limitText } from "../detection/budgets.js";
 import { causesOfDrops, rolledOutDeployment } from "../detection/changes.js";
 import { causeSentence } from "../detection/outages.js";
 import { initialPods } from "../detection/workload-facts.js";
@@ -68,7 +67,7 @@ function unlimitedRollout(impact: Impact): Explanation | undefined {
     return undefined;
   const replicas = initialPods(setup, workload).length;
   if (resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") < replicas) return undefined;
-  const why = `${subjectText(workload)} has maxUnavailable: ${limitText(strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout terminates all its pods before a new one is Ready.`;
+  const why = `${subjectText(workload)} has maxUnavailable: ${intOrPercentText(strategy.maxUnavailable)} with ${counted(replicas, "replica")}, so a rollout terminates all its pods before a new one is Ready.`;
   return {
     workloads: [workload],
     why,
