@@ -1,4 +1,4 @@
-/** Names the field behind each root cause. A root without one has no remedy in the manifests. */
+/** Names the field behind each root cause. It is undefined if no single field would change the outcome. */
 
 import { unreachable } from "../../base/assert.js";
 import type { ReasonCode } from "../../base/metrics/pending-reasons.js";

@@ -6,7 +6,7 @@
  * is cordoned, because a budget blocks the upgrade". The root decides which field is blamed.
  */
 
-import type { Placement } from "../../base/metrics/cause-facts.js";
+import type { PlacementCause } from "../../base/metrics/cause-facts.js";
 import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
@@ -123,7 +123,11 @@ function chainOf(
 }
 
 /** Says why one failure could take all pods of a workload. More replicas help only if they could run elsewhere. */
-export function rootOfLoss(replicas: number | undefined, placement: Placement, autoscaler?: string): Root {
+export function rootOfLoss(
+  replicas: number | undefined,
+  placement: PlacementCause,
+  autoscaler?: string,
+): Root {
   const isConfined = ["pinned", "nowhereElse", "drawnTogether"].includes(placement.kind);
   return replicas === 1 && !isConfined ? { kind: "oneReplica", autoscaler } : placement;
 }

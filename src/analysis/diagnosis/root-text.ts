@@ -33,7 +33,7 @@ export function chainText(chain: readonly Root[]): string {
   );
 }
 
-export const RULE_NAMES: Readonly<Record<NodeRule, string>> = {
+export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {
   nodeName: "its nodeName",
   nodeSelector: "its nodeSelector",
   nodeAffinity: "its node affinity",
@@ -99,7 +99,7 @@ export function rootText(root: Root): string {
 
 function allowText(rules: readonly NodeRule[]): string {
   const isSingular = rules.length === 1 && rules[0] !== "tolerations" && rules[0] !== "resources.requests";
-  return `${listText(rules.map((rule) => RULE_NAMES[rule]))} ${isSingular ? "allows" : "allow"}`;
+  return `${listText(rules.map((rule) => NODE_RULE_TEXTS[rule]))} ${isSingular ? "allows" : "allow"}`;
 }
 
 function bindingText(binding: Binding): string {

@@ -1,5 +1,5 @@
 /** What a diagnosis consists of. It is data; root-text.ts and stage-text.ts put it into words. */
-import type { BudgetLimit, Eviction, Placement } from "../../base/metrics/cause-facts.js";
+import type { BudgetLimit, Eviction, PlacementCause } from "../../base/metrics/cause-facts.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Setting } from "../../base/metrics/settings.js";
@@ -19,7 +19,7 @@ export interface Period {
 
 /** One link in the chain that explains a cause. */
 export type Root =
-  | Placement
+  | PlacementCause
   | { readonly kind: "oneReplica"; readonly autoscaler: string | undefined }
   | { readonly kind: "maxReplicas"; readonly autoscaler: string; readonly maxReplicas: number }
   | ({ readonly kind: "rejected" } & Binding)
@@ -62,7 +62,7 @@ export interface Diagnosis extends Explanation {
   readonly cause: CauseRow;
 }
 
-/** The diagnosis itself says why the Service went down. */
+/** Why a Service went down, and what it then waited for. */
 export interface OutageDiagnosis extends Diagnosis {
   /** In order. They add up to the length of the outage. */
   readonly stages: readonly Stage[];

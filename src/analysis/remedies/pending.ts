@@ -68,10 +68,10 @@ const REMEDIES: Remedies = {
     problem: "the required anti-affinity of other pods rejects the available nodes",
     advice: "add nodes or zones, or make the rule preferred",
   }),
-  nodeSelector: (_, { rules, isPinned, ownNodes }) => ({
+  nodeSelector: (_, { rules, isByLocation, ownNodes }) => ({
     moreNodesHelp: false,
     problem: "no node matches the pod's nodeSelector or node affinity",
-    advice: `relax ${rules.map((rule) => `its ${rule}`).join(" and ") || "the rule"}${isPinned ? "" : `, or add nodes${ownNodes ? " elsewhere" : ""} that match`}`,
+    advice: `relax ${rules.map((rule) => `its ${rule}`).join(" and ") || "the rule"}${isByLocation ? "" : `, or add nodes${ownNodes ? " elsewhere" : ""} that match`}`,
   }),
   addedAffinity: () => ({
     moreNodesHelp: false,

@@ -10,7 +10,7 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { budgetText, listText, nameText, subjectText } from "../../base/words.js";
 import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.js";
-import { RULE_NAMES } from "../diagnosis/root-text.js";
+import { NODE_RULE_TEXTS } from "../diagnosis/root-text.js";
 import type { Diagnosis, Explanation, Root } from "../diagnosis/types.js";
 import { pendingAdvice } from "./pending.js";
 
@@ -225,7 +225,7 @@ function unpin({ rules, isByLocation }: Extract<Root, { kind: "pinned" }>, { obj
   if (rules.join() === "resources.requests") return `add nodes elsewhere that can hold the pods of ${object}`;
   if (rules.join() === "volumes") return `provide volumes for ${object} elsewhere too`;
   const nodes = isByLocation ? "" : ", or add nodes elsewhere that it accepts";
-  return `change ${listText(rules.map((rule) => RULE_NAMES[rule]))} so that ${object} can run elsewhere${nodes}`;
+  return `change ${listText(rules.map((rule) => NODE_RULE_TEXTS[rule]))} so that ${object} can run elsewhere${nodes}`;
 }
 
 function thenReplicate(first: string, words: Words): string {

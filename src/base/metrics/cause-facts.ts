@@ -1,6 +1,6 @@
 /**
- * What a run observed about a cause of failed requests, as data. The diagnosis (analysis/diagnosis) reads only these
- * facts, and never the `detail` or `note` of causes.csv. Results stored by older versions lack them.
+ * What a run observed about a cause of failed requests, as data. The diagnosis (analysis/diagnosis) decides by these
+ * facts, and only quotes the `detail` of causes.csv. Results stored by older versions lack them.
  */
 import type { CauseName } from "./conditions.js";
 import type { PendingReasons } from "./pending-reasons.js";
@@ -14,7 +14,7 @@ export interface CauseFacts {
   readonly isControlPlaneManaged?: true;
   /** The number of replicas that the object had when a failure took all of them, or when one was evicted. */
   readonly replicas?: number | undefined;
-  readonly placement?: Placement;
+  readonly placement?: PlacementCause;
   /** Why the scheduler found no node for the pods. */
   readonly pending?: PendingReasons;
   readonly eviction?: Eviction;
@@ -25,7 +25,7 @@ export interface CauseFacts {
   /** Why a replicated application did not serve. */
   readonly outage?: CauseName;
   /** Set if the failure also took every pod of the operator that promotes the application's replicas. */
-  readonly operator?: { readonly of: string; readonly replicas: number; readonly placement: Placement };
+  readonly operator?: { readonly of: string; readonly replicas: number; readonly placement: PlacementCause };
   /** The Service, if its selector names one pod of a StatefulSet that has several. */
   readonly onePodService?: string;
 }
@@ -40,7 +40,7 @@ export type NodeRule =
   | "tolerations";
 
 /** Why the pods of a workload were on the nodes that failed. */
-export type Placement =
+export type PlacementCause =
   | { readonly kind: "nowhereElse" }
   /**
    * Without `rules`, a node outside the failure would accept the pods. `node` is set if they allow only that one, and

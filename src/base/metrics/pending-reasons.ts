@@ -17,7 +17,7 @@ export interface Obstacle {
   /** The fields behind a reason with the code `nodeSelector`. */
   readonly rules: readonly ("nodeSelector" | "nodeAffinity")[];
   /** Set if one of `rules` selects by zone, region, rack or node name, so that no node elsewhere can match it. */
-  readonly isPinned?: true;
+  readonly isByLocation?: true;
   /** Set if the pod requests more than these nodes have allocatable. */
   readonly isTooLarge?: true;
   /** Set if a required spread constraint has `nodeTaintsPolicy: Ignore`, and some node has a taint that matters. */

@@ -5,7 +5,7 @@ type Parent = "object" | "service" | "pod" | "container";
 
 type FieldPlace = readonly [Parent, ...string[]];
 
-/** The value is undefined for a flag, a field of the scenario, or an object that is yet to be written. */
+/** The value is undefined for a flag, a field of the scenario, or an object whose place the diagnosis does not know. */
 export const SETTINGS = {
   "spec.replicas": ["object", "spec", "replicas"],
   minReplicas: ["object", "spec", "minReplicas"],

@@ -6,7 +6,7 @@
  * set of rules that one of these nodes fails, because removing exactly those opens that node.
  */
 
-import type { Domain, NodeRule, Placement } from "../../base/metrics/cause-facts.js";
+import type { Domain, NodeRule, PlacementCause } from "../../base/metrics/cause-facts.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
@@ -49,7 +49,7 @@ export class Placements {
   }
 
   /** Returns the ReadWriteOnce claim that all these pods mount, which keeps them on one node. */
-  sharedClaim([first, ...others]: readonly PlacedPod[]): Placement | undefined {
+  sharedClaim([first, ...others]: readonly PlacedPod[]): PlacementCause | undefined {
     if (first === undefined || others.length === 0) return undefined;
     const volume = first.spec.volumes.find(
       ({ claimName, volumeClaimTemplate }) =>
@@ -64,13 +64,13 @@ export class Placements {
     );
   }
 
-  /** Returns the nodes whose labels and taints admit the pod. */
+  /** Returns the nodes that pass all of the pod's rules, whatever else runs on them. */
   eligibleNodes(pod: PlacedPod): TopologyNode[] {
     const tests = this.#rulesOf(pod).map(([, test]) => test);
     return this.#nodes.filter((node) => tests.every((accepts) => accepts(node)));
   }
 
-  explain(pod: PlacedPod, hasFailed: NodeTest): Placement {
+  explain(pod: PlacedPod, hasFailed: NodeTest): PlacementCause {
     const rules = this.#rulesOf(pod);
     // The sets of rules are bit masks. Of two sets of the same size, the one with the earlier rules has the lower value.
     let best: { readonly rules: NodeRule[]; readonly mask: number } | undefined;
@@ -97,7 +97,7 @@ export class Placements {
   }
 
   /** Explains the loss of a quorum. `pod` stands for all voting members. */
-  explainQuorum(pod: PlacedPod, hasFailed: NodeTest, { members, quorum }: Quorum): Placement {
+  explainQuorum(pod: PlacedPod, hasFailed: NodeTest, { members, quorum }: Quorum): PlacementCause {
     if (members - 1 < quorum) return { kind: "tooFewMembers", members, quorum };
     const placement = this.explain(pod, hasFailed);
     if (placement.kind === "pinned" || placement.kind === "nowhereElse") return placement;
@@ -173,7 +173,7 @@ export class Placements {
       .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   }
 
-  #whyNotApart(pod: PlacedPod, failed: readonly TopologyNode[]): Placement {
+  #whyNotApart(pod: PlacedPod, failed: readonly TopologyNode[]): PlacementCause {
     const { affinity, topologySpreadConstraints } = pod.spec;
     const { podAffinity, podAntiAffinity } = affinity ?? {};
     /** Whether pods in different domains of this label cannot all be on the failed nodes. */
@@ -221,7 +221,7 @@ export class Placements {
     return this.#nodes.filter((node) => domains.has(domainOf(node))).length === failed.length;
   }
 
-  /** Whether the term selects the pod's own kind, or only pods that cannot also be outside the failure. */
+  /** Whether the term selects the pod's own replicas, a single pod, or pods that can run only on the failed nodes. */
   #selectsOnePlace(term: PodAffinityTerm, owner: PlacedPod, failed: readonly TopologyNode[]): boolean {
     if (this.#selects(term, owner, owner)) return true;
     const selected = this.#model.objects.flatMap((object) => {

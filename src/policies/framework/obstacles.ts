@@ -94,7 +94,7 @@ export function obstaclesByNode(cluster: Cluster, pod: PodInfo, spec: PodSpec): 
       nodes: 1,
       reasons,
       rules: unmet.map(({ rule }) => rule),
-      ...(unmet.some(({ keys }) => keys.some(isLocationKey)) && { isPinned: true }),
+      ...(unmet.some(({ keys }) => keys.some(isLocationKey)) && { isByLocation: true }),
       ...(isTooLarge && { isTooLarge }),
     });
   }

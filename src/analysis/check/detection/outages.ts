@@ -1,5 +1,5 @@
 /** Facts about an outage that several rules read. */
-import type { Placement } from "../../../base/metrics/cause-facts.js";
+import type { PlacementCause } from "../../../base/metrics/cause-facts.js";
 import { capitalised, listText, subjectText } from "../../../base/words.js";
 import {
   type ApplicationModel,
@@ -127,12 +127,12 @@ export function runThere({ setup, timed }: Impact): string {
  * Says why the pods of a workload were on the nodes that the trial took. If one node failed, a rule that confines them
  * to its zone comes first, so that the trials of the node and of the zone make one finding.
  */
-export function placementOf({ setup, timed }: Impact, workload: string, voters?: Quorum): Placement {
+export function placementOf({ setup, timed }: Impact, workload: string, voters?: Quorum): PlacementCause {
   const { placements, model, nodes } = setup;
   const pod = templateOf(setup, workload);
   const hasFailed = (node: TopologyNode): boolean =>
     isHit(timed, { node: node.name, zone: zoneOf(model, node) });
-  const explain = (test: typeof hasFailed): Placement =>
+  const explain = (test: typeof hasFailed): PlacementCause =>
     voters ? placements.explainQuorum(pod, test, voters) : placements.explain(pod, test);
   const zone = nodes.find(hasFailed)?.centre;
   const inZone = explain(({ centre }) => centre === zone);
@@ -140,7 +140,7 @@ export function placementOf({ setup, timed }: Impact, workload: string, voters?:
 }
 
 /** Completes a clause about the lost pods with the reason for their placement. */
-export function placed({ main, workloads }: Loss, clause: string, placement: Placement): Explanation {
+export function placed({ main, workloads }: Loss, clause: string, placement: PlacementCause): Explanation {
   return {
     workloads,
     why: `${clause}, because ${rootText(placement)}.`,
