@@ -61,7 +61,7 @@ interface Workload {
   /** Why pods were lost whose replacements do not exist yet, oldest first. */
   readonly unreplaced: Reason[];
   /** Set from a scale-down until the workload has as many pods again. */
-  scaledDown: { readonly from: number; readonly reason: Reason } | undefined;
+  scaledDown: { readonly from: number; readonly to: number; readonly reason: Reason } | undefined;
   /** The ids of the pods that got requests after the warm-up although they had exited. */
   readonly exitedEarly: Set<number>;
   /** By the key of their condition. */
@@ -209,7 +209,9 @@ export class PodLosses {
     const wanted = spec?.replicas ?? active.size + unreplaced.length;
     const absent = Math.max(0, wanted - active.size);
     for (const reason of unreplaced.slice(Math.max(0, unreplaced.length - absent))) add(reason, 1);
-    if (blame.total === 0) add(scaledDown?.reason ?? { kind: "notCreated" }, absent);
+    // A scale-down explains only the absence of the pods that it removed and that are now wanted again.
+    const isScaledUpAgain = scaledDown !== undefined && wanted > scaledDown.to;
+    if (blame.total === 0) add(isScaledUpAgain ? scaledDown.reason : { kind: "notCreated" }, absent);
     // The surge pods of a rollout are not missing, although they are not Ready.
     const result = new Blame();
     result.addAll(blame, Math.min(blame.total, wanted - available));
@@ -335,7 +337,7 @@ export class PodLosses {
     workload.replicas = to;
     if (to >= from) return;
     const detail = `from ${from} to ${to} ${to === 1 ? "replica" : "replicas"} at ${durationText(this.#core.sim.now)}`;
-    workload.scaledDown = { from, reason: { kind: "scaledDown", detail } };
+    workload.scaledDown = { from, to, reason: { kind: "scaledDown", detail } };
     workload.unreplaced.length = 0;
   }
 

@@ -84,6 +84,18 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
     },
   ],
   [
+    "a quota that rejects every pod, although the workload was also scaled down",
+    "spec.hard",
+    /ResourceQuota none rejects its new pods/,
+    {
+      objects: [
+        '{ apiVersion: v1, kind: ResourceQuota, metadata: { name: none }, spec: { hard: { pods: "0" } } }',
+        ...app("web", { replicas: 4 }),
+      ],
+      workload: ["rollouts: [{ at: 90s, deployment: default/web, change: { replicas: 1 } }]"],
+    },
+  ],
+  [
     "a single worker beside a control plane node",
     "",
     /no worker node outside the failure/,
