@@ -189,7 +189,7 @@ const CLAIMS: readonly Claim[] = [
       from !== to && [from, to].every((count) => count <= replicasMax(evidence, name)),
   ],
   [
-    /added no replica to the (\d+)|(?:from \d+ )?to (\d+) at (?=\d)/,
+    /added no replica to the (\d+)|(?:from \d+ to|then) (\d+) at (?=\d)/,
     (counts, _, evidence) => Math.max(...counts) <= replicasMax(evidence, ""),
   ],
   [
