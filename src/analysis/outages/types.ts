@@ -1,0 +1,70 @@
+/** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+
+/** A value of the worst run. */
+export interface Measured {
+  readonly value: number;
+  /** True if the run ended first, so that `value` is a lower bound. For lost data, no copy was left. */
+  readonly censored: boolean;
+  readonly replication: number;
+}
+
+/**
+ * What ended an outage:
+ * - `automatic`: the cluster recovered by itself, or there was no outage
+ * - `operator`: a manual action of the scenario
+ * - `repair`: the end of the failure itself, so the cluster did not work around it
+ * - `none`: it lasted until the end of the run
+ */
+export type OutageEnd = "automatic" | "operator" | "repair" | "none";
+
+export interface RecoveryTime extends Measured {
+  readonly end: OutageEnd;
+}
+
+/** It is `unknown` if an outage outlasted the run, and nothing shows that it could not end by itself. */
+export type ManualAction = "no" | "unknown" | "yes";
+
+/**
+ * - `missed`: an objective was missed
+ * - `warn`: none was missed, but writes were lost without an objective, a Service did not recover by itself or was down
+ *   before the failure, or a single run missed a bound on the mean
+ * - `met`: the objectives that apply were met
+ * - `none`: no objective applies
+ */
+export type RecoveryResult = "missed" | "warn" | "met" | "none";
+
+/** One Service under one failure. A data store that is behind no Service with traffic has a row of its own. */
+export interface RecoveryRow {
+  /** `service/NAMESPACE/NAME`, a workload, `etcd`, or `cluster` if the scenario has none of these. */
+  readonly of: string;
+  /** It is null without traffic, and if `wasDown` is set. */
+  readonly rto: RecoveryTime | null;
+  /** Whether it was already down before the failure in some run, which therefore tested nothing. */
+  readonly wasDown: boolean;
+  /** The data store that `rpo` and `lostWrites` describe. It is null if the scenario describes no data here. */
+  readonly store: string | null;
+  readonly rpo: Measured | null;
+  /** It is null if the rate of writes is unknown. */
+  readonly lostWrites: Measured | null;
+  readonly manualAction: ManualAction;
+  readonly result: RecoveryResult;
+  /** The metrics whose objectives were missed. */
+  readonly missed: readonly string[];
+}
+
+/** One failure. Its values are the worst of its rows, and its result also covers objectives that belong to no row. */
+export interface FailureOutcome extends RecoveryRow {
+  /** The name of the failure. Failures that share their runs share one outcome, with their names joined. */
+  readonly failure: string;
+  readonly runs: number;
+  /** The time without an etcd quorum. It is null if etcd is not simulated. */
+  readonly noQuorum: Measured | null;
+  /** The worst comes first. */
+  readonly rows: readonly RecoveryRow[];
+}
+
+export interface RecoveryTable {
+  readonly policy: string;
+  /** The worst comes first. */
+  readonly failures: readonly FailureOutcome[];
+}
