@@ -15,6 +15,9 @@ const browserFile = (process.env.PATH ?? "")
 export const NO_BROWSER = browserFile === undefined;
 if (NO_BROWSER) console.warn("The pages are not opened: no Chromium on the PATH");
 
+/** The timeout is generous because the machine may be busy. */
+const TIMEOUT_MS = 120_000;
+
 interface PageOptions {
   readonly width?: number;
   readonly height?: number;
@@ -39,8 +42,7 @@ export function useBrowser(): (file: string, options?: PageOptions) => Promise<P
   return async (file, { width = 1440, height = 900, hash = "", ...options } = {}) => {
     browser ??= await chromium.launch({ executablePath: browserFile ?? "" });
     const page = await browser.newPage({ offline: true, viewport: { width, height }, ...options });
-    // The timeout is generous because the machine may be busy.
-    page.setDefaultTimeout(120_000);
+    page.setDefaultTimeout(TIMEOUT_MS);
     page.on("pageerror", (error) => problems.push(String(error)));
     page.on("console", (message) => problems.push(message.text()));
     page.on("request", (request) => {
@@ -60,6 +62,14 @@ export async function accessibilityProblems(page: Page, selector = "html"): Prom
   return violations
     .filter(({ impact }) => impact === "serious" || impact === "critical")
     .flatMap(({ id, nodes }) => nodes.slice(0, 3).map(({ html }) => `${id}: ${html.slice(0, 200)}`));
+}
+
+/**
+ * Evaluates an expression in the page until it passes the assertion. Do not use `page.waitForFunction` with a string:
+ * from its second attempt on it calls `eval` from a frame callback, which the Content-Security-Policy forbids.
+ */
+export function polled(page: Page, expression: string) {
+  return expect.poll(() => page.evaluate(expression), { timeout: TIMEOUT_MS });
 }
 
 export function scrollsSideways(page: Page): Promise<boolean> {

@@ -11,7 +11,13 @@ import { fileSource } from "../../../src/kube/read/files.js";
 import { versionLine } from "../../../src/report/terminal/version.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.mjs";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "../../report/browser.js";
+import {
+  accessibilityProblems,
+  NO_BROWSER,
+  polled,
+  scrollsSideways,
+  useBrowser,
+} from "../../report/browser.js";
 import { deployment, ROOT, Workspace } from "../cli/harness.js";
 
 /** `npm run nightly` sets SEATRIAL_SCENARIOS=all to run all shipped scenarios, and the first screen's command. */
@@ -86,7 +92,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     ]);
     expect(await accessibilityProblems(page, ".failure")).toEqual([]);
     await button(page, `Edit line ${line}`).click();
-    await page.waitForFunction("getSelection().toString().includes('<img')");
+    await polled(page, "getSelection().toString()").toContain("<img");
     expect(await page.evaluate("window.ran")).toBeUndefined();
     expect(await accessibilityProblems(page, "dialog")).toEqual([]);
     await button(page, "Close").click();
@@ -108,7 +114,9 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
   it("opens with the main example playing, and simulates nothing for it", async () => {
     const page = await open(PAGE);
     const seconds = await timeline(page).getAttribute("aria-valuenow");
-    await page.waitForFunction(`document.querySelector("[role=slider]").ariaValueNow > ${seconds}`);
+    await polled(page, "+document.querySelector('[role=slider]').ariaValueNow").toBeGreaterThan(
+      Number(seconds),
+    );
     await page.click("[aria-label='centre local-dr']");
     await page.waitForSelector(".timeline-play:text('Play')");
     await expectOneScreen(page);
