@@ -178,7 +178,7 @@ function resultText(fix: Fix): string {
   return `${capitalised(fix.result)} (simulated).${remains} ${costText(fix)}`;
 }
 
-export function costText({ cost: { cpuCores, memoryBytes, nodes, pods } }: Fix): string {
+export function costText({ cost: { cpuCores, memoryBytes, nodes, pods } }: Pick<Fix, "cost">): string {
   const mebibytes = Math.round(memoryBytes / 2 ** 20);
   const milliCores = Math.round(cpuCores * 1_000);
   const parts = [

@@ -4,6 +4,7 @@
  */
 
 import type { OutageStage } from "../../analysis/diagnosis/stages.js";
+import type { Improvements } from "../../analysis/improvements/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
@@ -69,6 +70,8 @@ export interface Summary extends Answer {
   /** One entry for each objective over all its subjects and policies. Missed ones come first. */
   readonly objectives: readonly ObjectiveResult[];
   readonly assumptions: readonly Assumption[];
+  /** Present with `--try-fixes`. */
+  readonly improvements?: Improvements;
 }
 
 /** The values of a metric over runs. The median is the `p50` of summary.csv, unless `failure` is set. */

@@ -1,0 +1,114 @@
+/** Puts the result of `--try-fixes` into words, for the terminal and the pages. */
+import type {
+  Effect,
+  FieldEdit,
+  Improvement,
+  Improvements,
+  Level,
+  Measure,
+} from "../analysis/improvements/types.js";
+import { counted } from "../base/text-table.js";
+import { secondsText } from "../base/units/duration-text.js";
+import { groupedBy } from "../base/units/lists.js";
+import { capitalised, listText, nameText } from "../base/words.js";
+import { formatPath } from "../kube/read/field.js";
+import { flowText } from "../kube/read/yaml-layout.js";
+import { costText, locationText } from "./check/words.js";
+
+export interface ImprovementText {
+  /** What to change. */
+  readonly title: string;
+  /** The main effects, as clauses. `worse` and `cost` are "" if there is nothing to say. */
+  readonly better: string;
+  readonly worse: string;
+  /** A sentence. */
+  readonly cost: string;
+  /** One line for each field. */
+  readonly edits: readonly string[];
+}
+
+/** Says how many changes help, as a clause. */
+export function triedText({ helpful, unhelpful, notTried, stoppedBy }: Improvements): string {
+  const count = helpful.length + unhelpful.length;
+  const stopped = stoppedBy === null ? "" : stoppedBy === "limit" ? " (at the limit)" : " (interrupted)";
+  if (count > 0)
+    return `${helpful.length} of ${counted(count, "change")} ${helpful.length === 1 ? "helps" : "help"}${stopped}`;
+  return stoppedBy !== null || notTried.length > 0
+    ? `no change was simulated${stopped}`
+    : "no diagnosed cause has a remedy to simulate";
+}
+
+export function improvementText(improvement: Improvement, all: Improvements): ImprovementText {
+  const { changes, edits, missed, better, worse, cost } = improvement;
+  const objectives = missed === 0 ? "meets every objective" : `missed objectives ${all.missed} -> ${missed}`;
+  const broken = worse.filter(({ measure }) => measure === "objective").length;
+  const needs = [
+    ...(cost.nodes > 0 || cost.pods > 0 ? [costText({ cost })] : []),
+    ...(cost.etcdMembers > 0 ? [`Needs ${counted(cost.etcdMembers, "more etcd member")}.`] : []),
+  ];
+  return {
+    title: changes.join(" + "),
+    better: [...(missed < all.missed ? [objectives] : []), ...mainEffects(better)].join("; "),
+    worse: [...(broken > 0 ? [counted(broken, "new miss", "new misses")] : []), ...mainEffects(worse)].join(
+      "; ",
+    ),
+    cost: needs.join(" "),
+    edits: edits.map(editText),
+  };
+}
+
+/** For example `RPO 5s -> 0s (bank/pg, dc1-lost)`. */
+export function effectText(effect: Effect): string {
+  const { of, failure } = effect;
+  return `${changeText(effect)} (${[nameText(of), ...(failure === null ? [] : [failure])].join(", ")})`;
+}
+
+/** The other changes that were simulated, and the remedies that were not, as sentences. */
+export function remainderTexts({ unhelpful, notTried }: Improvements): string[] {
+  const tried = unhelpful.map(({ changes, worse: [harm] }) => {
+    const worse = harm === undefined ? "" : ` Worse: ${effectText(harm)}.`;
+    return `No clear gain: ${changes.join(" + ")}.${worse}`;
+  });
+  return [...tried, ...notTried.map((reason) => `Not tried: ${capitalised(reason)}`)];
+}
+
+const LABELS: Readonly<Record<Measure, string>> = {
+  objective: "objective",
+  rto: "RTO",
+  rpo: "RPO",
+  manualAction: "manual action",
+  noQuorum: "time without an etcd quorum",
+  yearlyDowntime: "downtime a year",
+  writeLatency: "write latency",
+};
+
+/** The first effect on each of the first two measures. */
+function mainEffects(effects: readonly Effect[]): string[] {
+  const byMeasure = groupedBy(effects, ({ measure }) => measure);
+  const first = [...byMeasure.values()].flatMap((group) => group.slice(0, 1));
+  const measured = first.filter(({ measure }) => measure !== "objective");
+  return (measured.length > 0 ? measured : first).slice(0, 2).map((effect) => {
+    const failures = new Set(byMeasure.get(effect.measure)?.flatMap(({ failure }) => failure ?? []));
+    return `${changeText(effect)}${failures.size === 0 ? "" : ` (${listText([...failures], 1)})`}`;
+  });
+}
+
+function changeText({ measure, metric, before, after }: Effect): string {
+  const label = metric === undefined ? LABELS[measure] : `${metric} ${LABELS[measure]}`;
+  return `${label} ${levelText(measure, before)} -> ${levelText(measure, after)}`;
+}
+
+function levelText(measure: Measure, { value, censored, end, wasDown }: Level): string {
+  if (measure === "objective") return value > 0 ? "missed" : "met";
+  if (measure === "manualAction") return value === 0 ? "no" : censored ? "unknown" : "yes";
+  if (wasDown) return "down before";
+  if (end === "repair") return "until repair";
+  if (censored) return measure === "rpo" ? "all data" : `> ${secondsText(value)}`;
+  return secondsText(value);
+}
+
+function editText({ file, line, object, path, from, to }: FieldEdit): string {
+  const old = from === null ? "not set" : flowText(from);
+  const change = to === null ? `remove ${old}` : `${old} -> ${flowText(to)}`;
+  return `${locationText({ file, line })}: ${object}, ${formatPath(path)}: ${change}`;
+}

@@ -1,0 +1,76 @@
+/** Prints the changes that `--try-fixes` has simulated. */
+import type { Improvement, Improvements } from "../../analysis/improvements/types.js";
+import { capitalised } from "../../base/words.js";
+import { effectText, improvementText, remainderTexts, triedText } from "../improvement-text.js";
+import { type Line, labelledLines, styledLines } from "./styles.js";
+import { proseWidth, wrapped } from "./wrap.js";
+
+/** The lines below the heading, without `showAll`. */
+const LINES_MAX = 5;
+const TITLE_LINES_MAX = 2;
+
+export function improvementLines(improvements: Improvements, fullWidth: number, showAll: boolean): Line[] {
+  const width = proseWidth(fullWidth);
+  const { helpful } = improvements;
+  const heading = `Tried (--try-fixes): ${triedText(improvements)}.`;
+  const remainder = remainderTexts(improvements).map((text) =>
+    wrapped(text, width - 2, "  ").map((line) => `  ${line}`),
+  );
+  if (showAll) {
+    const all = helpful.flatMap((one, index) => detailLines(one, index, improvements, width));
+    return [heading, ...all, ...remainder.flat()];
+  }
+  const blocks =
+    helpful.length > 0 ? helpful.map((one, index) => briefLines(one, index, improvements, width)) : remainder;
+  const lines: Line[] = [];
+  for (const block of blocks) {
+    if (lines.length + block.length > LINES_MAX) break;
+    lines.push(...block);
+  }
+  const hint = helpful.length > 0 && improvements.stoppedBy === null ? " --details has edits and risks." : "";
+  return [heading + hint, ...lines];
+}
+
+function briefLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {
+  const { title, better, worse, cost } = improvementText(one, all);
+  const head = cut(wrapped(`${index + 1}. ${title}`, width - 2, "   "), TITLE_LINES_MAX, width - 2);
+  // What becomes worse has its own lines, so that it is never the part that is cut off.
+  const harm = cut(wrapped(worse === "" ? "" : `Worse: ${worse}.`, width - 5), 2, width - 5);
+  const gain = wrapped(`${capitalised(better)}. ${cost}`, width - 5);
+  const indented = (lines: readonly string[]): string[] => lines.map((line) => `     ${line}`);
+  return [
+    ...styledLines(
+      head.map((line) => `  ${line}`),
+      "bold",
+    ),
+    ...indented(cut(gain, LINES_MAX - head.length - harm.length, width - 5)),
+    ...styledLines(indented(harm), "warning"),
+  ];
+}
+
+function detailLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {
+  const { title, cost, edits } = improvementText(one, all);
+  const labelled = (label: string, texts: readonly string[]): Line[] =>
+    texts.flatMap((text, nth) =>
+      labelledLines({ text: `     ${(nth === 0 ? label : "").padEnd(8)}` }, { text }, width),
+    );
+  return [
+    ...styledLines(
+      wrapped(`${index + 1}. ${title}`, width - 2, "   ").map((line) => `  ${line}`),
+      "bold",
+    ),
+    ...labelled("Edit", edits),
+    ...labelled("Better", one.better.map(effectText)),
+    ...labelled("Worse", one.worse.map(effectText)),
+    ...labelled("Cost", [cost]),
+    ...labelled(
+      "Risk",
+      one.caveats.map((text) => `Not simulated: ${text}`),
+    ),
+  ];
+}
+
+function cut(lines: readonly string[], count: number, width: number): string[] {
+  if (lines.length <= count) return [...lines];
+  return [...lines.slice(0, count - 1), `${lines[count - 1]?.slice(0, width - 2)} …`];
+}
