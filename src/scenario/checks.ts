@@ -265,6 +265,7 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
   const { kind, loss, timeToFailure } = failure;
   checkFailureParameters(failure, index, report);
   checkFailureTimes(failure, index, spec, report);
+  checkFailureRates(failure, index, spec, report);
   const [scopeKey = ""] = keysGiven(failure.scope);
   if (timeToFailure === "published" && !SCOPES_WITH_PUBLISHED_RATES.includes(scopeKey)) {
     const message = `expected a distribution, because "published" rates exist only for the scopes ${SCOPES_WITH_PUBLISHED_RATES.join(", ")}`;
@@ -299,7 +300,8 @@ const OCCURRENCES_MAX = 100_000;
 
 function checkFailureTimes(failure: FailureInput, index: number, spec: ScenarioSpec, report: Report): void {
   const { at, start, every, timeToFailure, notBefore = "0", for: repair = failure.timeToRepair } = failure;
-  if (timeToFailure !== undefined && timeToFailure !== "published" && repair !== undefined) {
+  const isRandom = at === undefined && timeToFailure !== undefined;
+  if (isRandom && timeToFailure !== "published" && repair !== undefined) {
     const cycleUs = mean(variateUs(timeToFailure)) + mean(variateUs(repair));
     if (cycleUs * OCCURRENCES_MAX < durationUs(spec.horizon) - durationUs(notBefore)) {
       const message = `expected a longer time to failure or to repair, because the failure would occur more than ${OCCURRENCES_MAX} times in a run`;
@@ -313,6 +315,29 @@ function checkFailureTimes(failure: FailureInput, index: number, spec: ScenarioS
   if (early === undefined || durationUs(warmUp) >= durationUs(spec.horizon)) return;
   const message = `occurs during the warm-up of ${warmUp}, so metrics such as availability leave out its effect until then`;
   report(["failures", index, field], message, { value: early, severity: "warning" });
+}
+
+/** Checks a failure that has both `at` and `timeToFailure`, and so counts towards the yearly availability. */
+function checkFailureRates(failure: FailureInput, index: number, spec: ScenarioSpec, report: Report): void {
+  const { at, timeToFailure, scope, separateRuns, for: repair = failure.timeToRepair } = failure;
+  if (at === undefined || timeToFailure === undefined) return;
+  const path = ["failures", index, "timeToFailure"];
+  if (Array.isArray(at) && at.length > 1) {
+    const message = "expected a single time, because timeToFailure says how often the failure occurs";
+    report(["failures", index, "at"], message, { value: at });
+  }
+  if (timeToFailure !== "published") {
+    if (repair === undefined)
+      report(path, "expected timeToRepair as well, because the downtime per year depends on it");
+    if (mean(variateUs(timeToFailure)) === 0)
+      report(path, "expected a time to failure above 0", { value: timeToFailure });
+  }
+  const isAlone = spec.failures?.length === 1 && !keysGiven(scope).some((key) => key.startsWith("each"));
+  if (!isAlone && separateRuns !== true)
+    report(
+      path,
+      "expected separateRuns: true as well, because each failure with at and timeToFailure needs runs of its own",
+    );
 }
 
 function checkFailureParameters(failure: FailureInput, index: number, report: Report): void {

@@ -81,6 +81,12 @@ const POOLS = "topology.sites.centres.nodePools";
 
 const RULES: readonly Rule[] = [
   needs("failures", ["notBefore"], "timeToFailure"),
+  {
+    at: "failures",
+    fields: ["notBefore"],
+    when: ({ at, timeToFailure }) => at !== undefined && timeToFailure !== undefined,
+    reason: "with `at`",
+  },
   needs("failures", ["start"], "every"),
   needs("workload.traffic", ["deadConnectionTimeout"], "keepAliveFraction"),
   needs("workload.calls", ["deadConnectionTimeout"], "keepAliveFraction"),

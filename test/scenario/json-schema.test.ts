@@ -49,7 +49,7 @@ describe("the JSON Schema of scenarios", () => {
     ["scope: { centre: production }", "scope: { between: [production] }"],
     ["at: 2m", "at: soon"],
     ["      at: 2m\n", ""],
-    ["at: 2m", "at: 2m\n      timeToFailure: 1h"],
+    ["at: 2m", "every: 2m\n      count: 2\n      timeToFailure: 1h"],
     ["at: 2m", "every: 2m"],
     ["for: 1m", "for: 1m\n      timeToRepair: 2m"],
     ["for: 1m", "for: { uniform: { min: 1s } }"],

@@ -247,7 +247,45 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "a failure without a time",
     "      at: 2m\n",
     "",
-    ["scenario.yaml:29:7: spec.failures[0]: expected exactly one of at, every and timeToFailure"],
+    [
+      "scenario.yaml:29:7: spec.failures[0]: expected one of at, every and timeToFailure, or at together with timeToFailure",
+    ],
+  ],
+  [
+    "a time to failure together with every",
+    "at: 2m",
+    "every: 2m\n      count: 2\n      timeToFailure: 1y",
+    ["scenario.yaml:29:7: spec.failures[0]: expected one of at, every and timeToFailure, or at together…"],
+  ],
+  [
+    "a failure rate without a time to repair",
+    "for: 1m",
+    "timeToFailure: 7y",
+    ["scenario.yaml:32:22: spec.failures[0].timeToFailure: expected timeToRepair as well, because…"],
+  ],
+  [
+    "a failure rate together with several times",
+    "at: 2m",
+    "at: [2m, 4m]\n      timeToFailure: 365d",
+    ["scenario.yaml:31:7: spec.failures[0].at: expected a single time, because…"],
+  ],
+  [
+    "a time to failure of 0 together with at",
+    "at: 2m",
+    "at: 2m\n      timeToFailure: 0s",
+    ['scenario.yaml:32:22: spec.failures[0].timeToFailure: expected a time to failure above 0, got "0s"'],
+  ],
+  [
+    "a failure with a rate that shares its runs",
+    "for: 1m",
+    "for: 1m\n    - { kind: power, scope: { eachNode: true }, at: 5m, timeToFailure: published }",
+    ["scenario.yaml:33:72: spec.failures[1].timeToFailure: expected separateRuns: true as well, because…"],
+  ],
+  [
+    "notBefore together with at",
+    "for: 1m",
+    "for: 1m\n      timeToFailure: 1y\n      notBefore: 1m",
+    ["scenario.yaml:34:18: warning: spec.failures[0].notBefore: this has no effect with `at`"],
   ],
   [
     "every without count",

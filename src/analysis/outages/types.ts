@@ -33,6 +33,41 @@ export type ManualAction = "no" | "unknown" | "yes";
  */
 export type RecoveryResult = "missed" | "warn" | "met" | "none";
 
+/**
+ * How far an expected downtime can be trusted:
+ * - `settled`: the success rate was steady before the longest simulated repair, and came back after it
+ * - `unsettled`: it was still changing, so the cost of longer repairs is uncertain
+ * - `lowerBound`: requests still failed long after the repair
+ */
+export type Certainty = "settled" | "unsettled" | "lowerBound";
+
+/** Expected downtime per year. It is weighted by requests: if a third of them fail for 60 s, that is 20 s. */
+export interface YearlyDowntime {
+  readonly seconds: number;
+  readonly certainty: Certainty;
+}
+
+/** The expected availability of one Service, under all failures that have rates. */
+export interface ServiceYear {
+  readonly of: string;
+  readonly downtime: YearlyDowntime;
+  /** From 0 to 1. */
+  readonly availability: number;
+  /** The failure that causes the most downtime, and its fraction of the total. It is null without downtime. */
+  readonly dominant: { readonly failure: string; readonly fraction: number } | null;
+  /** The fraction of requests that fail without any failure. `downtime` and `availability` leave them out. */
+  readonly failingAnyway: number;
+}
+
+export interface YearlyAvailability {
+  /** The worst comes first. There is at least one. */
+  readonly services: readonly ServiceYear[];
+  /** The time per year for which two or more failures are in effect: an upper estimate of what overlaps add. */
+  readonly overlapSeconds: number;
+  /** The failures without rates. */
+  readonly notIncluded: readonly string[];
+}
+
 /** One Service under one failure. A data store that is behind no Service with traffic has a row of its own. */
 export interface RecoveryRow {
   /** `service/NAMESPACE/NAME`, a workload, `etcd`, or `cluster` if the scenario has none of these. */
@@ -50,6 +85,8 @@ export interface RecoveryRow {
   readonly result: RecoveryResult;
   /** The metrics whose objectives were missed. */
   readonly missed: readonly string[];
+  /** It is undefined without traffic, and for a failure without rates. */
+  readonly downtimePerYear?: YearlyDowntime;
 }
 
 /** One failure. Its values are the worst of its rows, and its result also covers objectives that belong to no row. */
@@ -67,4 +104,6 @@ export interface RecoveryTable {
   readonly policy: string;
   /** The worst comes first. */
   readonly failures: readonly FailureOutcome[];
+  /** It is undefined unless a failure has rates and a Service has traffic. */
+  readonly yearly?: YearlyAvailability;
 }

@@ -11,6 +11,8 @@ export const SECOND: Micros = 1_000_000;
 export const MINUTE: Micros = 60 * SECOND;
 export const HOUR: Micros = 60 * MINUTE;
 export const DAY: Micros = 24 * HOUR;
+/** As in Prometheus, a year has 365 days. */
+export const YEAR: Micros = 365 * DAY;
 
 const UNIT_MICROS: Readonly<Record<string, number>> = {
   ns: 1e-3,
@@ -22,18 +24,19 @@ const UNIT_MICROS: Readonly<Record<string, number>> = {
   m: MINUTE,
   h: HOUR,
   d: DAY,
+  y: YEAR,
 };
 
 /** Describes valid input of {@link parseDuration}, for error messages. */
 export const DURATION_EXPECTED = 'a duration such as "15s", "5m", "1h30m", "250ms" or "2d"';
 
 /**
- * Parses a duration in Go's syntax (`1h30m`, `250ms`, `1.5s`), extended with `d` for 24 hours. Returns the
- * nearest whole µs, or undefined if the text is not a duration.
+ * Parses a duration in Go's syntax (`1h30m`, `250ms`, `1.5s`), extended with `d` for 24 hours and `y` for 365 days.
+ * Returns the nearest whole µs, or undefined if the text is not a duration.
  */
 export function parseDuration(text: string): Micros | undefined {
   if (text === "0") return 0;
-  const part = /([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h|d)/y;
+  const part = /([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h|d|y)/y;
   const negative = text.startsWith("-");
   part.lastIndex = negative || text.startsWith("+") ? 1 : 0;
   if (part.lastIndex >= text.length) return undefined;

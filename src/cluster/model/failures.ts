@@ -12,7 +12,7 @@ export interface FailureModel extends FailureParameters {
   /** All targets fail at the same instant. The two directions of a link are two targets. */
   readonly targets: readonly FailureTarget[];
   /**
-   * When the failure begins. With `at`, it begins at fixed times. With `drawn`, it first begins a random time
+   * When the failure begins. With `at`, it begins at fixed times. With `random`, it first begins a random time
    * after `notBeforeUs`, and again a random time after each repair.
    */
   readonly occurrence:
@@ -20,6 +20,11 @@ export interface FailureModel extends FailureParameters {
     | { readonly kind: "random"; readonly timeToFailureUs: Variate; readonly notBeforeUs: Micros };
   /** The time to repair, in µs. If undefined, the failure is never repaired. */
   readonly repairUs?: Variate;
+  /**
+   * The rates of a failure that is injected once, at a fixed time. They do not affect the run, and give the
+   * failure its weight in the yearly availability.
+   */
+  readonly expected?: { readonly timeToFailureUs: Variate; readonly repairUs: Variate };
   /** The failures that have this mark take turns: each run has only one of them (see `modelForRun`). */
   readonly separateRuns?: true;
 }

@@ -6,23 +6,31 @@
 import { FAILURE_KINDS, hasTrait, recordedKind } from "../../base/failures/failure-kinds.js";
 import { type FailureTarget, isMachine } from "../../base/failures/targets.js";
 import { parseSubject } from "../../base/metrics/subject.js";
+import type { Variate } from "../../base/units/variate.js";
 import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import { locationName } from "../../cluster/network/rules/locations.js";
+import { quantile } from "../../engine/variates.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { PUBLISHED_RATES } from "../defaults.js";
 import { PARAMETER_GROUPS } from "../failure-parameters.js";
 import { keysGiven } from "../fields.js";
-import { type DistributionSpec, durationUs, fullReference, variateUs } from "../scalars.js";
+import { durationUs, fullReference, variateUs } from "../scalars.js";
 import type { FailureInput, ScopeInput } from "../schema/failures.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ScenarioObjects } from "./objects.js";
 
 const NO_ETCD_MEMBERS =
   "expected a control plane with etcd members, but a managed or external etcd is not simulated";
+
+/**
+ * A failure with `expected` rates is repaired at this quantile of its time to repair. Its few runs stand for all
+ * occurrences, so a repair that is short by chance must not shorten its RTO.
+ */
+const LONG_REPAIR_QUANTILE = 0.99;
 
 /** Targets that fail together, and the name of the group. */
 interface TargetGroup {
@@ -75,8 +83,12 @@ function uniqueName(wanted: string, taken: ReadonlySet<string>): string {
 }
 
 function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureModel, "name"> {
-  const published = failure.timeToFailure === "published" ? ratesOf(group.targets[0]) : undefined;
-  const repair = failure.for ?? failure.timeToRepair ?? published?.repair;
+  const rates =
+    failure.timeToFailure === "published"
+      ? ratesOf(group.targets[0])
+      : { failure: failure.timeToFailure, repair: undefined };
+  const repair = failure.for ?? failure.timeToRepair ?? rates.repair;
+  const timeToFailureUs = rates.failure === undefined ? undefined : variateUs(rates.failure);
   const { parameters } = FAILURE_KINDS[failure.kind];
   const isPowerLoss = hasTrait(failure.kind, "isPowerLossOnMachines") && group.targets.every(isMachine);
   return {
@@ -85,8 +97,8 @@ function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureMo
       target.kind === "podsOf" && repair !== undefined ? { ...target, untilRepair: true } : target,
     ),
     ...(failure.separateRuns === true && { separateRuns: true }),
-    occurrence: occurrenceOf(failure, published?.failure),
-    ...(repair === undefined ? {} : { repairUs: variateUs(repair) }),
+    occurrence: occurrenceOf(failure, timeToFailureUs),
+    ...(repair === undefined ? {} : repairOf(failure, timeToFailureUs, variateUs(repair))),
     ...(parameters === undefined ? {} : PARAMETER_GROUPS[parameters].compile(failure)),
   };
 }
@@ -102,18 +114,23 @@ function ratesOf(target: FailureTarget | undefined): (typeof PUBLISHED_RATES)[ke
     : PUBLISHED_RATES.node;
 }
 
+function repairOf(
+  { at }: FailureInput,
+  timeToFailureUs: Variate | undefined,
+  repairUs: Variate,
+): Pick<FailureModel, "repairUs" | "expected"> {
+  if (at === undefined || timeToFailureUs === undefined) return { repairUs };
+  const value = Math.round(quantile(repairUs, LONG_REPAIR_QUANTILE));
+  return { repairUs: { kind: "constant", value }, expected: { timeToFailureUs, repairUs } };
+}
+
 function occurrenceOf(
   failure: FailureInput,
-  published: DistributionSpec | undefined,
+  timeToFailureUs: Variate | undefined,
 ): FailureModel["occurrence"] {
-  const { at, every, count = 1, start, timeToFailure, notBefore } = failure;
-  if (timeToFailure !== undefined) {
-    return {
-      kind: "random",
-      timeToFailureUs: variateUs(timeToFailure === "published" ? (published ?? "0s") : timeToFailure),
-      notBeforeUs: durationUs(notBefore ?? "0"),
-    };
-  }
+  const { at, every, count = 1, start, notBefore } = failure;
+  if (at === undefined && timeToFailureUs !== undefined)
+    return { kind: "random", timeToFailureUs, notBeforeUs: durationUs(notBefore ?? "0") };
   if (every !== undefined) {
     const firstUs = durationUs(start ?? every);
     const timesUs = Array.from({ length: count }, (_, index) => firstUs + index * durationUs(every));

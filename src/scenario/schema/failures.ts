@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { FAILURE_KIND_NAMES } from "../../base/failures/failure-kinds.js";
-import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
+import { exactlyOne, flag, oneOf, optional, trueOnly } from "../fields.js";
 import {
   distribution,
   duration,
@@ -80,8 +80,8 @@ const scope = exactlyOne({
   eachApiServer: trueOnly.describe("Creates a separate failure for each API server.").optional(),
 });
 
-export const failure = withExactlyOneOf(
-  z.strictObject({
+export const failure = z
+  .strictObject({
     name: optional(name, "A unique name, used in results. Default: `<kind>-<target>`."),
     kind: oneOf(FAILURE_KIND_NAMES).describe(
       "What happens to the target. `docs/reference/failure-kinds.md` describes each kind and its scopes.",
@@ -123,18 +123,20 @@ export const failure = withExactlyOneOf(
       z.union([distribution, z.literal("published")], {
         error: 'expected a distribution of durations, or "published"',
       }),
-      "The distribution of the time until the failure occurs. The first occurrence is timed from `notBefore`, and each later one from the previous repair. `published` uses published failure rates and repair times for nodes, racks, centres and links.",
+      "The distribution of the time until the failure occurs. The first occurrence is timed from `notBefore`, and each later one from the previous repair. Together with `at`, the failure is injected only at that time, and this field and the time to repair give its expected downtime per year. `published` uses published failure rates and repair times for nodes, racks, centres and links.",
     ),
     notBefore: optional(
       duration,
-      "With `timeToFailure`: the time from which the first time to failure is measured.",
+      "With `timeToFailure` and without `at`: the time from which the first time to failure is measured.",
       "0s",
     ),
     for: optional(distribution, "The time until the failure is repaired. By default, it is never repaired."),
     timeToRepair: optional(distribution, "A synonym of `for`."),
-  }),
-  ["at", "every", "timeToFailure"],
-)
+  })
+  .refine(({ at, every, timeToFailure }) => (every === undefined) !== ((at ?? timeToFailure) === undefined), {
+    error: "expected one of at, every and timeToFailure, or at together with timeToFailure",
+    params: { alternatives: ["at", "every", "timeToFailure"] },
+  })
   .refine((value) => (value.every === undefined) === (value.count === undefined), {
     error: "expected every and count together",
   })
@@ -142,6 +144,7 @@ export const failure = withExactlyOneOf(
     error: "expected at most one of for and timeToRepair",
   })
   .meta({
+    oneOf: [{ required: ["every"] }, { anyOf: [{ required: ["at"] }, { required: ["timeToFailure"] }] }],
     dependentRequired: { every: ["count"], count: ["every"] },
     not: { required: ["for", "timeToRepair"] },
   });
