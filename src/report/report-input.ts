@@ -1,9 +1,12 @@
 /** The input of the text summary and the HTML report: an experiment's result tables as plain data. */
 
+import { failureOfRun, separateFailuresOf } from "../analysis/outages/failure-runs.js";
+import { recoveryTable } from "../analysis/outages/recovery-table.js";
+import type { RecoveryTable } from "../analysis/outages/types.js";
 import { policyRankings } from "../analysis/results/rankings.js";
 import type { CompactResult } from "../analysis/runner/experiment.js";
 import type { Verdict } from "../analysis/runner/objectives.js";
-import type { ComparisonRow, SummaryRow } from "../analysis/statistics/summary.js";
+import { type ComparisonRow, type SummaryRow, summarise } from "../analysis/statistics/summary.js";
 import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
@@ -50,7 +53,7 @@ export interface ReportInput {
     | "metrics"
     | "warnings"
   > &
-    Partial<Pick<Replication, "backends" | "series" | "queues">>)[];
+    Partial<Pick<Replication, "backends" | "facts" | "series" | "queues">>)[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly ComparisonRow[];
   readonly objectives: readonly EvaluatedObjective[];
@@ -63,6 +66,10 @@ export interface ReportInput {
   readonly settingLines?: ObjectLines | undefined;
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
   readonly separateFailures?: readonly string[];
+  /** Set if the runs are only those of this one of the `separateFailures`. */
+  readonly failure?: string;
+  /** A table for each policy whose runs had a failure. */
+  readonly recovery?: readonly RecoveryTable[];
 }
 
 /**
@@ -74,24 +81,52 @@ export function reportInputOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
-  { model: { terms, failures }, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+  { model, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
 ): ReportInput {
   const { header, replications, summary } = result;
-  const comparison = result.comparison.map(({ difference, ...row }) => ({
-    ...row,
-    difference: { ...difference, significant: difference.constant || difference.significant },
-  }));
+  const comparison = withConstantsSignificant(result.comparison);
   const rankings = policyRankings(header.policies, summary, declaredMetrics);
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
-  const separateFailures = failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
+  const separateFailures = separateFailuresOf(model);
+  const hasEtcd = model.controlPlane.etcd.members.length > 0;
+  const sources = { runs: replications, verdicts, separateFailures, horizonUs: header.horizonUs, hasEtcd };
   return {
     ...header,
     question,
-    terms,
+    terms: model.terms,
     ...tables,
     declaredMetrics,
     assumptions,
     ...(unmodelled && { unmodelled }),
     separateFailures,
+    recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
   };
+}
+
+/** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */
+export function inputUnder(input: ReportInput, failure: string): ReportInput {
+  const { policies, separateFailures = [], declaredMetrics = [] } = input;
+  if (separateFailures.length < 2) return input;
+  const runs = input.runs.filter(
+    ({ replication }) => failureOfRun(replication, separateFailures) === failure,
+  );
+  const { rows, comparison } = summarise(policies, runs);
+  return {
+    ...input,
+    failure,
+    separateFailures: [],
+    replications: Math.ceil(input.replications / separateFailures.length),
+    runs,
+    summary: rows,
+    comparison: withConstantsSignificant(comparison),
+    objectives: input.objectives.filter((one) => (one.failure ?? failure) === failure),
+    rankings: policyRankings(policies, rows, declaredMetrics),
+  };
+}
+
+function withConstantsSignificant(comparison: readonly ComparisonRow[]): ComparisonRow[] {
+  return comparison.map(({ difference, ...row }) => ({
+    ...row,
+    difference: { ...difference, significant: difference.constant || difference.significant },
+  }));
 }

@@ -6,10 +6,12 @@ import { assert } from "../../base/assert.js";
 import { asTextCell } from "../../base/csv-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
+import type { RecoveryTable } from "../outages/types.js";
 import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { ISOLATION_FILES } from "./isolation-tables.js";
+import { RECOVERY_FILE, recoveryCsv } from "./recovery-csv.js";
 import type { WritableRun } from "./run-table.js";
 import { QUEUES_FILE, tablesOf } from "./scenario-tables.js";
 
@@ -25,6 +27,8 @@ export interface WriteOptions {
   readonly events?: boolean;
   /** How to repeat the experiment. It becomes `inputs` in the manifest. */
   readonly inputs?: ExperimentInputs;
+  /** The content of recovery.csv. */
+  readonly recovery?: readonly RecoveryTable[] | undefined;
 }
 
 /**
@@ -83,10 +87,12 @@ export function writeResult(
   options: WriteOptions,
   extra: readonly ExtraFile[] = [],
 ): string[] {
-  const tables = tablesOf(result, options.events === true);
+  const tables = [...tablesOf(result, options.events === true), ...recoveryCsv(options.recovery ?? [])];
   // Optional files from an earlier experiment are removed, because they would look like part of this one.
   const written = new Set(tables.map(({ file }) => file));
-  const stale = ["events.csv", QUEUES_FILE, ...ISOLATION_FILES].filter((file) => !written.has(file));
+  const stale = ["events.csv", RECOVERY_FILE, QUEUES_FILE, ...ISOLATION_FILES].filter(
+    (file) => !written.has(file),
+  );
   return writeTables(directory, tables, (files) => manifestOf(result, options, files), extra, stale);
 }
 

@@ -11,6 +11,7 @@ import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { rowsByFailure } from "../outages/failure-runs.js";
 import type { SummaryRow } from "../statistics/summary.js";
 
 /** The result of one objective for one row of the summary. */
@@ -18,6 +19,8 @@ export interface Verdict {
   readonly objective: Objective;
   readonly policy: string;
   readonly of: string;
+  /** If the failures have `separateRuns`: the one whose runs were evaluated. */
+  readonly failure?: string;
   readonly met: boolean;
   /** False if no run of the policy finished. `met` is then false as well. */
   readonly judged?: false;
@@ -43,11 +46,15 @@ export interface Verdict {
  * objective's `of` matches. An objective counts as missed if no run produced its metric. It also counts as
  * missed if a run ended before the metric could be measured, because there is then no mean. A policy without
  * a finished run gets a verdict with `judged: false`.
+ *
+ * If `separateFailures` take turns, an objective must hold under each of them. There is then one verdict for each
+ * failure that affected the subject.
  */
 export function evaluateObjectives(
   objectives: readonly Objective[],
   policies: readonly string[],
   summary: readonly SummaryRow[],
+  separateFailures: readonly string[] = [],
 ): Verdict[] {
   // Some metrics exist in every run, so the largest count is the number of finished runs.
   const finished = new Map<string, number>();
@@ -61,7 +68,7 @@ export function evaluateObjectives(
       if (runs === undefined) return [unevaluated(objective, policy)];
       const own = rows.filter((row) => row.policy === policy);
       return own.length > 0
-        ? own.map((row) => verdictOf(objective, row, runs))
+        ? own.flatMap((row) => verdictsOf(objective, row, runs, separateFailures))
         : [missing(objective, policy)];
     });
   });
@@ -78,6 +85,21 @@ export function isUntested({ metric, of }: Objective, summary: readonly SummaryR
 }
 
 const NO_VALUE = { value: null, mean: null, runs: 0, missedRuns: 0 } as const;
+
+function verdictsOf(
+  objective: Objective,
+  row: SummaryRow,
+  finishedRuns: number,
+  separateFailures: readonly string[],
+): Verdict[] {
+  const rows = separateFailures.length > 1 ? [...rowsByFailure(row, separateFailures)] : [];
+  if (rows.length === 0) return [verdictOf(objective, row, finishedRuns)];
+  const runsEach = Math.floor(finishedRuns / separateFailures.length);
+  return rows.map(([failure, own]) => {
+    const verdict = verdictOf(objective, own, Math.max(runsEach, own.n + own.censored));
+    return { ...verdict, failure, detail: `under ${failure}, ${verdict.detail}` };
+  });
+}
 
 function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number): Verdict {
   const { atLeast, atMost, runsFraction } = objective;

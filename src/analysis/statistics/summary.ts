@@ -163,7 +163,7 @@ function columnOf(columns: Map<string, Column>, { metric, of, unit }: MetricValu
 /** The statistics of one policy's values in a column. */
 export function summaryRow(
   policy: string,
-  { metric, of, unit }: Column,
+  { metric, of, unit }: Omit<Column, "byPolicy">,
   byReplication: ReadonlyMap<number, Observation>,
 ): SummaryRow {
   const values = [...byReplication.values()];

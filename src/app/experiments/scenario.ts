@@ -17,6 +17,7 @@ import {
 import { openVariant } from "../../analysis/input/open-study.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
+import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
 import { type ExperimentInputs, writeResult } from "../../analysis/results/csv.js";
 import { unmeasuredWarnings } from "../../analysis/results/rankings.js";
 import { renderRun } from "../../analysis/results/rendered-runs.js";
@@ -82,7 +83,12 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
       repeatCommand(repeat, run, nodes),
     );
-    const verdicts = evaluateObjectives(objectives, result.header.policies, result.summary);
+    const verdicts = evaluateObjectives(
+      objectives,
+      result.header.policies,
+      result.summary,
+      separateFailuresOf(scenario.model),
+    );
     const report = { ...reportInputOf(result, verdicts, question, scenario), settingLines };
     const answer = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
@@ -110,9 +116,12 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         ]),
       ],
       write: (folder) =>
-        writeResult(folder, result, { version: VERSION, events: eventsOf !== undefined, inputs }, [
-          reportFile(scenarioReport(details)),
-        ]),
+        writeResult(
+          folder,
+          result,
+          { version: VERSION, events: eventsOf !== undefined, inputs, recovery: report.recovery },
+          [reportFile(scenarioReport(details))],
+        ),
     };
   },
   describeFailure: ({ scenario, repeat, nodes }, run) =>

@@ -212,6 +212,8 @@ export interface Replication {
   readonly causes?: readonly CauseRow[];
   /** The workloads behind each Service with traffic, by `service/NAMESPACE/NAME`. */
   readonly backends?: Readonly<Record<string, readonly string[]>>;
+  /** The times at which an operator intervened. It is undefined if none did, and is in no CSV file. */
+  readonly facts?: { readonly interventionsUs: readonly Micros[] };
   readonly pods: readonly PodRow[];
   /** Results stored by older versions lack this table. */
   readonly nodes?: readonly NodeRow[];

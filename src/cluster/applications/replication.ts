@@ -126,7 +126,10 @@ export class Replication {
       losses.push(this.#lossAt(survivors.sort((a, b) => this.missingUs(a) - this.missingUs(b))[0]));
     }
     const { stoppedUs, writableUs, latency } = this.#totals;
-    const metrics = dataLossMetrics(of, writesPerSecond, losses, stoppedUs);
+    // A store that never accepted a write had nothing to lose, which says nothing about its RPO.
+    const metrics = dataLossMetrics(of, writesPerSecond, losses, stoppedUs).map((one) =>
+      this.#lastWriteUs < 0 && one.metric !== "writesStopped" ? { ...one, untouched: true } : one,
+    );
     if (writableUs > 0) metrics.push(measurement("writeLatency", of, latency / writableUs / MILLISECOND));
     const reported = losses.filter(({ missingUs }) => missingUs > 0);
     const { topology } = this.#core.model;

@@ -44,6 +44,9 @@ const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings"
 
 type CountedMetric = (typeof COUNTED)[number];
 
+/** These steps of an operator are maintenance, and end no outage. */
+const ROUTINE_STEPS: readonly string[] = ["wait", "backup", "cordon", "drain", "upgrade"];
+
 export class ClusterRecorder implements Observer {
   readonly #containerListeners: ((pod: PodRecord, delta: 1 | -1) => void)[] = [];
   readonly #model: Model;
@@ -59,6 +62,7 @@ export class ClusterRecorder implements Observer {
   readonly #losses: PodLosses;
   readonly #splitBrains = new SplitBrains();
   readonly #counts = new Map<CountedMetric, number>();
+  readonly #interventionsUs: number[] = [];
   readonly #ready = new IdSet();
   readonly #ended = new IdSet();
   readonly #nodeReady = new Map<number, NodeReady>();
@@ -159,6 +163,7 @@ export class ClusterRecorder implements Observer {
         ...recoveryMetrics(failures, horizonUs),
       ],
       backends: this.#users.backends(),
+      ...(this.#interventionsUs.length > 0 && { facts: { interventionsUs: this.#interventionsUs } }),
       failures,
       ...(withoutImpact.length === 0 ? {} : { unfelt: withoutImpact }),
       conditions: [
@@ -493,6 +498,7 @@ export class ClusterRecorder implements Observer {
 
   actor(name: string, step: string): void {
     this.#log.actor(name, step, this.#now());
+    if (!ROUTINE_STEPS.includes(step)) this.#interventionsUs.push(this.#now());
     this.#playback?.note("action", name, step);
   }
 

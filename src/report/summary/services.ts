@@ -1,5 +1,6 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
+import { recoveryIn } from "../../analysis/outages/recovery-time.js";
 import { isDown } from "../../base/metrics/down.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
@@ -162,11 +163,6 @@ export function moreHarmedFirst(a: ServiceRow, b: ServiceRow): number {
 
 function ownPart({ services }: FailureRow, of: string): ServiceRecovery | undefined {
   return services?.find((service) => service.of === of);
-}
-
-function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
-  const { censored, preShare, minShare } = row;
-  return ownPart(row, of) ?? { of, rtoUs: row.rtoUs ?? row.rtoAtLeastUs ?? 0, censored, preShare, minShare };
 }
 
 /** Replaces a workload's recovery time in one run with that of one of its Services, where they differ. */

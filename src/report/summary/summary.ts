@@ -67,6 +67,7 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
     runs: results.runs.length,
     baseline,
     incident: incidentText(input, results),
+    recovery: input.recovery?.find(({ policy }) => policy === results.policy) ?? null,
     facts,
     keyNumbers,
     services,

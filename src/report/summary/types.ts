@@ -5,6 +5,7 @@
 
 import type { OutageStage } from "../../analysis/diagnosis/stages.js";
 import type { Improvements } from "../../analysis/improvements/types.js";
+import type { RecoveryTable } from "../../analysis/outages/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
@@ -53,6 +54,8 @@ export interface Summary extends Answer {
   readonly baseline: string;
   /** The injected failures as a sentence, or "". */
   readonly incident: string;
+  /** What each failure does under `policy`. It is null if nothing failed. */
+  readonly recovery: RecoveryTable | null;
   /** Everything that can be said about `policy`, the most important first. */
   readonly facts: readonly RankedFact[];
   /** The first four facts that are metrics. */

@@ -74,7 +74,8 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     const audited = ISOLATION_FILES.filter((file) => files.includes(file));
     if (compiled.model.isolation !== undefined) expect(audited).toEqual(ISOLATION_FILES);
     expect(files.includes("queues.csv")).toBe(name === "gpu-teams");
-    const optional: readonly string[] = [...ISOLATION_FILES, "queues.csv"];
+    expect(files.includes("recovery.csv")).toBe(inline?.["failures.csv"]?.trim().includes("\n"));
+    const optional: readonly string[] = [...ISOLATION_FILES, "queues.csv", "recovery.csv"];
     expect(files.filter((file) => !optional.includes(file))).toEqual([
       "causes.csv",
       "comparison.csv",

@@ -1,0 +1,117 @@
+/** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
+import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
+import { isDown } from "../../base/metrics/down.js";
+import type { FailureRow, Replication, ServiceRecovery } from "../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { ManualAction, OutageEnd, RecoveryTime } from "./types.js";
+
+export type OutageRun = Pick<
+  Replication,
+  | "policy"
+  | "replication"
+  | "metrics"
+  | "failures"
+  | "unfelt"
+  | "conditions"
+  | "causes"
+  | "backends"
+  | "facts"
+>;
+
+/** From the best to the worst. */
+export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repair", "none"];
+
+/** Returns the recovery of one of the workload's Services, which can differ from that of the workload. */
+export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
+  const { censored, preShare, minShare } = row;
+  const rtoUs = row.rtoUs ?? row.rtoAtLeastUs ?? 0;
+  return row.services?.find((service) => service.of === of) ?? { of, rtoUs, censored, preShare, minShare };
+}
+
+/** Returns the time of the run's first failure, or Infinity if it had none. */
+export function firstFailureUs({ failures, unfelt = [] }: Pick<OutageRun, "failures" | "unfelt">): Micros {
+  return [...failures, ...unfelt].reduce(
+    (first, { atUs }) => Math.min(first, atUs),
+    Number.POSITIVE_INFINITY,
+  );
+}
+
+/** Whether the Service served nothing when the first failure began. */
+export function wasDownBefore(run: OutageRun, service: string): boolean {
+  const atUs = firstFailureUs(run);
+  const first = rowsOf(run, service).filter((row) => row.atUs === atUs);
+  if (first.length > 0) return first.every((row) => isDown(recoveryIn(row, service).preShare));
+  const last = lastOutage(run, service);
+  return last !== undefined && last.fromUs < atUs && isDown(1 - last.amount);
+}
+
+/** Returns the Service's worst recovery in the run. */
+export function recoveryTimeOf(run: OutageRun, service: string, horizonUs: Micros): RecoveryTime {
+  const { replication } = run;
+  const times = rowsOf(run, service).map((row): RecoveryTime => {
+    const { rtoUs, censored } = recoveryIn(row, service);
+    // A harmless failure just before the end of the run is censored at 0.
+    const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, rtoUs);
+    return { replication, value: rtoUs / SECOND, censored: end === "none", end };
+  });
+  // The metric ends with the first recovery, after which the same failure can cause a second, lasting outage.
+  const last = lastOutage(run, service);
+  const atUs = firstFailureUs(run);
+  const isByFailure = run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
+  if (last !== undefined && last.fromUs >= atUs && isByFailure && times.every(({ censored }) => !censored))
+    return { replication, value: (horizonUs - last.fromUs) / SECOND, censored: true, end: "none" };
+  return times.sort(slowerFirst)[0] ?? { replication, value: 0, censored: false, end: "automatic" };
+}
+
+/** An outage that the cluster did not end by itself is worse than any that it did. */
+export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
+  return OUTAGE_ENDS.indexOf(b.end) - OUTAGE_ENDS.indexOf(a.end) || b.value - a.value;
+}
+
+/** These states last until someone repairs the failure or intervenes, however long the run is. */
+const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
+  "waitsForNode",
+  "noOwner",
+  "membersCutOff",
+  "noFailover",
+  "noCopy",
+];
+const LASTING_CAUSES: readonly CauseKindName[] = ["noCentreLeft"];
+
+export function manualActionFor(run: OutageRun, service: string, { end }: RecoveryTime): ManualAction {
+  if (end !== "none") return end === "automatic" ? "no" : "yes";
+  const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
+  const objects = new Set(causes.map(({ object }) => object));
+  const isLasting =
+    hasLostQuorum(run) ||
+    causes.some(({ kind }) => LASTING_CAUSES.includes(kind)) ||
+    (run.conditions ?? []).some(
+      ({ of, cause, untilUs }) => untilUs === null && objects.has(of) && LASTING_CONDITIONS.includes(cause),
+    );
+  return isLasting ? "yes" : "unknown";
+}
+
+/** Whether etcd had no quorum when the run ended. */
+export function hasLostQuorum({ conditions = [] }: OutageRun): boolean {
+  return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
+}
+
+export function isWithoutQuorum({ of, condition }: ConditionRow): boolean {
+  return of === "etcd" && condition === "noLeader";
+}
+
+function rowsOf({ failures, backends }: OutageRun, service: string): FailureRow[] {
+  const workloads = backends?.[service] ?? [];
+  return failures.filter(({ workload }) => workloads.includes(workload));
+}
+
+/** The outage that lasted until the end of the run. */
+function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionRow | undefined {
+  return conditions.find(({ of, condition }) => of === service && condition === "unanswered");
+}
+
+function endOf({ facts }: OutageRun, { atUs, users = [] }: FailureRow, rtoUs: Micros): OutageEnd {
+  if (users.some(({ stage, toUs }) => stage === "repaired" && toUs <= rtoUs)) return "repair";
+  return facts?.interventionsUs.some((us) => us >= atUs && us <= atUs + rtoUs) ? "operator" : "automatic";
+}
