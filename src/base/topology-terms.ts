@@ -11,3 +11,8 @@ export interface TopologyTerms {
 export function termFor(kind: string, terms: TopologyTerms | undefined): string {
   return kind === "centre" || kind === "site" ? (terms?.[kind] ?? kind) : kind;
 }
+
+/** For example `zone north`. A name such as `zone-a` already says what it is, and stands alone. */
+export function placeText(term: string, name: string): string {
+  return name.startsWith(`${term}-`) ? name : `${term} ${name}`;
+}

@@ -9,7 +9,7 @@ import {
 } from "../base/failures/failure-kinds.js";
 import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
-import { type TopologyTerms, termFor } from "../base/topology-terms.js";
+import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
@@ -180,7 +180,7 @@ function subjectOf(targets: readonly NamedTarget[]): FailureSubject {
     : `${noun}${isPlural ? "s" : ""} `;
   const text = sharesNoun
     ? prefix + listText(targets.map(({ name }) => name))
-    : listText(targets.map((target) => `${target.noun} ${target.name}`));
+    : listText(targets.map((target) => placeText(target.noun, target.name)));
   return { text, isPlural, kinds };
 }
 

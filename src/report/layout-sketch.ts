@@ -9,7 +9,10 @@ import type { LayoutSketch, SketchCentre } from "./layouts-view.js";
 
 export function sketchOf(model: Model): LayoutSketch {
   const { sites, centres } = model.topology;
+  const pools = model.autoscaling?.nodes?.groups.filter(({ count }) => count > 0) ?? [];
+  const isPriced = pools.length > 0 && pools.every(({ price }) => price > 0);
   return {
+    ...(isPriced && { pricePerHour: pools.reduce((sum, { count, price }) => sum + count * price, 0) }),
     sites: sites.map(({ id, name }) => ({
       name,
       centres: centres.filter(({ site }) => site === id).map((centre) => centreSketch(model, centre)),

@@ -14,6 +14,8 @@ export interface LayoutSketch {
   readonly sites: readonly { readonly name: string; readonly centres: readonly SketchCentre[] }[];
   /** How each application with a primary replicates its writes. The shards of older versions have none. */
   readonly replication?: readonly { readonly of: string; readonly pods: number; readonly mode: string }[];
+  /** The price of the initial nodes. It is undefined unless all of them have one. */
+  readonly pricePerHour?: number;
 }
 
 export interface SketchCentre {
@@ -33,7 +35,14 @@ export interface LayoutView {
   /** The shards of older versions have none. */
   readonly sketch?: LayoutSketch | undefined;
   readonly latencies: readonly CommitLatency[];
-  readonly cells: readonly { readonly failure: string; readonly result: ReportInput }[];
+  readonly cells: readonly LayoutCell[];
+}
+
+export interface LayoutCell {
+  readonly failure: string;
+  readonly result: ReportInput;
+  /** Whether users can move to a second cluster. */
+  readonly hasStandby?: boolean;
 }
 
 export interface LayoutsView {

@@ -3,86 +3,73 @@
  * the table that compares layouts and for its details.
  */
 
+import { hasLostData } from "../analysis/outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow } from "../analysis/outages/types.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { boundsText, countText } from "../base/words.js";
-import type { CommitLatency, LayoutsView, LayoutView } from "./layouts-view.js";
+import type { CommitLatency, LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import type { MetricSummary, ReportInput } from "./report-input.js";
-
-/**
- * The effect of one failure on one cluster layout: how long the success rate took to recover, and whether
- * data was lost.
- */
-export interface OutcomeText {
-  /** For example `48s`, `never` or `0s; db lost 240 writes`. */
-  readonly text: string;
-  /** True if the request success rate recovered in every run before the run ended, and no data was lost. */
-  readonly survives: boolean;
-  /** The first part of `text`. */
-  readonly time: string;
-  /** The mean recovery time of the slowest workload. It is null unless every workload recovered in every run. */
-  readonly recoveryUs: number | null;
-  readonly unrecoveredRuns: number;
-  /** The other parts of `text`. */
-  readonly lost: readonly string[];
-}
-
-export interface RatedLayout extends LayoutView {
-  /** The names of the failures that the layout does not survive. */
-  readonly fatal: readonly string[];
-  readonly survived: number;
-}
+import { rpoCell, rtoCell } from "./recovery-text.js";
+import type { ReportInput } from "./report-input.js";
 
 export const LATENCY_HEADER = "etcd write latency";
 
-export function outcomeText(result: ReportInput): OutcomeText {
-  const [policy = ""] = result.policies;
-  const breakdowns = meanBreakdowns(result, policy, "users");
-  const unrecoveredRuns = Math.max(0, ...breakdowns.map(({ censored }) => censored));
-  const hasRuns = result.runs.length > 0;
-  const recoveryUs =
-    hasRuns && unrecoveredRuns === 0 ? Math.max(0, ...breakdowns.map(({ totalUs }) => totalUs)) : null;
-  const lost = dataTexts(result.summary);
-  const time = recoveryUs !== null ? durationText(recoveryUs) : hasRuns ? "never" : "not run";
-  const survives = recoveryUs !== null && lost.length === 0;
-  return { text: [time, ...lost].join("; "), survives, time, recoveryUs, unrecoveredRuns, lost };
+/** Why a layout does not survive a failure. */
+export type Shortfall =
+  | "notRun"
+  | "wasDown"
+  | "none"
+  | "repair"
+  | "manual"
+  | "noQuorum"
+  | "dataLoss"
+  | "noTraffic";
+
+/** It is undefined if no run finished, or if the runs ended before the failure. */
+export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | undefined {
+  const outcome = result.recovery?.[0]?.failures[0];
+  // A standby cluster has its own etcd, so it does not need the quorum of the simulated one.
+  return outcome !== undefined && hasStandby ? { ...outcome, noQuorum: null } : outcome;
 }
 
-/** Whether requests failed until the failure itself ended, so that the layout did not work around it. */
-export function waitsForRepair({ runs }: ReportInput): boolean {
-  return runs.some(({ failures }) =>
-    failures.some(({ users = [] }) => users.some(({ stage }) => stage === "repaired")),
-  );
+/** Returns null if every Service recovered by itself in every run, etcd has a quorum, and no data was lost. */
+export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | null {
+  if (outcome === undefined) return "notRun";
+  const { rto, wasDown, noQuorum, rows } = outcome;
+  if (wasDown) return "wasDown";
+  if (rto?.end === "none" || rto?.end === "repair") return rto.end;
+  if (rto?.end === "operator") return "manual";
+  if (noQuorum?.censored) return "noQuorum";
+  if (rows.some(hasLostData)) return "dataLoss";
+  return rto === null ? "noTraffic" : null;
 }
 
-/** Returns the layouts that have a run of each of their failures. Those that survive the most come first. */
-export function ratedLayouts({ layouts }: LayoutsView): RatedLayout[] {
-  return layouts
-    .filter(({ cells }) => cells.every(({ result }) => result.runs.length > 0))
-    .map((layout) => {
-      const fatal = layout.cells
-        .filter(({ result }) => !outcomeText(result).survives)
-        .map(({ failure }) => failure);
-      return { ...layout, fatal, survived: layout.cells.length - fatal.length };
-    })
-    .sort((a, b) => b.survived - a.survived || a.fatal.length - b.fatal.length);
+/** The recovery time of the worst run, such as `48s`, `never` or `8m (manual)`. */
+export function timeText(outcome: FailureOutcome | undefined): string {
+  if (outcome === undefined) return "not run";
+  const shortfall = shortfallOf(outcome);
+  if (shortfall === "wasDown") return "was down";
+  if (shortfall === "none") return "never";
+  const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
+  if (shortfall === "noQuorum") return `${time} (no quorum)`;
+  return shortfall === "manual" ? `${time} (manual)` : time;
 }
 
-/**
- * Describes, for etcd and for each replicated data store, the acknowledged writes that were lost or that a
- * failover to its replica would lose. Stores that lost nothing are omitted.
- */
-function dataTexts(summary: readonly MetricSummary[]): string[] {
-  return summary
-    .filter(({ metric }) => metric === "writesLost")
-    .flatMap(({ of, mean, censored }) => {
-      const owner = of === "etcd" ? "etcd" : parseSubject(of).name;
-      if (censored > 0) return [`${owner} data lost`];
-      const writes = Math.round(mean ?? 0);
-      return writes === 0 ? [] : [`${owner} lost ${countText(writes, "write")}`];
-    });
+/** Describes what each data store lost in its worst run, such as `db lost 240 writes (RPO 2s)`. */
+export function lossTexts(outcome: FailureOutcome | undefined): string[] {
+  const textOf = (row: RecoveryRow): string => {
+    const owner = row.store === "etcd" ? "etcd" : parseSubject(row.store ?? "").name;
+    if (row.rpo?.censored) return `${owner} data lost`;
+    const writes = row.lostWrites === null ? "writes" : countText(Math.round(row.lostWrites.value), "write");
+    return `${owner} lost ${writes} (RPO ${rpoCell(row)})`;
+  };
+  return [...new Set(outcome?.rows.filter(hasLostData).map(textOf))];
+}
+
+export function cellOf({ cells }: LayoutView, failure: string): LayoutCell | undefined {
+  return cells.find((cell) => cell.failure === failure);
 }
 
 /** Returns the distinct failure names, in the order in which the layouts list them. */
@@ -99,23 +86,25 @@ export function layoutsTable(
   readonly rows: readonly (readonly string[])[];
 } {
   const failures = failuresOf(view);
-  const applications = applicationLatencies(view);
+  const applications = applicationLatencies(view.layouts);
   return {
     header: ["", latencyHeader, ...applications.map(({ header }) => header), ...failures],
-    rows: view.layouts.map(({ name, latencies, cells }, index) => [
-      name,
-      latencyText(latencies),
+    rows: view.layouts.map((layout, index) => [
+      layout.name,
+      latencyText(layout.latencies),
       ...applications.map(({ texts }) => texts[index] ?? ""),
       ...failures.map((failure) => {
-        const outcome = cells.find((one) => one.failure === failure);
-        return outcome === undefined ? "–" : outcomeText(outcome.result).text;
+        const cell = cellOf(layout, failure);
+        return cell === undefined
+          ? "–"
+          : [timeText(outcomeOf(cell)), ...lossTexts(outcomeOf(cell))].join("; ");
       }),
     ]),
   };
 }
 
 /** Returns a column for each application that reports its write latency, with one text for each layout. */
-export function applicationLatencies({ layouts }: LayoutsView): { header: string; texts: string[] }[] {
+export function applicationLatencies(layouts: readonly LayoutView[]): { header: string; texts: string[] }[] {
   const rows = layouts.map(({ cells }) =>
     cells.flatMap(({ result }) => result.summary.filter(({ metric }) => metric === "writeLatency")),
   );
@@ -126,6 +115,22 @@ export function applicationLatencies({ layouts }: LayoutsView): { header: string
       return ms === undefined ? "–" : `+${Number(ms.toPrecision(2))}ms`;
     }),
   }));
+}
+
+/** Returns the columns of the layouts' cost: their nodes and, if any layout has one, their price. */
+export function costColumns(layouts: readonly LayoutView[]): { header: string; texts: string[] }[] {
+  const nodes = layouts.map(({ sketch }) =>
+    sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, centre) => sum + centre.nodes, 0),
+  );
+  return [
+    { header: "nodes", values: nodes },
+    { header: "price per hour", values: layouts.map(({ sketch }) => sketch?.pricePerHour) },
+  ]
+    .filter(({ values }) => values.some((value) => value !== undefined))
+    .map(({ header, values }) => ({
+      header,
+      texts: values.map((value) => (value === undefined ? "–" : String(Number(value.toFixed(2))))),
+    }));
 }
 
 /**
@@ -162,5 +167,3 @@ export function waterfallsOf(result: ReportInput): Waterfall[] {
     ...(capacity === undefined ? [] : [{ csvName: "all lost replicas back", breakdown: capacity }]),
   ];
 }
-
-export type { LayoutsView, LayoutView };

@@ -7,9 +7,7 @@ import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.js";
 import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.js";
 import { whatIfDifference } from "../../src/report/data/difference.js";
 import { estimateOf } from "../../src/report/data/estimate.js";
-import { recommendationOf } from "../../src/report/data/layouts-recommendation.js";
-import { outcomeText } from "../../src/report/layouts.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { runOf } from "./hand-made-runs.js";
 
 function estimate(metric: "rto" | "availability" | "utilisationAtEnd", values: readonly number[]) {
   const of = { rto: "deployment/a/b", availability: "cluster", utilisationAtEnd: "resource/cpu" }[metric];
@@ -105,45 +103,5 @@ describe("a what-if", () => {
     const row = recovery(side("a", [900, 900], true), side("b", [60, 70]));
     expect(row).toMatchObject({ before: { mean: null }, difference: null, outcome: "better" });
     expect(row && meanText(row.before, row)).toBe("> 15m");
-  });
-});
-
-describe("the recommended layout", () => {
-  /** Each layout survives `zone`, and does not recover from `region`, where it loses `lost` writes. */
-  function layout(name: string, latencyMs: number, lost: number, seconds = 60) {
-    const region = runOf(0, [{ name: "web", seconds: 900, isLasting: true }]);
-    const metrics = [...region.metrics, measurement("writesLost", "statefulset/shop/db", lost)];
-    const cells = [
-      { failure: "zone", result: inputOf([runOf(0, [{ name: "web", seconds }])]) },
-      { failure: "region", result: inputOf([{ ...region, metrics }]) },
-    ];
-    return { name, question: "", latencies: [{ centre: "a", medianUs: 1_000 * latencyMs }], cells };
-  }
-  const recommend = (...layouts: ReturnType<typeof layout>[]) =>
-    recommendationOf({ layouts, replications: 1 });
-
-  it("loses the least data, and the faster alternative is named with its price", () => {
-    const { chosen, sentences } = recommend(layout("near", 4, 120), layout("far", 35, 0));
-    expect(chosen.map(({ name }) => name)).toEqual(["far"]);
-    expect(sentences.at(-1)).toBe(
-      "If you can accept more data loss, choose near: the etcd write latency is 4ms instead of 35ms.",
-    );
-  });
-
-  it("is not chosen by a difference that is only noise", () => {
-    const { chosen } = recommend(
-      layout("a", 35, 120, 66),
-      layout("b", 34, 121, 65),
-      layout("slow", 35, 120, 300),
-    );
-    expect(chosen.map(({ name }) => name)).toEqual(["a", "b"]);
-    expect(recommend(layout("a", 35, 120), layout("b", 34, 121)).sentences).toEqual([]);
-  });
-
-  it("does not count a failure without a finished run as survived", () => {
-    expect(outcomeText({ ...inputOf([]), policies: ["default"] })).toMatchObject({
-      text: "not run",
-      survives: false,
-    });
   });
 });

@@ -7,7 +7,6 @@ import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 import { assumptionsText } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { layoutsAnswer } from "../../src/report/summary/variants.js";
 import { joinedSections, plainText } from "../../src/report/terminal/styles.js";
 import { summarySections } from "../../src/report/terminal/summary.js";
 import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";
@@ -361,24 +360,6 @@ describe("the summary of a comparison", () => {
         ?.significant,
     ).toBe(true);
     expect(compared({ default: [10], less: [5] }).verdict.text).toContain("One run cannot show");
-  });
-});
-
-describe("the answer of a comparison of layouts", () => {
-  it("does not favour a layout because it defines fewer failures", () => {
-    const layoutOf = (name: string, survives: readonly boolean[]) => ({
-      name,
-      question: "",
-      latencies: [],
-      cells: survives.map((isSurvived, index) => ({
-        failure: `failure-${index}`,
-        result: inputOf([runOf(0, [{ name: "web", seconds: 60, isLasting: !isSurvived }])]),
-      })),
-    });
-    const layouts = [layoutOf("one-zone", [false]), layoutOf("three-zones", [true, true, false])];
-    expect(layoutsAnswer({ layouts, replications: 1 }, []).verdict.text).toBe(
-      "three-zones survives the most failures without manual action or data loss: 2 of 3. Not survived: failure-2.",
-    );
   });
 });
 

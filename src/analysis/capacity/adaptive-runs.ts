@@ -1,7 +1,9 @@
 /** Evaluates objectives on a scenario's replications, and adds replications while the result is undecided. */
 
 import type { ScenarioModel } from "../../cluster/model/model.js";
+import { replicationsFor } from "../../scenario/compile/failures.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { rowsByFailure, separateFailuresOf } from "../outages/failure-runs.js";
 import {
   type ExperimentOptions,
   type ExperimentResult,
@@ -11,13 +13,15 @@ import {
 } from "../runner/experiment.js";
 import { evaluateObjectives, type Verdict } from "../runner/objectives.js";
 import { planRuns } from "../runner/runs.js";
-import { type Undecided, undecidedOf } from "./certainty.js";
+import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
 import type { PlanExecution } from "./plan-options.js";
 
 export interface EvaluatedRuns {
   readonly result: ExperimentResult;
   readonly verdicts: readonly Verdict[];
   readonly undecided: readonly Undecided[];
+  /** The statistics that the verdicts rest on. */
+  readonly summary: readonly FailureSummaryRow[];
 }
 
 /**
@@ -38,14 +42,26 @@ export async function runUntilDecided(
   options: ExperimentOptions,
 ): Promise<EvaluatedRuns> {
   const compiled = { ...scenario, options: { ...scenario.options, pendingReasons: true } };
+  const failures = separateFailuresOf(scenario.model);
   let result = await runExperiment(compiled, options);
   for (;;) {
     const { policies, replications } = result.header;
-    const verdicts = evaluateObjectives(objectives, policies, result.summary);
-    const undecided = undecidedOf(verdicts, result.summary);
+    const verdicts = evaluateObjectives(objectives, policies, result.summary, failures);
+    const summary = result.summary
+      .filter(({ metric }) => objectives.some((one) => one.metric === metric))
+      .flatMap((row): FailureSummaryRow[] =>
+        failures.length > 1
+          ? Array.from(rowsByFailure(row, failures), ([failure, own]) => ({ ...own, failure }))
+          : [row],
+      );
+    const undecided = undecidedOf(verdicts, summary, Math.max(1, failures.length));
     const needed = until === undefined ? 0 : replicationsNeeded(undecided, until, replications);
-    if (!result.complete || needed <= replications) return { result, verdicts, undecided };
-    result = await extended(result, { ...compiled, replications: needed }, options);
+    if (!result.complete || needed <= replications) return { result, verdicts, undecided, summary };
+    result = await extended(
+      result,
+      { ...compiled, replications: replicationsFor(needed, scenario.model.failures) },
+      options,
+    );
   }
 }
 

@@ -2,7 +2,10 @@
 import type { Verdict } from "../runner/objectives.js";
 import type { SummaryRow } from "../statistics/summary.js";
 
-export interface Undecided {
+/** If the failures take turns, a row describes the runs of one of them. */
+export type FailureSummaryRow = SummaryRow & Pick<Verdict, "failure">;
+
+export interface Undecided extends Pick<Verdict, "failure"> {
   readonly metric: string;
   readonly of: string;
   /** The objective's limit: its `atLeast` or `atMost` value. */
@@ -23,13 +26,17 @@ const REPLICATIONS_MAX = 1_000_000;
 /**
  * Returns the objectives for which the confidence interval of the metric's mean contains the objective's
  * limit. Whether such an objective was met or missed could be due to chance. An objective on the worst run or
- * on a fraction of the runs is decided by the runs that were made.
+ * on a fraction of the runs is decided by the runs that were made. `turns` is the number of failures that share the
+ * replications.
  */
-export function undecidedOf(verdicts: readonly Verdict[], summary: readonly SummaryRow[]): Undecided[] {
-  return verdicts.flatMap(({ objective, policy, of }) => {
-    const row = summary.find(
-      (one) => one.policy === policy && one.metric === objective.metric && one.of === of,
-    );
+export function undecidedOf(
+  verdicts: readonly Verdict[],
+  summary: readonly FailureSummaryRow[],
+  turns = 1,
+): Undecided[] {
+  return verdicts.flatMap((verdict) => {
+    const { objective, of, failure } = verdict;
+    const row = rowOf(verdict, summary);
     const bound = objective.atLeast ?? objective.atMost;
     if (row === undefined || bound === undefined || objective.runsFraction !== undefined) return [];
     const { mean, ci95Low: low, ci95High: high, n } = row;
@@ -39,7 +46,17 @@ export function undecidedOf(verdicts: readonly Verdict[], summary: readonly Summ
     const halfWidth = (high - low) / 2;
     const factor =
       distance === 0 ? Number.POSITIVE_INFINITY : (halfWidth / distance) * (halfWidth / distance);
-    const replications = Math.min(REPLICATIONS_MAX, Math.max(n + 1, Math.ceil(n * factor)));
-    return [{ metric: objective.metric, of, bound, low, high, replications }];
+    const replications = Math.min(REPLICATIONS_MAX, turns * Math.max(n + 1, Math.ceil(n * factor)));
+    return [{ metric: objective.metric, of, bound, low, high, replications, ...(failure && { failure }) }];
   });
+}
+
+export function rowOf(
+  { objective, policy, of, failure }: Verdict,
+  summary: readonly FailureSummaryRow[],
+): SummaryRow | undefined {
+  return summary.find(
+    (row) =>
+      row.policy === policy && row.metric === objective.metric && row.of === of && row.failure === failure,
+  );
 }

@@ -20,10 +20,9 @@ import { inputsOfScenario } from "../input/provenance.js";
 import { writeResult } from "../results/csv.js";
 import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
-import type { SummaryRow } from "../statistics/summary.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
-import type { Undecided } from "./certainty.js";
+import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
@@ -50,7 +49,7 @@ export interface CountResults {
   readonly replications: number;
   readonly verdicts: readonly Verdict[];
   /** The rows of the metrics that have an objective. */
-  readonly summary: readonly SummaryRow[];
+  readonly summary: readonly FailureSummaryRow[];
 }
 
 export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict> {
@@ -144,10 +143,15 @@ async function evaluateCount(
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
   const { compiled, objectives } = await compileAndValidate(opened, nodes);
-  const { result, verdicts, undecided } = await runUntilDecided(compiled, objectives, opened.options.until, {
-    ...batchOptions(execution, `${count} nodes`),
-    repeatCommand: (run) => repeatCommand(opened, run, nodes),
-  });
+  const { result, verdicts, undecided, summary } = await runUntilDecided(
+    compiled,
+    objectives,
+    opened.options.until,
+    {
+      ...batchOptions(execution, `${count} nodes`),
+      repeatCommand: (run) => repeatCommand(opened, run, nodes),
+    },
+  );
   if (execution.signal?.aborted === true) throw new PlanStopped(folder);
   execution.onFailedRuns?.(result.failed);
   const { replications } = result.header;
@@ -160,7 +164,6 @@ async function evaluateCount(
   );
   for (const line of writeErrors) execution.onWriteError?.(line);
   if (result.failed.length > 0) throw new PlanStopped(folder);
-  const summary = result.summary.filter(({ metric }) => objectives.some((one) => one.metric === metric));
   results.set(count, { replications, verdicts, summary });
   const missed = verdicts.filter(({ met }) => !met);
   const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];

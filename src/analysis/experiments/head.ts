@@ -31,8 +31,10 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
   ];
   // A changed file or option also changes the fields that are derived from it. Those fields are therefore
   // listed only if no file or option changed.
-  // The caveats do not affect the runs, and older versions did not store them.
-  const fields = differingKeys(other, head).filter((key) => key !== "seatrial" && key !== "caveats");
+  // The caveats and the names of the failures follow from the inputs, and older versions did not store them.
+  const fields = differingKeys(other, head).filter(
+    (key) => !["seatrial", "caveats", "separateFailures"].includes(key),
+  );
   const derived = fields.length > 1 ? fields.filter((key) => key !== "inputs") : fields;
   return [
     ...(other.seatrial === head.seatrial

@@ -30,6 +30,8 @@ export interface StudyPlan {
    */
   readonly mser5?: string;
   readonly objectives?: readonly Objective[];
+  /** For each variant, the failures that take turns. It is set only if some variant has several. */
+  readonly separateFailures?: readonly (readonly string[])[];
 }
 
 /**
@@ -67,15 +69,17 @@ export type PrimaryValue = (policyIndex: number, replication: number) => Observa
 export function replicationsWanted(
   { replications, until, policies }: StudyPlan,
   primaryValue: PrimaryValue,
+  separateFailures: readonly string[] = [],
 ): number {
   if (until === undefined) return replications;
-  let count = Math.min(STUDY_FILE_DEFAULTS.replicationsMin, replications);
+  const turns = Math.max(1, separateFailures.length);
+  let count = Math.min(turns * STUDY_FILE_DEFAULTS.replicationsMin, replications);
   while (count < replications) {
     const byPolicy = policies.map((_, policyIndex) =>
       Array.from({ length: count }, (__, replication) => primaryValue(policyIndex, replication)),
     );
     if (byPolicy.some((values) => values.includes(undefined))) return count;
-    const ratio = Math.max(...byPolicy.map((values) => widthRatio(values, until)));
+    const ratio = Math.max(...byPolicy.map((values) => widestRatio(values, turns, until)));
     if (ratio <= 1) return count;
     // The width of a confidence interval is inversely proportional to the square root of the number of
     // replications. The number at most doubles in one step, because an early estimate of the variance is
@@ -84,6 +88,21 @@ export function replicationsWanted(
     count = Math.min(replications, Math.max(count + 1, next));
   }
   return count;
+}
+
+/** Each failure that affects the metric needs its own narrow interval. `values` is indexed by replication. */
+function widestRatio(
+  values: readonly (Observation | null | undefined)[],
+  turns: number,
+  until: StoppingRule,
+): number {
+  const byFailure = Array.from({ length: turns }, (_, turn) =>
+    values.filter((__, index) => index % turns === turn),
+  );
+  const ratios = byFailure
+    .filter((own) => own.some((value) => value != null))
+    .map((own) => widthRatio(own, until));
+  return ratios.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...ratios);
 }
 
 /**

@@ -1,8 +1,9 @@
 /** Converts a published trace of any size to a table of tasks and a scenario that replays it, in constant memory. */
 import { existsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { counted } from "../../base/text-table.js";
 import { formatDuration, SECOND } from "../../base/units/time.js";
+import { listText } from "../../base/words.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import {
@@ -97,7 +98,7 @@ export async function importTrace(
     table.close();
   }
   const [scenario = ""] = writeFiles(out, [
-    { path: "scenario.yaml", text: scenarioText(format, options, table) },
+    { path: "scenario.yaml", text: scenarioText(format, files, options, table) },
   ]);
   return { tasksFile: join(out, TASKS_FILE), scenarioFile: scenario, tasks: table.count, pods: table.pods };
 }
@@ -139,12 +140,19 @@ async function readTable(
 /** The default number of machines puts the mean demand at this fraction of their capacity. */
 const TARGET_UTILISATION = 0.7;
 
-function scenarioText(format: TraceFormat, options: TraceImportOptions, table: TaskTable): string {
+function scenarioText(
+  format: TraceFormat,
+  files: readonly string[],
+  options: TraceImportOptions,
+  table: TaskTable,
+): string {
   const { cpu, memory, nodes, out } = options;
   const count = nodes ?? Math.max(1, Math.ceil(table.meanMachines() / TARGET_UTILISATION));
   const horizon = table.horizonSeconds * SECOND;
-  return `# Question: how do scheduling policies compare on ${format.description}?
+  const names = listText(files.map((file) => basename(file).replace(/\s/g, " ")));
+  return `# Question: how do scheduling policies compare on the tasks of ${names}?
 #
+# The format is that of ${format.description}.
 # Only the tasks come from the trace. The number and size of the nodes are set in the node pool below.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario

@@ -17,6 +17,7 @@ import { addProblem } from "../../scenario/shape.js";
 import { parseStudy, relocateToStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
 import { UniqueProblems } from "../../scenario/unique-problems.js";
 import type { StoppingRule, StudyPlan } from "../experiments/study-plan.js";
+import { separateFailuresOf } from "../outages/failure-runs.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";
 import { recorded, userFiles } from "./files.js";
 import { compileOpened, type OpenedScenario } from "./open-scenario.js";
@@ -40,7 +41,13 @@ export interface OpenedStudy {
 export async function openStudyFile(written: string, options: ScenarioOptions): Promise<OpenedStudy> {
   const files = recorded(userFiles());
   const { from } = files;
-  const { problems, study, policies, first } = await checkStudy(scenarioFile(written, from), options, from);
+  const {
+    problems,
+    study,
+    policies,
+    first,
+    separateFailures = [],
+  } = await checkStudy(scenarioFile(written, from), options, from);
   stopOnErrors(problems);
   if (study === undefined || first === undefined) {
     throw new BadInput([`${written}: expected a valid study`]);
@@ -49,7 +56,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   let last = { variant: 0, model: first };
   return {
     study,
-    plan: planOf(study, first, options, questionOf(from.readFile(study.file) ?? "")),
+    plan: planOf(study, first, separateFailures, options, questionOf(from.readFile(study.file) ?? "")),
     compiledVariant: (variant) => {
       if (last.variant === variant) return last.model;
       const found = new Problems();
@@ -76,22 +83,24 @@ export async function checkStudy(
   file: string,
   options: ScenarioOptions,
   from: FileSource,
-): Promise<ReadStudy & { readonly first?: ScenarioModel }> {
+): Promise<ReadStudy & Pick<StudyPlan, "separateFailures"> & { readonly first?: ScenarioModel }> {
   const read = await readStudy(file, from);
   const { study, policies, problems } = read;
   if (study === undefined) return read;
   const own = optionsOf(study, options);
   const once = new UniqueProblems(problems);
   let first: ScenarioModel | undefined;
+  const separateFailures: string[][] = [];
   for (const variant of study.variants.keys()) {
     const found = new Problems();
     const compiled = compileVariant(study, variant, policies, own, from, found);
     if (variant === 0) first = compiled;
+    separateFailures.push(compiled === undefined ? [] : separateFailuresOf(compiled.model));
     for (const problem of found.list()) once.add(problem);
   }
   if (first === undefined) return read;
   await checkPolicyFiles(first, problems);
-  return { ...read, first };
+  return { ...read, first, separateFailures };
 }
 
 /** Opens one variant as a scenario of its own. */
@@ -202,6 +211,7 @@ function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOp
 function planOf(
   { written, axes }: StudyFile,
   { model, policies }: ScenarioModel,
+  separateFailures: readonly (readonly string[])[],
   options: ScenarioOptions,
   question: string,
 ): StudyPlan {
@@ -217,6 +227,7 @@ function planOf(
   const configured = until === undefined ? replications : until.replications;
   const fallback =
     until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
+  const turns = separateFailures.reduce((most, { length }) => Math.max(most, length), 1);
   const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
   return {
     name: written.metadata.name,
@@ -228,10 +239,12 @@ function planOf(
     policies: policies.map(({ name }) => name),
     primary: nameOf(primary),
     also: also.map(nameOf),
-    replications: options.replications ?? configured ?? fallback,
+    // Every failure needs a run.
+    replications: Math.max(turns, options.replications ?? configured ?? fallback),
     ...(until === undefined ? {} : { until: parseStoppingRule(until.halfWidth) }),
     ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
     ...(objectives.length === 0 ? {} : { objectives: compileObjectives(objectives) }),
+    ...(turns > 1 && { separateFailures }),
   };
 }
 

@@ -23,9 +23,10 @@ export function objectiveTables(verdicts: readonly VariantVerdict[]): Table[] {
     "runsFraction",
     "runs",
     "missedRuns",
+    "failure",
   ];
   const rows = verdicts.map(
-    ({ variant = "", policy, objective, of, unit, mean, met, judged, runs, missedRuns }) => [
+    ({ variant = "", policy, objective, of, unit, mean, met, judged, runs, missedRuns, failure }) => [
       variant,
       policy,
       objective.metric,
@@ -38,6 +39,7 @@ export function objectiveTables(verdicts: readonly VariantVerdict[]): Table[] {
       objective.runsFraction ?? null,
       runs,
       missedRuns,
+      failure ?? null,
     ],
   );
   return [{ file: OBJECTIVES_FILE, header, rows }];

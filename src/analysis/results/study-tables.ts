@@ -98,6 +98,7 @@ export function readStudyResults(folder: string, head: StudyHead): EndedRun<Stud
 
 function summaryTables({ axes, labels }: StudyNames, summary: StudySummary): Table[] {
   const labelsFor = (variant: number): readonly string[] => labels[variant] ?? [];
+  const hasTurns = summary.rows.some(({ worstFailure }) => worstFailure !== undefined);
   const comparisonTable = (file: string, rows: readonly VariantComparison[]): Table => ({
     file,
     header: [...axes, ...comparisonColumns("policy"), "baselineVariant"],
@@ -106,8 +107,13 @@ function summaryTables({ axes, labels }: StudyNames, summary: StudySummary): Tab
   return [
     {
       file: "summary.csv",
-      header: [...axes, "policy", ...SUMMARY_COLUMNS],
-      rows: summary.rows.map((row) => [...labelsFor(row.variant), row.policy, ...summaryCells(row)]),
+      header: [...axes, "policy", ...SUMMARY_COLUMNS, ...(hasTurns ? ["worstFailure"] : [])],
+      rows: summary.rows.map((row) => [
+        ...labelsFor(row.variant),
+        row.policy,
+        ...summaryCells(row),
+        ...(hasTurns ? [row.worstFailure ?? null] : []),
+      ]),
     },
     comparisonTable("primary.csv", summary.primary),
     comparisonTable("comparison.csv", summary.comparison),

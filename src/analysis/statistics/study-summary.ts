@@ -1,10 +1,14 @@
 /**
  * Summarises a study by variant and policy. Each combination is compared with the same variant under the
- * first policy, and with the first variant under the same policy.
+ * first policy, and with the first variant under the same policy. If the failures take turns, each metric is
+ * taken from the runs of the failure under which its mean is worst.
  */
+import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import type { MetricName, StudyPlan } from "../experiments/study-plan.js";
 import { valueIndicesOf } from "../experiments/study-plan.js";
+import { rowsByFailure } from "../outages/failure-runs.js";
+import { worstCandidate } from "./ranking.js";
 import { differenceProbability } from "./sign-flips.js";
 import { CONFIDENCE } from "./statistics.js";
 import {
@@ -21,6 +25,8 @@ import {
 
 export interface VariantRow extends SummaryRow {
   readonly variant: number;
+  /** If the failures take turns: the one whose runs the row describes. */
+  readonly worstFailure?: string;
 }
 
 export interface VariantComparison extends ComparisonRow {
@@ -83,18 +89,24 @@ export class StudySummariser {
 
   /** Adds all runs of one variant. Variants must be added in order. */
   add(variant: number, runs: readonly VariantRun[]): void {
-    const columns = collect(runs satisfies readonly MeasuredRun[]);
+    const failures = this.#plan.separateFailures?.[variant] ?? [];
+    const columns = collect(runs satisfies readonly MeasuredRun[]).map((one) =>
+      underWorstFailure(one, failures),
+    );
     if (variant === 0) this.#first = columns;
-    const { policies, primary, also, objectives = [] } = this.#plan;
+    const { policies, primary, also } = this.#plan;
     for (const policy of policies) {
       for (const column of columns) {
         const values = column.byPolicy.get(policy);
         if (values === undefined) continue;
         const row = summaryRow(policy, column, values);
-        const needsRuns =
-          [primary, ...also].some((name) => isOf(name, column)) ||
-          objectives.some(({ metric }) => metric === column.metric);
-        this.#rows.push({ variant, ...(needsRuns ? row : withoutRuns(row)) });
+        const needsRuns = [primary, ...also].some((name) => isOf(name, column));
+        const worstFailure = column.worstFailures?.get(policy);
+        this.#rows.push({
+          variant,
+          ...(needsRuns ? row : withoutRuns(row)),
+          ...(worstFailure && { worstFailure }),
+        });
       }
     }
     const [baseline = "", ...others] = policies;
@@ -146,6 +158,34 @@ export class StudySummariser {
       });
     }
   }
+}
+
+/**
+ * Keeps each policy's values under its worst failure. They are numbered by round, because the runs of one round share
+ * their random numbers, and can therefore be paired even if their failures differ.
+ */
+function underWorstFailure(
+  column: Column,
+  failures: readonly string[],
+): Column & { readonly worstFailures?: ReadonlyMap<string, string> } {
+  const metric = failures.length > 1 ? METRICS.Scenario.find(column.metric) : undefined;
+  if (metric === undefined) return column;
+  const byPolicy = new Map(column.byPolicy);
+  const worstFailures = new Map<string, string>();
+  for (const [policy, values] of column.byPolicy) {
+    const rows = rowsByFailure(summaryRow(policy, column, values), failures);
+    const worst = worstCandidate(
+      metric,
+      Array.from(rows, ([name, { runs = [] }]) => ({ name, runs })),
+    );
+    if (worst === undefined) continue;
+    worstFailures.set(policy, worst.name);
+    const rounds = worst.runs.map(
+      ({ replication, ...value }) => [Math.floor(replication / failures.length), value] as const,
+    );
+    byPolicy.set(policy, new Map(rounds));
+  }
+  return { ...column, byPolicy, worstFailures };
 }
 
 /** The policy's value minus the baseline's, for each replication that both have. */

@@ -4,18 +4,15 @@ import { withoutRuns } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
-import { listText } from "../../base/words.js";
-import { recommendationOf } from "../../report/data/layouts-recommendation.js";
-import { type LayoutsView, layoutsTable } from "../../report/layouts.js";
+import { layoutsTable } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { Answer } from "../../report/summary/types.js";
-import { etcdReportLines } from "../../report/terminal/etcd-report.js";
+import { etcdTables } from "../../report/terminal/etcd-report.js";
+import { layoutTables } from "../../report/terminal/layouts.js";
 import { reportLines } from "../../report/terminal/report.js";
-import { studyLines } from "../../report/terminal/study.js";
-import { joinedSections, type Line } from "../../report/terminal/styles.js";
-import { verdictLines } from "../../report/terminal/summary.js";
-import { variantVerdictLines } from "../../report/terminal/variant-verdicts.js";
-import { headedBlocks, wrapped } from "../../report/terminal/wrap.js";
+import { studyTables } from "../../report/terminal/study.js";
+import type { Line } from "../../report/terminal/styles.js";
+import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 
 export function resultLines(
@@ -24,8 +21,9 @@ export function resultLines(
   width: number,
 ): Line[] {
   const { head, details, verdicts, runs, folder, files } = execution;
-  const afterVerdict = ({ verdict }: Answer, lines: readonly Line[]): Line[] =>
-    joinedSections([verdictLines(verdict, width), variantVerdictLines(verdicts, width), lines]);
+  const report = files.includes(REPORT_FILE) ? `${folder}/${REPORT_FILE}` : undefined;
+  const afterVerdict = ({ verdict }: Answer, tables: VariantTables): Line[] =>
+    variantOutputLines({ ...tables, verdict, verdicts, report }, width, showDetails);
   switch (details?.kind) {
     case undefined:
       return [
@@ -35,27 +33,12 @@ export function resultLines(
     case "Scenario":
       return reportLines({ ...details, verdicts, details: showDetails, folder, files, width });
     case "Study":
-      return afterVerdict(details.answer, studyLines(details, folder, files, width));
+      return afterVerdict(details.answer, studyTables(details, folder, files, width, showDetails));
     case "EtcdStudy":
-      return afterVerdict(details.answer, etcdReportLines({ result: details.result, folder, files, width }));
+      return afterVerdict(details.answer, etcdTables(details, folder, files, width, showDetails));
     case "Layouts":
-      return afterVerdict(details.answer, [
-        ...recommendationLines(details.view, width),
-        ...wrapped(
-          "Mean time to recover without manual action, for each layout and failure. Lost data is listed too.",
-          width,
-        ),
-        ...headedBlocks(layoutsTable(details.view), width),
-        ...(files.includes(REPORT_FILE) ? ["", `Report with the causes: ${folder}/${REPORT_FILE}`] : []),
-      ]);
+      return afterVerdict(details.answer, layoutTables(details.view, width));
   }
-}
-
-/** The verdict names the layouts that survive the most failures. This chooses among them, if the results can. */
-function recommendationLines(view: LayoutsView, width: number): string[] {
-  const { chosen, merits } = recommendationOf(view);
-  const names = chosen.map(({ name }) => name).join(" or ");
-  return merits.length === 0 ? [] : [...wrapped(`Recommended for ${listText(merits)}: ${names}.`, width), ""];
 }
 
 export function jsonDocument({

@@ -7,6 +7,7 @@ import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import type { Table } from "../../analysis/results/columns.js";
 import { type ExtraFile, writeTables } from "../../analysis/results/csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "../../analysis/results/objective-table.js";
+import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../analysis/results/recovery-csv.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
@@ -50,6 +51,13 @@ function tablesOf({ layouts }: LayoutsView): Table[] {
           ci95Low,
           ci95High,
         ]),
+      ),
+    },
+    {
+      file: RECOVERY_FILE,
+      header: ["layout", ...RECOVERY_COLUMNS],
+      rows: variants.flatMap(({ layout, result: { recovery = [] } }) =>
+        recovery.flatMap(recoveryCsvRows).map((row) => [layout, ...row]),
       ),
     },
     {

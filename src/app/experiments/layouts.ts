@@ -10,6 +10,7 @@ import { BadInput } from "../../analysis/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario, openScenario } from "../../analysis/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
 import { inputsOfScenario, policyFiles } from "../../analysis/input/provenance.js";
+import { recoveryTable } from "../../analysis/outages/recovery-table.js";
 import { type ExperimentHeader, policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
 import { evaluateObjectives, isUntested } from "../../analysis/runner/objectives.js";
 import type { RunPlan } from "../../analysis/runner/runner.js";
@@ -210,6 +211,7 @@ function evaluateLayout(
   const latencies = results.flatMap(({ outputs }) =>
     outputs.flatMap((output) => ("latencies" in output ? output.latencies : [])),
   );
+  const hasStandby = sketch?.sites.some(({ centres }) => centres.some(({ isStandby }) => isStandby)) === true;
   const verdicts: VariantVerdict[] = [];
   const byFailure = results.flatMap(({ variant, failure, outputs }) => {
     if (failure === undefined) return [];
@@ -218,9 +220,25 @@ function evaluateLayout(
     // A recovery objective does not apply to a failure that did not affect the workload.
     const applicable = objectives.filter((objective) => !isUntested(objective, summary));
     const evaluated = evaluateObjectives(applicable, header.policies, summary);
-    verdicts.push(...evaluated.map((verdict) => ({ variant: variantName(setup, variant), ...verdict })));
-    const result = { ...header, question: "", runs, summary, comparison: [], objectives: evaluated };
-    return [{ failure: failure.name, result }];
+    verdicts.push(
+      ...evaluated.map((verdict) => ({
+        variant: variantName(setup, variant),
+        ...verdict,
+        failure: failure.name,
+      })),
+    );
+    const sources = { runs, verdicts: evaluated, horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
+    const recovery = header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []);
+    const result = {
+      ...header,
+      question: "",
+      runs,
+      summary,
+      comparison: [],
+      objectives: evaluated,
+      recovery,
+    };
+    return [{ failure: failure.name, result, hasStandby }];
   });
   return { view: { name: header.name, latencies, question, sketch, cells: byFailure }, verdicts };
 }

@@ -3,7 +3,7 @@
  * each policy.
  */
 
-import type { Experiment, ExperimentKind, VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
 import { checkRunCount } from "../../analysis/experiments/size-limits.js";
 import { labelsOf, replicationsWanted, type StudyPlan } from "../../analysis/experiments/study-plan.js";
 import { findWarmUps } from "../../analysis/experiments/study-warm-up.js";
@@ -19,17 +19,13 @@ import {
   writeStudyResults,
 } from "../../analysis/results/study-tables.js";
 import { policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
-import { evaluateObjectives } from "../../analysis/runner/objectives.js";
+import { evaluateObjectives, type Verdict } from "../../analysis/runner/objectives.js";
 import type { ExpectRuns } from "../../analysis/runner/pool.js";
 import type { RunPlan } from "../../analysis/runner/runner.js";
 import { type EndedRun, planRuns } from "../../analysis/runner/runs.js";
 import type { Observation } from "../../analysis/statistics/statistics.js";
-import {
-  isOf,
-  StudySummariser,
-  type StudySummary,
-  type VariantRun,
-} from "../../analysis/statistics/study-summary.js";
+import { isOf, StudySummariser, type VariantRun } from "../../analysis/statistics/study-summary.js";
+import { summarise } from "../../analysis/statistics/summary.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
@@ -52,9 +48,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(_, outcomes, experimentHead) {
     const head = experimentHead as StudyHead;
     const ended = outcomes.filter((run) => run.status !== "skipped");
-    const { summary, runs, warnings } = summariseStudy(head, ended);
-    // A shard has only some of the replications, so objectives are evaluated after the merge.
-    const verdicts = head.shard === undefined ? studyVerdicts(head, summary) : [];
+    const { summary, runs, verdicts, warnings } = summariseStudy(head, ended);
     const answer = withUnmodelled(
       studyAnswer(head, studyRankings(head, summary), verdicts),
       head.caveats?.unmodelled,
@@ -191,8 +185,10 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     simulation: (variant) => ({ kind: "clusterSummary", ...scenarioOf(variant) }),
     warmUpUs,
     runs(variant, findRun) {
-      const count = replicationsWanted(plan, (policyIndex, replication) =>
-        primaryValue(findRun({ variant, policyIndex, replication })),
+      const count = replicationsWanted(
+        plan,
+        (policyIndex, replication) => primaryValue(findRun({ variant, policyIndex, replication })),
+        plan.separateFailures?.[variant],
       );
       return planRuns(plan.policies.length, count);
     },
@@ -226,12 +222,13 @@ function primaryOf({ primary }: StudyPlan, metrics: readonly MetricValue[]): Obs
 
 /** Reads the runs one variant at a time, so that memory does not grow with the number of variants. */
 function summariseStudy(
-  plan: StudyPlan,
+  plan: StudyHead,
   ended: readonly EndedRun<StudyRun>[],
-): Pick<StudyDetails, "summary" | "runs"> & { readonly warnings: readonly string[] } {
+): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & { readonly warnings: readonly string[] } {
   const summariser = new StudySummariser(plan);
   const warnings = new Set<string>();
   const runs: RunRow[] = [];
+  const evaluated = new Map<number, Verdict[]>();
   let ofVariant: VariantRun[] = [];
   for (const [index, run] of ended.entries()) {
     const { variant, policyIndex, replication } = run;
@@ -244,20 +241,27 @@ function summariseStudy(
     }
     if (ended[index + 1]?.variant === variant) continue;
     summariser.add(variant, ofVariant);
+    evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
     ofVariant = [];
   }
-  return { summary: summariser.finish(), runs, warnings: [...warnings] };
+  const verdicts = labelsOf(plan).flatMap((values, index) => {
+    const variant = values.map((value, axis) => `${plan.axes[axis]?.name}=${value}`).join(", ") || "base";
+    return (evaluated.get(index) ?? variantVerdicts(plan, index, [])).map((verdict) => ({
+      variant,
+      ...verdict,
+    }));
+  });
+  return { summary: summariser.finish(), runs, verdicts, warnings: [...warnings] };
 }
 
-function studyVerdicts(plan: StudyPlan, { rows }: StudySummary): VariantVerdict[] {
-  const { objectives, axes, policies } = plan;
-  if (objectives === undefined) return [];
-  const labels = labelsOf(plan);
-  const rowsByVariant = labels.map((): StudySummary["rows"][number][] => []);
-  for (const row of rows) rowsByVariant[row.variant]?.push(row);
-  return labels.flatMap((values, index) => {
-    const variant = values.map((value, axis) => `${axes[axis]?.name}=${value}`).join(", ") || "base";
-    const verdicts = evaluateObjectives(objectives, policies, rowsByVariant[index] ?? []);
-    return verdicts.map((verdict) => ({ variant, ...verdict }));
-  });
+function variantVerdicts(plan: StudyHead, variant: number, runs: readonly VariantRun[]): Verdict[] {
+  const { objectives, policies, shard, separateFailures } = plan;
+  // A shard has only some of the replications, so objectives are evaluated after the merge.
+  if (objectives === undefined || shard !== undefined) return [];
+  return evaluateObjectives(
+    objectives,
+    policies,
+    summarise(policies, runs).rows,
+    separateFailures?.[variant],
+  );
 }

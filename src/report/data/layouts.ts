@@ -2,27 +2,29 @@
 
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
 import { countText, listText } from "../../base/words.js";
 import type { LayoutsDetails } from "../experiment-details.js";
+import { type LayoutRanking, type RatedLayout, rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
-  failuresOf,
+  cellOf,
+  costColumns,
   LATENCY_HEADER,
   latencyText,
   layoutsTable,
-  outcomeText,
-  type RatedLayout,
-  waitsForRepair,
+  lossTexts,
+  outcomeOf,
+  type Shortfall,
+  shortfallOf,
+  timeText,
 } from "../layouts.js";
-import type { LayoutSketch, LayoutsView, LayoutView } from "../layouts-view.js";
+import type { LayoutCell, LayoutSketch, LayoutView } from "../layouts-view.js";
 import type { ReportInput } from "../report-input.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { HeatCell, HeatMapData } from "./chart-types.js";
-import { recommendationOf } from "./layouts-recommendation.js";
-import type { LargeNumber, ReportBase } from "./report.js";
+import type { Health, LargeNumber, ReportBase } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { verdictOf } from "./verdict.js";
 
@@ -48,83 +50,67 @@ export interface FailureDetails {
 }
 
 export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
-  const { chosen, ranked, sentences } = recommendationOf(view);
-  const [headline, ...detail] = sentences;
-  const layouts = [...ranked, ...view.layouts.filter(({ name }) => !ranked.some((one) => one.name === name))];
+  const ranking = rankLayouts(view);
   const { header, rows } = layoutsTable(view);
   return {
     kind: "layouts",
     name: "layouts",
-    verdict: {
-      ...verdictOf({ ...answer, question: "Which layout survives which failure?" }, numbersOf(chosen)),
-      ...(headline !== undefined && { headline, detail: detail.join(" ") }),
-    },
-    text: [
-      ...(headline === undefined ? [] : [answer.verdict.text]),
-      ...rows.map(
-        ([name, ...cells]) =>
-          `${name}: ${cells.map((text, index) => `${header[index + 1]} ${text}`).join(", ")}.`,
-      ),
-    ],
-
-    matrix: matrixOf({ ...view, layouts }, failuresOf(view), (name) => {
-      const rated = ranked.find((one) => one.name === name);
-      if (rated === undefined) return "not finished";
-      return `${headline !== undefined && chosen.includes(rated) ? "recommended," : "survives"} ${rated.survived} of ${rated.cells.length}`;
-    }),
-    layouts: layouts.map((layout) => ({
+    verdict: verdictOf({ ...answer, question: "Which layout survives which failure?" }, numbersOf(ranking)),
+    text: rows.map(
+      ([name, ...cells]) =>
+        `${name}: ${cells.map((text, index) => `${header[index + 1]} ${text}`).join(", ")}.`,
+    ),
+    matrix: matrixOf(ranking, view.replications),
+    layouts: ranking.layouts.map((layout) => ({
       question: layout.question,
       sketch: layout.sketch,
-      failures: failuresOf(view).map((failure) => {
-        const result = resultOf(layout, failure);
-        return result === undefined ? null : failureDetails(result);
+      failures: [...ranking.shared, ...ranking.unshared].map((failure) => {
+        const cell = cellOf(layout, failure);
+        return cell === undefined ? null : failureDetails(cell.result);
       }),
     })),
   };
 }
 
-function matrixOf(
-  view: LayoutsView,
-  failures: readonly string[],
-  noteOf: (name: string) => string,
-): HeatMapData {
-  const applications = applicationLatencies(view);
+function matrixOf({ layouts, chosen, shared, unshared }: LayoutRanking, replications: number): HeatMapData {
+  const figures = [...applicationLatencies(layouts), ...costColumns(layouts)];
   const replicated = [
-    ...new Set(view.layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
+    ...new Set(layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
   ];
-  const time =
-    view.replications === 1
-      ? "The time in one run"
-      : `The mean time over ${countText(view.replications, "run")}`;
+  const noteOf = (layout: RatedLayout): string =>
+    !layout.isFinished || shared.length === 0
+      ? "not ranked"
+      : `${chosen.includes(layout) ? "recommended," : "survives"} ${layout.survived} of ${shared.length}`;
   return {
     title: "Recovery from each failure",
-    note: `${time} until the success rate recovers without manual action. Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member.`,
+    note: `The recovery time (RTO) in ${replications === 1 ? "one run" : `the worst of ${replications} runs`}. Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member.`,
     rowTitle: "layout",
     states: {
-      ok: "recovers without data loss",
-      degraded: "recovers, but loses data",
-      down: "does not recover",
-      unknown: "no run finished",
+      ok: "recovers by itself without data loss",
+      degraded: "loses data, or needs manual action",
+      down: "does not recover while the failure lasts",
+      unknown: "not tested",
     },
     columns: [
-      ...failures,
+      ...shared,
+      ...unshared.map((failure) => `${failure} (not ranked)`),
       LATENCY_HEADER,
-      ...applications.map(({ header }) => header),
+      ...figures.map(({ header }) => header),
       ...replicated.map((of) => `${parseSubject(of).name} replication`),
     ],
-    rows: view.layouts.map((layout, index) => ({
+    rows: layouts.map((layout, index) => ({
       name: layout.name,
-      note: noteOf(layout.name),
+      note: noteOf(layout),
       detail: layout.question,
       cells: [
-        ...failures.map((failure) => cellOf(resultOf(layout, failure))),
+        ...[...shared, ...unshared].map((failure) => heatCell(cellOf(layout, failure))),
         {
           text: latencyText(layout.latencies),
           details: layout.latencies.map(
             ({ centre, medianUs }) => `From ${centre}: ${durationText(medianUs)}`,
           ),
         },
-        ...applications.map(({ texts }) => ({ text: texts[index] ?? "" })),
+        ...figures.map(({ texts }) => ({ text: texts[index] ?? "" })),
         ...replicated.map((of) => replicationCell(layout, of)),
       ],
     })),
@@ -136,34 +122,27 @@ function replicationCell({ sketch }: LayoutView, application: string): HeatCell 
   return own === undefined ? null : { text: countText(own.pods, "pod"), note: own.mode };
 }
 
-function resultOf({ cells }: LayoutView, failure: string): ReportInput | undefined {
-  return cells.find((cell) => cell.failure === failure)?.result;
-}
+const HEALTH: Readonly<Record<Shortfall, Health>> = {
+  notRun: "unknown",
+  noTraffic: "unknown",
+  wasDown: "down",
+  none: "down",
+  repair: "down",
+  manual: "degraded",
+  noQuorum: "degraded",
+  dataLoss: "degraded",
+};
 
-function cellOf(result: ReportInput | undefined): HeatCell {
-  if (result === undefined) return { text: NO_VALUE, note: "not tried" };
-  const { time, recoveryUs, unrecoveredRuns, lost } = outcomeText(result);
-  const runs = result.runs.length;
-  if (runs === 0) return { text: time, health: "unknown" };
-  if (recoveryUs === null) {
-    const partly = unrecoveredRuns < runs ? [`in ${unrecoveredRuns} of ${runs} runs`] : [];
-    return { text: time, value: null, note: [...partly, ...lost].join("; "), health: "down" };
-  }
-  const worstSeconds = Math.max(
-    0,
-    ...result.summary
-      .filter(({ metric }) => metric === "rto")
-      .flatMap((row) => (row.runs ?? []).map(({ value }) => value)),
-  );
-  const isLate = waitsForRepair(result);
-  const worst = durationText(worstSeconds * SECOND);
-  const spread = runs > 1 && worst !== time ? [`worst run ${worst}`] : [];
+function heatCell(cell: LayoutCell | undefined): HeatCell {
+  if (cell === undefined) return { text: NO_VALUE, note: "not tried" };
+  const outcome = outcomeOf(cell);
+  const shortfall = shortfallOf(outcome);
+  const health = shortfall === null ? "ok" : HEALTH[shortfall];
   return {
-    text: time,
-    value: recoveryUs / SECOND,
-    note: lost.length > 0 ? lost.join("; ") : isLate ? "only after the repair" : spread[0],
-    details: lost.length > 0 || isLate ? spread : [],
-    health: lost.length > 0 ? "degraded" : "ok",
+    text: timeText(outcome),
+    value: health === "down" ? null : (outcome?.rto?.value ?? null),
+    note: lossTexts(outcome).join("; ") || undefined,
+    health,
   };
 }
 
@@ -173,24 +152,29 @@ function failureDetails(result: ReportInput): FailureDetails {
 }
 
 /** Describes the first recommended layout. Any others are about as good. */
-function numbersOf([layout, ...others]: readonly RatedLayout[]): LargeNumber[] {
+function numbersOf({ chosen: [layout, ...others], shared }: LayoutRanking): LargeNumber[] {
   if (layout === undefined) return [];
-  const { name, survived, fatal, cells, latencies } = layout;
-  const outcomes = cells.map(({ failure, result }) => ({ failure, ...outcomeText(result) }));
+  const { name, survived, cells, latencies, outcomes } = layout;
   const [slowest] = outcomes
-    .filter(({ survives }) => survives)
-    .sort((a, b) => (b.recoveryUs ?? 0) - (a.recoveryUs ?? 0));
-  const lossy = outcomes.filter(({ lost }) => lost.length > 0).map(({ failure }) => failure);
-  const [application] = applicationLatencies({ layouts: [layout], replications: 0 });
+    .filter((outcome) => shortfallOf(outcome) === null)
+    .sort((a, b) => (b.rto?.value ?? 0) - (a.rto?.value ?? 0));
+  const lossy = cells.filter((cell) => lossTexts(outcomeOf(cell)).length > 0).map(({ failure }) => failure);
+  const [application] = applicationLatencies([layout]);
   return [
     {
-      label: "Failures survived",
-      value: `${survived} of ${cells.length}`,
+      label: cells.length > shared.length ? "Shared failures survived" : "Failures survived",
+      value: `${survived} of ${shared.length}`,
       notes: [others.length === 0 ? name : `${name} and ${others.length} more`],
-      health: fatal.length === 0 ? "ok" : "degraded",
+      health: cells.every((cell) => shortfallOf(outcomeOf(cell)) === null) ? "ok" : "degraded",
     },
     ...(slowest
-      ? [{ label: "Slowest recovery", value: slowest.time, notes: [slowest.failure, "mean of the runs"] }]
+      ? [
+          {
+            label: "Slowest of these recoveries",
+            value: timeText(slowest),
+            notes: [slowest.failure, "worst run"],
+          },
+        ]
       : []),
     {
       label: "Failures that lose data",

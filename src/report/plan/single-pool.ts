@@ -1,5 +1,5 @@
 /** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
-import type { Undecided } from "../../analysis/capacity/certainty.js";
+import { rowOf, type Undecided } from "../../analysis/capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
 import type { Verdict } from "../../analysis/runner/objectives.js";
 import type { SummaryRow } from "../../analysis/statistics/summary.js";
@@ -61,7 +61,7 @@ export function objectivesAt({ results }: SinglePoolPlan, evaluation: CountEvalu
   return [...byObjective(verdicts).values()].flatMap((group) => {
     const verdict = group.find((one) => one === worstVerdict(group));
     if (verdict === undefined) return [];
-    const row = summary.find(({ metric, of }) => metric === verdict.objective.metric && of === verdict.of);
+    const row = rowOf(verdict, summary);
     const open = group.filter((one) => undecidedFor(evaluation, one) !== undefined);
     return { verdict, row, isUndecided: verdict.met ? open.length > 0 : open.includes(verdict) };
   });
@@ -87,11 +87,14 @@ export function doubtsAt(
 
 function undecidedFor(
   { undecided = [] }: CountEvaluation,
-  { objective, of }: Verdict,
+  { objective, of, failure }: Verdict,
 ): Undecided | undefined {
   const bound = objective.atLeast ?? objective.atMost;
   if (objective.runsFraction !== undefined) return undefined;
-  return undecided.find((one) => one.metric === objective.metric && one.of === of && one.bound === bound);
+  return undecided.find(
+    (one) =>
+      one.metric === objective.metric && one.of === of && one.bound === bound && one.failure === failure,
+  );
 }
 
 function headlineOf(plan: SinglePoolPlan): string {
@@ -142,6 +145,9 @@ function countNotes(plan: SinglePoolPlan): Note[] {
   const hasDoubt = grid.flat().some(({ isUndecided }) => isUndecided);
   return [
     { text: "", table },
+    ...(grid.flat().some(({ verdict }) => verdict.failure)
+      ? [{ text: "Each value is that of the worst failure." }]
+      : []),
     ...(hasDoubt
       ? [{ text: "? inconclusive: the 95 % confidence interval of the mean contains the target" }]
       : []),
@@ -168,7 +174,11 @@ function missedText(verdict: Verdict): string {
   const inRuns = runs === 1 ? "" : ` in ${missedRuns} of ${runs} runs`;
   const measured = value === null ? "not reached" : verdictValueText(verdict);
   const mean = runs > 1 && value !== null && objective.runsFraction === undefined ? " on average" : "";
-  return `the objective for ${subject} (${boundText(objective, unit)}) is missed${inRuns}: ${measured}${mean}`;
+  return `the objective for ${subject} (${boundText(objective, unit)}) is missed${underText(verdict)}${inRuns}: ${measured}${mean}`;
+}
+
+function underText({ failure }: Verdict): string {
+  return failure === undefined ? "" : ` under ${failure}`;
 }
 
 function doubtNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
@@ -176,13 +186,14 @@ function doubtNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): string[]
   const doubts = doubtsAt(plan, evaluation).sort(
     (a, b) => b.undecided.replications - a.undecided.replications,
   );
-  return doubts.map(({ verdict: { unit }, undecided: { metric, of, bound, replications } }, index) => {
-    const { interval } = estimateOf(summary.find((row) => row.metric === metric && row.of === of));
+  return doubts.map(({ verdict, undecided: { metric, of, bound, replications } }, index) => {
+    const { unit } = verdict;
+    const { interval } = estimateOf(rowOf(verdict, summary));
     const range = interval?.map((end) => valueNearBoundText(end, bound, unit)).join(" to ");
     const advice =
       index > 0
         ? ""
         : ` About ${replications} replications would decide it: use --replications ${replications}, or --until 5% to add them as needed.`;
-    return `Inconclusive for ${counted(evaluation.count, "node")}: the 95 % confidence interval of ${lowerCased(objectiveSubject({ metric, of }))} (${range}) contains the target ${preciseValueText(bound, unit)}.${advice}`;
+    return `Inconclusive for ${counted(evaluation.count, "node")}: the 95 % confidence interval of ${lowerCased(objectiveSubject({ metric, of }))}${underText(verdict)} (${range}) contains the target ${preciseValueText(bound, unit)}.${advice}`;
   });
 }

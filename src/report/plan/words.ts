@@ -4,7 +4,7 @@ import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
 import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
-import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
+import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
 
 export type Terms = TopologyTerms | undefined;
 
@@ -43,8 +43,9 @@ export function moneyOf({ pools, currency }: MultiPoolReport): Money {
 
 /** Replaces "centre" and "site" with the scenario's own words. plan.json always keeps the standard ones. */
 export function inTerms(text: string, terms: Terms): string {
-  return text.replace(/(?<=^|^with | of | of a | in )(?:centre|site)\b(?![-/])/g, (kind) =>
-    termFor(kind, terms),
+  const place = /(?<=^|^with | of | of a | in )(centre|site)\b(?![-/])(?: ([\w-]+))?/g;
+  return text.replace(place, (_, kind: string, name: string | undefined) =>
+    name === undefined ? termFor(kind, terms) : placeText(termFor(kind, terms), name),
   );
 }
 

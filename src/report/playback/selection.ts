@@ -5,7 +5,7 @@ import {
   type RecordedFailure,
   type RecordedTarget,
 } from "../../base/playback/recording.js";
-import { termFor } from "../../base/topology-terms.js";
+import { placeText, termFor } from "../../base/topology-terms.js";
 import { nameText, subjectText } from "../../base/words.js";
 import type { Playback } from "./playback.js";
 import { type ClusterState, isDuring, oncePerPlayback, stateAt } from "./state.js";
@@ -51,11 +51,8 @@ export function selectionText(playback: Playback, { kind, name }: Selection): st
       return name === "" ? "users" : `entry point ${name}`;
     case "etcd":
       return playback.controlPlane === "own" ? "etcd" : "control plane";
-    default: {
-      const term = termFor(kind, playback.terms);
-      // A name such as `zone-a` already says what it is.
-      return name.startsWith(`${term}-`) ? name : `${term} ${name}`;
-    }
+    default:
+      return placeText(termFor(kind, playback.terms), name);
   }
 }
 

@@ -9,19 +9,14 @@ import { counted, type TextTable, tableBlocks } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { HOUR, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import type { EtcdDetails } from "../experiment-details.js";
 import { closeAmountText } from "../summary/spread.js";
 import { SummaryIndex } from "../summary-index.js";
 import { estimateText, NONE, neverText, rangeText } from "./estimates.js";
 import { type PlotPoint, plotLines } from "./plot.js";
-import { joinedSections, type Line } from "./styles.js";
+import { rankingLines } from "./summary-tables.js";
+import type { VariantTables } from "./variant-output.js";
 import { headedBlocks, headedLines, wrapped } from "./wrap.js";
-
-export interface EtcdReportParts {
-  readonly result: EtcdExperimentResult;
-  readonly folder: string;
-  readonly files: readonly string[];
-  readonly width: number;
-}
 
 /**
  * If a study with several variants has more clients than this, the client tables are omitted. The CSV files
@@ -31,24 +26,31 @@ const CLIENTS_MAX = 12;
 const BAR_WIDTH_MAX = 24;
 const BAR_WIDTH_MIN = 8;
 
-export function etcdReportLines({ result, folder, files, width }: EtcdReportParts): Line[] {
+export function etcdTables(
+  { result, answer }: EtcdDetails,
+  folder: string,
+  files: readonly string[],
+  width: number,
+  showAll: boolean,
+): VariantTables {
   const prose = (texts: readonly string[]): string[] => texts.flatMap((text) => wrapped(text, width, "  "));
-  const view = new View(result);
-  const sections =
-    result.runs.length === 0
+  const { study, runs, jobs, complete } = result;
+  const view = new View(result, showAll);
+  // The notes explain marks that the tables use, so the tables are formatted first.
+  const [main = [], ...tables] =
+    runs.length === 0
       ? []
-      : [
-          variantLines(view, width),
-          eventLines(view, width),
-          clientLines(view, width),
-          tradeOffLines(view, width),
-          prose([...noteLines(view), ...slowLines(view)]),
-        ];
+      : [variantLines, eventLines, clientLines, tradeOffLines].map((of) => of(view, width));
   const written = files.length === 0 ? [] : [`Written to ${folder}: ${files.join(", ")}`];
-  return joinedSections([...sections, prose([...headLines(result), ...written])]);
+  return {
+    main: [...main, ...prose([...noteLines(view), ...slowLines(view)])],
+    best: (rowsMax) => rankingLines(answer.rankings, width, study.rankBy ?? "VARIANT", rowsMax),
+    further: [...tables, prose([...headLines(result), ...written])],
+    caveats: complete ? [] : [`Incomplete: ${runs.length} of ${jobs.length} runs finished.`],
+  };
 }
 
-function headLines({ study, runs, jobs, complete }: EtcdExperimentResult): string[] {
+function headLines({ study }: EtcdExperimentResult): string[] {
   const { name, question, seed, replications, cells } = study;
   const [first] = cells;
   const spans = new Set(cells.map(({ horizonUs, warmUpUs }) => `${horizonUs - warmUpUs} ${warmUpUs}`));
@@ -60,7 +62,6 @@ function headLines({ study, runs, jobs, complete }: EtcdExperimentResult): strin
   return [
     ...(question === "" ? [] : [`Question: ${question}`]),
     `${name}: ${what}${counted(replications, "replication")}${measured}, seed "${seed}"`,
-    ...(complete ? [] : [`Incomplete: ${runs.length} of ${jobs.length} runs finished.`]),
   ];
 }
 
@@ -244,12 +245,8 @@ function spaced(lines: readonly string[], index: number): string[] {
   return index === 0 ? [...lines] : ["", ...lines];
 }
 
-/**
- * Plots each variant's write outage against its false leader elections. The result is empty if
- * `tradeOffPoints` finds nothing to plot.
- */
-function tradeOffLines(view: View, width: number): string[] {
-  const points = view.tradeOffPoints();
+/** Plots each variant's write outage against its false leader elections. */
+function tradeOffLines({ points }: View, width: number): string[] {
   if (points === undefined) return [];
   return [
     "Write outage in seconds per hour (y) against false elections per hour (x)",
@@ -300,13 +297,13 @@ class View extends SummaryIndex {
   usedNever = false;
   /** Whether the range of the runs was printed in place of a mean. */
   usedRange = false;
-  readonly #hasPlot: boolean;
+  readonly points: PlotPoint[] | undefined;
 
-  constructor(result: EtcdExperimentResult) {
+  constructor(result: EtcdExperimentResult, mayPlot: boolean) {
     super(result.summary);
     this.result = result;
     this.variants = result.study.cells.map(({ name }) => name);
-    this.#hasPlot = this.tradeOffPoints() !== undefined;
+    this.points = mayPlot ? this.#tradeOffPoints() : undefined;
   }
 
   /**
@@ -315,7 +312,7 @@ class View extends SummaryIndex {
    */
   label(index: number): string {
     const name = this.variants[index] ?? "";
-    return this.#hasPlot ? `${LETTERS[index]} ${name}` : name;
+    return this.points === undefined ? name : `${LETTERS[index]} ${name}`;
   }
 
   text(variant: string, metric: string, of: string): string {
@@ -342,7 +339,7 @@ class View extends SummaryIndex {
    * The points of the plot. Undefined if there are too few or too many variants, or if one of the two metrics
    * is always 0.
    */
-  tradeOffPoints(): PlotPoint[] | undefined {
+  #tradeOffPoints(): PlotPoint[] | undefined {
     const { cells } = this.result.study;
     if (cells.length < 3 || cells.length > LETTERS.length) return undefined;
     if (!this.isNonZero("falseElections", "group") || !this.isNonZero("writeOutage", "clients"))

@@ -9,36 +9,43 @@ import { isOf, type VariantComparison, type VariantRow } from "../../analysis/st
 import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import type { StudyDetails } from "../experiment-details.js";
-import { REPORT_FILE } from "../report-file-name.js";
 import { assumptionsText } from "../summary/prose.js";
 import { differenceText, estimateText, NONE, plainValueText, SIGNIFICANT, shortest } from "./estimates.js";
-import { joinedSections, type Line } from "./styles.js";
+import { rankingLines } from "./summary-tables.js";
+import type { VariantTables } from "./variant-output.js";
 import { headedBlocks, wrapped } from "./wrap.js";
 
 /** The maximum number of rows in a printed table. The CSV files have all rows. */
 const ROWS_MAX = 40;
+const ASSUMPTIONS_MAX = 2;
 
-export function studyLines(
+export function studyTables(
   results: StudyDetails,
   folder: string,
   files: readonly string[],
   width: number,
-): Line[] {
+  showAll: boolean,
+): VariantTables {
   const { head: plan, summary } = results;
   const tornado = plan.axes.length === 0 ? [] : tornadoLines(plan, results, width);
-  const assumed = assumptionsText({ assumptions: plan.caveats?.assumptions ?? [] });
+  const assumed = assumptionsText(
+    { assumptions: plan.caveats?.assumptions ?? [] },
+    showAll ? undefined : ASSUMPTIONS_MAX,
+  );
   const prose = (texts: readonly string[]): string[] => texts.flatMap((text) => wrapped(text, width, "  "));
-  return joinedSections([
-    primaryLines(plan, results, width),
-    tornado,
-    prose(powerLines(summary.primary, summary.rows, plan)),
-    prose([
-      ...(assumed === "" ? [] : [assumed]),
-      ...headLines(plan, results),
-      `${counted(files.length, "file")} in ${folder}: ${files.join(", ")}`,
-      ...(files.includes(REPORT_FILE) ? [`Report: ${folder}/${REPORT_FILE}`] : []),
-    ]),
-  ]);
+  return {
+    main: primaryLines(plan, results, width),
+    best: (rowsMax) => rankingLines(results.answer.rankings, width, "VARIANT", rowsMax),
+    further: [
+      tornado,
+      prose(powerLines(summary.primary, summary.rows, plan)),
+      prose([
+        ...headLines(plan, results),
+        `${counted(files.length, "file")} in ${folder}: ${files.join(", ")}`,
+      ]),
+    ],
+    caveats: prose([assumed]),
+  };
 }
 
 function headLines(plan: StudyPlan, { runs }: StudyDetails): string[] {
@@ -85,12 +92,14 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   const labelHeader = [
     ...plan.axes.map(({ name }) => name),
     ...(hasPolicies || !hasVariants ? ["policy"] : []),
+    ...(plan.separateFailures ? ["worst failure"] : []),
   ];
   const rows = own
     .slice(0, ROWS_MAX)
     .map((row) => [
       ...(labels[row.variant] ?? []),
       ...(hasPolicies || !hasVariants ? [row.policy] : []),
+      ...(plan.separateFailures ? [row.worstFailure ?? NONE] : []),
       String(row.n + row.censored),
       estimateText(row),
       ...(hasVariants ? [difference(row, true)] : []),

@@ -116,12 +116,17 @@ export function keyNumberLines(numbers: readonly KeyNumber[], runs: number): Lin
 }
 
 /** The policies in the order of the first ranking. The other rankings add a column each while they fit. */
-export function rankingLines([first, ...others]: readonly Ranking[], width: number): Line[] {
+export function rankingLines(
+  [first, ...others]: readonly Ranking[],
+  width: number,
+  title = "POLICY",
+  rowsMax = POLICIES_MAX,
+): Line[] {
   if (first === undefined) return [];
   const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
-  const rows = first.rows.slice(0, POLICIES_MAX);
+  const rows = first.rows.slice(0, rowsMax);
   const tableOf = (more: readonly Ranking[]): TextTable => ({
-    header: ["POLICY", titleOf(first), `vs ${baseline}`, "worst run", ...more.map(titleOf)],
+    header: [title, titleOf(first), `vs ${baseline}`, "worst run", ...more.map(titleOf)],
     rows: rows.map((row) => [
       row.name,
       meanCell(row, first.unit),

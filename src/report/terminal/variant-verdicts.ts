@@ -2,16 +2,20 @@
 import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import { type Line, labelledLines, type Span } from "./styles.js";
 
-/** The maximum number of missed objectives to print. objectives.csv has all of them. */
-const MISSED_SHOWN_MAX = 20;
+/** The maximum numbers of missed objectives to print. objectives.csv has all of them. */
+const MISSED_SHOWN_MAX = { byDefault: 2, withDetails: 20 };
 
 /** Returns nothing if there are no objectives. */
-export function variantVerdictLines(verdicts: readonly VariantVerdict[], width: number): Line[] {
+export function variantVerdictLines(
+  verdicts: readonly VariantVerdict[],
+  width: number,
+  showAll: boolean,
+): Line[] {
   if (verdicts.length === 0) return [];
   const missed = verdicts.filter(({ met }) => !met);
   const doubtful = verdicts.filter(({ met, missedRuns }) => met && missedRuns > 0).length;
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
-  const shown = missed.slice(0, MISSED_SHOWN_MAX);
+  const shown = missed.slice(0, showAll ? MISSED_SHOWN_MAX.withDetails : MISSED_SHOWN_MAX.byDefault);
   const more = missed.length - shown.length;
   return [
     `Objectives: ${verdicts.length - missed.length} of ${verdicts.length} met${doubtful === 0 ? "" : `, ${doubtful} of them although some runs missed the bound`}`,

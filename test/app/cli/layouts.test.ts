@@ -57,7 +57,10 @@ describe("a comparison of layouts", () => {
     const page = workspace.read("out/report.html");
     expect(page).toContain("Centre a lost its power at 2m, permanently.");
     expect(page).toContain(
-      "<h1>Choose two: it survives 2 of 2 failures without manual action or data loss.</h1>",
+      "<h1>Choose two: it survives 1 of 1 shared failure without manual action or data loss.</h1>",
+    );
+    expect(workspace.read("out/recovery.csv")).toMatch(
+      /^layout,policy,failure,of,.*\none,default,centre-lost,service\/default\/web,1,600,none,/,
     );
     expect(workspace.read("out/waterfalls.csv")).toMatch(/^two,centre-lost,users served as before,/m);
   });

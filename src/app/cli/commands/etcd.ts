@@ -48,6 +48,7 @@ export function addEtcdCommand(program: Command, run: Run): void {
     )
     .option("--horizon <duration>", "length of each run including the warm-up, e.g. 20m", positiveDuration);
   addExecutionOptions(addWorkerOptions(command))
+    .option("--details", "print all tables instead of one screen")
     .option("--json", "print the results as JSON instead of a table")
     .option("--quiet", "print only errors")
     .addHelpText("after", EXAMPLES)

@@ -23,6 +23,7 @@ export function addMergeCommand(program: Command, run: Run): void {
     .argument("<folder...>", "the results folders of the shards, or the folder that contains them")
     .option("--out <dir>", "folder for the results (default: results/NAME)")
     .addOption(openOption())
+    .option("--details", "print all tables instead of one screen")
     .option("--json", "print the results as JSON instead of a table")
     .option("--quiet", "print only errors")
     .addHelpText("after", EXAMPLES)

@@ -1,0 +1,46 @@
+/** Assembles the terminal output of an experiment with variants, and shortens it to one screen. */
+import type { VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { Headline } from "../summary/types.js";
+import { joinedSections, type Line, styledLines } from "./styles.js";
+import { verdictLines } from "./summary.js";
+import { variantVerdictLines } from "./variant-verdicts.js";
+
+export interface VariantTables {
+  readonly main: readonly Line[];
+  /** Replaces `main` if that does not fit. It has the best rows, and counts the others. */
+  readonly best: (rowsMax: number) => readonly Line[];
+  /** These sections are printed if they fit. The most important one comes first. */
+  readonly further: readonly (readonly Line[])[];
+  /** These lines are always printed. */
+  readonly caveats: readonly Line[];
+}
+
+export interface VariantOutput extends VariantTables {
+  readonly verdict: Headline;
+  readonly verdicts: readonly VariantVerdict[];
+  /** The path of the report, if it was written. */
+  readonly report: string | undefined;
+}
+
+const LINES_MAX = 25;
+const ROWS_MIN = 3;
+
+export function variantOutputLines(output: VariantOutput, width: number, showAll: boolean): Line[] {
+  const { verdict, verdicts, main, best, further, caveats, report } = output;
+  const opening = [verdictLines(verdict, width), variantVerdictLines(verdicts, width, showAll)];
+  const closing = [...caveats, ...(report === undefined ? [] : [`Report: ${report}`])];
+  const all = joinedSections([...opening, main, ...further, closing]);
+  if (showAll || all.length <= LINES_MAX) return all;
+  const hint = styledLines(["--details prints all tables."], "dim");
+  const screen = (sections: readonly (readonly Line[])[]): Line[] =>
+    joinedSections([...opening, ...sections, [...closing, ...hint]]);
+  const fits = (sections: readonly (readonly Line[])[]): boolean => screen(sections).length <= LINES_MAX;
+  if (!fits([main])) {
+    let rows = LINES_MAX;
+    while (rows > ROWS_MIN && !fits([best(rows)])) rows--;
+    return screen([best(rows)]);
+  }
+  const shown = [main];
+  for (const section of further) if (fits([...shown, section])) shown.push(section);
+  return screen(shown);
+}
