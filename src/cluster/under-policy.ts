@@ -14,9 +14,12 @@ import type { Model, PolicyModel } from "./model/model.js";
 export function modelForRun(all: Model, policy: PolicyModel, replication: number): Model {
   const model = modelForPolicy(all, policy);
   const turns = model.failures.filter(({ separateRuns }) => separateRuns);
-  if (turns.length < 2) return model;
   const current = turns[replication % turns.length];
-  return { ...model, failures: model.failures.filter((one) => !one.separateRuns || one === current) };
+  if (current === undefined) return model;
+  const target = current.targetByRound?.get(policy.name)?.[Math.floor(replication / turns.length)];
+  const aimed = target === undefined ? current : { ...current, targets: [target] };
+  const failures = model.failures.flatMap((one) => (one === current ? aimed : one.separateRuns ? [] : one));
+  return { ...model, failures };
 }
 
 /**

@@ -83,11 +83,27 @@ export async function openScenario<Options extends ScenarioOptions>(
 }
 
 /**
- * Compiles an opened scenario and checks its policy files. `nodePoolCounts` replaces the sizes of node pools.
+ * Compiles an opened scenario, checks its policy files and applies `--each-failure`. `nodePoolCounts` replaces the sizes
+ * of node pools.
  */
 export async function compileAndValidate(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
+): Promise<ValidatedScenario> {
+  const { options } = opened;
+  if (options.publishedRates === true && options.eachFailure !== true)
+    throw new BadInput(["--published-rates: expected --each-failure as well"]);
+  const valid = await validated(opened, nodePoolCounts);
+  if (options.eachFailure !== true) return valid;
+  const { withEachFailure } = await import("./each-failure.js");
+  return withEachFailure(valid, opened, (horizon) =>
+    validated({ ...opened, options: { ...options, horizon } }, nodePoolCounts),
+  );
+}
+
+async function validated(
+  opened: OpenedScenario,
+  nodePoolCounts: readonly NodePoolCount[],
 ): Promise<ValidatedScenario> {
   const problems = new Problems();
   const valid = compileOpened(opened, nodePoolCounts, problems);
@@ -180,20 +196,27 @@ function checkTimes({ model }: ScenarioModel, problems: Problems): void {
 /** What {@link repeatCommand} needs, as plain data. */
 export interface RepeatOptions extends Pick<OpenedScenario, "file" | "policies" | "variantOf"> {
   readonly options: {
-    readonly [Key in "horizon" | "warmUp" | "traces" | "check" | "kubernetesVersion"]?:
-      | ScenarioOptions[Key]
-      | undefined;
+    readonly [Key in
+      | "horizon"
+      | "warmUp"
+      | "traces"
+      | "check"
+      | "kubernetesVersion"
+      | "eachFailure"
+      | "publishedRates"
+      | "replications"]?: ScenarioOptions[Key] | undefined;
   };
   /** The policy and the seed that `seatrial run` uses without options, if no option replaced them. */
   readonly defaults?: { readonly policy: string | undefined; readonly hasSeed: boolean };
 }
 
 export function repeatOptions({ file, parsed, policies, options, variantOf }: OpenedScenario): RepeatOptions {
-  const { horizon, warmUp, traces, check, kubernetesVersion } = options;
+  const { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications } =
+    options;
   return {
     file,
     policies,
-    options: { horizon, warmUp, traces, check, kubernetesVersion },
+    options: { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications },
     ...(variantOf
       ? { variantOf }
       : { defaults: { policy: policyNames(parsed)[0], hasSeed: options.seed === undefined } }),
@@ -218,13 +241,20 @@ export function replayCommand(
   nodes: readonly NodePoolCount[] = [],
 ): string {
   const argument = policies.find(({ name }) => name === run.policy)?.argument ?? run.policy;
-  const { horizon, warmUp, traces, check, kubernetesVersion } = options;
+  const { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications } =
+    options;
+  // Which nodes are equivalent, and so the numbering of the runs, depends on the placements of all runs.
+  const needsAll = eachFailure === true && policies.length > 1;
   const words = [
     "npx",
     "seatrial",
-    "run",
+    needsAll ? "compare" : "run",
     file,
-    ...(argument === defaults?.policy ? [] : ["--policy", argument]),
+    ...(needsAll ? policies.flatMap((policy) => ["--policy", policy.argument]) : []),
+    ...(needsAll || argument === defaults?.policy ? [] : ["--policy", argument]),
+    ...(eachFailure === true ? ["--each-failure"] : []),
+    ...(publishedRates === true ? ["--published-rates"] : []),
+    ...(eachFailure === true && replications !== undefined ? ["--replications", String(replications)] : []),
     ...(defaults?.hasSeed === true ? [] : ["--seed", run.seed]),
     "--replication",
     String(run.replication),

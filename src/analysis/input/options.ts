@@ -15,6 +15,13 @@ export interface ScenarioOptions {
   readonly warmUp?: Micros;
   /** The folder that holds the trace files. */
   readonly traces?: string;
+  /**
+   * Replaces the scenario's failures with the loss of each node, rack, centre, site and link, and the isolation of each
+   * centre. `replications` then counts the runs of each failure.
+   */
+  readonly eachFailure?: boolean;
+  /** With `eachFailure`: gives the published rates to the failures for which the scenario has none. */
+  readonly publishedRates?: boolean;
   /** Checks every invariant after every event. */
   readonly check?: boolean;
   /**

@@ -90,7 +90,8 @@ export function replicationCommand({ command, overrides }: ExperimentInputs, rep
     optionWords(options)
       .map((word) => ` ${quoted(word)}`)
       .join("");
-  const { replications: _count, ...others } = overrides as Overrides;
+  const { replications: _count, ...withoutCount } = overrides as Overrides;
+  const others = "each-failure" in overrides ? (overrides as Overrides) : withoutCount;
   const start = command.slice(0, command.length - optionsText(overrides as Overrides).length);
   return start + optionsText({ ...others, replication: String(replication) });
 }
@@ -110,15 +111,17 @@ function hashedFiles(
     .sort((a, b) => (a.file < b.file ? -1 : 1));
 }
 
-type Overrides = Readonly<Record<string, string | readonly string[]>>;
+type Overrides = Readonly<Record<string, OptionValue>>;
+/** It is `true` for a flag without a value. */
+type OptionValue = string | readonly string[] | true;
 
-function givenOf(options: readonly (readonly [string, string | readonly string[] | undefined])[]): Overrides {
+function givenOf(options: readonly (readonly [string, OptionValue | undefined])[]): Overrides {
   return Object.fromEntries(options.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }
 
 function optionWords(overrides: Overrides): string[] {
   return Object.entries(overrides).flatMap(([name, value]) =>
-    [value].flat().flatMap((one) => [`--${name}`, one]),
+    value === true ? `--${name}` : [value].flat().flatMap((one) => [`--${name}`, one]),
   );
 }
 
@@ -131,6 +134,8 @@ function overridesOf(
   const { seed, replications, horizon, warmUp, traces } = options;
   return givenOf([
     ["variant", variantOf?.variant.toString()],
+    ["each-failure", options.eachFailure || undefined],
+    ["published-rates", options.publishedRates || undefined],
     ["seed", seed],
     ["replications", replications?.toString()],
     ["replication", replication?.toString()],

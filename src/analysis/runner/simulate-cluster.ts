@@ -1,6 +1,6 @@
 import { present } from "../../base/assert.js";
 import type { Replication } from "../../base/metrics/replication.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { simulate } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
@@ -14,10 +14,13 @@ export async function simulateCluster(
   { blocking, onProgress }: JobContext,
 ): Promise<Replication> {
   const policy = present(scenario.policies[policyIndex], `the scenario has policy ${policyIndex}`);
-  const loaded = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  const registry = await registryFor(policy);
   const options =
     replication === scenario.eventsOf ? { ...scenario.options, events: true } : scenario.options;
-  return blocking(() =>
-    simulate(scenario.model, policy, replication, options, registryWith(loaded), onProgress),
-  );
+  return blocking(() => simulate(scenario.model, policy, replication, options, registry, onProgress));
+}
+
+/** The built-in plugins, and that of the policy's file if it has one. */
+export async function registryFor({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
+  return registryWith(file === undefined ? [] : [await loadPolicy(file)]);
 }

@@ -10,8 +10,8 @@ import type { PodRecord } from "../../cluster/store/records.js";
 import { modelForRun, streamsForRun } from "../../cluster/under-policy.js";
 import type { RandomStreams } from "../../engine/random.js";
 import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
-import { loadPolicy } from "../../policies/load.js";
-import { registryWith } from "../../policies/registry.js";
+import type { registryWith } from "../../policies/registry.js";
+import { registryFor } from "../runner/simulate-cluster.js";
 
 export interface NodeScore {
   readonly node: string;
@@ -63,10 +63,6 @@ export async function firstDivergence(
     return { policy: run.policy.name, node, atUs, ...run.diagnose(pod, atUs) };
   };
   return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
-}
-
-async function registryFor({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
-  return registryWith(file === undefined ? [] : [await loadPolicy(file)]);
 }
 
 interface Placement {

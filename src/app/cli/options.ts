@@ -111,12 +111,22 @@ export function addRunOptions(command: Command): Command {
       "--details",
       "also print all metrics by policy, their differences, the recovery stages and a timeline",
     )
-    .option("--nodes <centre/pool=n>", "override the node count of a pool (repeatable)", nodePoolCounts)
-    .addOption(
-      wholeNumber("--replication <n>", "run only this replication, counted from 0", 0).conflicts(
-        "replications",
-      ),
+    .option(
+      "--each-failure",
+      "in place of the file's failures, lose each node, rack, centre, site and link, and isolate each centre; --replications counts the runs of each",
     )
+    .option(
+      "--published-rates",
+      "with --each-failure: use the published failure rates where the file has none",
+    )
+    .option("--nodes <centre/pool=n>", "override the node count of a pool (repeatable)", nodePoolCounts)
+    .addOption(wholeNumber("--replication <n>", "run only this replication, counted from 0", 0))
+    .hook("preAction", (self) => {
+      const { replication, replications, eachFailure } = self.opts<RunOptions>();
+      // With --each-failure, the number of runs decides which run has this number.
+      if (replication !== undefined && replications !== undefined && eachFailure !== true)
+        self.error("error: option '--replication <n>' cannot be used with option '--replications <n>'");
+    })
     .addOption(
       wholeNumber("--events [n]", "write events.csv, the timeline of one replication", 0).preset("0"),
     );

@@ -136,7 +136,14 @@ export async function openLayoutsExperiment(
       kind: "Layouts",
       ...identity,
       inputs: {
-        command: ["npx", "seatrial", "compare", ...opened.map(({ parsed }) => basename(parsed.file))]
+        command: [
+          "npx",
+          "seatrial",
+          "compare",
+          ...opened.map(({ parsed }) => basename(parsed.file)),
+          ...(options.eachFailure === true ? ["--each-failure"] : []),
+          ...(options.publishedRates === true ? ["--published-rates"] : []),
+        ]
           .map(quoted)
           .join(" "),
         // Each path is relative to its layout's folder, so two layouts can have the same path. The layout's

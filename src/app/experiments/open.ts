@@ -45,6 +45,12 @@ export async function openFile(
   const from = userFiles();
   // The standard input can be read only once, so its kind is not inspected. It is assumed to be a Scenario.
   const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
+  if (kind === "Study" || kind === "EtcdStudy")
+    refuseOptions(
+      options,
+      ["eachFailure", "publishedRates"],
+      `expected a file of kind Scenario, got ${kind}`,
+    );
   if (kind === "EtcdStudy") {
     const unsupported = ["policy", "nodes", "events", "warmUp", "traces", "check"] as const;
     refuseOptions(options, unsupported, "expected a Scenario or Study, got an EtcdStudy");
@@ -77,6 +83,6 @@ function refuseOptions(
   message: string,
 ): void {
   const given = names.filter((name) => options[name] !== undefined);
-  if (given.length > 0)
-    throw new BadInput(given.map((name) => `--${name === "warmUp" ? "warm-up" : name}: ${message}`));
+  const flagOf = (name: string): string => `--${name.replace(/[A-Z]/g, "-$&").toLowerCase()}`;
+  if (given.length > 0) throw new BadInput(given.map((name) => `${flagOf(name)}: ${message}`));
 }

@@ -214,13 +214,15 @@ function withPlayback(scenario: ScenarioModel): ScenarioModel {
 /** Applies `--replication` and `--events`. */
 function withSelection(
   scenario: ScenarioModel,
-  { replication, events }: ExperimentInputOptions,
+  { replication, events, eachFailure }: ExperimentInputOptions,
 ): ScenarioModel {
   const eventsOf = events === undefined ? undefined : (replication ?? events);
-  if (replication === undefined && eventsOf !== undefined && eventsOf >= scenario.replications) {
-    const last = scenario.replications - 1;
+  const last = scenario.replications - 1;
+  if (replication === undefined && eventsOf !== undefined && eventsOf > last)
     throw new BadInput([`--events: expected a replication from 0 to ${last}, got ${eventsOf}`]);
-  }
+  // The nodes to fail were chosen only for the planned runs.
+  if (eachFailure === true && replication !== undefined && replication > last)
+    throw new BadInput([`--replication: expected a replication from 0 to ${last}, got ${replication}`]);
   return {
     ...scenario,
     ...(replication === undefined ? {} : { replications: 1 }),

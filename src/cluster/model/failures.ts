@@ -27,4 +27,11 @@ export interface FailureModel extends FailureParameters {
   readonly expected?: { readonly timeToFailureUs: Variate; readonly repairUs: Variate };
   /** The failures that have this mark take turns: each run has only one of them (see `modelForRun`). */
   readonly separateRuns?: true;
+  /** The number of equivalent nodes or racks for which this failure stands, if there are several. */
+  readonly standsFor?: number;
+  /**
+   * If the target depends on where the pods were placed: the one that replaces `targets` in each round of turns, by
+   * the name of the policy.
+   */
+  readonly targetByRound?: ReadonlyMap<string, readonly FailureTarget[]>;
 }

@@ -33,10 +33,8 @@ export function objectsAt(
   atUs: Micros,
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): KubernetesObject[] {
-  const effectiveModel = modelForRun(model, policy, replication);
-  const cluster = new Cluster(effectiveModel, policy, registry, streamsForRun(model, replication), {});
-  cluster.start();
-  cluster.sim.run(atUs);
+  const cluster = clusterAt(model, policy, replication, atUs, registry);
+  const effectiveModel = cluster.core.model;
   const { store, scheduler } = cluster;
   const { nodes } = effectiveModel.topology;
   const volumes = scheduler.volumes.objects;
@@ -55,6 +53,21 @@ export function objectsAt(
     ...store.replicaSets.filter(({ replicas, pods }) => replicas > 0 || pods.size > 0).map(replicaSetObject),
     ...Array.from(store.livePods, (pod) => podObject(pod, cluster)),
   ];
+}
+
+/** Simulates one replication up to `atUs`. */
+export function clusterAt(
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+  atUs: Micros,
+  registry: ReadonlyMap<string, PluginFactory>,
+): Cluster {
+  const streams = streamsForRun(model, replication);
+  const cluster = new Cluster(modelForRun(model, policy, replication), policy, registry, streams, {});
+  cluster.start();
+  cluster.sim.run(atUs);
+  return cluster;
 }
 
 function workloadObject({

@@ -120,8 +120,25 @@ function repairOf(
   repairUs: Variate,
 ): Pick<FailureModel, "repairUs" | "expected"> {
   if (at === undefined || timeToFailureUs === undefined) return { repairUs };
-  const value = Math.round(quantile(repairUs, LONG_REPAIR_QUANTILE));
-  return { repairUs: { kind: "constant", value }, expected: { timeToFailureUs, repairUs } };
+  return withRates({ timeToFailureUs, repairUs });
+}
+
+/** The fields that these rates give to a failure at a fixed time. */
+export function withRates(
+  expected: NonNullable<FailureModel["expected"]>,
+): Pick<FailureModel, "repairUs" | "expected"> {
+  const value = Math.round(quantile(expected.repairUs, LONG_REPAIR_QUANTILE));
+  return { repairUs: { kind: "constant", value }, expected };
+}
+
+/** There are no published rates for the loss of a site, nor for the isolation of a centre. */
+export function publishedRates({
+  kind,
+  targets,
+}: Pick<FailureModel, "kind" | "targets">): FailureModel["expected"] {
+  if (kind === "isolate" || targets[0]?.kind === "site") return undefined;
+  const { failure, repair } = ratesOf(targets[0]);
+  return { timeToFailureUs: variateUs(failure), repairUs: variateUs(repair) };
 }
 
 function occurrenceOf(

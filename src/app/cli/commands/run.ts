@@ -18,6 +18,9 @@ Examples:
   npx seatrial run scenario.yaml --policy BestFit
   npx seatrial run scenario.yaml --nodes production/web=12
 
+  # Find the RTO and RPO for the loss of each node, rack, centre, site and link
+  npx seatrial run scenario.yaml --each-failure
+
   # Write the timeline of one replication to events.csv
   npx seatrial run scenario.yaml --replication 3 --events
 
