@@ -14,6 +14,8 @@ export interface CheckOptions extends Pick<FixOptions, "skip" | "unsafeFixes"> {
   /** False skips the search for fixes. */
   readonly fixes?: boolean | undefined;
   readonly onProgress?: (stage: "trials" | "fixes", finished: number, total: number) => void;
+  /** Called with the findings before the search for their fixes, which takes longer. */
+  readonly onFindings?: ((result: CheckResult) => void) | undefined;
 }
 
 export interface CheckOutput {
@@ -28,7 +30,7 @@ export interface CheckOutput {
 
 export async function runCheck(
   input: CheckInput,
-  { out, runner, fixes = true, skip, unsafeFixes, onProgress }: CheckOptions,
+  { out, runner, fixes = true, skip, unsafeFixes, onProgress, onFindings }: CheckOptions,
 ): Promise<CheckOutput> {
   let hasFindings = false;
   const assess = createAssessor({
@@ -39,15 +41,18 @@ export async function runCheck(
   });
   const assessment = await assess(input);
   hasFindings = true;
+  const { name, services, workloads, unchecked, trials, runs, assumptions } = assessment;
+  const { findings: unfixed } = assessment;
+  const result = { name, findings: unfixed, services, workloads, unchecked, trials, runs, assumptions };
+  onFindings?.(result);
   const { findings, files, edits, fixed } = await findFixes(input, assessment, assess, {
     out,
     unsafeFixes,
     skip: fixes ? skip : () => true,
     onProgress: (finished, total) => onProgress?.("fixes", finished, total),
   });
-  const { name, services, workloads, unchecked, trials, runs, assumptions } = assessment;
   return {
-    result: { name, findings, services, workloads, unchecked, trials, runs, assumptions },
+    result: { ...result, findings },
     files: [...assessment.replayFiles(), ...files],
     edits,
     fixedTrials: () => fixed.repeatTrials(findings.filter(({ fix }) => fix?.patch)),

@@ -12,8 +12,8 @@ import { type CheckFileOptions, openCheckFiles } from "../../analysis/input/open
 import { planEdits, writeEdits } from "../../analysis/results/edited-files.js";
 import { makeFolder } from "../../analysis/results/results-folder.js";
 import type { PoolOptions } from "../../analysis/runner/pool.js";
-import type { Finding } from "../../base/check/result.js";
-import type { FailOn } from "../../base/check/review.js";
+import type { CheckResult, Finding } from "../../base/check/result.js";
+import type { CheckReview, FailOn } from "../../base/check/review.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "./check-folder.js";
 
@@ -113,11 +113,15 @@ export async function checkManifests(
   return { ...unfixed, writeErrors };
 }
 
-/** Checks the input without writing anything. `onRead` is called once the input is known to be valid. */
+/**
+ * Checks the input without writing anything. `onRead` is called once the input is known to be valid, and `onFindings`
+ * before the search for fixes.
+ */
 export async function checkOnce(
   paths: readonly string[],
   options: CheckManifestsOptions & { readonly out: string; readonly onWarning: Warn },
   onRead: () => void,
+  onFindings?: (review: CheckReview) => void,
 ) {
   const { out, failOn, fixes = true, strict = false, workers, workerHeapMiB, signal, onProgress } = options;
   const warnings = new Set<string>();
@@ -130,6 +134,8 @@ export async function checkOnce(
   const name = config.name ?? projectName(paths, ".");
   const input = readCheckInput(paths, from, { name, settings: config.settings, strict, warn });
   onRead();
+  const reviewOf = (result: CheckResult): CheckReview =>
+    reviewCheck(result, { config, baseline, failOn, warnings: [...warnings] });
   const { result, files, edits, fixedTrials } = await runCheck(input, {
     out,
     runner: { workers, onWarning: warn, ...(signal && { signal }), ...(workerHeapMiB && { workerHeapMiB }) },
@@ -137,13 +143,8 @@ export async function checkOnce(
     unsafeFixes: options.unsafeFixes,
     skip: (finding) => config.accepted.some((entry) => accepts(entry, finding)),
     ...(onProgress && { onProgress }),
+    onFindings: onFindings && ((unfixed) => onFindings(reviewOf(unfixed))),
   });
   signal?.throwIfAborted();
-  return {
-    input,
-    files,
-    edits,
-    fixedTrials,
-    review: reviewCheck(result, { config, baseline, failOn, warnings: [...warnings] }),
-  };
+  return { input, files, edits, fixedTrials, review: reviewOf(result) };
 }

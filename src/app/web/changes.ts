@@ -118,9 +118,9 @@ export function changeText(change: Change): string {
   const at = seconds === null ? "" : ` at ${secondsText(seconds)}`;
   switch (change.kind) {
     case "fail": {
-      const { failure, scope, target, forSeconds, skipsLaterFailures } = change;
+      const { failure, scope, forSeconds, skipsLaterFailures } = change;
       const summary = FAILURE_KINDS[failure].summary({
-        text: `${SCOPE_TEXTS[scope] ?? scope} ${target.join(" – ")}`,
+        text: targetText(change),
         isPlural: false,
         kinds: [scope === "between" ? "link" : "node"],
       });
@@ -140,6 +140,12 @@ export function changeText(change: Change): string {
     case "edit":
       return `${change.path} was edited at line ${change.line}`;
   }
+}
+
+/** For example `node web-3`, or `zone-b` if the name already says what it is. */
+export function targetText({ scope, target }: Extract<Change, { readonly kind: "fail" }>): string {
+  const names = target.join(" – ");
+  return names.startsWith(`${scope}-`) ? names : `${SCOPE_TEXTS[scope] ?? scope} ${names}`;
 }
 
 export function secondsText(seconds: number): string {

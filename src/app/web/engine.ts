@@ -71,7 +71,8 @@ async function handle(request: EngineRequest): Promise<EngineReply> {
 function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
   const options: EngineOptions = {
     workers: Math.min(WORKERS_MAX, navigator.hardwareConcurrency || 1),
-    onProgress: (text, fraction) => scope.postMessage({ kind: "progress", text, fraction }),
+    onProgress: (text, fraction, findings) =>
+      scope.postMessage({ kind: "progress", text, fraction, findings }),
   };
   setUserFiles("files" in request ? request.files : []);
   switch (request.kind) {

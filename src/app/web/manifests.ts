@@ -33,6 +33,7 @@ export async function checkManifests(
       onProgress: (stage, finished, total) => onProgress(STAGES[stage], finished / total),
     },
     () => onProgress(STAGES.trials, 0),
+    (review) => onProgress(STAGES.fixes, 0, checkReport(review)),
   );
   const words = ["npx", "seatrial", "check", ...paths.map((path) => `./${path}`)];
   return {

@@ -75,6 +75,8 @@ export interface Progress {
   readonly text: string;
   /** It is 0 while the amount of work is unknown. */
   readonly fraction: number;
+  /** The findings of a check, without their fixes. They are sent once. */
+  readonly findings?: CheckReport | undefined;
 }
 
 export interface Generated {
@@ -149,5 +151,5 @@ export type EngineReply =
 
 export interface EngineOptions {
   readonly workers: number;
-  readonly onProgress: (text: string, fraction: number) => void;
+  readonly onProgress: (text: string, fraction: number, findings?: CheckReport) => void;
 }

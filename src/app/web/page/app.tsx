@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import { Card, Page } from "../../../report/ui/common/page.js";
+import { CheckView as Findings } from "../../../report/ui/pages/check.js";
 import { AssumptionsControl } from "../../../report/ui/verdict/verdict.js";
 import type { Progress } from "../messages.js";
 import { HOME } from "./address.js";
@@ -19,7 +20,7 @@ import { addressOfFiles, type Navigation, navigationOf, titleOf } from "./naviga
 import { Problems } from "./problems.js";
 import { type FailedView, type Session, trialOf, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
-import { type Cursor, useAddress } from "./use-address.js";
+import { type Cursor, useAddress, writeCursor } from "./use-address.js";
 import { useDroppedFiles } from "./use-dropped-files.js";
 import { type Shown, useView } from "./use-view.js";
 import { ViewChoices } from "./view-choices.js";
@@ -93,7 +94,7 @@ export function App({ session }: { readonly session: Session }) {
         </>
       }
     >
-      {shown && navigation && (
+      {shown && navigation && !progress?.findings && (
         <div class="view" key={shown.key} ref={content} tabIndex={-1} inert={progress !== undefined}>
           <AssumptionsControl.Provider value={assumptionsControl}>
             <ShownView
@@ -103,7 +104,13 @@ export function App({ session }: { readonly session: Session }) {
           </AssumptionsControl.Provider>
         </div>
       )}
-      {shown === undefined && (
+      {progress?.findings && (
+        <div class="view early-findings">
+          {progressCard}
+          <Findings data={progress.findings} onSelect={(select) => writeCursor({ select })} />
+        </div>
+      )}
+      {shown === undefined && !progress?.findings && (
         <section class="card intro">
           <h1>What breaks when a node, a link or a zone fails?</h1>
           <p class="muted">
@@ -119,7 +126,7 @@ export function App({ session }: { readonly session: Session }) {
           {gallery}
         </Card>
       </div>
-      {shown && progressCard}
+      {shown && !progress?.findings && progressCard}
       {isOver && <div class="drop-overlay">Drop your files or folder</div>}
       {dialog?.kind === "examples" && (
         <Dialog title="Examples" isWide onClose={close}>

@@ -4,18 +4,20 @@ import { download } from "../../../report/ui/common/download.js";
 import { CheckView as Findings } from "../../../report/ui/pages/check.js";
 import { GENERATED_FILE } from "../messages.js";
 import { zipOf } from "../zip.js";
+import { parseAddress } from "./address.js";
 import type { ViewProps } from "./app.js";
 import { Reproduce } from "./reproduce.js";
 import type { CheckView as View } from "./session.js";
 import { writeCursor } from "./use-address.js";
 
-export function CheckView({ view, shown, navigation }: ViewProps & { readonly view: View }) {
+export function CheckView({ view, navigation }: ViewProps & { readonly view: View }) {
   const { report, command, files } = view.checked;
+  // The user may have selected a finding while the fixes were tried, so the address is read again.
   return (
     <>
       <Findings
         data={report}
-        openingId={shown.address.select}
+        openingId={parseAddress(location.hash).address.select}
         onSelect={(select) => writeCursor({ select })}
         onReplay={({ id }) => navigation.open({ finding: id })}
         onCompare={({ id }) => navigation.open({ finding: id, fix: true })}

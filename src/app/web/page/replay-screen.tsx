@@ -1,8 +1,10 @@
 /** The first screen of a scenario under one policy, with the effect of a change or the fix of a finding. */
 import { useMemo } from "preact/hooks";
+import { listText } from "../../../base/words.js";
 import type { VerdictData } from "../../../report/data/report.js";
 import type { RunReport } from "../../../report/data/run.js";
 import { Verdict } from "../../../report/ui/verdict/verdict.js";
+import { type Change, targetText } from "../changes.js";
 import { AFTER, type Replay } from "../messages.js";
 import type { ViewProps } from "./app.js";
 import { DropZone } from "./drop-zone.js";
@@ -28,7 +30,7 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   return (
     <InteractiveScreen
       page={page}
-      verdict={<Verdict {...verdictOf(view, report)} />}
+      verdict={<Verdict {...verdictOf(view, report, address.changes)} />}
       data={data}
       run={run}
       aside={
@@ -53,11 +55,14 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   );
 }
 
-function verdictOf(view: ExperimentView, { verdict }: RunReport): VerdictData {
+function verdictOf(view: ExperimentView, { verdict }: RunReport, changes: readonly Change[]): VerdictData {
   const { changeable, policies } = view.result;
   const { assumptions } = trialOf(view)?.check.checked.report.verdict ?? verdict;
+  // The summary names the failure that did the most harm, which need not be one that the user added.
+  const added = changes.flatMap((change) => (change.kind === "fail" ? targetText(change) : []));
   return {
     ...verdict,
+    ...(added.length > 0 && { headline: `With your failure of ${listText(added, 2)}: ${verdict.headline}` }),
     assumptions,
     // A report refers to the command line here.
     ...(verdict.scope !== undefined &&

@@ -1,4 +1,4 @@
-/** Loads the view for the current address. The previous view stays until the new one is ready. */
+/** Loads the view for the current address. A previous view of the same files stays until the new one is ready. */
 import { useEffect, useState } from "preact/hooks";
 import type { Progress } from "../messages.js";
 import type { Address } from "./address.js";
@@ -26,15 +26,20 @@ export function useView(
     let isCurrent = true;
     const show = (view: View): void => {
       if (!isCurrent) return;
+      setProgress(STARTING);
       setLoaded((previous) => ({ location, address, view, key: (previous?.key ?? 0) + 1 }));
     };
+    const update = (next: Progress): void =>
+      setProgress(({ findings }) => ({ ...next, findings: next.findings ?? findings }));
     setProgress(STARTING);
     if (errors.length > 0) show(failedView("The address has errors", errors));
-    else void session.load(address, setProgress).then(show);
+    else void session.load(address, update).then(show);
     return () => {
       isCurrent = false;
       session.stop();
     };
   }, [session, location]);
-  return { shown: loaded, progress: loaded?.location === location ? undefined : progress };
+  // The verdict on other files would be taken for that on the new ones.
+  const shown = loaded?.address.files === location.address.files ? loaded : undefined;
+  return { shown, progress: loaded?.location === location ? undefined : progress };
 }

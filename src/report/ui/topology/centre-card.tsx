@@ -18,9 +18,14 @@ export function CentreCard({ map, centre, children }: CentreCardProps) {
   const { name, failure, summary, problems, processes, primaries, nodes, isStandby } = centre;
   const selection = { kind: "centre", name } as const;
   const hasControlPlane = map.state.playback.processes.some((instance) => instance.centre >= 0);
+  const onClick = ({ target }: MouseEvent): void => {
+    if (!(target as Element).closest("button, canvas")) map.onSelect(selection);
+  };
   return (
+    // biome-ignore lint/a11y: the click only enlarges the button with the centre's name, which the keyboard reaches.
     <div
       class="topology-centre"
+      onClick={onClick}
       data-failure={failure?.health}
       data-selected={isSame(map.selection, selection)}
     >

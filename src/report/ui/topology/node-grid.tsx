@@ -64,7 +64,6 @@ export function NodeGrid(props: NodeGridProps) {
         tabIndex={0}
         aria-label={`Nodes of ${centre}`}
         aria-activedescendant={active < 0 ? undefined : `${optionId}-${active}`}
-        data-pointing={hovered !== undefined}
         onClick={(event) =>
           onSelect(hitAt(scene, pointOf(event))?.selection ?? { kind: "centre", name: centre })
         }
