@@ -5,8 +5,8 @@ import { measurement } from "../../src/base/metrics/metric-table.js";
 import { valueNearBoundText } from "../../src/base/metrics/metric-text.js";
 import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.js";
 import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.js";
-import { whatIfDifference } from "../../src/report/data/difference.js";
 import { estimateOf } from "../../src/report/data/estimate.js";
+import { whatIfDifference } from "../../src/report/data/what-if.js";
 import { runOf } from "./hand-made-runs.js";
 
 function estimate(metric: "rto" | "availability" | "utilisationAtEnd", values: readonly number[]) {
@@ -97,6 +97,30 @@ describe("a what-if", () => {
     expect(recovery(side("a", [100, 300]), side("b", [100, 300]))?.outcome).toBe("same");
     expect(recovery(side("a", [100]), side("b", [400]))?.outcomeText).toBe("worse in this run");
     expect(recovery(side("a", [100]), side("b", [101]))?.outcome).toBe("unclear");
+  });
+
+  it("starts with the Service that changed most, and compares it under the failure that changed it", () => {
+    const sideWith = (webSeconds: number) => ({
+      name: "side",
+      separateFailures: ["east", "west"],
+      runs: [0, 1, 2, 3].map((replication) =>
+        runOf(replication, [
+          ...["cart", "db", "search"].map((name) => ({ name, seconds: 700 })),
+          { name: "web", seconds: replication % 2 === 1 ? webSeconds : 50 },
+        ]),
+      ),
+    });
+    const declared = [{ metric: "rto", of: "statefulset/shop/cart" }];
+    const { rows } = whatIfDifference(sideWith(60), sideWith(120), declared);
+    expect(
+      rows
+        .slice(0, 2)
+        .map(({ label }) => label)
+        .sort(),
+    ).toEqual(["Failed requests of shop/web under west", "Recovery time (RTO) of shop/web under west"]);
+    expect(rows.slice(0, 2)).toContainEqual(
+      expect.objectContaining({ before: expect.objectContaining({ mean: 60 }), outcome: "worse" }),
+    );
   });
 
   it("shows a recovery that never happened as a lower bound, and not as a mean", () => {

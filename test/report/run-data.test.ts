@@ -5,7 +5,7 @@ import { measurement } from "../../src/base/metrics/metric-table.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { runVerdict } from "../../src/report/data/run.js";
 import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
-import { resultTables } from "../../src/report/data/run-tables.js";
+import { overallTables, resultTables } from "../../src/report/data/run-tables.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 import { pendingGroups } from "../../src/report/summary/facts/capacity.js";
 import { isolationResults } from "../../src/report/summary/facts/isolation.js";
@@ -18,7 +18,11 @@ function numbersOf(input: ReportInput) {
 }
 
 function tableOf(input: ReportInput, title: string) {
-  const tables = resultTables(input, summaryOf(input), new PolicyResults(input, "default"));
+  const summary = summaryOf(input);
+  const tables = [
+    ...overallTables(input, summary),
+    ...resultTables(input, summary, new PolicyResults(input, "default")),
+  ];
   return tables.find((table) => table.title === title);
 }
 

@@ -77,17 +77,18 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
 
   it("shows the verdict, the topology and the timeline without scrolling, and the user's text as text", async () => {
     const page = await open(REPORT);
-    for (const name of ["Verdict", "Topology", "Inspector", "Timeline"]) {
+    for (const name of ["Verdict", "Recovery", "Topology", "Inspector", "Timeline"]) {
       const box = await page.getByRole("region", { name, exact: true }).boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(900);
     }
     expect(await page.evaluate("window.ran")).toBeUndefined();
     expect(await page.textContent(".verdict-question span")).toBe(HOSTILE);
     expect(await page.locator(".card-head h2").allTextContents()).toEqual([
-      "Services",
+      "What to change",
       "Objectives",
-      "Why requests failed",
       "Findings",
+      "Services",
+      "Why requests failed",
       "Recovery time by stage",
       "Time to full capacity by stage",
       "Allocation",
@@ -110,6 +111,12 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
     await expect.poll(() => panel.textContent()).not.toBe(during);
     await panel.getByRole("button", { name: "Result" }).click();
     expect(await panel.textContent()).toContain("Slowest recovery: web");
+  });
+
+  it("selects a centre by a click on its empty area", async () => {
+    const page = await open(REPORT);
+    await page.click(".topology-centre", { position: { x: 4, y: 60 } });
+    expect(await page.getAttribute(".topology-centre", "data-selected")).toBe("true");
   });
 
   it("fits a phone, and is accessible in dark mode", async () => {

@@ -121,7 +121,7 @@ export interface Replay {
   readonly run: ShownRun;
   readonly timeline: TimelineData;
   /** All runs that could be replayed instead. */
-  readonly runs: readonly { readonly replication: number; readonly label: string }[];
+  readonly runs: readonly (Pick<ShownRun, "label" | "failure"> & { readonly replication: number })[];
   readonly whatIf: WhatIf | undefined;
 }
 

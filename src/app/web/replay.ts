@@ -1,14 +1,16 @@
 /** Prepares one run of a scenario for the replay, and compares it with the same run before a change. */
 
 import { BadInput } from "../../analysis/input/bad-input.js";
+import { failureOfRun } from "../../analysis/outages/failure-runs.js";
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { whatIfDifference } from "../../report/data/difference.js";
 import type { RunReport } from "../../report/data/run.js";
+import { runLabel, type ShownRun } from "../../report/data/run-screen.js";
 import { timelineOf } from "../../report/data/timeline.js";
 import { runTimelineOf } from "../../report/data/timeline-run.js";
 import type { RunTimeline, TimeRange } from "../../report/data/timeline-types.js";
+import { type Side, whatIfDifference } from "../../report/data/what-if.js";
 import { openingSeconds } from "../../report/playback/moments.js";
 import { type Playback, playbackOf } from "../../report/playback/playback.js";
 import { poolPrices, type ScenarioDetails } from "../experiments/scenario.js";
@@ -43,17 +45,20 @@ export function replayOf(
     prices: poolPrices(now.model),
     firstSeries: screen.timeline.series[0]?.id,
   });
-  const labelOf = (index: number): string =>
-    screen.runs.find((one) => one.playback.replication === index)?.label ?? `Run ${index}`;
+  const nameOf = (index: number): Pick<ShownRun, "label" | "failure"> => {
+    const failure = failureOfRun(index, now.report.separateFailures ?? []);
+    const known = screen.runs.find((one) => one.playback.replication === index);
+    return { label: known?.label ?? runLabel(index, failure), failure };
+  };
   return {
     run: {
-      label: labelOf(replication),
+      ...nameOf(replication),
       playback,
       timeline: runTimeline(run, earlier, timeline.extent),
       openingSeconds: openingSeconds(playback),
     },
     timeline,
-    runs: runs.map((one) => ({ replication: one.replication, label: labelOf(one.replication) })),
+    runs: runs.map((one) => ({ replication: one.replication, ...nameOf(one.replication) })),
     whatIf: before && earlier && whatIfOf(before, now, recorded(earlier), playback),
   };
 }
@@ -80,12 +85,13 @@ function whatIfOf(
   // The success rates of whole runs cannot be compared if the runs have different lengths.
   const isComparable = ({ metric }: MetricRef): boolean =>
     metric !== "availability" || before.model.horizonUs === now.model.horizonUs;
-  const runsOf = ({ result }: ScenarioDetails) =>
-    result.replications.map((run) => ({ ...run, metrics: run.metrics.filter(isComparable) }));
+  const sideOf = (name: string, { result, report }: ScenarioDetails): Side => ({
+    name,
+    runs: result.replications.map((run) => ({ ...run, metrics: run.metrics.filter(isComparable) })),
+    separateFailures: report.separateFailures ?? [],
+  });
   return {
-    difference: whatIfDifference({ name: BEFORE, runs: runsOf(before) }, { name: AFTER, runs: runsOf(now) }, [
-      ...new Map(keyMetrics.map((one) => [`${one.metric} ${one.of}`, one])).values(),
-    ]),
+    difference: whatIfDifference(sideOf(BEFORE, before), sideOf(AFTER, now), keyMetrics),
     divergesAtSeconds: divergenceTime(earlier, playback) ?? null,
   };
 }

@@ -18,12 +18,14 @@ import { BASELINE_LENGTH_MAX, DETAIL_LENGTH_MAX, splitCharts, splitText } from "
 import { differenceOf, furtherRankings } from "./difference.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
 import { bestNumbers, type RankingSource, rankingChart, rankingNumbers, varies } from "./ranking-chart.js";
+import { type RecoveryData, recoveryOf } from "./recovery.js";
 import type { LargeNumber, Note, ReportBase, VerdictData } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
 import { verdictOf } from "./verdict.js";
 
 export interface CompareReport extends ReportBase {
   readonly kind: "compare";
+  readonly recovery: RecoveryData | null;
   /** The harm under the baseline and its cause, if the verdict is about the ranking. Otherwise "". */
   readonly baseline: string;
   /** The charts beside the topology. They answer the scenario's question. */
@@ -71,6 +73,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     kind: "compare",
     name: input.name,
     verdict,
+    recovery: recoveryOf(input),
     text: [
       rest,
       outcome,

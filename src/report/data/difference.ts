@@ -1,6 +1,5 @@
-/** Compares two variants of a scenario metric by metric, such as the scenario without and with a change. */
+/** Compares two variants of a scenario metric by metric: two policies, or the two sides of a what-if. */
 import { rankAll } from "../../analysis/statistics/ranking.js";
-import { type MeasuredRun, summarise } from "../../analysis/statistics/summary.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { countText } from "../../base/words.js";
@@ -11,30 +10,9 @@ import { significanceText } from "./chart-text.js";
 import type { DifferenceData, DifferenceRow, Estimate } from "./chart-types.js";
 import { directionOf, estimateOf, outcomeOf } from "./estimate.js";
 
-/** One side of a what-if. Runs with the same replication number must have had the same random seed. */
-export interface Side {
-  readonly name: string;
-  readonly runs: readonly Pick<MeasuredRun, "replication" | "metrics">[];
-}
-
 /** The number of workloads or Services for which a metric is shown. */
 const SUBJECTS_MAX = 3;
 const LOSS_METRICS = ["requestsLost", "writesLost"];
-
-/** `declared` are the metrics that the scenario names, which are always shown. */
-export function whatIfDifference(
-  before: Side,
-  after: Side,
-  declared: readonly MetricRef[] = [],
-): DifferenceData {
-  const sides = ["before", "after"] as const;
-  const runs = [before, after].flatMap((side, index) =>
-    side.runs.map((run) => ({ ...run, policy: sides[index] ?? "" })),
-  );
-  const { rows } = summarise(sides, runs);
-  const rankings = furtherRankings(sides, rows, [], declared);
-  return { ...differenceOf(sides, rows, rankings, declared.length), before: before.name, after: after.name };
-}
 
 /**
  * Ranks the policies by `wanted` and by the metrics that every report shows, except those that are `ranked`
@@ -144,6 +122,6 @@ function usualMetrics(summary: readonly MetricSummary[]): MetricRef[] {
   });
 }
 
-function keyOf({ metric, of }: MetricRef): string {
+export function keyOf({ metric, of }: MetricRef): string {
   return `${metric} ${of}`;
 }

@@ -1,44 +1,62 @@
 /** The data of the first screen of a run report: the runs that can be replayed, and the timeline. */
+
+import { failureOfRun } from "../../analysis/outages/failure-runs.js";
 import { formatSubject, parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import { reportPlaybacks } from "../playback/choose-runs.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { reportPlaybacks, worstPlaybacks } from "../playback/choose-runs.js";
 import { openingSeconds } from "../playback/moments.js";
 import type { Playback } from "../playback/playback.js";
-import type { Highlight } from "../summary/facts/fact.js";
 import { isHarmed } from "../summary/services.js";
 import type { Summary } from "../summary/types.js";
 import type { RunReportInput } from "./run.js";
-import { highlightsOf } from "./run-highlights.js";
+import type { FailureResults } from "./run-failures.js";
 import { timelineOf } from "./timeline.js";
 import { runTimelineOf } from "./timeline-run.js";
-import type { RunTimeline, TimelineData } from "./timeline-types.js";
+import type { RunId, RunTimeline, TimelineData } from "./timeline-types.js";
 
 export interface RunScreenData {
   readonly timeline: TimelineData;
   /** The worst run comes first. It is empty if no run was recorded, as in a shard of an older version. */
   readonly runs: readonly ShownRun[];
-  readonly highlights: readonly Highlight[];
 }
 
 export interface ShownRun {
   /** For example `Run 3 (worst)`. */
   readonly label: string;
+  /** It is undefined unless the failures take turns. */
+  readonly failure: string | undefined;
   readonly playback: Playback;
   readonly timeline: RunTimeline;
   /** The time at which the screen opens. */
   readonly openingSeconds: number;
 }
 
-export function runScreenOf({ input, summary, runs, prices }: RunReportInput): RunScreenData {
-  const { name, warmUpUs, horizonUs, policies, replications, separateFailures } = input;
-  const playbacks = reportPlaybacks(runs, summary);
-  const shown = playbacks[0]?.playback ?? summary.worstRun ?? undefined;
+export function runScreenOf(
+  { input, summary, runs, prices }: RunReportInput,
+  byFailure: readonly FailureResults[],
+): RunScreenData {
+  const { name, warmUpUs, horizonUs, replications, separateFailures = [] } = input;
+  const failureOf = ({ replication }: RunId): string | undefined =>
+    failureOfRun(replication, separateFailures);
+  const runsOf = groupedBy(runs, failureOf);
+  const playbacks =
+    byFailure.length > 1
+      ? worstPlaybacks(byFailure.map((one) => ({ ...one.summary, runs: runsOf.get(one.failure) ?? [] })))
+      : reportPlaybacks(runs, summary);
+  const replayed = playbacks.map(({ playback }) => playback);
+  const shown = replayed[0] ?? summary.worstRun ?? undefined;
   const firstSeries = openingSeries(summary, runs);
   const timeline = timelineOf({
     name,
     warmUpUs,
     horizonUs,
-    runs,
+    // The timeline draws only the runs that have the same failure as the one on the map.
+    runs:
+      byFailure.length > 1 && replayed.length > 0
+        ? replayed.flatMap((one) => runsOf.get(failureOf(one)) ?? [])
+        : runs,
     shown,
+    replayed,
     prices,
     firstSeries,
     separateFailures,
@@ -47,17 +65,23 @@ export function runScreenOf({ input, summary, runs, prices }: RunReportInput): R
     const { policy, replication } = playback;
     const run = runs.find((one) => one.policy === policy && one.replication === replication);
     if (run === undefined) return [];
-    const title = policies.length > 1 ? `${policy}, run` : "Run";
+    const failure = failureOf(run);
+    const isAlone = replications <= Math.max(1, separateFailures.length);
     return [
       {
-        label: `${title} ${replication}${label === "first" || replications === 1 ? "" : ` (${label})`}`,
+        label: `${runLabel(replication, failure)}${label === "first" || isAlone ? "" : ` (${label})`}`,
+        failure,
         playback,
         timeline: runTimelineOf(run, timeline.extent),
         openingSeconds: openingSeconds(playback),
       },
     ];
   });
-  return { timeline, runs: shownRuns, highlights: highlightsOf(summary) };
+  return { timeline, runs: shownRuns };
+}
+
+export function runLabel(replication: number, failure: string | undefined): string {
+  return `Run ${replication}${failure === undefined ? "" : `: ${failure}`}`;
 }
 
 /** Returns the column of timeseries.csv that the verdict is about, if there is one. */

@@ -1,19 +1,22 @@
 /** The tables below the first screen of the report, with every value formatted. */
 
+import type { Improvements } from "../../analysis/improvements/types.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
+import { effectText, improvementText, remainderTexts } from "../improvement-text.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
 import { isolationResults } from "../summary/facts/isolation.js";
 import { areObjectivesAssumed, objectiveHealth } from "../summary/objectives.js";
-import { isHarmed, serviceState } from "../summary/services.js";
+import { serviceState } from "../summary/services.js";
 import { metricTitle, PolicyResults, runValueText } from "../summary/spread.js";
 import type { Spread, Summary } from "../summary/types.js";
 import { NO_VALUE } from "./chart-text.js";
 import { verdictValueText } from "./objective-matrix.js";
 import type { Health } from "./report.js";
+import { titleUnder } from "./run-failures.js";
 
 export interface ResultTable {
   /** The tables about the outcome come before the causes, and those about capacity after them. */
@@ -30,12 +33,15 @@ export type Cell = string | { readonly text: string; readonly note?: string; rea
 /** The CSV files have the rest. */
 const ROWS_MAX = 500;
 
-/** Leaves out the tables that would be empty. */
+/** The tables that cover all failures. */
+export function overallTables(input: ReportInput, { improvements }: Summary): ResultTable[] {
+  return shownTables([...(improvements ? [improvementTable(improvements)] : []), objectiveTable(input)]);
+}
+
+/** The tables about the runs of one failure. */
 export function resultTables(input: ReportInput, summary: Summary, results: PolicyResults): ResultTable[] {
-  return [
+  return shownTables([
     serviceTable(summary),
-    failureTable(summary),
-    objectiveTable(input),
     isolationTable(input),
     queueTable(results),
     pendingTable(results),
@@ -48,7 +54,12 @@ export function resultTables(input: ReportInput, summary: Summary, results: Poli
     ]),
     subjectTable(results, "Node pools", "Pool", results.subjects("nodesMax"), ["nodesMax", "nodeHours"]),
     clusterTable(input, results),
-  ]
+  ]);
+}
+
+/** Leaves out the tables that would be empty. */
+function shownTables(tables: readonly ResultTable[]): ResultTable[] {
+  return tables
     .filter(({ rows }) => rows.length > 0)
     .map(({ rows, note, ...table }) => ({
       ...table,
@@ -70,8 +81,7 @@ function worstNote(runs: number): string {
 function spreadCell(spread: Spread | null, unit: string): Cell {
   if (spread === null) return NO_VALUE;
   const [worst, median] = [runValueText(spread.worst, unit), runValueText(spread.median, unit)];
-  const failure = spread.failure === undefined ? "" : ` with ${spread.failure}`;
-  return worst === median ? worst : { text: worst, note: `median ${median}${failure}` };
+  return worst === median ? worst : { text: worst, note: `median ${median}` };
 }
 
 function serviceTable({ services, runs }: Summary): ResultTable {
@@ -98,23 +108,21 @@ function serviceTable({ services, runs }: Summary): ResultTable {
   };
 }
 
-function failureTable({ failures }: Summary): ResultTable {
+function improvementTable(improvements: Improvements): ResultTable {
   return {
     place: "outcome",
-    title: "Failures",
-    note: "Each failure has its own runs. The values are those of its most affected Service, in the worst run.",
-    columns: [
-      ...["Failure", "Service", "State"].map((title) => ({ title })),
-      ...numeric("Lowest success rate", "Recovery time", "Failed requests"),
-    ],
-    rows: failures.map((harm) => [
-      harm.failure,
-      isHarmed(harm) ? harm.name : NO_VALUE,
-      serviceState(harm),
-      spreadCell(harm.lowestSuccess, "share"),
-      spreadCell(harm.recovery, "s"),
-      spreadCell(harm.failedRequests, "requests"),
-    ]),
+    title: "Improvements that were tried",
+    note: remainderTexts(improvements).join(" "),
+    columns: ["Change", "Better", "Worse", "Cost and risks"].map((title) => ({ title })),
+    rows: improvements.helpful.map((improvement) => {
+      const { title, cost, edits } = improvementText(improvement, improvements);
+      const { better, worse, caveats } = improvement;
+      return [
+        { text: title, note: edits.join("\n") },
+        ...[better, worse].map((effects) => effects.map(effectText).join("\n") || NO_VALUE),
+        { text: cost, note: caveats.map((text) => `Not simulated: ${text}`).join("\n") },
+      ];
+    }),
   };
 }
 
@@ -127,10 +135,10 @@ function objectiveTable(input: ReportInput): ResultTable {
     .map((verdict) => ({ verdict, health: objectiveHealth(verdict, areAssumed) }))
     .sort((a, b) => WORST_FIRST.indexOf(a.health) - WORST_FIRST.indexOf(b.health))
     .map(({ verdict, health }) => {
-      const { policy, of, objective, runs, missedRuns } = verdict;
+      const { policy, of, failure, objective, runs, missedRuns } = verdict;
       const { label = objective.metric, unit = "" } = METRICS.Scenario.find(objective.metric) ?? {};
       return [
-        metricTitle(label, of),
+        titleUnder(metricTitle(label, of), failure),
         ...(hasPolicies ? [policy] : []),
         { text: objectiveResultText(verdict), health },
         boundText(objective, unit),

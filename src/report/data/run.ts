@@ -3,19 +3,26 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
+import type { Highlight } from "../summary/facts/fact.js";
 import { objectiveNote } from "../summary/objectives.js";
 import { proseOf } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
+import { type Advice, adviceOf } from "./advice.js";
+import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Cause, causesOf } from "./run-causes.js";
+import { type FailureResults, resultsByFailure } from "./run-failures.js";
+import { highlightsOf } from "./run-highlights.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
-import { type ResultTable, resultTables } from "./run-tables.js";
+import { overallTables, type ResultTable, resultTables } from "./run-tables.js";
 import { verdictOf } from "./verdict.js";
 
 export interface RunReport extends ReportBase {
   readonly kind: "run";
+  readonly recovery: RecoveryData | null;
+  readonly advice: Advice;
   readonly screen: RunScreenData;
   readonly sections: RunSectionsData;
 }
@@ -24,13 +31,23 @@ export interface RunReport extends ReportBase {
 export interface RunSectionsData {
   /** The policy that the sections describe, if there are several. Otherwise "". */
   readonly policy: string;
-  readonly causes: readonly Cause[];
-  readonly breakdowns: readonly Breakdown[];
-  readonly findings: readonly string[];
+  /** These cover all failures, and name the one that each row or sentence is about. */
   readonly tables: readonly ResultTable[];
+  readonly findings: readonly string[];
+  /** One for each failure if they take turns, the worst first. Otherwise one for all runs. */
+  readonly details: readonly RunDetails[];
   /** Warnings, including the parts of the input that are not modelled. */
   readonly warnings: readonly string[];
   readonly provenance: Provenance;
+}
+
+export interface RunDetails {
+  readonly failure: string | undefined;
+  /** What the panel beside the topology shows. */
+  readonly highlights: readonly Highlight[];
+  readonly causes: readonly Cause[];
+  readonly breakdowns: readonly Breakdown[];
+  readonly tables: readonly ResultTable[];
 }
 
 export interface Provenance {
@@ -57,23 +74,41 @@ export interface RunReportInput {
 
 export function runReportOf(parts: RunReportInput): RunReport {
   const { input, summary, runs, warnings } = parts;
-  const results = new PolicyResults(input, summary.policy);
+  const byFailure = resultsByFailure(input, summary);
+  const recovery = recoveryOf({ ...input, policies: [summary.policy] });
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
   return {
     kind: "run",
     name: input.name,
     verdict: runVerdict(parts),
-    text: [...paragraphs.slice(1), ...items, ...summary.objectives.map(({ text }) => `Objective ${text}`)],
-    screen: runScreenOf(parts),
+    text: [
+      ...recoveryTexts(recovery),
+      ...paragraphs.slice(1),
+      ...items,
+      ...summary.objectives.map(({ text }) => `Objective ${text}`),
+    ],
+    recovery,
+    advice: adviceOf(summary, byFailure),
+    screen: runScreenOf(parts, byFailure),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",
-      causes: causesOf(summary),
-      breakdowns: breakdownsOf(results.runs),
       findings: [summary.incident, ...summary.findings].filter((text) => text !== ""),
-      tables: resultTables(input, summary, results),
+      tables: overallTables(input, summary),
+      details: byFailure.map(detailsOf),
       warnings: [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])],
-      provenance: provenanceOf(parts),
+      provenance: provenanceOf(parts, byFailure[0]?.summary.worstRun ?? summary.worstRun),
     },
+  };
+}
+
+function detailsOf({ failure, input, summary }: FailureResults): RunDetails {
+  const results = new PolicyResults(input, summary.policy);
+  return {
+    failure,
+    highlights: highlightsOf(summary),
+    causes: causesOf(summary),
+    breakdowns: breakdownsOf(results.runs),
+    tables: resultTables(input, summary, results),
   };
 }
 
@@ -116,7 +151,10 @@ function showsAllObjectives({ verdict, objectives, keyNumbers }: Summary): boole
   return verdict.status === "pass" && objectives.every(({ metric }) => isShown(metric));
 }
 
-function provenanceOf({ input, summary: { worstRun }, runs, files, command }: RunReportInput): Provenance {
+function provenanceOf(
+  { input, runs, files, command }: RunReportInput,
+  worstRun: Summary["worstRun"],
+): Provenance {
   const { policies, replications, seed, warmUpUs, horizonUs, kubernetesVersion } = input;
   const planned = replications * policies.length;
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;

@@ -17,8 +17,6 @@ export interface TimelineData extends RunTimeline {
   readonly series: readonly Series[];
   /** The number of series that were left out to keep the page small. */
   readonly omittedSeries?: number | undefined;
-  /** Set if the runs have different failures. Their median would describe none of them, so it is not drawn. */
-  readonly hasSeparateFailures?: true;
 }
 
 /** The parts of a timeline that belong to one run. */
@@ -47,9 +45,10 @@ export interface Series {
   readonly groups: readonly RunGroup[];
 }
 
-/** The runs of one policy. */
+/** The runs of one policy and, if the failures take turns, of one failure. */
 export interface RunGroup {
   readonly policy: string;
+  readonly failure?: string;
   readonly runCount: number;
   /** The runs that can be drawn singly. If there are many runs, these are only some of them. */
   readonly runs: readonly { readonly replication: number; readonly line: Line }[];

@@ -1,4 +1,5 @@
 /** Builds the data of the timeline from the runs of a scenario. */
+import { failureOfRun } from "../../analysis/outages/failure-runs.js";
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -14,6 +15,8 @@ export interface TimelineInput {
   readonly runs: readonly TimelineRun[];
   /** The run whose lanes and marks are shown. The default is the first. */
   readonly shown?: RunId | undefined;
+  /** Further runs that the reader can choose, and that therefore keep their own lines. */
+  readonly replayed?: readonly RunId[];
   /** The column of timeseries.csv to open with. The default is the success rate of the most harmed Service. */
   readonly firstSeries?: string | undefined;
   /** The hourly price of one node, by the name of its pool. With it, the timeline offers the cost as a series. */
@@ -30,7 +33,7 @@ const ENTRIES_MAX = 150_000;
 const LINE_ENTRIES_MIN = 120;
 
 export function timelineOf(input: TimelineInput): TimelineData {
-  const { name, warmUpUs, horizonUs, runs, prices = {}, separateFailures = [] } = input;
+  const { name, warmUpUs, horizonUs, runs, prices = {}, replayed = [], separateFailures = [] } = input;
   const extent = { from: 0, to: horizonUs / SECOND };
   const shown =
     runs.find((run) => run.policy === input.shown?.policy && run.replication === input.shown.replication) ??
@@ -44,14 +47,15 @@ export function timelineOf(input: TimelineInput): TimelineData {
     warmUpUs,
     input.firstSeries,
   );
-  const series = columns.map((column) => seriesOf(column, tables, shown));
+  const isKept = (run: RunId): boolean =>
+    run === shown || replayed.some((one) => one.policy === run.policy && one.replication === run.replication);
+  const series = columns.map((column) => seriesOf(column, tables, separateFailures, isKept));
   return {
     name,
     extent,
     warmUpSeconds: warmUpUs / SECOND,
     series: withinBudget(series, ofRun.focus),
     ...(omitted > 0 ? { omittedSeries: omitted } : {}),
-    ...(separateFailures.length > 1 && { hasSeparateFailures: true }),
     ...ofRun,
   };
 }
@@ -59,19 +63,26 @@ export function timelineOf(input: TimelineInput): TimelineData {
 function seriesOf(
   column: string,
   tables: readonly { readonly run: RunId; readonly table: SeriesTable }[],
-  shown: RunId | undefined,
+  separateFailures: readonly string[],
+  isKept: (run: RunId) => boolean,
 ): Series {
   const measured = tables.filter(({ table }) => table.columns.includes(column));
-  const groups = [...groupedBy(measured, ({ run }) => run.policy)].map(([policy, own]): RunGroup => {
+  const alike = [
+    ...groupedBy(measured, ({ run }) => failureOfRun(run.replication, separateFailures)),
+  ].flatMap(([failure, all]) =>
+    [...groupedBy(all, ({ run }) => run.policy)].map(([policy, own]) => ({ failure, policy, own })),
+  );
+  const groups = alike.map(({ failure, policy, own }): RunGroup => {
     const samples = own.map(({ table }) => {
       const index = table.columns.indexOf(column);
       return table.rows.map((row) => row[index] ?? 0);
     });
     return {
       policy,
+      ...(failure !== undefined && { failure }),
       runCount: own.length,
       runs: own.flatMap(({ run }, index) =>
-        index < SINGLE_RUNS_MAX || run === shown
+        index < SINGLE_RUNS_MAX || isKept(run)
           ? { replication: run.replication, line: lineOf(samples[index] ?? []) }
           : [],
       ),

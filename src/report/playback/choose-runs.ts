@@ -9,8 +9,8 @@ export interface LabelledPlayback {
   readonly playback: Playback;
 }
 
-/** The median run is included only if both recordings together are at most this long. */
-const BOTH_BYTES_MAX = 2_000_000;
+/** Runs other than the first are included only while all recordings together are at most this long. */
+const BYTES_MAX = 2_000_000;
 
 type Run = RecordedRun & Pick<CompactRun, "requests">;
 
@@ -24,8 +24,21 @@ export function reportPlaybacks(
   if (worst === undefined) return labelled("first", own[0]);
   const median = medianRun(own);
   const bytes = (worst.recording?.length ?? 0) + (median?.recording?.length ?? 0);
-  const hasMedian = median !== worst && bytes <= BOTH_BYTES_MAX;
+  const hasMedian = median !== worst && bytes <= BYTES_MAX;
   return [...labelled("worst", worst), ...(hasMedian ? labelled("median", median) : [])];
+}
+
+/** Returns the worst run of each failure, for as many failures as fit. */
+export function worstPlaybacks(
+  failures: readonly (Pick<Summary, "worstRun"> & { readonly runs: readonly Run[] })[],
+): LabelledPlayback[] {
+  let bytes = 0;
+  return failures.flatMap(({ runs, worstRun }, index) => {
+    const worst = runs.find(({ replication }) => replication === worstRun?.replication);
+    const run = worst ?? runs[0];
+    bytes += run?.recording?.length ?? 0;
+    return index > 0 && bytes > BYTES_MAX ? [] : labelled(worst ? "worst" : "first", run);
+  });
 }
 
 function labelled(label: LabelledPlayback["label"], run: Run | undefined): LabelledPlayback[] {

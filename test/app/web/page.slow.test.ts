@@ -152,9 +152,11 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     workspace.write("shop/.git/config.yaml", "not: [yaml");
     const page = await open(PAGE, { hash: IDLE });
     await expectErrorsShown(page);
+    await page.evaluate(RECORD_EARLY_FINDING);
     await drop(page, "shop");
     const title = await page.innerText(".check-detail h2");
     expect(title).toMatch(/web is down for/);
+    expect(await page.evaluate("window.earlyFinding"), "the finding before its fix").toBe(title);
     const { command, output } = await repeat(page, "checked");
     expect(command).toBe("npx seatrial check ./shop");
     expect(output.findings?.[0]).toMatchObject({ title, file: expect.stringContaining("shop/web.yaml") });
@@ -191,6 +193,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     expect(await page.innerText(".what-if-changes")).toBe(
       "Your change: zone b lost its power at 1m 40s, for 10m. Before and after are identical until 1m 40s.",
     );
+    expect(await page.innerText("h1")).toContain("With your failure of zone b:");
     expect(await page.innerText(".difference")).toMatch(/Before\s+After\s+Difference/);
     await expectOneScreen(page);
     expect(await accessibilityProblems(page)).toEqual([]);
@@ -275,6 +278,11 @@ async function digests(page: Page): Promise<Record<string, string>> {
     "Object.fromEntries([...document.querySelectorAll('code[data-policy]')].map((one) => [one.dataset.policy, one.textContent]))",
   );
 }
+
+/** The findings may be shown without their fixes only briefly, so the page itself watches for them. */
+const RECORD_EARLY_FINDING = `new MutationObserver(() => {
+  window.earlyFinding ??= document.querySelector(".early-findings .check-detail h2")?.textContent;
+}).observe(document.body, { childList: true, subtree: true })`;
 
 /** A cluster with capacity for eight pods of 1 CPU. */
 const FULL = `apiVersion: seatrial.dev/v1alpha1

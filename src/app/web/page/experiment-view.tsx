@@ -6,7 +6,7 @@ import { IsEmbedded } from "../../../report/ui/common/page.js";
 import { ComparePage } from "../../../report/ui/pages/compare.js";
 import { NotesCard } from "../../../report/ui/pages/notes.js";
 import { ReportPage } from "../../../report/ui/pages/pages.js";
-import { RunSections } from "../../../report/ui/pages/run-sections.js";
+import { detailsUnder, RunSections } from "../../../report/ui/pages/run-sections.js";
 import type { ViewProps } from "./app.js";
 import { InteractiveScreen } from "./interactive-screen.js";
 import { ReplayScreen } from "./replay-screen.js";
@@ -25,7 +25,10 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
         <>
           <ReplayScreen {...props} report={report} replay={replay} />
           {replay.whatIf && <Difference data={replay.whatIf.difference} />}
-          <RunSections data={{ ...report.sections, warnings }} />
+          <RunSections
+            data={{ ...report.sections, warnings }}
+            details={detailsUnder(report.sections, replay.run.failure)}
+          />
         </>
       ) : report.kind === "compare" && shownPlayback(view) !== undefined ? (
         <ComparePage

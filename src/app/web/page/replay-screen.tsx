@@ -1,9 +1,11 @@
 /** The first screen of a scenario under one policy, with the effect of a change or the fix of a finding. */
 import { useMemo } from "preact/hooks";
 import { listText } from "../../../base/words.js";
+import type { RecoveryLines } from "../../../report/data/recovery.js";
 import type { VerdictData } from "../../../report/data/report.js";
 import type { RunReport } from "../../../report/data/run.js";
-import { Verdict } from "../../../report/ui/verdict/verdict.js";
+import { Opening, RecoveryCard } from "../../../report/ui/pages/recovery.js";
+import { detailsUnder } from "../../../report/ui/pages/run-sections.js";
 import { type Change, targetText } from "../changes.js";
 import { AFTER, type Replay } from "../messages.js";
 import type { ViewProps } from "./app.js";
@@ -27,31 +29,45 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const trial = trialOf(view);
   const fix = trial && <FixPanel trial={trial} isApplied={address.fix} navigation={navigation} />;
   const isHome = address.scenario === "" && address.files === "";
+  const { recovery, advice, sections } = report;
+  const replayOf = ({ failure }: RecoveryLines) => {
+    const worst = report.screen.runs.find((one) => one.failure === failure)?.playback;
+    const { replication } = worst ?? replay.runs.find((one) => one.failure === failure) ?? run.playback;
+    if (failure === run.failure) return () => {};
+    return () => navigation.go({ run: replication, seconds: null, zoom: null });
+  };
+  const verdict = verdictOf(view, report, address.changes);
+  // After a change, and for the trial of a finding, the first screen belongs to the replay.
+  const isTableFirst = whatIf === undefined && trial === undefined;
   return (
-    <InteractiveScreen
-      page={page}
-      verdict={<Verdict {...verdictOf(view, report, address.changes)} />}
-      data={data}
-      run={run}
-      aside={
-        <>
-          {view.result.changeable && !trial && !whatIf && (
-            <p class="replay-hint no-print">Click a zone, node or link to make it fail.</p>
-          )}
-          {isHome && <DropZone isCompact onFiles={page.onFiles} />}
-          {whatIf && <DifferenceSummary data={whatIf.difference} />}
-          {fix}
-        </>
-      }
-      inspector={{ fix }}
-      timeline={{
-        autoPlay: isHome && address.seconds === null,
-        ...(whatIf && {
-          shown: { policy: AFTER, replication: run.playback.replication },
-          showsAllPolicies: true,
-        }),
-      }}
-    />
+    <>
+      <InteractiveScreen
+        page={page}
+        verdict={<Opening {...{ verdict, advice, replayOf }} recovery={isTableFirst ? recovery : null} />}
+        details={detailsUnder(sections, run.failure)}
+        data={data}
+        run={run}
+        aside={
+          <>
+            {view.result.changeable && !trial && !whatIf && (
+              <p class="replay-hint no-print">Click a zone, node or link to make it fail.</p>
+            )}
+            {isHome && <DropZone isCompact onFiles={page.onFiles} />}
+            {whatIf && <DifferenceSummary data={whatIf.difference} />}
+            {fix}
+          </>
+        }
+        inspector={{ fix }}
+        timeline={{
+          autoPlay: isHome && address.seconds === null,
+          ...(whatIf && {
+            shown: { policy: AFTER, replication: run.playback.replication },
+            showsAllPolicies: true,
+          }),
+        }}
+      />
+      {recovery && !isTableFirst && <RecoveryCard data={recovery} replayOf={replayOf} />}
+    </>
   );
 }
 

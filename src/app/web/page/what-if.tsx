@@ -34,7 +34,7 @@ function divergenceText({ divergesAtSeconds }: WhatIf): string {
 
 const ROWS_SHOWN = 4;
 
-/** The first rows of the table that follows the screen. */
+/** The rows that changed most. They open the table that follows the screen. */
 export function DifferenceSummary({ data }: { readonly data: DifferenceData }) {
   const runs = Math.max(...data.rows.map(({ after }) => after.runCount));
   return (

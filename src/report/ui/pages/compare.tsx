@@ -4,12 +4,13 @@ import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { CompareReport } from "../../data/compare.js";
 import { joinedScreen } from "../../data/compare-timeline.js";
+import type { RecoveryLines } from "../../data/recovery.js";
 import { ChartGrid } from "../charts/chart-grid.js";
 import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
 import { Prose } from "../common/prose.js";
-import { Verdict } from "../verdict/verdict.js";
 import { DetailsButton, NotesCard, PrintButton, SectionTitle } from "./notes.js";
+import { Opening } from "./recovery.js";
 import { RunPage } from "./run.js";
 import { RunScreen, type RunScreenProps } from "./run-screen.js";
 
@@ -44,6 +45,7 @@ function AllPolicies({
   const {
     name,
     verdict,
+    recovery,
     policies,
     baseline,
     panelCharts,
@@ -56,6 +58,13 @@ function AllPolicies({
   const screen = useMemo(() => joinedScreen(policies), [policies]);
   const [run, setRun] = useState(screen?.runs[0]);
   const options = (screen?.runs ?? []).map((value) => ({ value, label: value.label }));
+  const replayOf = ({ policy, failure }: RecoveryLines) => {
+    const worst = screen?.runs.find(
+      (one) => one.playback.policy === policy && (one.failure ?? failure) === failure,
+    );
+    return worst && (() => setRun(worst));
+  };
+  const opening = <Opening {...{ verdict, recovery, replayOf }} />;
   const comparison = (
     <div class="compare-panel">
       {baseline && (
@@ -75,17 +84,15 @@ function AllPolicies({
   );
   return (
     <Page name={name} controls={views} actions={actions}>
-      {screen === undefined ? (
-        <Verdict {...verdict} />
-      ) : (
-        renderScreen({
-          verdict: <Verdict {...verdict} />,
-          data: screen,
-          run,
-          comparison,
-          timeline: { showsAllPolicies: true },
-        })
-      )}
+      {screen === undefined
+        ? opening
+        : renderScreen({
+            verdict: opening,
+            data: screen,
+            run,
+            comparison,
+            timeline: { showsAllPolicies: true },
+          })}
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
       <ChartGrid charts={charts} />
       {furtherCharts.length > 0 && <SectionTitle>Other metrics</SectionTitle>}

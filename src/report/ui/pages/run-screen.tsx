@@ -5,6 +5,7 @@
 import "./run-screen.css";
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useState } from "preact/hooks";
+import type { RunDetails } from "../../data/run.js";
 import type { RunScreenData, ShownRun } from "../../data/run-screen.js";
 import type { Selection } from "../../playback/selection.js";
 import { Card } from "../common/page.js";
@@ -25,6 +26,8 @@ export interface RunView {
 export interface RunScreenProps {
   readonly verdict: ComponentChildren;
   readonly data: RunScreenData;
+  /** The results of the runs that have the same failure as `run`. */
+  readonly details?: RunDetails | undefined;
   /** The default is the first of `data.runs`. */
   readonly run?: ShownRun | undefined;
   /** Pass both to control the time and the selection. Otherwise the screen keeps them itself. */
@@ -74,7 +77,8 @@ export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunSc
             props.comparison ?? (
               <>
                 {props.aside}
-                <Highlights highlights={data.highlights} onSelect={onSelect} />
+                {props.details?.failure !== undefined && <h2>Under {props.details.failure}</h2>}
+                <Highlights highlights={props.details?.highlights ?? []} onSelect={onSelect} />
               </>
             )
           }

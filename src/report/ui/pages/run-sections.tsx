@@ -1,32 +1,74 @@
 /** The details below the first screen of a run report. */
 import "./run-sections.css";
-import { useContext } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { percentText } from "../../../base/metrics/metric-text.js";
 import { countText } from "../../../base/words.js";
-import type { Provenance, RunSectionsData } from "../../data/run.js";
+import type { Provenance, RunDetails, RunSectionsData } from "../../data/run.js";
 import type { Cause } from "../../data/run-causes.js";
 import type { Cell, ResultTable } from "../../data/run-tables.js";
 import { Badge } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
-import { Details } from "../common/controls.js";
+import { Details, Select } from "../common/controls.js";
 import { Card, Columns, IsEmbedded } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { DataTable } from "../common/table.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
-export function RunSections({ data }: { readonly data: RunSectionsData }) {
-  const { policy, causes, breakdowns, findings, tables, warnings, provenance } = data;
+export function detailsUnder(
+  { details }: RunSectionsData,
+  failure: string | undefined,
+): RunDetails | undefined {
+  return details.find((one) => one.failure === failure) ?? details[0];
+}
+
+interface RunSectionsProps {
+  readonly data: RunSectionsData;
+  /** Those of the failure on the map. */
+  readonly details: RunDetails | undefined;
+}
+
+export function RunSections({ data, details }: RunSectionsProps) {
+  const { policy, findings, tables, warnings, provenance } = data;
+  return (
+    <>
+      {policy && <h2 class="run-policy">Details of policy {policy}</h2>}
+      {tables.map((table) => (
+        <TableCard key={table.title} {...table} />
+      ))}
+      <ListCard title="Findings" items={findings} />
+      {details && <FailureSections key={details.failure} all={data.details} first={details} />}
+      <ListCard title="Warnings and what is not modelled" items={warnings} />
+      <ProvenanceCard {...provenance} />
+    </>
+  );
+}
+
+/** The menu also offers the failures for whose replay the report has no room. */
+function FailureSections({
+  all,
+  first,
+}: {
+  readonly all: readonly RunDetails[];
+  readonly first: RunDetails;
+}) {
+  const [details, setDetails] = useState(first);
+  const { causes, breakdowns, tables } = details;
   const cards = (place: ResultTable["place"]) =>
     tables
       .filter((table) => table.place === place)
       .map((table) => <TableCard key={table.title} {...table} />);
+  const options = all.map((value) => ({ value, label: value.failure ?? "" }));
   return (
     <>
-      {policy && <h2 class="run-policy">Details of policy {policy}</h2>}
-      <Columns>{cards("outcome")}</Columns>
+      {details.failure !== undefined && (
+        <h2 class="run-policy">
+          Details under{" "}
+          <Select label="Failure" hideLabel value={details} options={options} onChange={setDetails} />
+        </h2>
+      )}
       <Columns>
+        {cards("outcome")}
         {causes.length > 0 && <CausesCard causes={causes} />}
-        <ListCard title="Findings" items={findings} />
       </Columns>
       <Columns>
         {breakdowns.map((breakdown) => (
@@ -34,15 +76,13 @@ export function RunSections({ data }: { readonly data: RunSectionsData }) {
         ))}
       </Columns>
       <div class="run-capacity">{cards("capacity")}</div>
-      <ListCard title="Warnings and what is not modelled" items={warnings} />
-      <ProvenanceCard {...provenance} />
     </>
   );
 }
 
 function TableCard({ title, note, columns, rows }: ResultTable) {
   return (
-    <Card title={title} note={note}>
+    <Card title={title} note={note} class="run-table">
       <DataTable
         label={title}
         limit={12}
@@ -68,7 +108,7 @@ function TableCell({ cell }: { readonly cell: Cell }) {
 
 function CausesCard({ causes }: { readonly causes: readonly Cause[] }) {
   return (
-    <Card title="Why requests failed" note="Each cause has its fraction of the failed requests of all runs.">
+    <Card title="Why requests failed" note="Each cause has its fraction of the failed requests.">
       <ol class="run-causes">
         {causes.map(({ fraction, text, setting, remedy }) => (
           <li key={text}>

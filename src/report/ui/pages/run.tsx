@@ -1,13 +1,14 @@
 /** The report of `seatrial run`. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import type { RecoveryLines } from "../../data/recovery.js";
 import type { RunReport } from "../../data/run.js";
 import { Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
-import { Verdict } from "../verdict/verdict.js";
 import { DetailsButton, PrintButton } from "./notes.js";
+import { Opening } from "./recovery.js";
 import { RunScreen } from "./run-screen.js";
-import { RunSections } from "./run-sections.js";
+import { detailsUnder, RunSections } from "./run-sections.js";
 
 interface RunPageProps {
   readonly data: RunReport;
@@ -15,9 +16,17 @@ interface RunPageProps {
   readonly controls?: ComponentChildren;
 }
 
-export function RunPage({ data: { name, verdict, screen, sections }, controls }: RunPageProps) {
+export function RunPage({
+  data: { name, verdict, recovery, advice, screen, sections },
+  controls,
+}: RunPageProps) {
   const [run, setRun] = useState(screen.runs[0]);
   const options = screen.runs.map((value) => ({ value, label: value.label }));
+  const replayOf = ({ failure }: RecoveryLines) => {
+    const worst = screen.runs.find((one) => one.failure === failure);
+    return worst && (() => setRun(worst));
+  };
+  const details = detailsUnder(sections, run?.failure);
   return (
     <Page
       name={name}
@@ -36,8 +45,13 @@ export function RunPage({ data: { name, verdict, screen, sections }, controls }:
         </>
       }
     >
-      <RunScreen verdict={<Verdict {...verdict} />} data={screen} run={run} />
-      <RunSections data={sections} />
+      <RunScreen
+        verdict={<Opening {...{ verdict, recovery, advice, replayOf }} />}
+        data={screen}
+        details={details}
+        run={run}
+      />
+      <RunSections data={sections} details={details} />
     </Page>
   );
 }

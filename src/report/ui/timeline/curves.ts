@@ -17,7 +17,12 @@ export interface Curve {
 const COLOUR_COUNT = 8;
 
 /** Returns the curves in the order of the legend. Earlier ones are drawn on top. */
-export function curvesOf({ groups }: Series, shown: RunId | undefined, hasSeparateFailures = false): Curve[] {
+export function curvesOf(series: Series, shown: RunId | undefined): Curve[] {
+  const { failure } =
+    series.groups.find(({ runs }) => runs.some(({ replication }) => replication === shown?.replication)) ??
+    series.groups[0] ??
+    {};
+  const groups = series.groups.filter((group) => group.failure === failure);
   const own = groups.find(({ policy }) => policy === shown?.policy) ?? groups[0];
   if (own === undefined) return [];
   const colourOf = (group: RunGroup): number => 1 + (groups.indexOf(group) % COLOUR_COUNT);
@@ -33,8 +38,8 @@ export function curvesOf({ groups }: Series, shown: RunId | undefined, hasSepara
       run.line,
     ]);
   if (band !== undefined) {
-    if (!hasSeparateFailures) add("median", "Median", [band.median]);
-    add("band", hasSeparateFailures ? "Range over all failures" : `Range of ${runCount} runs`, [
+    add("median", "Median", [band.median]);
+    add("band", `Range of ${runCount} runs${failure === undefined ? "" : ` of ${failure}`}`, [
       band.min,
       band.max,
     ]);

@@ -49,8 +49,8 @@ export function Timeline(props: TimelineProps) {
   };
   const [toggled, setToggled] = useState<Readonly<Record<string, boolean>>>({});
   const curves = useMemo(
-    () => (series ? curvesOf(series, shown, data.hasSeparateFailures) : []),
-    [data.hasSeparateFailures, series, shown?.policy, shown?.replication],
+    () => (series ? curvesOf(series, shown) : []),
+    [series, shown?.policy, shown?.replication],
   );
 
   const view = useMemo((): View => {

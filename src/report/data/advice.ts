@@ -1,0 +1,53 @@
+/** What the first page of a report suggests to change: the improvements that were tried, or else the remedies. */
+import type { Improvements } from "../../analysis/improvements/types.js";
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { capitalised, listText } from "../../base/words.js";
+import { improvementText, triedText } from "../improvement-text.js";
+import { mainCauses } from "../summary/prose.js";
+import type { Summary } from "../summary/types.js";
+import type { FailureResults } from "./run-failures.js";
+
+export interface Advice {
+  /** Says whether the changes were simulated. */
+  readonly note: string;
+  readonly isTried: boolean;
+  /** `detail` is the simulated effect of the change, or else the cause that it answers. */
+  readonly items: readonly { readonly change: string; readonly detail: string; readonly worse: string }[];
+}
+
+const ITEMS_MAX = 3;
+
+export function adviceOf({ improvements }: Summary, byFailure: readonly FailureResults[]): Advice {
+  if (improvements === undefined) {
+    const note = 'These remedies were not simulated. "seatrial run --try-fixes" tries them.';
+    return { note, isTried: false, items: remedies(byFailure) };
+  }
+  const items = improvements.helpful.length > 0 ? helpfulChanges(improvements) : remedies(byFailure);
+  return { note: `Tried in the simulation: ${triedText(improvements)}.`, isTried: true, items };
+}
+
+function helpfulChanges(improvements: Improvements): Advice["items"] {
+  return improvements.helpful.slice(0, ITEMS_MAX).map((improvement) => {
+    const { title, better, worse, cost } = improvementText(improvement, improvements);
+    return { change: title, detail: `${capitalised(better)}. ${cost}`, worse };
+  });
+}
+
+/** The main cause of each failure. Of the failures that share a remedy, the worst one gives the cause. */
+function remedies(byFailure: readonly FailureResults[]): Advice["items"] {
+  const causes = byFailure.flatMap(({ failure, summary }) =>
+    mainCauses(summary.causes)
+      .slice(0, 1)
+      .map(({ sentence, remedy }) => ({ failure, sentence, remedy })),
+  );
+  return [...groupedBy(causes, ({ remedy, sentence }) => remedy || sentence).values()]
+    .slice(0, ITEMS_MAX)
+    .map((alike) => {
+      const { sentence, remedy } = present(alike[0], "a group has a member");
+      const [first, ...others] = alike.flatMap(({ failure }) => failure ?? []);
+      const also = others.length === 0 ? "" : ` The same remedy applies to ${listText(others, 2)}.`;
+      const detail = `Main cause${first === undefined ? "" : ` under ${first}`}: ${sentence}${also}`;
+      return { change: remedy || "Seatrial knows no remedy for this cause.", detail, worse: "" };
+    });
+}

@@ -1,0 +1,144 @@
+/** The recovery table that opens a report, with every value formatted. */
+import { DATA_METRICS, hasLostData } from "../../analysis/outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
+import { nameText, rangeText } from "../../base/words.js";
+import { lostWritesCell, quorumCell, RESULT_HEALTH, resultCell, rpoCell, rtoCell } from "../recovery-text.js";
+import type { ReportInput } from "../report-input.js";
+import { areObjectivesAssumed } from "../summary/objectives.js";
+import { NO_VALUE } from "./chart-text.js";
+import type { Health } from "./report.js";
+
+export interface RecoveryData {
+  /** The columns that follow the failure's name. The last one is the result. */
+  readonly columns: readonly string[];
+  /** The worst comes first. In a comparison, each policy's worst failure precedes all others. */
+  readonly failures: readonly RecoveryLines[];
+  /** The number of failures that fit on the first screen and on one sheet of paper. */
+  readonly shownCount: number;
+  /** What the values are, such as `worst of 5 runs`, or "". */
+  readonly scope: string;
+  /** Sentences that explain the cells. */
+  readonly notes: readonly string[];
+}
+
+export interface RecoveryLines {
+  readonly policy: string;
+  readonly failure: string;
+  /** The worst values of its Services. */
+  readonly cells: readonly RecoveryCell[];
+  /** A line for each Service, if there are several. */
+  readonly services: readonly (readonly RecoveryCell[])[];
+}
+
+export interface RecoveryCell {
+  readonly text: string;
+  readonly note?: string | undefined;
+  readonly health?: Health | undefined;
+}
+
+const FAILURES_SHOWN = 10;
+/** More rows would push the ranking of a comparison off the first screen. */
+const POLICIES_SHOWN = 4;
+
+/** Returns null if nothing failed. */
+export function recoveryOf(input: ReportInput): RecoveryData | null {
+  const tables = (input.recovery ?? []).filter(({ policy }) => input.policies.includes(policy));
+  const outcomes = tables
+    .flatMap(({ policy, failures }) => failures.map((outcome, rank) => ({ policy, outcome, rank })))
+    .sort((a, b) => a.rank - b.rank);
+  if (outcomes.length === 0) return null;
+  const columns = columnsOf(tables, areObjectivesAssumed(input));
+  const runs = outcomes.map(({ outcome }) => outcome.runs);
+  return {
+    columns: columns.map(({ title }) => title),
+    failures: outcomes.map(({ policy, outcome }) => {
+      const cellsOf = (row: RecoveryRow): RecoveryCell[] =>
+        columns.map(({ cell }) => cell(row, outcome, policy));
+      const services = outcome.rows.length > 1 ? outcome.rows.map(cellsOf) : [];
+      return { policy, failure: outcome.failure, cells: cellsOf(outcome), services };
+    }),
+    shownCount: tables.length > 1 ? Math.min(tables.length, POLICIES_SHOWN) : FAILURES_SHOWN,
+    scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
+    notes: [
+      ...(tables.length > 1 && outcomes.length > tables.length
+        ? ["The worst failure of each policy comes first."]
+        : []),
+      ...notesOf(outcomes.flatMap(({ outcome }) => outcome.rows)),
+    ],
+  };
+}
+
+/** A sentence for each failure, for readers without JavaScript. */
+export function recoveryTexts(data: RecoveryData | null): string[] {
+  return (data?.failures ?? []).map(({ failure, cells }) => {
+    const values = cells.map(({ text }, index) => `${data?.columns[index]}: ${text}`);
+    return `Failure ${failure}. ${values.join("; ")}.`;
+  });
+}
+
+interface Column {
+  readonly title: string;
+  readonly cell: (row: RecoveryRow, outcome: FailureOutcome, policy: string) => RecoveryCell;
+}
+
+function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Column[] {
+  const policy: Column = { title: "Policy", cell: (_row, _outcome, text) => ({ text }) };
+  return [
+    ...(tables.length > 1 ? [policy] : []),
+    { title: "Service", cell: serviceCell },
+    { title: "RTO", cell: (row) => ({ text: rtoCell(row), health: rtoHealth(row) }) },
+    { title: "RPO", cell: dataCell },
+    { title: "Lost writes", cell: (row) => ({ text: lostWritesCell(row) }) },
+    { title: "etcd quorum", cell: (row, outcome) => (row === outcome ? etcdCell(outcome) : { text: "" }) },
+    {
+      title: "Manual action",
+      cell: ({ manualAction: text }) => ({ text, health: text === "yes" ? "degraded" : undefined }),
+    },
+    { title: "Result", cell: (row) => objectivesCell(row, areAssumed) },
+  ];
+}
+
+function serviceCell(row: RecoveryRow, outcome: FailureOutcome): RecoveryCell {
+  const others = row === outcome ? outcome.rows.length - 1 : 0;
+  return { text: nameText(row.of), note: others > 0 ? `and ${others} more` : undefined };
+}
+
+function rtoHealth({ rto, wasDown, missed }: RecoveryRow): Health | undefined {
+  if (missed.includes("rto")) return "down";
+  return wasDown || rto?.end === "repair" || rto?.end === "none" ? "degraded" : undefined;
+}
+
+function dataCell(row: RecoveryRow): RecoveryCell {
+  const { of, store, missed } = row;
+  const isElsewhere = store !== null && hasLostData(row) && nameText(store) !== nameText(of);
+  return {
+    text: rpoCell(row),
+    note: isElsewhere ? nameText(store) : undefined,
+    health: missed.some((metric) => DATA_METRICS.includes(metric)) ? "down" : undefined,
+  };
+}
+
+function etcdCell(outcome: FailureOutcome): RecoveryCell {
+  return { text: quorumCell(outcome), health: (outcome.noQuorum?.value ?? 0) > 0 ? "degraded" : undefined };
+}
+
+/** Meeting objectives that the user did not choose is no pass. */
+function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
+  if (row.result === "none") return { text: "no objective", health: "unknown" };
+  if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
+  return { text: resultCell(row), health: RESULT_HEALTH[row.result] };
+}
+
+function notesOf(rows: readonly RecoveryRow[]): string[] {
+  const notes = [
+    [true, "RTO: the time until requests succeed again. RPO: the period whose writes are lost."],
+    [rows.some(({ rto }) => rto?.end === "repair"), "Until repair: the outage lasts as long as the failure."],
+    [rows.some(({ rto }) => rto?.censored), "A value with > is a lower bound, because the run ended first."],
+    [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
+    [
+      rows.every(({ store }) => store === null),
+      `An RPO of ${NO_VALUE} means that the scenario describes no data.`,
+    ],
+  ] as const;
+  return notes.flatMap(([applies, text]) => (applies ? text : []));
+}

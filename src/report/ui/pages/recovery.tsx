@@ -1,0 +1,143 @@
+/** What opens the report of an outage study, and prints on one page: the verdict, the recovery table and the advice. */
+import "./recovery.css";
+import { useState } from "preact/hooks";
+import { countText } from "../../../base/words.js";
+import type { Advice } from "../../data/advice.js";
+import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
+import type { VerdictData } from "../../data/report.js";
+import { Badge, HealthIcon } from "../common/badge.js";
+import { Card } from "../common/page.js";
+import { Prose } from "../common/prose.js";
+import { Verdict } from "../verdict/verdict.js";
+import { NotesCard } from "./notes.js";
+
+interface TableProps {
+  /** Returns the function that replays a row's failure, or undefined if the page has no such run. */
+  readonly replayOf?: ((row: RecoveryLines) => (() => void) | undefined) | undefined;
+}
+
+interface OpeningProps extends TableProps {
+  readonly verdict: VerdictData;
+  readonly recovery: RecoveryData | null;
+  readonly advice?: Advice;
+}
+
+export function Opening({ verdict, recovery, advice, replayOf }: OpeningProps) {
+  // The table of one failure leaves room for the map, whose side panel then has the advice.
+  const [first, second = first, third] = recovery?.failures ?? [];
+  const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
+  return (
+    <div class={recovery ? "opening" : undefined} data-compact={isCompact}>
+      <Verdict {...verdict} />
+      {recovery && (
+        <>
+          <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
+          {advice && (advice.isTried || advice.items.length > 0) && <AdviceCard {...advice} />}
+          <div class="opening-assumptions">
+            <NotesCard title="Assumptions" notes={verdict.assumptions.map((text) => ({ text }))} />
+          </div>
+        </>
+      )}
+    </div>
+  );
+}
+
+export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {
+  const { columns, failures, shownCount, scope, notes } = data;
+  const [showsAll, setShowsAll] = useState(false);
+  const omitted = failures.length - shownCount;
+  const toggle = (omitted > 0 || failures.some(({ services }) => services.length > 0)) && (
+    <button type="button" class="recovery-link no-print" onClick={() => setShowsAll(!showsAll)}>
+      {showsAll ? "Show the worst only" : "Show all rows"}
+    </button>
+  );
+  return (
+    <section class="card recovery" aria-label="Recovery">
+      <table aria-label="RTO and RPO of each failure">
+        <thead>
+          <tr>
+            <th scope="col">
+              Failure{scope && ` (${scope})`} {toggle}
+            </th>
+            {columns.map((title) => (
+              <th key={title} scope="col">
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        {(showsAll ? failures : failures.slice(0, shownCount)).map((row) => (
+          <tbody key={`${row.policy} ${row.failure}`}>
+            {[row.cells, ...(showsAll ? row.services : [])].map((cells, line) => (
+              <tr key={line}>
+                {line === 0 ? <FailureName name={row.failure} onReplay={replayOf?.(row)} /> : <td />}
+                {cells.map((cell, index) => (
+                  <td key={index} data-title={columns[index]}>
+                    <Value {...cell} isResult={index === cells.length - 1} />
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        ))}
+      </table>
+      <p class="recovery-notes muted">
+        {omitted > 0 && !showsAll && <b>Not shown: {countText(omitted, "more row")}. </b>}
+        {notes.join(" ")}
+      </p>
+    </section>
+  );
+}
+
+function FailureName({
+  name,
+  onReplay,
+}: {
+  readonly name: string;
+  readonly onReplay: (() => void) | undefined;
+}) {
+  const replay = (): void => {
+    onReplay?.();
+    document.querySelector(".screen-topology")?.scrollIntoView();
+  };
+  return (
+    <th scope="row">
+      {onReplay ? (
+        <button type="button" class="recovery-link" title="Replay this failure on the map" onClick={replay}>
+          {name}
+        </button>
+      ) : (
+        name
+      )}
+    </th>
+  );
+}
+
+function Value({ text, note, health, isResult }: RecoveryCell & { readonly isResult: boolean }) {
+  if (isResult && health) return <Badge health={health}>{text}</Badge>;
+  return (
+    <>
+      <span data-health={health}>
+        {health && <HealthIcon health={health} />} <Prose text={text} />
+      </span>{" "}
+      {note && <small class="muted">{note}</small>}
+    </>
+  );
+}
+
+function AdviceCard({ note, items }: Advice) {
+  return (
+    <Card title="What to change" note={note} class="advice">
+      <ol>
+        {items.map(({ change, detail, worse }) => (
+          <li key={change}>
+            <b>{change}</b>
+            <p>
+              {detail} {worse && <span data-health="degraded">Worse: {worse}.</span>}
+            </p>
+          </li>
+        ))}
+      </ol>
+    </Card>
+  );
+}

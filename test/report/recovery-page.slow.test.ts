@@ -1,0 +1,99 @@
+/** The report of failures that take turns. It must open with their table, and keep the runs of each failure apart. */
+import { join } from "node:path";
+import { parse } from "csv-parse/sync";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { RunReport } from "../../src/report/data/run.js";
+import { deployment, Workspace } from "../app/cli/harness.js";
+import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+
+const POOL = 'nodePools: [{ name: w, count: 6, allocatable: { cpu: "4", memory: 8Gi } }]';
+/** It has 14 failures. Both replicas are lost with the region, and at most one with a node. */
+const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: turns }
+spec:
+  replications: 28
+  warmUp: 30s
+  horizon: 6m
+  controlPlane: { managed: true }
+  topology: { regions: [{ name: r, zones: [{ name: a, ${POOL} }, { name: b, ${POOL} }] }] }
+  workload:
+    manifests: [web.yaml]
+    objects: [{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }]
+    traffic: [{ service: default/web, from: { r: 10/s } }]
+  failures:
+    - { name: node, kind: power, scope: { eachNode: true }, at: 1m, separateRuns: true }
+    - { name: brief, kind: power, scope: { region: r }, at: 1m, for: 20s, separateRuns: true }
+    - { name: gone, kind: power, scope: { region: r }, at: 1m, separateRuns: true }
+  objectives: [{ metric: rto, of: deployment/default/web, atMost: 4m, over: worst }]
+`;
+
+const workspace = new Workspace();
+const REPORT = join(workspace.folder, "out/report.html");
+
+beforeAll(async () => {
+  workspace.write("scenario.yaml", SCENARIO);
+  workspace.write("web.yaml", deployment(2));
+  const { code, stderr } = await workspace.inProcess(
+    "run",
+    "scenario.yaml",
+    "--workers",
+    "0",
+    "--out",
+    "out",
+  );
+  expect({ code, stderr }).toEqual({ code: 1, stderr: "" });
+});
+afterAll(() => workspace.remove());
+
+function reportData(): RunReport {
+  return JSON.parse(/id="report">(.*?)<\/script>/s.exec(workspace.read("out/report.html"))?.[1] ?? "");
+}
+
+describe("the data of the report", () => {
+  it("has the failures in the order of recovery.csv, and no green for an outage that lasts until the repair", () => {
+    const { failures = [] } = reportData().recovery ?? {};
+    const rows = parse<Record<string, string>>(workspace.read("out/recovery.csv"), { columns: true });
+    expect(failures.map(({ failure }) => failure)).toEqual(rows.map(({ failure }) => failure));
+    const { cells = [] } = failures.find(({ failure }) => failure === "brief") ?? {};
+    expect(cells).toContainEqual({ text: "until repair", health: "degraded" });
+    expect(cells.at(-1)).toEqual({ text: "warning", health: "degraded" });
+  });
+
+  it("has a median and a band for each failure, over its own runs", () => {
+    const groups = reportData().screen.timeline.series[0]?.groups ?? [];
+    expect(groups.map(({ runCount }) => runCount)).toEqual(Array(14).fill(2));
+    const lastMedian = (name: string) =>
+      groups.find(({ failure }) => failure === name)?.band?.median.values.at(-1);
+    expect([lastMedian("gone"), lastMedian("brief")]).toEqual([0, 1]);
+  });
+});
+
+describe.skipIf(NO_BROWSER)("the report in a browser", () => {
+  const open = useBrowser();
+
+  it("has the table and the advice on the first screen, and replays the failure that is clicked", async () => {
+    const page = await open(REPORT);
+    const box = await page.locator(".advice").boundingBox();
+    expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
+    expect(await page.innerText(".recovery")).toContain("Not shown: 4 more rows.");
+    const services = page.locator("section[aria-label=Services]");
+    expect(await services.innerText()).toContain("not recovered");
+
+    await page.locator(".recovery").getByText("brief").click();
+    expect(await page.innerText(".screen-timeline")).toContain("Range of 2 runs of brief");
+    expect(await page.innerText(".top-bar option:checked")).toMatch(/^Run \d+: brief/);
+    expect(await services.innerText()).not.toContain("not recovered");
+    await page.getByText("Show all rows").click();
+    expect(await page.locator(".recovery tbody").count()).toBe(14);
+  });
+
+  it("fits a phone, is accessible in dark mode, and prints its opening on one page", async () => {
+    const page = await open(REPORT, { width: 390, colorScheme: "dark" });
+    expect(await scrollsSideways(page)).toBe(false);
+    expect(await accessibilityProblems(page, ".opening")).toEqual([]);
+    await page.addStyleTag({ content: ".screen > .card, .screen ~ *, .page-footer { display: none }" });
+    const pdf = await page.pdf({ format: "Letter" });
+    expect(pdf.toString("latin1").match(/\/Type \/Page\b/g)).toHaveLength(1);
+  });
+});
