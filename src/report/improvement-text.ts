@@ -59,15 +59,16 @@ export function improvementText(improvement: Improvement, all: Improvements): Im
 
 /** For example `RPO 5s -> 0s (bank/pg, dc1-lost)`. */
 export function effectText(effect: Effect): string {
-  const { of, failure } = effect;
-  return `${changeText(effect)} (${[nameText(of), ...(failure === null ? [] : [failure])].join(", ")})`;
+  const { measure, of, failure } = effect;
+  const isOfCluster = measure === "manualAction" || measure === "noQuorum";
+  return `${changeText(effect)} (${[isOfCluster ? [] : nameText(of), failure ?? []].flat().join(", ")})`;
 }
 
 /** The other changes that were simulated, and the remedies that were not, as sentences. */
 export function remainderTexts({ unhelpful, notTried }: Improvements): string[] {
-  const tried = unhelpful.map(({ changes, worse: [harm] }) => {
+  const tried = unhelpful.map(({ changes, better, worse: [harm] }) => {
     const worse = harm === undefined ? "" : ` Worse: ${effectText(harm)}.`;
-    return `No clear gain: ${changes.join(" + ")}.${worse}`;
+    return `${better.length > 0 ? "No better than a simpler change" : "No clear gain"}: ${changes.join(" + ")}.${worse}`;
   });
   return [...tried, ...notTried.map((reason) => `Not tried: ${capitalised(reason)}`)];
 }
@@ -103,12 +104,12 @@ function levelText(measure: Measure, { value, censored, end, wasDown }: Level): 
   if (measure === "manualAction") return value === 0 ? "no" : censored ? "unknown" : "yes";
   if (wasDown) return "down before";
   if (end === "repair") return "until repair";
-  if (censored) return measure === "rpo" ? "all data" : `> ${secondsText(value)}`;
+  if (censored) return measure === "rpo" ? "no copy" : `over ${secondsText(value)}`;
   return secondsText(value);
 }
 
 function editText({ file, line, object, path, from, to }: FieldEdit): string {
   const old = from === null ? "not set" : flowText(from);
   const change = to === null ? `remove ${old}` : `${old} -> ${flowText(to)}`;
-  return `${locationText({ file, line })}: ${object}, ${formatPath(path)}: ${change}`;
+  return `${locationText({ file, line })}: ${object === null ? "" : `${object}, `}${formatPath(path)}: ${change}`;
 }

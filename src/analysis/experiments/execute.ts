@@ -17,11 +17,18 @@ import { FileJournal, journalFolder, journalHead, removeJournal } from "../runne
 import { type Journal, type RunnerOptions, type RunProgress, runPlan } from "../runner/runner.js";
 import type { RunOutcome, Shard } from "../runner/runs.js";
 import { headDifferences, otherVersionOf, withShard } from "./head.js";
-import type { Experiment, ExperimentHead, ExperimentKind, RunError, VariantVerdict } from "./kind.js";
+import type {
+  Experiment,
+  ExperimentHead,
+  ExperimentKind,
+  FollowUpOptions,
+  RunError,
+  VariantVerdict,
+} from "./kind.js";
 import { claimShardFolder, shardFolderName } from "./shard-folders.js";
 import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
 
-export interface ExecuteOptions extends RunnerOptions {
+export interface ExecuteOptions extends FollowUpOptions {
   /**
    * The results folder. The default is `results/NAME`, or `results/NAME/shard-I-of-N` for a shard. A shard
    * writes to the sub-folder `shard-I-of-N` if other results are already there.
@@ -69,7 +76,7 @@ export async function executeExperiment<Details, Setup, Result>(
   experiment: Experiment<Details, Setup, Result>,
   { out, resume = false, ...options }: ExecuteOptions,
 ): Promise<Execution<Details>> {
-  const { kind, setup, plan, sideFolder } = experiment;
+  const { kind, plan, sideFolder } = experiment;
   const { shard, onWarning, onProgress } = options;
   const head = withShard(experiment.head, shard);
   const outFolder =
@@ -99,6 +106,10 @@ export async function executeExperiment<Details, Setup, Result>(
     file?.close();
   }
 
+  const { onProgress: _, ...followUpOptions } = options;
+  const isComplete = outcomes.every(({ status }) => status === "done");
+  const setup =
+    (isComplete ? await experiment.followUp?.(outcomes, followUpOptions) : undefined) ?? experiment.setup;
   const usesSideFolder =
     sideFolder !== undefined && out === undefined && (completeReplications(mainFolder) ?? 0) > 1;
   const folder = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;

@@ -6,7 +6,7 @@
  */
 import type { ExperimentInputs } from "../results/csv.js";
 import type { Verdict } from "../runner/objectives.js";
-import type { RunPlan } from "../runner/runner.js";
+import type { RunnerOptions, RunPlan, RunProgress } from "../runner/runner.js";
 import type { EndedRun, FailedRun, RunOutcome } from "../runner/runs.js";
 import type { SimulationKind } from "../runner/task.js";
 
@@ -47,6 +47,13 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
    * complete results of several replications, so that they are not overwritten.
    */
   readonly sideFolder?: string;
+  /** Further simulations that depend on the results. It is called if all runs completed, and returns the setup to evaluate. */
+  followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions): Promise<Setup>;
+}
+
+export interface FollowUpOptions extends RunnerOptions {
+  /** Called as each step of a follow-up starts. It returns the function that gets the step's progress. */
+  readonly progressOf?: (step: string) => (progress: RunProgress) => void;
 }
 
 /** What another machine needs to run the experiment. */

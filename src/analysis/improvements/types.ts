@@ -9,8 +9,8 @@ export interface FieldEdit {
   readonly file: string;
   /** The line of the field, or of its nearest parent if the file does not have it yet. */
   readonly line: number;
-  /** The kind and name of the object that has the field, such as `Deployment web`. */
-  readonly object: string;
+  /** The kind and name of the object that has the field, such as `Deployment web`. It is null for the scenario. */
+  readonly object: string | null;
   readonly path: YamlPath;
   /** It is null if the field is not written. */
   readonly from: unknown;
@@ -71,8 +71,8 @@ export interface Improvements {
   readonly missed: number;
   /** The changes that make something better. The best comes first. */
   readonly helpful: readonly Improvement[];
-  /** The other changes that were simulated. A combination is also here if it adds nothing to one of its parts. */
-  readonly unhelpful: readonly Pick<Improvement, "changes" | "worse">[];
+  /** The other changes that were simulated. One that helps is also here if it adds nothing to a simpler one. */
+  readonly unhelpful: readonly Pick<Improvement, "changes" | "better" | "worse">[];
   /** Why a remedy for a diagnosed cause was not simulated, in full sentences. */
   readonly notTried: readonly string[];
   /** Why the search ended before it had tried everything, or null. */

@@ -8,7 +8,12 @@ import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
-import { type CompiledScenario, compile, loadScenario } from "../../scenario/compile/compile.js";
+import {
+  type CompiledScenario,
+  type CompileOverrides,
+  compile,
+  loadScenario,
+} from "../../scenario/compile/compile.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { questionOf } from "../../scenario/question.js";
 import { parseScenario, type ScenarioFile } from "../../scenario/scenario.js";
@@ -38,6 +43,7 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly hashes: Map<string, string | null>;
   /** Set if the scenario is a variant of a study. */
   readonly variantOf?: { readonly file: string; readonly variant: number };
+  readonly editManifests?: CompileOverrides["editManifests"];
 }
 
 /** A scenario that has passed validation. */
@@ -119,7 +125,13 @@ async function validated(
  * `problems`.
  */
 export function compileOpened(
-  { parsed, policies, options, from }: Pick<OpenedScenario, "parsed" | "policies" | "options" | "from">,
+  {
+    parsed,
+    policies,
+    options,
+    from,
+    editManifests,
+  }: Pick<OpenedScenario, "parsed" | "policies" | "options" | "from" | "editManifests">,
   nodePoolCounts: readonly NodePoolCount[],
   problems: Problems,
 ): Omit<ValidatedScenario, "warnings"> | undefined {
@@ -128,7 +140,7 @@ export function compileOpened(
   const added = policies.flatMap(({ written }) => (written === undefined ? [] : [written]));
   // Added policies go last, so that the indices in messages about the scenario's own policies stay correct.
   const withAdded = { ...parsed, scenario: withPolicies(scenario, [...own, ...added]) };
-  const overrides = overridesOf(options);
+  const overrides = { ...overridesOf(options), editManifests };
   const { compiled, ...rest } = compile(
     withAdded,
     from,

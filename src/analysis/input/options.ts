@@ -38,6 +38,8 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly replication?: number;
   /** The replication whose timeline is written to events.csv. */
   readonly events?: number;
+  /** Also simulates the remedies for the diagnosed causes. It needs a scenario with failures, and one policy. */
+  readonly tryFixes?: boolean;
   /** Runs only this variant of a study. */
   readonly variant?: number;
   /**

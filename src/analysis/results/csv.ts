@@ -6,10 +6,12 @@ import { assert } from "../../base/assert.js";
 import { asTextCell } from "../../base/csv-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
+import type { Improvements } from "../improvements/types.js";
 import type { RecoveryTable } from "../outages/types.js";
 import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
+import { IMPROVEMENTS_FILE, improvementsCsv } from "./improvements-csv.js";
 import { ISOLATION_FILES } from "./isolation-tables.js";
 import { RECOVERY_FILE, recoveryCsv } from "./recovery-csv.js";
 import type { WritableRun } from "./run-table.js";
@@ -27,6 +29,7 @@ export interface WriteOptions {
   readonly events?: boolean;
   /** How to repeat the experiment. It becomes `inputs` in the manifest. */
   readonly inputs?: ExperimentInputs;
+  readonly improvements?: Improvements | undefined;
   /** The content of recovery.csv. */
   readonly recovery?: readonly RecoveryTable[] | undefined;
 }
@@ -87,10 +90,14 @@ export function writeResult(
   options: WriteOptions,
   extra: readonly ExtraFile[] = [],
 ): string[] {
-  const tables = [...tablesOf(result, options.events === true), ...recoveryCsv(options.recovery ?? [])];
+  const tables = [
+    ...tablesOf(result, options.events === true),
+    ...recoveryCsv(options.recovery ?? []),
+    ...improvementsCsv(options.improvements),
+  ];
   // Optional files from an earlier experiment are removed, because they would look like part of this one.
   const written = new Set(tables.map(({ file }) => file));
-  const stale = ["events.csv", RECOVERY_FILE, QUEUES_FILE, ...ISOLATION_FILES].filter(
+  const stale = ["events.csv", RECOVERY_FILE, IMPROVEMENTS_FILE, QUEUES_FILE, ...ISOLATION_FILES].filter(
     (file) => !written.has(file),
   );
   return writeTables(directory, tables, (files) => manifestOf(result, options, files), extra, stale);

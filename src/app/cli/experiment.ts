@@ -33,6 +33,7 @@ export function runAndShow(
       ...(quiet !== true && {
         onWarning: terminal.err,
         onProgress: progressLine(terminal, experiment.head.name),
+        progressOf: (step: string) => progressLine(terminal, step),
       }),
     });
     terminal.status("");

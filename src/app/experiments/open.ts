@@ -48,7 +48,7 @@ export async function openFile(
   if (kind === "Study" || kind === "EtcdStudy")
     refuseOptions(
       options,
-      ["eachFailure", "publishedRates"],
+      ["eachFailure", "publishedRates", "tryFixes"],
       `expected a file of kind Scenario, got ${kind}`,
     );
   if (kind === "EtcdStudy") {

@@ -5,6 +5,7 @@
 
 import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
 import { checkSeriesMemory } from "../../analysis/experiments/size-limits.js";
+import type { Improvements } from "../../analysis/improvements/types.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import {
   compileAndValidate,
@@ -73,11 +74,23 @@ interface Setup {
   readonly skippedPolicies?: number;
   /** Older shards lack it. */
   readonly settingLines?: ObjectLines | undefined;
+  readonly improvements?: Improvements;
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate(
-    { scenario, question, objectives, inputs, warnings, repeat, nodes, skippedPolicies = 0, settingLines },
+    {
+      scenario,
+      question,
+      objectives,
+      inputs,
+      warnings,
+      repeat,
+      nodes,
+      skippedPolicies = 0,
+      settingLines,
+      improvements,
+    },
     outcomes,
   ) {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
@@ -90,9 +103,10 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       separateFailuresOf(scenario.model),
     );
     const report = { ...reportInputOf(result, verdicts, question, scenario), settingLines };
-    const answer = summaryOf(report, (run) =>
+    const summary = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
+    const answer = improvements === undefined ? summary : { ...summary, improvements };
     const { model, eventsOf } = scenario;
     const runWarnings = result.replications.flatMap((run) => run.warnings);
     const details: ScenarioDetails = {
@@ -119,7 +133,13 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         writeResult(
           folder,
           result,
-          { version: VERSION, events: eventsOf !== undefined, inputs, recovery: report.recovery },
+          {
+            version: VERSION,
+            events: eventsOf !== undefined,
+            inputs,
+            recovery: report.recovery,
+            improvements,
+          },
           [reportFile(scenarioReport(details))],
         ),
     };
@@ -181,7 +201,8 @@ export async function openScenarioExperiment(
   const isDefaultChoice = options.policy === undefined && variant === undefined;
   const ownPolicies = isDefaultChoice ? (opened.parsed.scenario.spec.policies?.length ?? 0) : 0;
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
-  return {
+  if (options.tryFixes === true) checkTryFixes(file, scenario, options);
+  const experiment: Experiment<ScenarioDetails, Setup, RenderedRun> = {
     kind: SCENARIO,
     head: { seatrial: VERSION, kind: "Scenario", ...identity, inputs },
     setup: {
@@ -204,6 +225,29 @@ export async function openScenarioExperiment(
     warnings,
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
+  if (options.tryFixes !== true) return experiment;
+  return {
+    ...experiment,
+    followUp: async (outcomes, runner) => {
+      const { tryFixes } = await import("./improvements.js");
+      const improvements = await tryFixes(opened, { compiled, objectives }, outcomes, runner);
+      return { ...experiment.setup, improvements };
+    },
+  };
+}
+
+function checkTryFixes(
+  file: string,
+  { model, policies }: ScenarioModel,
+  { replication }: ExperimentInputOptions,
+): void {
+  const errors = [
+    model.failures.length === 0 &&
+      `expected a scenario with failures, but ${file} has none; add spec.failures, or --each-failure`,
+    policies.length > 1 && `expected one policy, got ${policies.length}`,
+    replication !== undefined && "expected all replications, got only one",
+  ].filter((error) => error !== false);
+  if (errors.length > 0) throw new BadInput(errors.map((error) => `--try-fixes: ${error}`));
 }
 
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */

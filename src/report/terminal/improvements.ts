@@ -63,10 +63,7 @@ function detailLines(one: Improvement, index: number, all: Improvements, width: 
     ...labelled("Better", one.better.map(effectText)),
     ...labelled("Worse", one.worse.map(effectText)),
     ...labelled("Cost", [cost]),
-    ...labelled(
-      "Risk",
-      one.caveats.map((text) => `Not simulated: ${text}`),
-    ),
+    ...labelled("Risk", one.caveats.length > 0 ? [`Not simulated: ${one.caveats.join(" ")}`] : []),
   ];
 }
 

@@ -7,6 +7,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model/model.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";
+import { improvementLines } from "./improvements.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
 import { ResultView } from "./result-view.js";
@@ -60,6 +61,7 @@ export function reportLines({
   return joinedSections([
     [...verdict, ...styledLines(result.complete ? [] : [incomplete], "warning")],
     ...summary,
+    answer.improvements ? improvementLines(answer.improvements, width, details) : [],
     hasRuns ? isolationLines(view, width, details) : [],
     ...more,
     [...styledLines(footer, "dim"), ...fileLines(folder, files, details, width)],

@@ -102,6 +102,7 @@ export interface CompileOverrides {
   readonly objects?: readonly KubernetesObject[];
   /** The configuration of the containers of `objects`, by which applications are recognised. */
   readonly configuration?: PodConfiguration;
+  readonly editManifests?: ObjectContext["editManifests"];
   readonly options?: RunOptions;
 }
 
@@ -258,6 +259,7 @@ function compileModel(
     isPoolNode: poolNodeTest(spec.topology ?? {}),
     ...(overrides.objects && { manifestObjects: overrides.objects }),
     ...(overrides.configuration && { configuration: overrides.configuration }),
+    editManifests: overrides.editManifests,
     defaultTolerationSeconds: defaultTolerations(spec.controlPlane?.apiServer ?? {}),
     admissionPlugins: spec.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],
     scaleToZero: spec.controlPlane?.featureGates?.HPAScaleToZero ?? CONTROLLER_MANAGER_DEFAULTS.scaleToZero,

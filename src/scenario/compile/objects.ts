@@ -65,6 +65,8 @@ export interface ObjectContext {
   /** If set, these objects are used and the manifest files are not read. */
   readonly manifestObjects?: readonly KubernetesObject[];
   readonly configuration?: PodConfiguration;
+  /** Changes the documents of the manifest files before their objects are read. */
+  readonly editManifests?: ((documents: readonly YamlDocument[]) => YamlDocument[]) | undefined;
   /** If set, it is filled with the lines of the objects in the manifests. */
   readonly settingLines?: ObjectLines;
 }
@@ -124,7 +126,8 @@ export function compileObjects(
 ): ScenarioObjects & Collected & { readonly nodes: readonly Node[] } {
   const { problems, manifestObjects } = context;
   const before = problems.errorCount;
-  const documents = manifestObjects === undefined ? readFiles(manifests, context) : [];
+  const written = manifestObjects === undefined ? manifestDocuments(manifests, context) : [];
+  const documents = context.editManifests?.(written) ?? written;
   const complete = problems.errorCount === before;
   const configuration = context.configuration ?? new PodConfiguration();
   const collected = { configuration, deschedulerPolicies: [] };
@@ -156,7 +159,7 @@ export function compileObjects(
  * Returns the documents of all manifest files. A path that matches no file is reported at its position in the
  * scenario.
  */
-function readFiles(
+export function manifestDocuments(
   manifests: readonly string[],
   { file, from, place, problems }: ObjectContext,
 ): YamlDocument[] {
@@ -175,6 +178,15 @@ function readFiles(
   });
 }
 
+/** Returns a document for each item of `workload.objects`. */
+export function inlineDocuments(inline: readonly unknown[], { document, at }: Place): YamlDocument[] {
+  return inline.map((data, index) => ({
+    file: document.file,
+    data,
+    positionOf: (path: YamlPath) => document.positionOf([...at, "workload", "objects", index, ...path]),
+  }));
+}
+
 /**
  * A marker that is appended to the file name while inline objects are read, so that their problems can be
  * recognised and given the right path.
@@ -188,13 +200,11 @@ function readTogether(
   { configuration, deschedulerPolicies }: Collected,
   { file: scenarioFile, place, problems, scaleToZero = false, settingLines }: ObjectContext,
 ): KubernetesObject[] {
-  const { document } = place;
   const localProblems = new Problems();
-  const input = inline.map((data, index): YamlDocument => {
-    const at = [...place.at, "workload", "objects", index];
-    const positionOf = (path: YamlPath) => document.positionOf([...at, ...path]);
-    return { file: `${document.file}${INLINE}${index}`, data, positionOf };
-  });
+  const input = inlineDocuments(inline, place).map((one, index) => ({
+    ...one,
+    file: `${one.file}${INLINE}${index}`,
+  }));
   const claims = (object: Field, kind: string): boolean => {
     const policy = policyIn(object, kind, object.file.split(INLINE)[0] ?? "");
     if (policy !== undefined) deschedulerPolicies.push(policy);

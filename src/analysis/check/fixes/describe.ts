@@ -11,9 +11,9 @@ import { worstOfEachKind } from "../findings.js";
 import { ruleOf } from "../rules/list.js";
 import type { Assessment } from "../types.js";
 import { patchText } from "./patches.js";
+import type { Change } from "./remedies/candidates.js";
 import { editsOf } from "./rounds.js";
 import {
-  type Change,
   type Failure,
   type Mitigation,
   questionsOf,
@@ -44,7 +44,11 @@ export function describeFix(
     applicability,
     ...(applicability === "unsafe" && { questions: openQuestions(changes, before) }),
     ...effectOn(finding, fixed.assessment),
-    cost: costOf(changes, before, after),
+    cost: addedResources(
+      changes.map(({ workload }) => workload),
+      before,
+      after,
+    ),
     patch: patchText(original.written.changes(edits, editsOf(before.changes))),
     ...(caveats.length > 0 && { caveats }),
     ...(alternative && { alternative: mitigationText(alternative, finding) }),
@@ -176,10 +180,13 @@ function resultText(finding: Finding, figures: Figures): string {
   return ruleOf(finding).resultText?.(requests, figures) ?? requests;
 }
 
-function costOf(changes: readonly Change[], before: State, after: State): Fix["cost"] {
-  const requested = ({ manifests }: State, resource: string): number =>
-    [...new Set(changes.map(({ workload }) => workload))].reduce((sum, subject) => {
-      const workload = manifests().target(subject)?.workload;
+type Version = Pick<State, "manifests">;
+
+/** Returns how much more these workloads request after a change. */
+export function addedResources(workloads: readonly string[], before: Version, after: Version): Fix["cost"] {
+  const requested = (version: Version, resource: string): number =>
+    [...new Set(workloads)].reduce((sum, subject) => {
+      const workload = version.manifests().target(subject)?.workload;
       if (workload === undefined) return sum;
       const perPod =
         resource === "pods" ? 1 : roundedAmount(podRequestsOf(workload.template.spec).effective, resource);

@@ -6,7 +6,8 @@ import type { Finding } from "../../../base/check/result.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { applyEdits, changesPods, type Edit } from "./edits.js";
-import type { Change, FixResult, Search, State } from "./search.js";
+import type { Change } from "./remedies/candidates.js";
+import type { FixResult, Search, State } from "./search.js";
 import { Manifests } from "./targets.js";
 import { needsUser, workloadsThatNodesMayHelp } from "./treatments.js";
 

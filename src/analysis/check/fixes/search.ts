@@ -7,10 +7,8 @@
 import { type Finding, SEVERITIES } from "../../../base/check/result.js";
 import { worsening } from "../baseline.js";
 import { ruleOf } from "../rules/list.js";
-import { changesPods } from "./edits.js";
-import type { Candidate } from "./remedies/candidates.js";
-import type { ClusterTraits, RemedyStep } from "./remedies/remedy.js";
-import { questionAboutRestart } from "./replication.js";
+import { type Candidate, type Change, stepsOf } from "./remedies/candidates.js";
+import type { ClusterTraits } from "./remedies/remedy.js";
 import type { Manifests } from "./targets.js";
 import { treatmentOf } from "./treatments.js";
 
@@ -23,13 +21,6 @@ const EXTENSIONS_MAX = 4;
 const SIMULATIONS_MAX = 24;
 /** A change that leaves a finding in place must cut its harm to this fraction. */
 const HARM_FRACTION_MAX = 0.6;
-
-/** A step, with the workload that it was made for. */
-export interface Change extends RemedyStep {
-  readonly workload: string;
-  /** What the owner must answer before the change starts a rollout. */
-  readonly restartQuestion: string | undefined;
-}
 
 export interface SearchOptions {
   readonly cluster: ClusterTraits;
@@ -263,7 +254,7 @@ function* resolve(
 
 /** Returns the ways to apply a candidate to the finding's workloads. */
 function changesFor(
-  [first, ...others]: Candidate,
+  candidate: Candidate,
   state: State,
   finding: Finding,
   { cluster }: SearchOptions,
@@ -275,20 +266,9 @@ function changesFor(
     const target = state.manifests().target(workload);
     if (target === undefined) return [];
     if (scope === "operator" && target.workload.kind !== "Deployment") return [];
-    const main = first(target, cluster);
-    if (main !== undefined && "obstacle" in main) obstacles.add(main.obstacle);
-    if (main === undefined || "obstacle" in main) return [];
-    const steps = [main, ...others.map((remedy) => remedy(target, cluster))].filter(
-      (step): step is RemedyStep => step !== undefined && !("obstacle" in step),
-    );
-    const question = questionAboutRestart(target);
-    return [
-      steps.map((step) => ({
-        ...step,
-        workload,
-        restartQuestion: step.edits.some(changesPods) && !step.isAdvice ? question : undefined,
-      })),
-    ];
+    const steps = stepsOf(candidate, target, cluster);
+    if ("obstacle" in steps) obstacles.add(steps.obstacle);
+    return "obstacle" in steps || steps.length === 0 ? [] : [steps];
   });
   if (perWorkload.length <= 1) return perWorkload;
   const together = withSingleCreations(perWorkload.flat());

@@ -3,7 +3,7 @@
  * sweep).
  */
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
 import { addRunOptions, poolOf, type RunOptions, strictOption, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
@@ -20,6 +20,9 @@ Examples:
 
   # Find the RTO and RPO for the loss of each node, rack, centre, site and link
   npx seatrial run scenario.yaml --each-failure
+
+  # Find the changes that shorten the outages most
+  npx seatrial run scenario.yaml --try-fixes
 
   # Write the timeline of one replication to events.csv
   npx seatrial run scenario.yaml --replication 3 --events
@@ -52,6 +55,12 @@ export function addRunCommand(program: Command, run: Run): void {
       "a policy of the scenario, a built-in policy, a .ts or .js file, or a .yaml scheduler configuration",
     )
     .addOption(strictOption())
+    .addOption(
+      new Option(
+        "--try-fixes",
+        "also simulate the remedies for what the failures caused, and rank them",
+      ).conflicts(["shard", "replication", "variant"]),
+    )
     .addOption(wholeNumber("--variant <n>", "run only this variant of a study, counted from 0", 0));
   addRunOptions(command)
     .addHelpText("after", EXAMPLES)

@@ -1,4 +1,9 @@
 /** The sequences of remedies that several rules try, from the smallest change to the largest. */
+
+import { subjectOf } from "../../../../kube/rules/workload-kinds.js";
+import { changesPods } from "../edits.js";
+import { questionAboutRestart } from "../replication.js";
+import type { FixTarget } from "../targets.js";
 import {
   dropMinDomains,
   honorTaints,
@@ -9,11 +14,37 @@ import {
   unpin,
 } from "./placement.js";
 import { preStopSleep, shorterTolerations } from "./pods.js";
-import type { Remedy } from "./remedy.js";
+import type { ClusterTraits, Obstacle, Remedy, RemedyStep } from "./remedy.js";
 import { secondReplica, thirdReplica } from "./replicas.js";
 
 /** Remedies that are tried together. The first one must apply, and the others are added if they do. */
 export type Candidate = readonly [Remedy, ...Remedy[]];
+
+/** A step, with the workload that it was made for. */
+export interface Change extends RemedyStep {
+  readonly workload: string;
+  /** What the owner must answer before the change starts a rollout. */
+  readonly restartQuestion: string | undefined;
+}
+
+/** Applies a candidate to one workload. The list is empty if it does not apply. */
+export function stepsOf(
+  [first, ...others]: Candidate,
+  target: FixTarget,
+  cluster: ClusterTraits,
+): Change[] | Obstacle {
+  const main = first(target, cluster);
+  if (main === undefined || "obstacle" in main) return main ?? [];
+  const steps = [main, ...others.map((remedy) => remedy(target, cluster))].filter(
+    (step): step is RemedyStep => step !== undefined && !("obstacle" in step),
+  );
+  const question = questionAboutRestart(target);
+  return steps.map((step) => ({
+    ...step,
+    workload: subjectOf(target.workload),
+    restartQuestion: step.edits.some(changesPods) && !step.isAdvice ? question : undefined,
+  }));
+}
 
 export const SPREAD: readonly Candidate[] = [[preferSpread], [requireSpread], [requireSpreadOverNodes]];
 export const MORE_REPLICAS: readonly Candidate[] = [

@@ -1,0 +1,61 @@
+/** Runs the search of `seatrial run --try-fixes` after the scenario's own runs. */
+import type { FollowUpOptions } from "../../analysis/experiments/kind.js";
+import type { Trial } from "../../analysis/improvements/effects.js";
+import { EditedFiles } from "../../analysis/improvements/files.js";
+import { CHANGES_MAX, findImprovements, type Simulate } from "../../analysis/improvements/search.js";
+import type { Improvements } from "../../analysis/improvements/types.js";
+import type { OpenedScenario, ValidatedScenario } from "../../analysis/input/open-scenario.js";
+import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
+import { resultOf, scenarioOutcome, scenarioPlan } from "../../analysis/runner/experiment.js";
+import { keepingWorkers } from "../../analysis/runner/idle-workers.js";
+import { evaluateObjectives } from "../../analysis/runner/objectives.js";
+import { runPlan } from "../../analysis/runner/runner.js";
+import { planRuns, type RunOutcome } from "../../analysis/runner/runs.js";
+import type { CompactRun, Replication } from "../../base/metrics/replication.js";
+import { reportInputOf } from "../../report/report-input.js";
+
+type Scenario = Pick<ValidatedScenario, "compiled" | "objectives">;
+
+/** `outcomes` are the completed runs of the unchanged scenario. */
+export function tryFixes(
+  opened: OpenedScenario,
+  original: Scenario,
+  outcomes: readonly RunOutcome<CompactRun>[],
+  { progressOf, ...runner }: FollowUpOptions,
+): Promise<Improvements> {
+  const trialOf = ({ compiled, objectives }: Scenario, ended: readonly RunOutcome<CompactRun>[]): Trial => {
+    const { model } = compiled;
+    const result = resultOf(compiled, ended.map(scenarioOutcome));
+    const { policies } = result.header;
+    const verdicts = evaluateObjectives(objectives, policies, result.summary, separateFailuresOf(model));
+    // A random failure may occur in no run.
+    const [table = { policy: policies[0] ?? "", failures: [] }] =
+      reportInputOf(result, verdicts, "", compiled).recovery ?? [];
+    return {
+      model,
+      runs: result.replications,
+      verdicts,
+      table,
+      isEachFailure: opened.options.eachFailure === true,
+    };
+  };
+  const simulate: Simulate = async (scenario, count) => {
+    const { compiled } = scenario;
+    const onProgress = progressOf?.(`change ${count} of at most ${CHANGES_MAX}`);
+    const plan = scenarioPlan(compiled, planRuns(1, compiled.replications), compact);
+    const ended = await runPlan(plan, {
+      ...runner,
+      ...(onProgress && { onProgress, onRunning: onProgress }),
+    });
+    if (ended.some(({ status }) => status === "skipped")) return undefined;
+    const failed = ended.find((run) => run.status === "failed");
+    return failed === undefined ? trialOf(scenario, ended) : { error: failed.error.split("\n", 1).join() };
+  };
+  return keepingWorkers(() =>
+    findImprovements(new EditedFiles(opened), trialOf(original, outcomes), simulate),
+  );
+}
+
+function compact({ pods: _pods, nodes: _nodes, events: _events, ...run }: Replication): CompactRun {
+  return run;
+}

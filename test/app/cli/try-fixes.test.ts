@@ -1,0 +1,178 @@
+/** Tests `seatrial run --try-fixes` as a user would: by applying the edits that it states, and running again. */
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { isMap, isSeq, LineCounter, parseAllDocuments, visit, type YAMLMap } from "yaml";
+import type { FieldEdit, Improvements } from "../../../src/analysis/improvements/types.js";
+import { valueAt } from "../../../src/base/units/plain-data.js";
+import { effectText } from "../../../src/report/improvement-text.js";
+import type { Summary } from "../../../src/report/summary/types.js";
+import { improvementLines } from "../../../src/report/terminal/improvements.js";
+import { plainText } from "../../../src/report/terminal/styles.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { type Files, SCENARIOS } from "./try-fixes-scenarios.js";
+
+type Name = keyof typeof SCENARIOS;
+
+let workspace: Workspace;
+beforeAll(() => {
+  workspace = new Workspace();
+});
+afterAll(() => workspace.remove());
+
+async function run(folder: string, files: Files, ...args: string[]): Promise<Summary & { code: number }> {
+  for (const [path, text] of Object.entries(files)) workspace.write(`${folder}/${path}`, text);
+  const out = ["--json", "--out", `${folder}-results`];
+  const { code, stdout, stderr } = await workspace.inProcess(
+    "run",
+    `${folder}/scenario.yaml`,
+    ...out,
+    ...args,
+  );
+  expect(stdout, stderr).not.toBe("");
+  return { ...JSON.parse(stdout).answer, code };
+}
+
+const searches = new Map<Name, Promise<Summary & { code: number }>>();
+
+async function tried(name: Name): Promise<Improvements & { code: number }> {
+  const search = searches.get(name) ?? run(name, SCENARIOS[name], "--try-fixes");
+  searches.set(name, search);
+  const { improvements, code } = await search;
+  if (improvements === undefined) throw new Error(`${name} has no improvements`);
+  return { ...improvements, code };
+}
+
+/** Uses only what the output says, and none of the code that made the edits. */
+function editedByHand(files: Files, edits: readonly FieldEdit[]): Files {
+  const editedText = (text: string, own: readonly FieldEdit[]): string => {
+    const lineCounter = new LineCounter();
+    const documents = parseAllDocuments(text, { lineCounter });
+    const found = own.map((edit) => {
+      const objects: YAMLMap[] = [];
+      for (const document of documents)
+        visit(document, {
+          Map(_, map) {
+            const title = `${map.get("kind")} ${map.getIn(["metadata", "name"])}`;
+            if (edit.object === null ? map.get("kind") === "Scenario" : title === edit.object)
+              objects.push(map);
+          },
+        });
+      const [object, other] = objects;
+      if (object === undefined || other !== undefined) throw new Error(`expected one ${edit.object}`);
+      expect(valueAt(object.toJSON(), edit.path) ?? null).toEqual(edit.from);
+      const nearest = edit.path.findLastIndex((_, depth) => object.hasIn(edit.path.slice(0, depth + 1)));
+      const parent = object.getIn(edit.path.slice(0, nearest), true) ?? object;
+      const step = edit.path[nearest];
+      const node = isMap(parent)
+        ? parent.items.find(({ key }) => String(key) === step)?.key
+        : isSeq(parent) && parent.items[Number(step)];
+      expect(lineCounter.linePos(Number(valueAt(node, ["range", 0]))).line).toBe(edit.line);
+      return { ...edit, object };
+    });
+    for (const { object, path, to } of found) to === null ? object.deleteIn(path) : object.setIn(path, to);
+    return documents.map(String).join("");
+  };
+  return Object.fromEntries(
+    Object.entries(files).map(([path, text]) => [
+      path,
+      editedText(
+        text,
+        edits.filter(({ file }) => file === path),
+      ),
+    ]),
+  );
+}
+
+describe("an improvement that is applied by hand", () => {
+  it.each<[Name, string[]]>([
+    ["MASKED", ["nodeMonitorGracePeriod 50s -> 25s", "entryFailover 50s -> 20s"]],
+    ["PINNED", ["remove the pin in nodeSelector for web", "tolerationSeconds 300 -> 30 for web"]],
+    ["FULL", ["1 spare node in 1 pool", "replicas 1 -> 2, spread over nodes for web"]],
+    ["PATRONI", ["etcd members 3+0+0 -> 1+1+1", "sync replication to 1 replica for db"]],
+    ["STANDBY", ["failover detection 30s -> 20s for db", "semiSync replication to 1 replica for db"]],
+    ["DNS", ["faster health checks for www", "a synchronous copy of web in b"]],
+  ])("gives the stated result in the scenario %s", async (name, expected) => {
+    const { helpful } = await tried(name);
+    expect(helpful.flatMap(({ changes }) => changes)).toEqual(expect.arrayContaining(expected));
+    for (const { changes, edits, recovery, missed } of helpful) {
+      const again = await run(`${name}-edited`, editedByHand(SCENARIOS[name], edits));
+      expect(again.recovery, changes.join()).toEqual(recovery);
+      expect(again.code, changes.join()).toBe(missed > 0 ? 1 : 0);
+    }
+  });
+});
+
+describe("seatrial run --try-fixes", () => {
+  it("finds two changes that help only together, and lists each as tried", async () => {
+    const { helpful, unhelpful } = await tried("MASKED");
+    expect(helpful.map(({ changes, missed }) => [changes.length, missed])).toEqual([[2, 0]]);
+    expect(unhelpful.flatMap(({ changes }) => changes).sort()).toEqual(helpful[0]?.changes.toSorted());
+  });
+
+  it("ranks first a combination that meets every objective, and adds no needless change to it", async () => {
+    const { helpful, missed } = await tried("PATRONI");
+    expect([missed, helpful[0]?.missed]).toEqual([2, 0]);
+    expect(helpful[0]?.changes).toEqual([
+      "etcd members 3+0+0 -> 1+1+1",
+      "sync replication to 1 replica for db",
+    ]);
+  });
+
+  it("measures what a change makes worse, also under a failure that did no harm before", async () => {
+    const last = (await tried("STANDBY")).helpful.at(-1);
+    expect(last?.changes).toEqual(["sync replication to 1 replica for db"]);
+    expect(last?.worse.map(effectText)).toEqual(
+      expect.arrayContaining([
+        "RTO 0s -> over 2m (db, first-lost)",
+        expect.stringMatching(/^write latency 0s -> 2/),
+      ]),
+    );
+  });
+
+  it("states the cost in nodes and requests", async () => {
+    expect((await tried("FULL")).helpful[0]?.cost).toMatchObject({ nodes: 1, pods: 1, cpuCores: 1.5 });
+  });
+
+  it("does not change the flags of a managed control plane, and says so", async () => {
+    const { helpful, unhelpful, notTried } = await tried("PINNED");
+    expect([...helpful, ...unhelpful].flatMap(({ changes }) => changes).join()).not.toContain("Grace");
+    expect(notTried).toEqual(["A managed control plane does not let you shorten node-monitor-grace-period."]);
+  });
+
+  it("keeps the exit code and the user's files", async () => {
+    expect((await tried("MASKED")).code).toBe(1);
+    expect(workspace.texts("MASKED")).toEqual(SCENARIOS.MASKED);
+  });
+
+  it("prints a heading and at most five more lines of 80 columns", async () => {
+    for (const name of Object.keys(SCENARIOS) as Name[]) {
+      const lines = improvementLines(await tried(name), 80, false).map(plainText);
+      expect(lines.length, name).toBeGreaterThan(2);
+      expect(lines.length, name).toBeLessThanOrEqual(6);
+      expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+    }
+  });
+
+  it("writes the same improvements.csv with worker threads, and a run without the option removes it", async () => {
+    await tried("DNS");
+    const csv = workspace.read("DNS-results/improvements.csv");
+    expect(csv).toContain(
+      "faster health checks for www,edit,scenario.yaml,17,,spec.network.entryPoints[0].ttl,,,90s,10s",
+    );
+    await workspace.seatrial("run", "DNS", "--try-fixes", "--workers", "2", "--out", "threads");
+    expect(workspace.read("threads/improvements.csv")).toBe(csv);
+    await workspace.inProcess("run", "DNS", "--out", "threads");
+    expect(workspace.has("threads/improvements.csv")).toBe(false);
+  });
+
+  it.each([
+    [["placement.yaml"], "--try-fixes: expected a scenario with failures"],
+    [["study.yaml"], "--try-fixes: expected a file of kind Scenario, got Study"],
+    [["placement.yaml", "--shard", "1/2"], "cannot be used with option '--shard <i/n>'"],
+  ])("refuses %j", async (args, message) => {
+    workspace.write("pods.yaml", deployment(1));
+    workspace.write("placement.yaml", PLACEMENT);
+    workspace.write("study.yaml", "apiVersion: seatrial.dev/v1alpha1\nkind: Study\n");
+    const { code, stderr } = await workspace.inProcess("run", ...args, "--try-fixes");
+    expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+});
