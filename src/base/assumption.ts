@@ -8,6 +8,6 @@ export interface Assumption {
   readonly line?: number;
   /** The `field` of an entry of `spec.assumptions`. `objectives` means that the user did not choose the objectives. */
   readonly field?: string;
-  /** Set if it decides whether an application serves. The summary lists such assumptions first, and all of them. */
+  /** Set if it decides the headline. The summary lists such assumptions first. */
   readonly isKey?: true;
 }

@@ -9,15 +9,23 @@ export interface TextTable {
   readonly labelColumns?: number;
   /** True if the last column holds text, which is left-aligned. */
   readonly endsWithText?: boolean;
+  /** The number of spaces between columns. */
+  readonly gap?: number;
 }
 
-const GAP = "   ";
+const GAP = 3;
 
 /** The table's lines, without trailing spaces. */
-export function tableLines({ header, rows, labelColumns = 1, endsWithText = false }: TextTable): string[] {
+export function tableLines({
+  header,
+  rows,
+  labelColumns = 1,
+  endsWithText = false,
+  gap,
+}: TextTable): string[] {
   const isLeft = (column: number): boolean =>
     column < labelColumns || (endsWithText && column === header.length - 1);
-  return alignedLines([header, ...rows], header.length, isLeft);
+  return alignedLines([header, ...rows], header.length, isLeft, gap);
 }
 
 /** Formats rows as lines of left-aligned columns, without a header. */
@@ -43,7 +51,12 @@ export function fittedTableLines(table: TextTable, width: number): string[] {
   return tableBlocks(table, width).flatMap((block, index) => (index === 0 ? block : ["", ...block]));
 }
 
-function alignedLines(rows: readonly Row[], columns: number, isLeft: (column: number) => boolean): string[] {
+function alignedLines(
+  rows: readonly Row[],
+  columns: number,
+  isLeft: (column: number) => boolean,
+  gap = GAP,
+): string[] {
   const widths = Array.from({ length: columns }, (_, column) =>
     Math.max(...rows.map((row) => (row[column] ?? "").length)),
   );
@@ -53,7 +66,7 @@ function alignedLines(rows: readonly Row[], columns: number, isLeft: (column: nu
         const cell = row[column] ?? "";
         return isLeft(column) ? cell.padEnd(width) : cell.padStart(width);
       })
-      .join(GAP)
+      .join(" ".repeat(gap))
       .trimEnd(),
   );
 }
@@ -66,7 +79,7 @@ function columnsOf(table: TextTable, first: number, last: number): TextTable {
   const { header, rows, labelColumns = 1 } = table;
   const pick = (row: Row): string[] => [...row.slice(0, labelColumns), ...row.slice(first, last + 1)];
   const endsWithText = table.endsWithText === true && last === header.length - 1;
-  return { header: pick(header), rows: rows.map(pick), labelColumns, endsWithText };
+  return { ...table, header: pick(header), rows: rows.map(pick), labelColumns, endsWithText };
 }
 
 /** Formats a count with its noun in the singular or plural, such as `1 node` or `2 policies`. */

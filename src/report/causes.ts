@@ -34,6 +34,10 @@ export interface RankedCause {
   readonly failedRequests: number;
   /** The number of runs in which the cause occurred. */
   readonly runs: number;
+  /** The number of runs that `share` and `failedRequests` cover. */
+  readonly ofRuns: number;
+  /** If the failures take turns: the one that these runs had. */
+  readonly failure?: string;
   /** The run in which the cause did the most harm. The texts below describe this run. */
   readonly worst: {
     readonly replication: number;
@@ -136,6 +140,7 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     share,
     failedRequests: failedIn(rows) / runCount,
     runs: byRun.length,
+    ofRuns: runCount,
     worst: { replication: main.run.replication, failedRequests: failedIn(worstRows), ...extentOf(periods) },
     matters,
     clause: first,

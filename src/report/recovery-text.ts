@@ -4,7 +4,7 @@ import { amountText } from "../base/metrics/metric-text.js";
 import type { Health } from "./data/report.js";
 
 /** The scenario does not measure the value. */
-const NOT_MEASURED = "–";
+export const NOT_MEASURED = "–";
 
 export function rtoCell({ rto, wasDown }: RecoveryRow): string {
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;

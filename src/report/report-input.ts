@@ -53,7 +53,7 @@ export interface ReportInput {
     | "metrics"
     | "warnings"
   > &
-    Partial<Pick<Replication, "backends" | "facts" | "series" | "queues">>)[];
+    Partial<Pick<Replication, "backends" | "facts" | "isolation" | "series" | "queues">>)[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly ComparisonRow[];
   readonly objectives: readonly EvaluatedObjective[];
@@ -68,6 +68,8 @@ export interface ReportInput {
   readonly separateFailures?: readonly string[];
   /** Set if the runs are only those of this one of the `separateFailures`. */
   readonly failure?: string;
+  /** If the failures take turns: the one whose runs `rankings` and `comparison` cover. It is the baseline's worst. */
+  readonly rankedUnder?: string;
   /** A table for each policy whose runs had a failure. */
   readonly recovery?: readonly RecoveryTable[];
 }
@@ -90,7 +92,7 @@ export function reportInputOf(
   const separateFailures = separateFailuresOf(model);
   const hasEtcd = model.controlPlane.etcd.members.length > 0;
   const sources = { runs: replications, verdicts, separateFailures, horizonUs: header.horizonUs, hasEtcd };
-  return {
+  const input = {
     ...header,
     question,
     terms: model.terms,
@@ -101,6 +103,10 @@ export function reportInputOf(
     separateFailures,
     recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
   };
+  const worst = input.recovery[0]?.failures[0]?.failure;
+  if (worst === undefined || separateFailures.length < 2 || header.policies.length < 2) return input;
+  const under = inputUnder(input, worst);
+  return { ...input, rankedUnder: worst, rankings: under.rankings ?? [], comparison: under.comparison };
 }
 
 /** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */

@@ -9,7 +9,7 @@ import { highlightsOf } from "../../src/report/data/run-highlights.js";
 import { SEVERITIES } from "../../src/report/summary/facts/fact.js";
 import { unstated } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { inputOf, LOST_WRITES, runOf } from "./hand-made-runs.js";
 
 function rollout(name: string, minutes: number): ConditionRow {
   const row = { condition: "rollOut", cause: null, amount: 3, unit: "pods", detail: "" } as const;
@@ -19,9 +19,7 @@ function rollout(name: string, minutes: number): ConditionRow {
 describe("the facts of a run with an outage, lost writes and two rollouts", () => {
   const conditions = [rollout("quick", 1), rollout("slow", 4)];
   const run = runOf(0, [{ name: "web", seconds: 60, low: 0.5 }], { conditions });
-  const input = inputOf([
-    { ...run, metrics: [...run.metrics, measurement("writesLost", "statefulset/shop/db", 40)] },
-  ]);
+  const input = inputOf([{ ...run, metrics: [...run.metrics, ...LOST_WRITES] }]);
   const summary = summaryOf(input);
 
   it("are ranked by severity", () => {
@@ -30,16 +28,17 @@ describe("the facts of a run with an outage, lost writes and two rollouts", () =
     expect(ranks).toEqual(ranks.toSorted());
   });
 
-  it("give the verdict its sentences and the page its numbers in the same order", () => {
+  it("give the verdict its sentences, with the reason for the WARN first, and the page its numbers", () => {
     expect(summary.verdict.sentences).toEqual([
+      "A failover of shop/db loses 2s of acknowledged writes (40).",
+      "No RPO objective covers that.",
       "Up to 50 % of the requests to shop/web failed for 1m when centre a lost its power.",
-      "Recovering shop/db from a copy loses 40 acknowledged writes.",
       "The rollout of Deployment shop/slow, started at 1m, finished after 4m.",
     ]);
     expect(runVerdict({ input, summary }).numbers.map(({ label, value }) => `${label}: ${value}`)).toEqual([
       "Lowest success rate: 50 %",
       "Recovery time (RTO): 1m",
-      "Lost writes: 40",
+      "Data loss (RPO): 2s",
       "Failed requests: 600",
     ]);
     expect(summary.keyNumbers.map(({ metric }) => metric)).toEqual(["availability", "rto", "requestsLost"]);

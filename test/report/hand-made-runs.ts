@@ -1,4 +1,5 @@
 /** Hand-made runs, for the tests of the summary and of the report's data. */
+import { recoveryTable } from "../../src/analysis/outages/recovery-table.js";
 import { policyRankings } from "../../src/analysis/results/rankings.js";
 import { evaluateObjectives } from "../../src/analysis/runner/objectives.js";
 import { summarise } from "../../src/analysis/statistics/summary.js";
@@ -55,6 +56,9 @@ export function inputOf(
 ): ReportInput {
   const policies = more.policies ?? [...new Set(runs.map(({ policy }) => policy))];
   const { rows } = summarise(policies, runs);
+  const { separateFailures } = more;
+  const verdicts = evaluateObjectives(objectives, policies, rows, separateFailures);
+  const sources = { runs, verdicts, separateFailures, horizonUs: 20 * MINUTE, hasEtcd: false };
   return {
     name: "shop",
     question: "",
@@ -66,11 +70,18 @@ export function inputOf(
     runs,
     summary: rows,
     comparison: [],
-    objectives: evaluateObjectives(objectives, policies, rows),
+    objectives: verdicts,
+    recovery: policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
     rankings: policyRankings(policies, rows, more.declaredMetrics ?? []),
     ...more,
   };
 }
+
+/** The failover of shop/db lost 2s of writes. */
+export const LOST_WRITES = [
+  measurement("rpo", "statefulset/shop/db", 2),
+  measurement("writesLost", "statefulset/shop/db", 40),
+];
 
 export const RTO: Objective = { metric: "rto", of: "statefulset/shop/*", atMost: 240 };
 /** The only replica of cart is in the lost zone in two of five runs. */

@@ -7,26 +7,33 @@ import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 import { assumptionsText } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { joinedSections, plainText } from "../../src/report/terminal/styles.js";
-import { summarySections } from "../../src/report/terminal/summary.js";
+import { fittedLines } from "../../src/report/terminal/screen.js";
+import { plainText } from "../../src/report/terminal/styles.js";
+import { summaryParagraphs } from "../../src/report/terminal/summary.js";
 import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";
-import { inputOf, RTO, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
+import { inputOf, LOST_WRITES, RTO, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
 
 function screenOf(input: ReportInput): string[] {
   const summary = summaryOf(
     input,
     ({ replication }) => `npx seatrial run shop.yaml --replication ${replication}`,
   );
-  return joinedSections(summarySections(summary, 80, false)).map(plainText);
+  return fittedLines(summaryParagraphs(summary, 80, false)).map(plainText);
 }
 
 describe("the summary of one policy", () => {
   it("starts with the worst run, and shows it beside the median with the command that replays it", () => {
     expect(screenOf(inputOf(SOMETIMES_DOWN, [RTO]))).toMatchInlineSnapshot(`
       [
-        "WARN  Some or all requests to shop/cart failed for 6m 27s when centre a lost its",
-        "      power (worst of 5 runs).",
-        "      The other Service lost no requests.",
+        "WARN  The RTO of shop/cart is 3m 10s on average, within the objective of 4m, but",
+        "      missed in 2 of 5 runs.",
+        "      Some or all requests to shop/cart failed for 6m 27s when centre a lost its",
+        "      power (worst of 5 runs). The other Service lost no requests.",
+        "",
+        "UNDER outage     RTO  MANUAL  RESULT",
+        "shop/cart     6m 27s      no  warning",
+        "shop/web          0s      no  –",
+        "Worst of 5 runs.",
         "",
         "SERVICE     LOWEST SUCCESS          RECOVERY   FAILED REQUESTS",
         "            median   worst   median    worst    median   worst",
@@ -39,9 +46,6 @@ describe("the summary of one policy", () => {
         "   6m 27s  until the lost pods are marked not Ready",
         "Replay it:",
         "  npx seatrial run shop.yaml --replication 1",
-        "",
-        "WARN    rto of shop/* at most 4m: met on average (3m 10s), but missed in 2 of 5",
-        "        runs for shop/cart.",
       ]
     `);
   });
@@ -95,26 +99,25 @@ describe("the summary of one policy", () => {
       runOf(replication, [{ name: "db", seconds: 50, isLasting: replication === 1 }]),
     );
     expect(summaryOf(inputOf(runs, [], { separateFailures: ["node", "zone"] })).verdict.headline).toContain(
-      "(1 of 2 failures tried, in 1 of 3 runs)",
+      "(1 of 3 runs)",
     );
   });
 
-  it("names the objective after a PASS, because an outage can be within it", () => {
+  it("starts a PASS with the objective and its measured value, because an outage can be within it", () => {
     expect(summaryOf(inputOf(SOMETIMES_DOWN, [{ ...RTO, atMost: 600 }])).verdict.text).toMatch(
-      /failed for 6m 27s.*The objective is met: recovery time \(RTO\) of shop\/\* at most 10m\.$/,
+      /^The RTO of shop\/cart is 3m 10s on average, within the objective of 10m\. .*failed for 6m 27s/,
     );
   });
 
-  it("names the failures that a Service survives and those that it does not, if they take turns", () => {
+  it("names the failures from which a Service did not recover, if they take turns", () => {
     const runs = ["zone-a", "zone-b", "zone-c"].map((failure, replication) => {
       const run = runOf(replication, [{ name: "db", seconds: 50, isLasting: failure === "zone-b" }]);
       return { ...run, failures: run.failures.map((row) => ({ ...row, failure })) };
     });
     const separateFailures = ["zone-a", "zone-b", "zone-c"];
     expect(summaryOf(inputOf(runs, [], { separateFailures })).verdict).toMatchObject({
-      headline:
-        "shop/db had not recovered by the end of the run, 50s after centre a lost its power (1 of 3 failures tried).",
-      detail: "It recovered from zone-a and zone-c within 50s.",
+      headline: "shop/db had not recovered by the end of the run, 50s after centre a lost its power.",
+      detail: "The run ended before the recovery under 1 of 3 failures: zone-b.",
     });
   });
 
@@ -125,15 +128,18 @@ describe("the summary of one policy", () => {
     const input = inputOf(runs, [], { separateFailures: ["link", "node"] });
     const { verdict, services, failures } = summaryOf(input);
     expect(verdict.headline).toMatch(
-      /^Up to 10 % of the requests to shop\/db failed for 5m 20s .*\(worst run of 2 failures tried\)\.$/,
+      /^Up to 10 % of the requests to shop\/db failed for 5m 20s .*\(worst of 3 runs\)\.$/,
     );
-    expect(verdict.detail).toBe("Under node, its success rate fell to 0 %.");
+    expect(verdict.detail).toBe("");
     expect(services[0]?.recovery).toMatchObject({ median: { value: 310 }, failure: "link" });
     expect(failures.map(({ failure, recovery }) => [failure, recovery?.median.value])).toEqual([
       ["link", 310],
       ["node", 12],
     ]);
-    expect(screenOf(input).filter((line) => /^(?:link|node) /.test(line))).toHaveLength(2);
+    expect(screenOf(input).filter((line) => /^(?:link|node) /.test(line))).toEqual([
+      "link     5m 20s      no",
+      "node        14s      no",
+    ]);
   });
 
   it("calls a Service down only if no request succeeded until it recovered", () => {
@@ -194,11 +200,11 @@ describe("the summary of one policy", () => {
       detail: "2 nodes",
     };
     const run = runOf(0, [{ name: "web", seconds: 0 }], { conditions: [stuck] });
-    const metrics = [...run.metrics, measurement("writesLost", "statefulset/shop/db", 40)];
+    const metrics = [...run.metrics, ...LOST_WRITES];
     const available = { metric: "availability", of: "service/shop/web", atLeast: 0.9 };
     expect(summaryOf(inputOf([run], [available])).verdict.status).toBe("warn");
     expect(summaryOf(inputOf([{ ...run, metrics }])).verdict.text).toMatch(
-      /shop\/db from a copy loses 40 acknowledged writes\. 7 pods .* stuck in ContainerCreating.* All requests succeeded when centre a lost its power\.$/,
+      /shop\/db loses 2s of acknowledged writes \(40\)\. No RPO objective covers that\. 7 pods .* stuck in ContainerCreating.* All requests succeeded when centre a lost its power\.$/,
     );
   });
 
@@ -212,7 +218,7 @@ describe("the summary of one policy", () => {
     const { verdict } = summaryOf(inputOf(runs, [{ metric: "cost", of: "cluster", atMost: 10 }]));
     expect(verdict).toMatchObject({
       status: "fail",
-      text: "Objective for node cost at most 10: missed (12).",
+      text: "The node cost is 12; the objective is at most 10.",
     });
   });
 
@@ -261,10 +267,11 @@ describe("the summary of one policy", () => {
         names.map((name) => ({ ...RTO, of: `statefulset/shop/${name}` })),
       ),
     );
-    expect(screen.length).toBeLessThanOrEqual(42);
+    expect(screen.length).toBeLessThanOrEqual(25);
     expect(screen.filter((line) => line.length > 80)).toEqual([]);
-    expect(screen.join(" ")).toContain("295 more Services, 295 with failed requests");
-    expect(screen.filter((line) => line.includes("is waiting for"))).toHaveLength(1);
+    const shown = screen.filter((line) => line.endsWith("RTO missed")).length;
+    expect(screen.join(" ")).toContain(`${300 - shown} more Services: ${61 - shown} missed`);
+    expect(screen.filter((line) => line.includes("is waiting for")).length).toBeLessThanOrEqual(1);
   });
 });
 
@@ -294,6 +301,7 @@ describe("the summary of a comparison", () => {
       of: "cluster",
       met: false,
       value: 0.999,
+      worst: { value: 0.999, censored: false },
       unit: "share",
       runs: 4,
       missedRuns: 4,
@@ -410,14 +418,14 @@ describe("the terminal", () => {
 describe("the summary of an application", () => {
   const run = runOf(0, [{ name: "db", seconds: 700 }]);
 
-  it("lists its serving rule first, beyond the limit for other assumptions", () => {
+  it("lists its serving rule before other assumptions", () => {
     const [file, isKey] = ["s.yaml", true] as const;
     const assumptions = [
       { text: "a", file },
       { text: "b", file },
       { text: "rule", file, isKey },
     ];
-    expect(assumptionsText(summaryOf(inputOf([run], [], { assumptions })), 1)).toBe(
+    expect(assumptionsText(summaryOf(inputOf([run], [], { assumptions })), 2)).toBe(
       "Assumed: rule (s.yaml); a (s.yaml); 1 more (--details).",
     );
   });

@@ -6,9 +6,9 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Verdict } from "../runner/objectives.js";
 import { runsByFailure } from "./failure-runs.js";
 import {
-  hasLostQuorum,
   isWithoutQuorum,
   manualActionFor,
+  needsHelpForQuorum,
   OUTAGE_ENDS,
   type OutageRun,
   recoveryTimeOf,
@@ -67,7 +67,7 @@ function outcomeOf(failure: string, sources: FailureSources): FailureOutcome {
   const first = present(rows[0], "a failure has a row");
   const [slowest = first] = rows.toSorted(slowerRowFirst);
   const [data = first] = rows.toSorted(moreLossFirst);
-  const needsQuorum = runs.some(hasLostQuorum) ? "yes" : "no";
+  const needsQuorum = runs.some(needsHelpForQuorum) ? "yes" : "no";
   return {
     failure,
     runs: runs.length,
@@ -206,7 +206,10 @@ function slowerRowFirst({ rto: a }: RecoveryRow, { rto: b }: RecoveryRow): numbe
   return a === null || b === null ? Number(a === null) - Number(b === null) : slowerFirst(a, b);
 }
 
-function moreLossFirst({ rpo: a }: Pick<RecoveryRow, "rpo">, { rpo: b }: Pick<RecoveryRow, "rpo">): number {
+export function moreLossFirst(
+  { rpo: a }: Pick<RecoveryRow, "rpo">,
+  { rpo: b }: Pick<RecoveryRow, "rpo">,
+): number {
   if (a === null || b === null) return Number(a === null) - Number(b === null);
   return Number(b.censored) - Number(a.censored) || b.value - a.value;
 }

@@ -84,7 +84,7 @@ export function manualActionFor(run: OutageRun, service: string, { end }: Recove
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set(causes.map(({ object }) => object));
   const isLasting =
-    hasLostQuorum(run) ||
+    (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null) ||
     causes.some(({ kind }) => LASTING_CAUSES.includes(kind)) ||
     (run.conditions ?? []).some(
       ({ of, cause, untilUs }) => untilUs === null && objects.has(of) && LASTING_CONDITIONS.includes(cause),
@@ -92,9 +92,9 @@ export function manualActionFor(run: OutageRun, service: string, { end }: Recove
   return isLasting ? "yes" : "unknown";
 }
 
-/** Whether etcd had no quorum when the run ended. */
-export function hasLostQuorum({ conditions = [] }: OutageRun): boolean {
-  return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
+/** Whether etcd lost its quorum and did not get it back by itself. */
+export function needsHelpForQuorum(run: OutageRun): boolean {
+  return (run.conditions ?? []).some((row) => isWithoutQuorum(row) && quorumEnd(run, row) !== "automatic");
 }
 
 export function isWithoutQuorum({ of, condition }: ConditionRow): boolean {
@@ -111,7 +111,28 @@ function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionR
   return conditions.find(({ of, condition }) => of === service && condition === "unanswered");
 }
 
-function endOf({ facts }: OutageRun, { atUs, users = [] }: FailureRow, rtoUs: Micros): OutageEnd {
-  if (users.some(({ stage, toUs }) => stage === "repaired" && toUs <= rtoUs)) return "repair";
-  return facts?.interventionsUs.some((us) => us >= atUs && us <= atUs + rtoUs) ? "operator" : "automatic";
+function endOf(run: OutageRun, { atUs, users = [] }: FailureRow, rtoUs: Micros): OutageEnd {
+  const stages = users.filter(({ toUs }) => toUs <= rtoUs).map(({ stage }) => stage);
+  if (stages.includes("repaired")) return "repair";
+  // The control plane can have waited for the repair of another failure.
+  const waits = (run.conditions ?? []).filter(
+    (row) =>
+      isWithoutQuorum(row) && row.untilUs !== null && row.untilUs > atUs && row.untilUs <= atUs + rtoUs,
+  );
+  if (stages.includes("controlPlane") && waits.some((row) => quorumEnd(run, row) === "repair"))
+    return "repair";
+  return hasIntervention(run, atUs, atUs + rtoUs) ? "operator" : "automatic";
+}
+
+function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd {
+  if (untilUs === null) return "none";
+  if (hasIntervention(run, fromUs, untilUs)) return "operator";
+  const isRepaired = [...run.failures, ...(run.unfelt ?? [])].some(
+    ({ endedUs }) => endedUs !== null && endedUs > fromUs && endedUs <= untilUs,
+  );
+  return isRepaired ? "repair" : "automatic";
+}
+
+function hasIntervention({ facts }: OutageRun, fromUs: Micros, untilUs: Micros): boolean {
+  return facts?.interventionsUs.some((atUs) => atUs >= fromUs && atUs <= untilUs) ?? false;
 }

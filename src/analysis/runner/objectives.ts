@@ -8,6 +8,7 @@ import { assert } from "../../base/assert.js";
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
+import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -32,6 +33,8 @@ export interface Verdict {
   readonly value: number | null;
   /** The mean over the runs, or null as for `value`. */
   readonly mean: number | null;
+  /** The value of the worst run, or null if no run has one. */
+  readonly worst: Omit<RunValue, "replication"> | null;
   /** The number of runs that were evaluated, including those in which no failure affected the subject. */
   readonly runs: number;
   /** How many of them were outside the bound or ended before the value could be measured. */
@@ -84,7 +87,7 @@ export function isUntested({ metric, of }: Objective, summary: readonly SummaryR
   return !summary.some((row) => row.metric === metric && pattern.test(row.of));
 }
 
-const NO_VALUE = { value: null, mean: null, runs: 0, missedRuns: 0 } as const;
+const NO_VALUE = { value: null, mean: null, worst: null, runs: 0, missedRuns: 0 } as const;
 
 function verdictsOf(
   objective: Objective,
@@ -114,7 +117,10 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
   // A run in which no failure affected the subject has no value, and is within the bound.
   const runs = METRICS.Scenario.find(metric)?.onlyAfterFailure === true ? finishedRuns : n + censored;
   const missedRuns = row.runs?.filter((run) => run.censored || !isWithin(run.value)).length ?? censored;
-  const counts = { mean, runs, missedRuns };
+  const worstFirst = [...(row.runs ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
+  const [first] = worstFirst;
+  const worst = first === undefined ? null : { value: first.value, censored: first.censored };
+  const counts = { mean, worst, runs, missedRuns };
   const expected = `expected ${boundText(objective, unit)}`;
   if (runsFraction === undefined) {
     const measured =
@@ -136,7 +142,6 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
     };
   }
   const allowed = runs - Math.ceil(runsFraction * runs - ROUNDING);
-  const worstFirst = [...(row.runs ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
   const deciding = worstFirst[Math.min(allowed, worstFirst.length - 1)];
   const value = deciding === undefined || deciding.censored ? null : deciding.value;
   const detail = `${metric} of ${of}: missed in ${missedRuns} of ${runs} runs, ${expected}`;

@@ -30,6 +30,11 @@ export interface IsolationRow {
   readonly fromUs: Micros | null;
   /** When the last violation ended; null if there was none or it lasted until the end of the run. */
   readonly untilUs: Micros | null;
+  /**
+   * Set on a violation of `survivors` that only means that a second loss is not tolerated: it began after a failure,
+   * and enough pods were running throughout. It is not written to isolation.csv.
+   */
+  readonly facts?: { readonly keptMinimum: true };
 }
 
 /**

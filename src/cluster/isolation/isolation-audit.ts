@@ -38,6 +38,8 @@ export class IsolationAudit {
   readonly #core: ClusterCore;
   readonly audit: Audit;
   readonly #violationLogs: readonly ViolationLog[];
+  /** The indices of the checks whose workload had too few pods at some time. */
+  readonly #belowMinimum = new Set<number>();
   readonly #blastRadii = new Map<PodDistribution, readonly PeakTracker<FullestDomain>[]>();
   readonly #nodesUsed: PeakTracker<undefined>;
   readonly #kinds = new Map<PodTemplate, PodKind>();
@@ -252,7 +254,9 @@ export class IsolationAudit {
       this.#nodesUsed.set(now, nodesUsed, () => undefined);
     }
     for (const index of touched) {
-      (this.#violationLogs[index] as ViolationLog).set(now, (checks[index] as Check).extent, this.#cause);
+      const { extent, isBelowMinimum } = checks[index] as Check;
+      (this.#violationLogs[index] as ViolationLog).set(now, extent, this.#cause);
+      if (isBelowMinimum && now >= this.#core.model.warmUpUs) this.#belowMinimum.add(index);
     }
     touched.clear();
     for (const distribution of moved) {
@@ -270,7 +274,7 @@ export class IsolationAudit {
 
   #tables(): IsolationTables {
     const { horizonUs, warmUpUs, failures } = this.#core.model;
-    const rules = this.audit.checks.flatMap(({ ruling }, index): IsolationRow[] => {
+    const rules = this.audit.checks.flatMap(({ ruling, isBelowMinimum }, index): IsolationRow[] => {
       const log = this.#violationLogs[index] as ViolationLog;
       log.finish(horizonUs);
       const noViolations = {
@@ -282,6 +286,7 @@ export class IsolationAudit {
         untilUs: null,
       };
       if (log.byCause.size === 0) return [{ ...ruling, ...noViolations }];
+      const keptMinimum = isBelowMinimum === false && !this.#belowMinimum.has(index);
       return [...log.byCause].map(([cause, { violations, lastedUs, worst, fromUs, untilUs }]) => ({
         ...ruling,
         after: failures[cause]?.name ?? "",
@@ -290,6 +295,7 @@ export class IsolationAudit {
         worstPods: worst,
         fromUs,
         untilUs: untilUs < 0 ? null : untilUs,
+        ...(keptMinimum && failures[cause] !== undefined && { facts: { keptMinimum } }),
       }));
     });
     const blastRadius = [...this.#blastRadii].flatMap(([{ workload }, radii]) =>

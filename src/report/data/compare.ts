@@ -4,7 +4,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { areObjectivesAssumed, isMissed, objectiveNote } from "../summary/objectives.js";
+import { areObjectivesAssumed, isMissed, objectiveSentences } from "../summary/objectives.js";
 import { statedSentences, withPolicy } from "../summary/prose.js";
 import { differsFromBaseline, showsDifference } from "../summary/ranking-text.js";
 import { isHarmed } from "../summary/services.js";
@@ -106,8 +106,10 @@ function compareVerdict(
   const { input, summary } = parts;
   const verdict = verdictOf(summary, numbersOf(parts, policies, baseline), summary.assumptions);
   // The summary ends with the missed objective, which the page must not cut off.
-  const missed = verdict.status === "fail" ? [objectiveNote(summary.objectives, input.objectives)] : [];
-  const detail = [...new Set([...missed, ...summary.verdict.sentences.slice(1)])];
+  const missed = verdict.status === "fail" ? objectiveSentences(summary.objectives).slice(0, 1) : [];
+  const detail = [...new Set([...missed, ...summary.verdict.sentences])].filter(
+    (text) => text !== verdict.headline,
+  );
   const { shown, rest } = splitText(detail, DETAIL_LENGTH_MAX);
   const passing = policies.filter(({ input: own }) => !own.objectives.some(isMissed)).length;
   // A bare FAIL would seem to be about the policy that the headline praises.

@@ -23,7 +23,7 @@ export function causesOf(summary: Summary): Cause[] {
     .slice(0, CAUSES_MAX)
     .map((cause) => ({
       fraction: cause.share,
-      text: causeText(cause, summary.runs),
+      text: causeText(cause),
       setting: settingText(cause),
       remedy: cause.remedy,
     }));

@@ -4,7 +4,6 @@ import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
 import type { Highlight } from "../summary/facts/fact.js";
-import { objectiveNote } from "../summary/objectives.js";
 import { proseOf } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
@@ -133,22 +132,7 @@ export function runVerdict(
         ]
       : []),
   ].join(" ");
-  const [, ...details] = summary.verdict.sentences;
-  const note = objectiveNote(summary.objectives, input.objectives);
-  return {
-    ...verdict,
-    ...(showsAllObjectives(summary) && {
-      detail: details.filter((sentence) => sentence !== note).join(" "),
-    }),
-    ...(scope !== "" && { scope }),
-  };
-}
-
-/** If so, the badge and the large numbers already say which objectives were met. */
-function showsAllObjectives({ verdict, objectives, keyNumbers }: Summary): boolean {
-  const isShown = (metric: string): boolean =>
-    keyNumbers.some((one) => one.metric === metric && one.objective);
-  return verdict.status === "pass" && objectives.every(({ metric }) => isShown(metric));
+  return { ...verdict, ...(scope !== "" && { scope }) };
 }
 
 function provenanceOf(

@@ -5,6 +5,7 @@ import { listText, nameText } from "../../base/words.js";
 import { describedConditions } from "../condition-sentences.js";
 import type { ReportInput } from "../report-input.js";
 import { isJobFailure } from "./facts/conditions.js";
+import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
 import { jobCounts } from "./facts/jobs.js";
 import type { RankedFact } from "./facts/table.js";
@@ -37,8 +38,8 @@ const OUTCOME_SENTENCES_MAX = 3;
 /** A comparison leads with its ranking if the choice of policy matters, and otherwise with what happened. */
 export function comparisonAnswer(
   input: ReportInput,
-  baseline: PolicyHarm & Pick<ComparisonAnswer, "facts">,
-  policies: readonly PolicyHarm[],
+  baseline: FactSources & Pick<ComparisonAnswer, "facts">,
+  policies: readonly FactSources[],
 ): ComparisonAnswer {
   const { rankings = [], declaredMetrics = [] } = input;
   const { results, services, facts } = baseline;
@@ -47,6 +48,10 @@ export function comparisonAnswer(
   const outcome = statedSentences(facts);
   const worse = worsePolicySentences(baseline, policies);
   const failedJobs = failedJobSentences(policies);
+  const scope =
+    input.rankedUnder === undefined
+      ? []
+      : [`Policies are compared under ${input.rankedUnder}, the worst failure.`];
   const leadsWithRanking = choiceMatters(rankings, areDeclared, services.some(isHarmed));
   if (leadsWithRanking || isolation.length + jobs.length + failedJobs.length > 0) {
     const ranked = rankingSentences(rankings, "policies", areDeclared);
@@ -56,7 +61,7 @@ export function comparisonAnswer(
     const isAboutRanking = isolation.length === 0 && (leadsWithRanking || jobs.length === 0);
     const leader = isAboutRanking && rankings[0] !== undefined ? soleLeader(rankings[0]) : undefined;
     return {
-      sentences: [withLeadersMiss(headline, leader, input), ...failedJobs, ...others, ...worse],
+      sentences: [withLeadersMiss(headline, leader, input), ...scope, ...failedJobs, ...others, ...worse],
       baseline: outcome.join(" "),
       facts,
     };
@@ -65,7 +70,7 @@ export function comparisonAnswer(
   const lead = first === undefined ? [] : [withPolicy(results.policy, first)];
   const ranked = sentencesAgainst(results.policy, rankings, areDeclared);
   return {
-    sentences: [...lead, ...details, ...worse, ...ranked],
+    sentences: [...lead, ...details, ...worse, ...ranked, ...scope],
     baseline: "",
     facts: facts.map((fact, index) => ({
       ...fact,
@@ -100,11 +105,15 @@ function withLeadersMiss(headline: string, leader: string | undefined, { objecti
 }
 
 /** A ranking compares means, which hide an outage that occurs in only a few runs of one policy. */
-function worsePolicySentences(baseline: PolicyHarm, policies: readonly PolicyHarm[]): string[] {
-  const usual = new Map(baseline.services.map((service) => [service.of, service]));
+function worsePolicySentences(baseline: FactSources, policies: readonly FactSources[]): string[] {
+  const servicesOf = (policy: FactSources) =>
+    (policy.underFailures ?? [policy]).flatMap(({ input, results, services }) =>
+      services.map((service) => ({ results, service, key: `${input.failure} ${service.of}` })),
+    );
+  const usual = new Map(servicesOf(baseline).map(({ key, service }) => [key, service]));
   const [worst] = policies
-    .flatMap(({ results, services }) => services.map((service) => ({ results, service })))
-    .filter(({ service }) => isMuchWorse(service, usual.get(service.of)))
+    .flatMap(servicesOf)
+    .filter(({ key, service }) => isMuchWorse(service, usual.get(key)))
     .sort((a, b) => moreHarmedFirst(a.service, b.service));
   if (worst === undefined) return [];
   return [withPolicy(worst.results.policy, harmHeadline(worst.results, worst.service).text)];
@@ -144,13 +153,17 @@ function isolationSentences(policies: readonly PolicyHarm[]): string[] {
 }
 
 /** Describes the first policy under which Jobs failed, and says whether the others avoid that. */
-function failedJobSentences(policies: readonly PolicyHarm[]): string[] {
+function failedJobSentences(policies: readonly FactSources[]): string[] {
   const texts = policies
     .filter(({ results }) => results.runs.length > 0)
-    .map(({ results }) => ({
-      policy: results.policy,
-      text: describedConditions(results.runs).find(({ row }) => isJobFailure(row))?.sentence ?? "",
-    }));
+    .map((policy) => {
+      const [text = ""] = (policy.underFailures ?? [policy]).flatMap(({ input: { failure }, results }) =>
+        describedConditions(results.runs)
+          .filter(({ row }) => isJobFailure(row))
+          .map(({ sentence }) => (failure === undefined ? sentence : `Under ${failure}: ${sentence}`)),
+      );
+      return { policy: policy.results.policy, text };
+    });
   const first = texts.find(({ text }) => text !== "");
   if (first === undefined) return [];
   const spared = texts.filter(({ text }) => text === "").map(({ policy }) => policy);

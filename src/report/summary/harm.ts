@@ -12,28 +12,24 @@ import { type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";
 import { slowestRecovery } from "./worst-run.js";
 
-/** Describes the harm, its main cause and the other Services. Returns nothing if no Service was harmed. */
-export function harmSentences(results: PolicyResults, services: readonly ServiceRow[]): string[] {
-  const [first, ...others] = services.filter(isHarmed);
-  if (first === undefined) return [];
+/** Describes the harm to `first`, its main cause and the other Services. The runs must have the same failures. */
+export function harmSentences(
+  results: PolicyResults,
+  first: ServiceRow,
+  services: readonly ServiceRow[],
+): { sentences: string[]; namesFailure: boolean } {
+  const others = services.filter((one) => one !== first && isHarmed(one));
   const headline = harmHeadline(results, first);
   const rest = othersSentence(results, others, services.length);
   if (!headline.isAboutFailure) {
     const [cause] = rankCauses(results.runs, first.of);
     const recovery = hasRecoveryTime(first) ? `After the failures, ${briefHarm(results, first)}.` : "";
-    return [headline.text, cause === undefined ? "" : mainCauseSentence(cause), recovery, rest].filter(
-      (text) => text !== "",
-    );
+    const sentences = [headline.text, cause === undefined ? "" : mainCauseSentence(cause), recovery, rest];
+    return { sentences: sentences.filter((text) => text !== ""), namesFailure: false };
   }
-  const survived = isUnrecovered(first) ? otherFailuresSentence(results, first) : "";
-  const [main] = causesOfWorstFailure(results, first);
-  return [
-    headline.text,
-    ...(survived !== "" && main !== undefined && isObvious(main) ? [] : causeSentences(results, first)),
-    survived,
-    deeperSentence(results, first, headline.lowestSuccess),
-    rest,
-  ].filter((text) => text !== "");
+  const deeper = deeperSentence(first, headline.lowestSuccess);
+  const sentences = [headline.text, ...causeSentences(results, first), deeper, rest];
+  return { sentences: sentences.filter((text) => text !== ""), namesFailure: true };
 }
 
 /** Whether the cause only restates the injected failure. */
@@ -42,12 +38,9 @@ function isObvious({ kind }: RankedCause): boolean {
 }
 
 /** The headline is about the longest outage, which must not hide a shorter but deeper one. */
-function deeperSentence(results: PolicyResults, { lowestSuccess }: ServiceRow, reported: number): string {
+function deeperSentence({ lowestSuccess }: ServiceRow, reported: number): string {
   if (lowestSuccess === null || lowestSuccess.worst.value > reported - SIMILAR_RATE_MAX) return "";
-  const { value, replication } = lowestSuccess.worst;
-  const failure = results.failureOf(replication);
-  const when = failure === undefined ? "At another time" : `Under ${failure}`;
-  return `${when}, its success rate fell to ${amountText(value, "share")}.`;
+  return `At another time, its success rate fell to ${amountText(lowestSuccess.worst.value, "share")}.`;
 }
 
 /** `harmed` are the harmed Services besides the first, and `total` counts all Services. */
@@ -65,7 +58,7 @@ function othersSentence(results: PolicyResults, harmed: readonly ServiceRow[], t
 function briefHarm(results: PolicyResults, service: ServiceRow): string {
   const { name, recovery } = service;
   if (isUnrecovered(service))
-    return `${name} had not recovered when the run ended${results.inTheseRuns(unrecoveredRuns(results, service))}`;
+    return `${name} had not recovered when the run ended${results.inRuns(unrecoveredRuns(results, service))}`;
   if (recovery === null || !hasRecoveryTime(service)) return lostRequestsClause(results, service);
   return `${name} recovered ${recovery.runs > 1 ? "within" : "after"} ${runValueText(recovery.worst, "s")}`;
 }
@@ -74,36 +67,8 @@ function hasRecoveryTime({ recovery }: ServiceRow): boolean {
   return recovery !== null && recovery.worst.value > 0 && !recovery.worst.censored;
 }
 
-function unrecoveredRuns(results: PolicyResults, { of }: ServiceRow): number[] {
-  return runHarms(results, of).flatMap(({ replication, recovery }) =>
-    recovery?.censored ? [replication] : [],
-  );
-}
-
-/** If each run had a different failure, names those from which the Service always recovered. */
-function otherFailuresSentence(results: PolicyResults, service: ServiceRow): string {
-  const fatal = results.failuresIn(unrecoveredRuns(results, service));
-  const survived = runHarms(results, service.of).filter(({ replication }) =>
-    results.failuresIn([replication]).some((name) => !fatal.includes(name)),
-  );
-  if (survived.length === 0) return "";
-  const seconds = survived.reduce((most, { recovery }) => Math.max(most, recovery?.value ?? 0), 0);
-  const names = listText(results.failuresIn(survived.map(({ replication }) => replication)), 4);
-  return seconds === 0
-    ? `It kept serving through ${names}.`
-    : `It recovered from ${names} within ${amountText(seconds, "s")}.`;
-}
-
-/** If the failures take turns, only the runs of the one in the headline explain that headline. */
-function causesOfWorstFailure(
-  results: PolicyResults,
-  { of, recovery, failedRequests }: ServiceRow,
-): RankedCause[] {
-  const failure = results.failureOf((recovery ?? failedRequests).worst.replication);
-  return rankCauses(
-    results.runs.filter(({ replication }) => results.failureOf(replication) === failure),
-    of,
-  );
+function unrecoveredRuns(results: PolicyResults, { of }: ServiceRow): number {
+  return runHarms(results, of).filter(({ recovery }) => recovery?.censored).length;
 }
 
 export function mainCauseSentence({ clause }: RankedCause): string {
@@ -112,7 +77,7 @@ export function mainCauseSentence({ clause }: RankedCause): string {
 
 /** Explains the Service's longest outage, and names a further one in the same run. */
 function causeSentences(results: PolicyResults, service: ServiceRow): string[] {
-  const causes = causesOfWorstFailure(results, service);
+  const causes = rankCauses(results.runs, service.of);
   const [main] = causes;
   if (main === undefined) return [];
   const cause = mainCauseSentence(main);

@@ -189,14 +189,9 @@ function runsText(affected: readonly { readonly replication: number }[], results
   const [count, total] = [affected.length, results.runs.length];
   if (total === 1) return "";
   if (count === total) return count === 2 ? " (both runs)" : ` (all ${count} runs)`;
-  if (!results.takesTurns) return ` (${count} of ${total} runs)`;
-  const replications = affected.map(({ replication }) => replication);
-  const inRuns = results.ofTheirRuns(replications);
-  const failures = `${results.failuresIn(replications).length} of ${results.failureCount} failures tried`;
-  return ` (${failures}${inRuns === "" ? "" : `, in ${inRuns}`})`;
+  return ` (${count} of ${total} runs)`;
 }
 
-function worstOfText({ runs, takesTurns, failureCount }: PolicyResults): string {
-  if (takesTurns) return ` (worst run of ${failureCount} failures tried)`;
+function worstOfText({ runs }: PolicyResults): string {
   return ` (${runs.length === 2 ? "worse" : "worst"} of ${runs.length} runs)`;
 }

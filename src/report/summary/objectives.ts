@@ -1,12 +1,12 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText, preciseValueText } from "../../base/metrics/metric-text.js";
+import { boundText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
+import { measuredText, objectiveSentence } from "./objective-text.js";
 import { isHarmed, REQUEST_METRICS } from "./services.js";
-import { closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { ObjectiveResult, ServiceRow, Status } from "./types.js";
 
 const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
@@ -18,11 +18,12 @@ const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
 export function objectiveResults(
   verdicts: readonly EvaluatedObjective[],
   areAssumed = false,
+  failureCount = 0,
 ): ObjectiveResult[] {
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
-    .flatMap((group) => resultOf(group, hasPolicies))
+    .flatMap((group) => resultOf(group, hasPolicies, failureCount))
     .map(
       (result): ObjectiveResult =>
         areAssumed && result.status === "pass" ? { ...result, status: "none" } : result,
@@ -30,34 +31,25 @@ export function objectiveResults(
     .sort((a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status));
 }
 
-/** Says in one sentence which objective was missed first and under which policies, or else which were met. */
-export function objectiveNote(
-  results: readonly ObjectiveResult[],
-  verdicts: readonly EvaluatedObjective[],
-): string {
-  const title = ({ metric, of, bound }: ObjectiveResult): string =>
-    `${lowerCased(metricTitle(METRICS.Scenario.find(metric)?.label ?? metric, of))} ${bound}`;
-  const missed = results.find(({ status }) => status === "fail");
-  if (missed === undefined) {
-    if (results.length > 2) return `All ${results.length} objectives are met.`;
-    return `${results.length === 1 ? "The objective is" : "Both objectives are"} met: ${results.map(title).join("; ")}.`;
-  }
-  if (new Set(verdicts.map(({ policy }) => policy)).size === 1) return `Missed objective: ${title(missed)}.`;
-  const policies = verdicts
-    .filter(
-      (one) => isMissed(one) && one.objective.metric === missed.metric && one.objective.of === missed.of,
-    )
-    .map(({ policy }) => policy);
-  return `Objective missed with ${listText([...new Set(policies)], 4)}: ${title(missed)}.`;
-}
+const STATED_MAX = 2;
 
-/** Like a result's text, but with the metric's label in place of its name, for a headline. */
-export function missedObjectiveSentence({ metric, of, bound, outcome }: ObjectiveResult): string {
-  return `Objective for ${titleOf(lowerCased(METRICS.Scenario.find(metric)?.label ?? metric), of, bound)}: ${outcome}.`;
-}
-
-function titleOf(metric: string, of: string, bound: string): string {
-  return `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}`;
+/** Returns the sentences of the first objectives, the missed ones and then those on the recovery, and counts the rest. */
+export function objectiveSentences(results: readonly ObjectiveResult[]): string[] {
+  const rank = ({ status, metric }: ObjectiveResult): number =>
+    2 * WORST_FIRST.indexOf(status) + Number(metric !== "rto" && metric !== "rpo");
+  const chosen = results.filter(({ status }) => status !== "none").sort((a, b) => rank(a) - rank(b));
+  const more = chosen.slice(STATED_MAX);
+  const missed = more.filter(({ status }) => status === "fail").length;
+  const rest = (count: number, state: string): string[] =>
+    count === 0
+      ? []
+      : [`${count === 1 ? "One more objective is" : `${count} more objectives are`} ${state}.`];
+  return [
+    ...chosen.slice(0, STATED_MAX).map(({ sentence }) => sentence),
+    ...(missed > 0
+      ? rest(missed, "missed")
+      : rest(more.filter(({ status }) => status === "pass").length, "met")),
+  ];
 }
 
 /** Returns the Services that had a total outage, and whose requests no objective bounds. A PASS must not approve it. */
@@ -87,9 +79,9 @@ export function worstVerdict(verdicts: readonly EvaluatedObjective[]): Evaluated
     if (value === null) return missedRuns > 0 ? Number.MAX_VALUE : -Number.MAX_VALUE;
     return atLeast === undefined ? value - atMost : atLeast - value;
   };
+  const rank = (one: EvaluatedObjective): number => (isMissed(one) ? 2 : Number(one.missedRuns > 0));
   return verdicts.toSorted(
-    (a, b) =>
-      Number(isMissed(b)) - Number(isMissed(a)) || b.missedRuns - a.missedRuns || excess(b) - excess(a),
+    (a, b) => rank(b) - rank(a) || excess(b) - excess(a) || b.missedRuns - a.missedRuns,
   )[0];
 }
 
@@ -97,62 +89,39 @@ export function isMissed({ met, judged }: EvaluatedObjective): boolean {
   return !met && judged !== false;
 }
 
-function resultOf(group: readonly EvaluatedObjective[], hasPolicies: boolean): ObjectiveResult[] {
+function resultOf(
+  group: readonly EvaluatedObjective[],
+  hasPolicies: boolean,
+  failureCount: number,
+): ObjectiveResult[] {
   const worst = worstVerdict(group);
   if (worst === undefined) return [];
   const { metric, of } = worst.objective;
-  const bound = boundText(worst.objective, group.find(({ unit }) => unit !== "")?.unit ?? "");
+  const definition = METRICS.Scenario.find(metric) ?? METRICS.EtcdStudy.find(metric);
+  const unit = group.find((one) => one.unit !== "")?.unit ?? definition?.unit ?? "";
+  const bound = boundText(worst.objective, unit);
   const missed = group.filter(isMissed);
-  const distinct = (
-    some: readonly EvaluatedObjective[],
-    name: (one: EvaluatedObjective) => string,
-  ): string[] => [...new Set(some.map(name))];
-  const hasSubjects = distinct(group, (one) => one.of).length > 1;
-  const where = (some: readonly EvaluatedObjective[]): string =>
-    (hasSubjects
-      ? ` for ${listText(
-          distinct(some, (one) => nameText(one.of)),
-          2,
-        )}`
-      : "") + (hasPolicies ? ` with ${listText(distinct(some, (one) => one.policy))}` : "");
-  const result =
-    missed.length > 1
-      ? `missed${where(missed)}. Worst${where([worst])}: ${measuredText(worst)}`
-      : `${measuredText(worst)}${worst.missedRuns > 0 || isMissed(worst) ? where([worst]) : ""}`;
-  const unevaluated = distinct(
-    group.filter(({ judged }) => judged === false),
-    (one) => one.policy,
-  );
-  const note =
-    unevaluated.length === 0 ? "" : `; not evaluated with ${listText(unevaluated)}, because no run finished`;
+  const unevaluated = [...new Set(group.flatMap(({ judged, policy }) => (judged === false ? policy : [])))];
+  const words = { worst, group, missed, hasPolicies, failureCount, unit };
+  const notes =
+    unevaluated.length === 0 ? [] : [`not evaluated with ${listText(unevaluated)}, because no run finished`];
+  const measured = [measuredText(words), ...notes].join("; ");
+  const outcome = worst.runs === 0 ? measured : `${missed.length > 0 ? "missed" : "met"} (${measured})`;
   const isDoubtful = worst.missedRuns > 0 || worst.runs === 0 || unevaluated.length > 0;
+  const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}`;
   return [
     {
       metric,
       of,
       bound,
       status: missed.length > 0 ? "fail" : isDoubtful ? "warn" : "pass",
-      outcome: result + note,
-      text: `${titleOf(metric, of, bound)}: ${result}${note}.`,
+      title,
+      measured,
+      outcome,
+      text: `${title}: ${outcome}.`,
+      sentence: objectiveSentence(words),
     },
   ];
-}
-
-/** Always says in how many runs the bound was missed. */
-function measuredText(verdict: EvaluatedObjective): string {
-  const { objective, met, value, unit, runs, missedRuns } = verdict;
-  if (runs === 0) return met ? "not tested, because no failure affected it" : "no run produced this metric";
-  const bound = objective.atLeast ?? objective.atMost ?? 0;
-  const isClose = value !== null && closeAmountText(value, unit) === closeAmountText(bound, unit);
-  const amount = value === null ? undefined : (isClose ? preciseValueText : closeAmountText)(value, unit);
-  if (runs === 1)
-    return `${met ? "met" : "missed"} (${amount ?? "the run ended before it could be measured"})`;
-  const count = `missed in ${missedRuns} of ${runs} runs`;
-  if (objective.runsFraction !== undefined)
-    return `${met ? "met, " : ""}${missedRuns === 0 ? "missed in no run" : count}`;
-  if (amount === undefined) return `${count} (some ended before it could be measured)`;
-  if (!met) return `mean ${amount}, ${count}`;
-  return missedRuns === 0 ? `met in all ${runs} runs` : `met on average (${amount}), but ${count}`;
 }
 
 /** Whether the objectives were generated, and not chosen by the user. */

@@ -18,7 +18,8 @@ export function verdictOf(status: Status, sentences: readonly string[]): Headlin
 }
 
 /** The ordinary words with which the sentences about a policy can start. Any other first word is a name. */
-const FIRST_WORDS = /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure) /;
+const FIRST_WORDS =
+  /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under) /;
 
 /** Says which policy a text is about. Returns "" for "". */
 export function withPolicy(policy: string, text: string): string {
@@ -27,17 +28,21 @@ export function withPolicy(policy: string, text: string): string {
 
 const CAUSES_MAX = 3;
 
-/** The causes that are worth reading: those that matter, or else the largest if it failed a whole request. */
+/** The causes that are worth reading: those that matter, or else the largest if it failed a whole request. They belong to one failure. */
 export function mainCauses(causes: readonly RankedCause[]): RankedCause[] {
   return causes
+    .filter(({ failure }) => failure === causes[0]?.failure)
     .filter(({ matters, worst }, index) => matters || (index === 0 && worst.failedRequests >= 1))
     .slice(0, CAUSES_MAX);
 }
 
-/** `runs` is the number of finished runs. */
-export function causeText(cause: RankedCause, runs: number): string {
-  const inRuns = cause.runs < runs ? ` (in ${cause.runs} of ${runs} runs)` : "";
-  return `${cause.sentence} Requests failed ${cause.when}${inRuns}.`;
+export function causeText({ sentence, when, runs, ofRuns }: RankedCause): string {
+  return `${sentence} Requests failed ${when}${runs < ofRuns ? ` (in ${runs} of ${ofRuns} runs)` : ""}.`;
+}
+
+/** Returns ` under NAME`, or "" if the failures do not take turns. */
+export function underText({ failure }: { readonly failure?: string | undefined }): string {
+  return failure === undefined ? "" : ` under ${failure}`;
 }
 
 /** For example `nodeSelector (app.yaml:14)`, or "" if no setting is to blame. */
@@ -45,22 +50,20 @@ export function settingText({ setting, location }: RankedCause): string {
   return location === "" ? setting : `${setting} (${location})`;
 }
 
-/** Returns "" if nothing was assumed. `max` does not limit the key assumptions. */
+/** Returns "" if nothing was assumed. The key assumptions come first. */
 export function assumptionsText(
   { assumptions }: Pick<Summary, "assumptions">,
   max = Number.POSITIVE_INFINITY,
 ): string {
   let lastFile = "";
-  const others = assumptions.filter(({ isKey }) => isKey !== true);
-  const parts = [...assumptions.filter(({ isKey }) => isKey), ...others.slice(0, max)].map(
-    ({ text, file, line }) => {
-      const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
-      const place = line === undefined ? name : `${file === lastFile ? "" : name}:${line}`;
-      lastFile = file;
-      return `${text} (${place})`;
-    },
-  );
-  const more = others.length > max ? [`${others.length - max} more (--details)`] : [];
+  const sorted = assumptions.toSorted((a, b) => Number(b.isKey === true) - Number(a.isKey === true));
+  const parts = sorted.slice(0, max).map(({ text, file, line }) => {
+    const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
+    const place = line === undefined ? name : `${file === lastFile ? "" : name}:${line}`;
+    lastFile = file;
+    return `${text} (${place})`;
+  });
+  const more = sorted.length > max ? [`${sorted.length - max} more (--details)`] : [];
   return parts.length === 0 ? "" : `Assumed: ${[...parts, ...more].join("; ")}.`;
 }
 
@@ -83,11 +86,11 @@ export function unstated({ incident, facts }: Summary): { incident: string; find
 
 /** A summary as paragraphs and list items, for the pages. */
 export function proseOf(summary: Summary): { paragraphs: string[]; items: string[] } {
-  const { verdict, baseline, policy, runs } = summary;
+  const { verdict, baseline, policy } = summary;
   const { incident, findings } = unstated(summary);
   const paragraphs = [verdict.text, withPolicy(policy, baseline), incident, assumptionsText(summary)];
   const causes = mainCauses(summary.causes).map((cause) =>
-    `${percentText(cause.share)} of the failed requests: ${causeText(cause, runs)} ${cause.remedy}`.trimEnd(),
+    `${percentText(cause.share)} of the failed requests${underText(cause)}: ${causeText(cause)} ${cause.remedy}`.trimEnd(),
   );
   return { paragraphs: paragraphs.filter((text) => text !== ""), items: [...causes, ...findings] };
 }

@@ -1,13 +1,14 @@
 /** Finds the median and the worst of a metric's values, and formats them. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
+import { failureOfRun } from "../../analysis/outages/failure-runs.js";
+import { METRICS, type Metric } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import type { Micros } from "../../base/units/time.js";
-import { listText, nameText } from "../../base/words.js";
+import { nameText } from "../../base/words.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
 import type { Spread } from "./types.js";
 
@@ -26,7 +27,7 @@ export class PolicyResults {
     this.runs = runs.filter((run) => run.policy === policy);
     this.terms = terms;
     this.warmUpUs = warmUpUs;
-    this.#separateFailures = separateFailures.length > 1 && this.runs.length > 1 ? separateFailures : [];
+    this.#separateFailures = separateFailures;
     this.#runs = new Map(this.runs.map((run) => [run.replication, run]));
     for (const row of summary) {
       if (row.policy !== policy) continue;
@@ -36,7 +37,7 @@ export class PolicyResults {
 
   /** Whether the runs simulate different failures, one each. */
   get takesTurns(): boolean {
-    return this.#separateFailures.length > 0;
+    return this.#separateFailures.length > 1;
   }
 
   run(replication: number): ReportInput["runs"][number] | undefined {
@@ -45,13 +46,7 @@ export class PolicyResults {
 
   /** Returns the failure whose turn it is in a run, or undefined if the failures do not take turns. */
   failureOf(replication: number): string | undefined {
-    return this.#separateFailures[replication % this.#separateFailures.length];
-  }
-
-  /** Returns the failures whose turn it is in these runs, in the order of the scenario. */
-  failuresIn(replications: readonly number[]): string[] {
-    const names = new Set(replications.map((replication) => this.failureOf(replication)));
-    return this.#separateFailures.filter((name) => names.has(name));
+    return failureOfRun(replication, this.#separateFailures);
   }
 
   row({ metric, of }: MetricRef): MetricSummary | undefined {
@@ -92,32 +87,6 @@ export class PolicyResults {
   inRuns(count: number): string {
     return count < this.runs.length ? ` (${count} of ${this.runs.length} runs)` : "";
   }
-
-  /** Like {@link inRuns}, but names the failures of these runs if each run had a different one. */
-  inTheseRuns(replications: readonly number[]): string {
-    const count = new Set(replications).size;
-    if (!this.takesTurns || count === this.runs.length) return this.inRuns(count);
-    const inRuns = this.ofTheirRuns(replications);
-    return ` (under ${listText(this.failuresIn(replications))}${inRuns === "" ? "" : `, ${inRuns}`})`;
-  }
-
-  /**
-   * If the failures take turns, a fraction of all runs is no probability. This returns `3 of 4 runs`, where 4 is the
-   * number of runs with the same failures as these, or "" if these are all of them.
-   */
-  ofTheirRuns(replications: readonly number[]): string {
-    const failures = this.failuresIn(replications);
-    const total = this.runs.filter(({ replication }) =>
-      failures.includes(this.failureOf(replication) ?? ""),
-    ).length;
-    const count = new Set(replications).size;
-    return count < total ? `${count} of ${total} runs` : "";
-  }
-
-  /** The number of failures that take turns in the finished runs. */
-  get failureCount(): number {
-    return this.failuresIn([...this.#runs.keys()]).length;
-  }
 }
 
 /** Like {@link amountText}, but a fraction gets two decimals, because compared values are often close. */
@@ -135,6 +104,12 @@ export function runValueText({ value, censored }: Spread["median"], unit: string
 export function metricTitle(label: string, of: string): string {
   const parts = metricTitleParts(label, of);
   return parts.subject === undefined ? parts.label : `${parts.label} of ${parts.subject}`;
+}
+
+/** Names a metric after "the", such as `lowest number of replicas of web`. */
+export function metricPhrase({ label, statistic, unit }: Metric, of: string): string {
+  const title = lowerCased(metricTitle(statistic?.of ?? label, of));
+  return [statistic?.name, COUNT_UNITS.includes(unit) && "number of", title].filter(Boolean).join(" ");
 }
 
 /** A resource or an event becomes part of the label. */

@@ -1,26 +1,22 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
-import { capitalised, listText } from "../../base/words.js";
+import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
+import { present } from "../../base/assert.js";
+import { capitalised } from "../../base/words.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
-import type { ReportInput } from "../report-input.js";
+import { inputUnder, type ReportInput } from "../report-input.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
+import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
-import {
-  areObjectivesAssumed,
-  isMissed,
-  objectiveNote,
-  objectiveResults,
-  uncoveredOutages,
-  worstStatus,
-  worstVerdict,
-} from "./objectives.js";
-import { findingsOf, statedSentences, verdictOf } from "./prose.js";
-import { failureRows, REQUEST_METRICS, serviceRows } from "./services.js";
+import { areObjectivesAssumed, isMissed, objectiveResults, worstVerdict } from "./objectives.js";
+import { findingsOf, statedSentences } from "./prose.js";
+import { scenarioVerdict } from "./scenario-verdict.js";
+import { failureRows, isHarmed, REQUEST_METRICS, serviceRows } from "./services.js";
 import { PolicyResults } from "./spread.js";
 import type { KeyNumber, Summary, WorstRun } from "./types.js";
 import { withUnmodelled } from "./unmodelled.js";
-import { mostHarmfulRun, type PolicyHarm, worstRunBy } from "./worst-run.js";
+import { mostHarmfulRun, worstRunBy } from "./worst-run.js";
 
 /** Returns the command that replays a run. */
 export type ReplayCommand = (run: { readonly policy: string; readonly replication: number }) => string;
@@ -29,45 +25,37 @@ const KEY_NUMBERS_MAX = 4;
 
 export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Summary {
   const { question, rankings = [], assumptions = [] } = input;
-  const objectives = objectiveResults(input.objectives, areObjectivesAssumed(input));
+  const objectives = objectiveResults(
+    input.objectives,
+    areObjectivesAssumed(input),
+    input.separateFailures?.length,
+  );
+  const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
+  const inputs = new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
   const outcomeOf = (policy: string) => {
-    const results = new PolicyResults(input, policy);
-    const services = serviceRows(results);
-    const causes = rankCauses(results.runs, undefined, input.settingLines);
-    const facts =
-      results.runs.length === 0 ? [] : rankedFacts({ input, results, services, causes, objectives });
-    return { results, services, causes, facts };
+    const sources = sourcesOf(input, policy, inputs);
+    return { ...sources, facts: sources.results.runs.length === 0 ? [] : rankedFacts(sources) };
   };
   const policies = input.policies.map(outcomeOf);
   const shown = policies.find(({ results }) => results.runs.length > 0);
-  const { results, services, causes } = shown ?? outcomeOf("");
-  const { sentences, baseline, facts } =
+  const { results, services, causes, recovery } = shown ?? outcomeOf("");
+  const answer =
     shown === undefined
       ? NOTHING_FINISHED
       : policies.length === 1
         ? { sentences: statedSentences(shown.facts), baseline: "", facts: shown.facts }
         : comparisonAnswer(input, shown, policies);
-  const uncovered = policies.flatMap((policy) => uncoveredOutages(policy.services, input.objectives));
-  const warns = uncovered.length > 0 || policies.some((policy) => policy.facts.some((fact) => fact.warns));
-  const measured = worstStatus(objectives.map((objective) => objective.status));
-  const status = measured === "pass" && warns ? "warn" : measured;
-  // The label must be understandable beside a sentence about an outage, or about the best policy.
-  const needsNote = (status === "pass" || status === "fail") && facts[0]?.kind !== "missedObjective";
-  const names = listText([...new Set(uncovered.map(({ name }) => name))]);
-  const note = [
-    ...(needsNote ? [objectiveNote(objectives, input.objectives)] : []),
-    ...(status === "warn" && uncovered.length > 0 ? [`No objective covers the outage of ${names}.`] : []),
-  ];
+  const { baseline, facts } = answer;
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const summary = {
-    verdict: verdictOf(status, [...sentences, ...note]),
+    verdict: scenarioVerdict(answer, policies, objectives),
     question,
     rankings,
     policy: results.policy,
     runs: results.runs.length,
     baseline,
     incident: incidentText(input, results),
-    recovery: input.recovery?.find(({ policy }) => policy === results.policy) ?? null,
+    recovery,
     facts,
     keyNumbers,
     services,
@@ -81,35 +69,62 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
   return withUnmodelled(summary, input.unmodelled);
 }
 
+/** `inputs` has the runs of each failure. */
+function sourcesOf(
+  input: ReportInput,
+  policy: string,
+  inputs: ReadonlyMap<string, ReportInput>,
+): FactSources {
+  const results = new PolicyResults(input, policy);
+  const recovery = input.recovery?.find((table) => table.policy === policy) ?? null;
+  const sources = { input, results, services: serviceRows(results), recovery };
+  if (!results.takesTurns || recovery === null) {
+    const { failure } = input;
+    const causes = rankCauses(results.runs, undefined, input.settingLines);
+    return {
+      ...sources,
+      causes: failure === undefined ? causes : causes.map((one) => ({ ...one, failure })),
+    };
+  }
+  const underFailures = recovery.failures.map(({ failure }) =>
+    sourcesOf(present(inputs.get(failure), "every failure has runs"), policy, inputs),
+  );
+  return { ...sources, underFailures, causes: underFailures.flatMap(({ causes }) => causes) };
+}
+
 const NOTHING_FINISHED: ComparisonAnswer = { sentences: ["No run finished."], baseline: "", facts: [] };
 
+/** Failures that take turns have the recovery table instead. */
 function incidentText(input: ReportInput, results: PolicyResults): string {
+  if (results.takesTurns) return "";
   const incidents = incidentsOf(input);
-  if (!results.takesTurns) {
-    const scopes = new Map(incidents.map(({ name, scope }) => [name, scope]));
-    const varies = input.runs.some(({ failures }) =>
-      failures.some(({ failure, scope }) => scopes.get(failure) !== scope),
-    );
-    const note = varies ? " The target differs between runs." : "";
-    return capitalised(incidentSentence(incidents, input.terms)) + note;
-  }
-  const first = incidentSentence(incidentsOf({ runs: results.runs.slice(0, 1) }), input.terms);
-  return `The runs simulate ${input.separateFailures?.length} failures in turn, one each. For example, ${first}`;
+  const scopes = new Map(incidents.map(({ name, scope }) => [name, scope]));
+  const varies = input.runs.some(({ failures }) =>
+    failures.some(({ failure, scope }) => scopes.get(failure) !== scope),
+  );
+  const note = varies ? " The target differs between runs." : "";
+  return capitalised(incidentSentence(incidents, input.terms)) + note;
 }
 
 function worstRunOf(
   input: ReportInput,
-  policies: readonly PolicyHarm[],
+  outcomes: readonly FactSources[],
   [keyNumber]: readonly KeyNumber[],
   replayCommand: ReplayCommand | undefined,
 ): WorstRun | null {
-  const all = policies.map(({ results }) => results);
+  const all = outcomes.map(({ results }) => results);
+  // The recovery table has the lost data, and the causes that are shown first are those of its first failure.
   const missed = worstVerdict(
-    input.objectives.filter((one) => isMissed(one) && !REQUEST_METRICS.includes(one.objective.metric)),
+    input.objectives.filter(
+      (one) => isMissed(one) && ![...REQUEST_METRICS, ...DATA_METRICS].includes(one.objective.metric),
+    ),
+  );
+  const harmed = outcomes.map(
+    (own) => own.underFailures?.find(({ services }) => services.some(isHarmed)) ?? own,
   );
   const choice =
     (missed && worstRunBy({ metric: missed.objective.metric, of: missed.of }, all)) ??
-    mostHarmfulRun(policies) ??
+    mostHarmfulRun(harmed) ??
     (keyNumber && worstRunBy(keyNumber, all));
   if (choice === undefined) return null;
   const runs = input.runs.filter(

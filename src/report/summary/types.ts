@@ -64,7 +64,7 @@ export interface Summary extends Answer {
   readonly services: readonly ServiceRow[];
   /** If the failures have `separateRuns`: the most harmed Service under each of them, the worst first. */
   readonly failures: readonly FailureHarm[];
-  /** The causes of failed requests, the largest first. */
+  /** The causes of failed requests, the largest first. If the failures take turns, those of each follow one another. */
   readonly causes: readonly RankedCause[];
   /** The text of the facts about replicas, Jobs and abnormal conditions. */
   readonly findings: readonly string[];
@@ -136,8 +136,14 @@ export interface ObjectiveResult extends MetricRef {
   readonly status: Status;
   /** For example `at most 2m`. */
   readonly bound: string;
-  /** For example `met in all 5 runs`. */
+  /** The metric, its subject and the bound. */
+  readonly title: string;
+  /** The value that decides it, such as `1m 07s under zone-a`. */
+  readonly measured: string;
+  /** For example `met (1m 07s under zone-a)`. */
   readonly outcome: string;
+  /** The same in plain words, for the verdict. */
+  readonly sentence: string;
   /** The objective and its result, as a sentence. */
   readonly text: string;
 }

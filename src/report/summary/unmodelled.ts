@@ -12,16 +12,23 @@ export function withUnmodelled<Result extends Answer>(
   unmodelled: readonly Unmodelled[] = [],
 ): Result {
   if (unmodelled.length === 0) return answer;
+  const { status, sentences } = answer.verdict;
+  const verdict = verdictOf(status === "fail" ? status : "warn", [
+    ...sentences,
+    ...unmodelledSentences(unmodelled),
+  ]);
+  return { ...answer, verdict, unmodelled };
+}
+
+export function unmodelledSentences(unmodelled: readonly Unmodelled[]): string[] {
+  if (unmodelled.length === 0) return [];
   const named = unmodelled
     .slice(0, NAMED_MAX)
     .map(({ text, file, line }) => `${line === undefined ? file : `${file}:${line}`}: ${text}.`);
   const more = unmodelled.length - named.length;
-  const { status, sentences } = answer.verdict;
-  const verdict = verdictOf(status === "fail" ? status : "warn", [
-    ...sentences,
+  return [
     "What is not simulated may change this result.",
     ...named,
     ...(more > 0 ? [`The warnings name ${more} more.`] : []),
-  ]);
-  return { ...answer, verdict, unmodelled };
+  ];
 }

@@ -7,10 +7,12 @@ import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table
 import { fittedTableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import { keptMinimum, SECOND_LOSS_TEXT } from "../summary/facts/isolation.js";
 import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 
 const RULE = "isolation/";
+const FOOTNOTE = "*";
 
 /**
  * Returns the isolation table, with one column for each policy. If the scenario declares no isolation rules,
@@ -27,15 +29,22 @@ export function isolationLines(view: ResultView, width: number, details: boolean
     const row = view.row(policy, metric, of);
     return row === undefined ? NONE : estimateText({ ...row, zeroFailureUpper95: null });
   };
+  const isHeld = (policy: string, of: string): boolean =>
+    view.row(policy, "violation", of) !== undefined &&
+    view.result.replications.every((run) => run.policy !== policy || keptMinimum(run, of));
+  const hasFootnote = required.some((of) =>
+    view.policies.some((policy) => isHeld(policy, of) && view.row(policy, "violation", of)?.max !== 0),
+  );
   const rows = [
     ...required.map((of) => [
       `${of.slice(RULE.length)}, broken for`,
-      ...cells((policy) =>
-        view.row(policy, "violation", of)?.max === 0 ? "never" : estimate("violation", of)(policy),
-      ),
+      ...cells((policy) => {
+        if (view.row(policy, "violation", of)?.max === 0) return "never";
+        return isHeld(policy, of) ? `never${FOOTNOTE}` : estimate("violation", of)(policy);
+      }),
     ]),
     ...required
-      .filter((of) => view.isNonZero("violationWorst", of))
+      .filter((of) => view.policies.some((policy) => !isHeld(policy, of)))
       .map((of) => [
         `${of.slice(RULE.length)}, most pods in violation`,
         ...cells((policy) =>
@@ -50,7 +59,10 @@ export function isolationLines(view: ResultView, width: number, details: boolean
     [scenarioMetric("podsPending").label, ...cells(estimate("podsPending", "cluster"))],
     ...(isDeclared ? [[scenarioMetric("nodesUsed").label, ...cells(estimate("nodesUsed", "cluster"))]] : []),
   ];
-  return fittedTableLines({ header: ["Isolation", ...view.policies], rows }, width);
+  return [
+    ...fittedTableLines({ header: ["Isolation", ...view.policies], rows }, width),
+    ...(hasFootnote ? [`${FOOTNOTE} ${SECOND_LOSS_TEXT}`] : []),
+  ];
 }
 
 /**

@@ -1,19 +1,21 @@
 /** Everything that `run` and `compare` print about a result. */
 
+import { failureOfRun, separateFailuresOf } from "../../analysis/outages/failure-runs.js";
 import type { CompactResult } from "../../analysis/runner/experiment.js";
 import type { Verdict } from "../../analysis/runner/objectives.js";
+import { summarise } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model/model.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";
-import { improvementLines } from "./improvements.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
 import { ResultView } from "./result-view.js";
+import { fittedLines, SCREEN_LINES, whole } from "./screen.js";
 import { stageLines } from "./stages.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
-import { summarySections } from "./summary.js";
+import { summaryParagraphs } from "./summary.js";
 import { timelineLines } from "./timeline.js";
 import { verdictDetailLines } from "./variant-verdicts.js";
 import { proseWidth, wrapped } from "./wrap.js";
@@ -40,32 +42,53 @@ export function reportLines({
   files,
   width,
 }: ReportParts): Line[] {
-  const view = new ResultView(result);
   const hasRuns = result.replications.length > 0;
-  const [verdict = [], ...summary] = summarySections(answer, width, details);
+  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details);
   const incomplete = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
+  const failure = answer.recovery?.failures[0]?.failure;
+  const { narrowed, title } = underFailure(result, separateFailuresOf(model), failure);
+  const view = new ResultView(narrowed);
+  const isolation = hasRuns ? isolationLines(view, width, details) : [];
   const more =
     hasRuns && details
       ? [
           metricTableLines(view, width),
           differenceLines(view, width),
           stageLines(view, width),
-          timelineLines(result, model, width),
+          timelineLines(narrowed, model, width),
           verdictLines(verdicts, result.header.policies, width),
         ]
       : [];
-  const footer = [
-    ...wrapped(answer.question === "" ? "" : `Question: ${answer.question}`, proseWidth(width), "  "),
-    ...wrapped(scopeText(result), proseWidth(width), "  "),
-  ];
-  return joinedSections([
-    [...verdict, ...styledLines(result.complete ? [] : [incomplete], "warning")],
+  const dim = (text: string): Line[] => styledLines(wrapped(text, proseWidth(width), "  "), "dim");
+  const tables = joinedSections([isolation, ...more]);
+  const paragraphs = [
+    [...verdict, whole(0, styledLines(result.complete ? [] : [incomplete], "warning"))],
     ...summary,
-    answer.improvements ? improvementLines(answer.improvements, width, details) : [],
-    hasRuns ? isolationLines(view, width, details) : [],
-    ...more,
-    [...styledLines(footer, "dim"), ...fileLines(folder, files, details, width)],
-  ]);
+    [whole(result.header.policies.length > 1 ? 3 : 8, tables.length === 0 ? [] : [...dim(title), ...tables])],
+    [
+      whole(10, dim(answer.question === "" ? "" : `Question: ${answer.question}`)),
+      whole(6, dim(scopeText(result))),
+      whole(0, fileLines(folder, files, details, width)),
+    ],
+  ];
+  return fittedLines(paragraphs, details ? Number.POSITIVE_INFINITY : SCREEN_LINES);
+}
+
+/** The tables of means cover one failure, if the failures take turns. */
+function underFailure(
+  result: CompactResult,
+  separateFailures: readonly string[],
+  failure: string | undefined,
+): { narrowed: CompactResult; title: string } {
+  if (separateFailures.length < 2) return { narrowed: result, title: "" };
+  const replications = result.replications.filter(
+    ({ replication }) => failureOfRun(replication, separateFailures) === failure,
+  );
+  const { rows, comparison } = summarise(result.header.policies, replications);
+  return {
+    narrowed: { ...result, replications, summary: rows, comparison },
+    title: `Under ${failure}, the worst failure:`,
+  };
 }
 
 function scopeText({ header }: CompactResult): string {
@@ -91,5 +114,5 @@ function fileLines(folder: string, files: readonly string[], details: boolean, w
   if (files.length === 0) return [];
   if (details) return wrapped(`Written to ${folder}: ${files.join(", ")}`, width, "  ");
   const place = files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`;
-  return [place, "Add --details to print all metrics and the recovery stages."];
+  return [place, "Add --details to print all causes, findings, objectives and metrics."];
 }

@@ -9,7 +9,6 @@ import { type Line, styledLines } from "./styles.js";
 import { headedLines, wrapped } from "./wrap.js";
 
 const ROWS_MAX = 5;
-const POLICIES_MAX = 12;
 
 /** Lists the most harmed Services, and counts the others. It is empty if no request failed. */
 export function serviceLines({ services, failures, runs }: Summary, width: number, showAll: boolean): Line[] {
@@ -25,16 +24,6 @@ export function serviceLines({ services, failures, runs }: Summary, width: numbe
       ? ["Each median covers the runs of the failure with the worst run."]
       : []),
   ]);
-}
-
-/** If the failures take turns, lists how each of them harmed the most harmed Service. */
-export function failureLines({ failures, runs }: Summary, width: number, showAll: boolean): Line[] {
-  const [worst] = failures;
-  if (worst === undefined || !failures.some(isHarmed)) return [];
-  const rows = failures.map((row) => ({ ...row, name: row.failure }));
-  const shown = showAll ? rows : rows.slice(0, ROWS_MAX);
-  const title = `${shortened(worst.name, NAME_WIDTH_MIN)} UNDER`;
-  return harmLines(title, shown, runs / failures.length, width, hiddenNote(rows, shown, "failure"));
 }
 
 /** `runs` is the number of runs that a median covers. */
@@ -100,7 +89,7 @@ function spreadCells(spread: Spread | null, unit: string, runs: number): string[
 const NAME_WIDTH_MIN = 16;
 
 /** Cuts a name in the middle, because similar names differ at either end. */
-function shortened(name: string, width: number): string {
+export function shortened(name: string, width: number): string {
   const half = Math.floor((Math.max(width, NAME_WIDTH_MIN) - 1) / 2);
   return name.length <= Math.max(width, NAME_WIDTH_MIN)
     ? name
@@ -119,8 +108,8 @@ export function keyNumberLines(numbers: readonly KeyNumber[], runs: number): Lin
 export function rankingLines(
   [first, ...others]: readonly Ranking[],
   width: number,
-  title = "POLICY",
-  rowsMax = POLICIES_MAX,
+  title: string,
+  rowsMax: number,
 ): Line[] {
   if (first === undefined) return [];
   const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;

@@ -1,25 +1,38 @@
-/** Renders the summary of `run` and `compare`. Every list has a limit, so that it fits a screen at any cluster size. */
+/** Renders the summary of `run` and `compare`. The ranks decide what is left out when it does not fit the screen. */
 import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
+import type { RankedCause } from "../causes.js";
+import { mainCauseSentence } from "../summary/harm.js";
 import {
   assumptionsText,
   causeText,
   mainCauses,
   STATUS_LABELS,
   settingText,
+  underText,
   unstated,
+  verdictOf,
   withPolicy,
 } from "../summary/prose.js";
 import { REQUEST_METRICS } from "../summary/services.js";
-import type { Headline, ObjectiveResult, Status, Summary } from "../summary/types.js";
+import type { Headline, Status, Summary } from "../summary/types.js";
+import { unmodelledSentences } from "../summary/unmodelled.js";
+import { improvementLines } from "./improvements.js";
+import { recoverySection } from "./recovery.js";
+import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, type Style, styledLines } from "./styles.js";
-import { failureLines, keyNumberLines, rankingLines, serviceLines } from "./summary-tables.js";
+import { keyNumberLines, rankingLines, serviceLines } from "./summary-tables.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
-const FINDINGS_MAX = 6;
-const OBJECTIVES_MAX = 4;
-const ASSUMPTIONS_MAX = 6;
+/** The rank of each item of a list, for {@link growing}. */
+const RANKS = {
+  policies: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7],
+  causes: [1, 8, 9],
+  findings: [4, 5, 6, 8, 8, 8, 9],
+  assumptions: [1, 3, 3, 7, 7, 7],
+} as const;
 
 const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
   pass: "good",
@@ -28,33 +41,71 @@ const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
   none: undefined,
 };
 
-/** Returns sections of lines. `showAll` lifts the limits of the lists. */
-export function summarySections(summary: Summary, width: number, showAll: boolean): Line[][] {
+/** `showAll` lifts the limits of the lists. */
+export function summaryParagraphs(summary: Summary, width: number, showAll: boolean): Paragraph[] {
   const { incident, findings } = unstated(summary);
-  const { verdict, rankings, baseline, policy, keyNumbers, runs } = summary;
+  const { rankings, baseline, policy, keyNumbers, runs, improvements, assumptions } = summary;
   const line = proseWidth(width);
-  const isComparison = rankings.length > 0;
+  const recovery = recoverySection(summary, width, showAll);
   const services = serviceLines(summary, width, showAll);
-  const failures = failureLines(summary, width, showAll);
-  const numbers = services.length === 0 && !isComparison ? keyNumbers : [];
-  const assumed = assumptionsText(summary, showAll ? undefined : ASSUMPTIONS_MAX);
+  const hasTable = recovery.length > 0 || rankings.length > 0;
+  const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
+  const policies = rankings[0]?.rows.length ?? 0;
   return [
-    verdictLines(verdict, width),
-    rankingLines(rankings, width),
-    isComparison ? wrapped(withPolicy(policy, baseline), line, "  ") : [],
-    failures.length > 0 && summary.services.length === 1 ? [] : services,
-    failures,
-    keyNumberLines(
-      numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
-      runs,
-    ),
+    [verdictSection(summary, width, showAll)],
+    [growing(RANKS.policies, policies, showAll, (count) => rankingLines(rankings, width, "POLICY", count))],
+    [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
+    [rankings.length > 0 && !showAll ? recovery.map((form) => ({ ...form, rank: form.rank + 2 })) : recovery],
+    [whole(hasTable ? 9 : 1, services)],
     [
-      ...wrapped(incident, line, "  "),
-      ...causeLines(summary, line),
-      ...findingLines(findings, line, showAll),
+      whole(
+        hasTable ? 9 : 1,
+        keyNumberLines(
+          numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
+          runs,
+        ),
+      ),
     ],
-    worstRunLines(summary, width),
-    [...objectiveLines(summary.objectives, line, showAll), ...wrapped(assumed, line, "  ")],
+    [
+      whole(6, wrapped(incident, line, "  ")),
+      whole(2, improvements && !showAll ? [] : lossLines(summary, line)),
+      causeSection(summary, line, showAll),
+      growing(RANKS.findings, findings.length, showAll, (count) =>
+        findings.slice(0, count).flatMap((text) => wrapped(text, line, "  ")),
+      ),
+    ],
+    worstRunSections(summary, width),
+    [whole(1, improvements ? improvementLines(improvements, width, showAll) : [])],
+    [
+      ...objectiveSections(summary, line, showAll),
+      growing(RANKS.assumptions, assumptions.length, showAll, (count) =>
+        wrapped(assumptionsText(summary, count), line, "  "),
+      ),
+    ],
+  ];
+}
+
+/** Up to this many lines, the verdict ranks above the causes. */
+const VERDICT_LINES = 4;
+
+/** Grows by sentences. It leaves out what the causes below repeat, but never that something was not simulated. */
+function verdictSection(summary: Summary, width: number, showAll: boolean): Section {
+  const { verdict, unmodelled = [], causes } = summary;
+  const { status, sentences } = verdict;
+  if (showAll) return whole(0, verdictLines(verdict, width));
+  const caveats = unmodelledSentences(unmodelled);
+  const repeated = causes.slice(0, 1).flatMap((cause) => [mainCauseSentence(cause), cause.note]);
+  const own = sentences
+    .slice(0, sentences.length - caveats.length)
+    .filter((text) => !repeated.includes(text));
+  const formOf = (count: number, notes: readonly string[]) =>
+    verdictLines(verdictOf(status, [...own.slice(0, count), ...notes]), width);
+  return [
+    { rank: 0, lines: formOf(1, caveats.slice(0, 2)) },
+    ...own.map((_, index) => {
+      const lines = formOf(index + 1, caveats);
+      return { rank: formOf(index + 1, []).length <= VERDICT_LINES ? 1 : 6, lines };
+    }),
   ];
 }
 
@@ -69,39 +120,53 @@ export function verdictLines({ status, headline, detail }: Headline, width: numb
   ];
 }
 
-function causeLines(summary: Summary, width: number): Line[] {
-  const lines = mainCauses(summary.causes).flatMap((cause) => {
+function lossLines({ facts }: Summary, width: number): Line[] {
+  const { title, sentences = [] } = facts.find(({ kind }) => kind === "data")?.highlight ?? {};
+  return title === undefined ? [] : wrapped(`${title}: ${sentences.join(" ")}`, width, "  ");
+}
+
+function causeSection({ causes }: Summary, width: number, showAll: boolean): Section {
+  const all = [...groupedBy(causes, ({ failure }) => failure).values()].map(mainCauses);
+  const [main = []] = all;
+  if (showAll)
+    return whole(
+      0,
+      all.flatMap((own) => causeLines(own, width)),
+    );
+  return growing(RANKS.causes, main.length, false, (count) => causeLines(main.slice(0, count), width));
+}
+
+/** The causes belong to one failure. */
+function causeLines(causes: readonly RankedCause[], width: number): Line[] {
+  const lines = causes.flatMap((cause) => {
     const label = { text: `${Math.round(100 * cause.share)} %  `.padStart(9), style: "bold" } as const;
     const setting = settingText(cause) === "" ? "" : ` Setting: ${settingText(cause)}.`;
     const remedy = cause.remedy === "" ? "" : `Fix: ${cause.remedy}`;
     return [
-      ...labelledLines(label, { text: `${causeText(cause, summary.runs)}${setting}` }, width),
+      ...labelledLines(label, { text: `${causeText(cause)}${setting}` }, width),
       ...labelledLines({ text: " ".repeat(label.text.length) }, { text: remedy }, width),
     ];
   });
-  return lines.length === 0 ? [] : ["Why requests failed:", ...lines];
+  return causes[0] === undefined ? [] : [`Why requests failed${underText(causes[0])}:`, ...lines];
 }
 
-function findingLines(findings: readonly string[], width: number, showAll: boolean): Line[] {
-  const shown = showAll || findings.length <= FINDINGS_MAX + 1 ? findings : findings.slice(0, FINDINGS_MAX);
-  const more = findings.length - shown.length;
-  return [
-    ...shown.flatMap((text) => wrapped(text, width, "  ")),
-    ...styledLines(more === 0 ? [] : [`… and ${more} more findings (--details)`], "dim"),
-  ];
-}
-
-function worstRunLines({ worstRun, rankings, runs }: Summary, width: number): Line[] {
+function worstRunSections({ worstRun, rankings, runs }: Summary, width: number): Section[] {
   if (worstRun === null) return [];
   const { policy, replication, text, stages, command } = worstRun;
   const isOnlyRun = runs === 1 && rankings.length === 0;
   if (isOnlyRun && stages.length === 0) return [];
   const run = `${rankings.length > 0 ? `${policy}, ` : ""}replication ${replication}`;
   const shown = shownStages(stages.map(({ stage, seconds }) => ({ stage, durationUs: seconds * SECOND })));
-  return [
+  const lines = [
     ...wrapped(`${isOnlyRun ? "" : `Worst run (${run}): `}${text}.`, proseWidth(width), "  "),
     ...shown.map((stage) => `${durationText(stage.seconds * SECOND).padStart(9)}  ${stage.text}`),
-    ...(command === null || isOnlyRun ? [] : ["Replay it:", ...commandLines(command, width)]),
+  ];
+  const replay = command === null || isOnlyRun ? [] : ["Replay it:", ...commandLines(command, width)];
+  return [
+    [
+      { rank: shown.length > 1 ? 4 : 7, lines },
+      { rank: 7, lines: [...lines, ...replay] },
+    ],
   ];
 }
 
@@ -112,20 +177,15 @@ const OBJECTIVE_LABELS: Readonly<Record<Status, string>> = {
   none: "met",
 };
 
-function objectiveLines(objectives: readonly ObjectiveResult[], width: number, showAll: boolean): Line[] {
-  const shown =
-    showAll || objectives.length <= OBJECTIVES_MAX + 1 ? objectives : objectives.slice(0, OBJECTIVES_MAX);
-  const hidden = objectives.slice(shown.length);
-  const count = (status: Status): number => hidden.filter((one) => one.status === status).length;
-  const more = `… and ${hidden.length} more objectives: ${count("fail")} missed, ${count("warn")} with warnings (--details)`;
-  return [
-    ...shown.flatMap(({ status, text }) =>
-      labelledLines(
-        { text: OBJECTIVE_LABELS[status].padEnd(8), style: STATUS_STYLES[status] },
-        { text },
-        width,
-      ),
-    ),
-    ...styledLines(hidden.length === 0 ? [] : [more], "dim"),
-  ];
+const OBJECTIVE_RANKS: Readonly<Record<Status, number>> = { fail: 2, warn: 3, pass: 8, none: 8 };
+
+/** The objectives with which the verdict starts are repeated only with `showAll`. */
+function objectiveSections({ objectives, verdict }: Summary, width: number, showAll: boolean): Section[] {
+  const opening = showAll ? [] : verdict.sentences.slice(0, 2);
+  return objectives
+    .filter(({ sentence }) => !opening.includes(sentence))
+    .map(({ status, title, measured }) => {
+      const label = { text: OBJECTIVE_LABELS[status].padEnd(8), style: STATUS_STYLES[status] };
+      return whole(OBJECTIVE_RANKS[status], labelledLines(label, { text: `${title}: ${measured}.` }, width));
+    });
 }

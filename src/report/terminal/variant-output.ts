@@ -1,6 +1,7 @@
 /** Assembles the terminal output of an experiment with variants, and shortens it to one screen. */
 import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import type { Headline } from "../summary/types.js";
+import { SCREEN_LINES } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { variantVerdictLines } from "./variant-verdicts.js";
@@ -22,7 +23,6 @@ export interface VariantOutput extends VariantTables {
   readonly report: string | undefined;
 }
 
-const LINES_MAX = 25;
 const ROWS_MIN = 3;
 
 export function variantOutputLines(output: VariantOutput, width: number, showAll: boolean): Line[] {
@@ -30,13 +30,13 @@ export function variantOutputLines(output: VariantOutput, width: number, showAll
   const opening = [verdictLines(verdict, width), variantVerdictLines(verdicts, width, showAll)];
   const closing = [...caveats, ...(report === undefined ? [] : [`Report: ${report}`])];
   const all = joinedSections([...opening, main, ...further, closing]);
-  if (showAll || all.length <= LINES_MAX) return all;
+  if (showAll || all.length <= SCREEN_LINES) return all;
   const hint = styledLines(["--details prints all tables."], "dim");
   const screen = (sections: readonly (readonly Line[])[]): Line[] =>
     joinedSections([...opening, ...sections, [...closing, ...hint]]);
-  const fits = (sections: readonly (readonly Line[])[]): boolean => screen(sections).length <= LINES_MAX;
+  const fits = (sections: readonly (readonly Line[])[]): boolean => screen(sections).length <= SCREEN_LINES;
   if (!fits([main])) {
-    let rows = LINES_MAX;
+    let rows = SCREEN_LINES;
     while (rows > ROWS_MIN && !fits([best(rows)])) rows--;
     return screen([best(rows)]);
   }

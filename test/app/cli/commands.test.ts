@@ -37,7 +37,9 @@ describe("run", () => {
     const { code, stdout, stderr } = await workspace.start("run", "scenario.yaml").ended;
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli", Kubernetes 1\.34$/m);
-    expect(stdout).toMatch(/^PASS {2}None of the 5 pods was Pending at the end\.\n {6}The objective is met:/);
+    expect(stdout).toMatch(
+      /^PASS {2}None of the 5 pods was Pending at the end\.\n {6}The number of Pending pods at the end is 0, within/,
+    );
     expect(stdout).toMatch(/^met +podsPendingAtEnd at most 0: met in all 2 runs\.$/m);
     expect(stdout).toMatch(/^Pods scheduled +5 +5$/m);
     expect(stdout).toMatch(/^Report: results\/placement\/report\.html$/m);
@@ -51,7 +53,9 @@ describe("run", () => {
     expect(stdout).toMatch(
       /^1 pod of Deployment web was still Pending at the end: 0\/3 nodes are available/m,
     );
-    expect(stdout).toMatch(/^MISSED {2}podsPendingAtEnd at most 0: mean 1, missed in 2 of 2 runs\.$/m);
+    expect(stdout).toMatch(
+      /^FAIL {2}The number of Pending pods at the end is 1; the objective is at most 0\.$/m,
+    );
     expect(workspace.list("missed")).toEqual(TABLES);
   });
 

@@ -1,53 +1,95 @@
 /** The loss of acknowledged writes, if the scenario measures it. */
+import { DATA_METRICS, hasLostData } from "../../../analysis/outages/recovery-table.js";
+import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
-import { capitalised, countText, nameText } from "../../../base/words.js";
+import { parseSubject } from "../../../base/metrics/subject.js";
+import { nameText } from "../../../base/words.js";
 import type { PolicyResults } from "../spread.js";
-import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
+import { type Fact, type FactNumber, type FactSources, type Highlight, worstNumber } from "./fact.js";
 
-export function dataFacts({ input, results }: FactSources): Fact[] {
-  const subjects = results.subjects("writesLost");
-  // The fact of a declared metric has its number, and outside a comparison also its sentence.
-  const declared = (input.declaredMetrics ?? []).flatMap(({ metric, of }) =>
-    metric === "writesLost" ? of : [],
-  );
-  const unstated = subjects.filter((of) => input.policies.length > 1 || !declared.includes(of));
-  const lost = subjects.filter((of) => lossClauses(results, of).length > 0);
+export function dataFacts(sources: FactSources): Fact[] {
+  const { input, results } = sources;
+  const subjects = results.subjects("rpo");
+  const tested = subjects.filter((of) => results.values({ metric: "rpo", of }).length > 0);
+  const lost = tested.filter((of) => lossClauses(results, of).length > 0);
+  const isBounded = (of: string): boolean =>
+    input.objectives.some((one) => one.of === of && DATA_METRICS.includes(one.objective.metric));
   // An application's data matters more than that of etcd, which comes first.
-  const of = lost.findLast((one) => unstated.includes(one));
+  const of = lost.findLast((one) => !isBounded(one)) ?? lost.at(-1);
   if (of !== undefined) {
-    const number = of === "etcd" || declared.includes(of) ? undefined : lossNumber(results, of);
-    return [
-      { severity: "problem", of, sentences: [lostWritesSentence(results, of)], isEssential: true, number },
-    ];
+    const sentence = `${lossClauses(results, of).join(". ")}.`;
+    const fact = {
+      severity: "problem",
+      of,
+      isEssential: true,
+      highlight: lossHighlight(results, of),
+    } as const;
+    if (isBounded(of)) return [{ ...fact, sentences: [sentence] }];
+    const sentences = [sentence, "No RPO objective covers that."];
+    const number = of === "etcd" ? undefined : lossNumber(results, of);
+    return [{ ...fact, sentences, number, warns: true, warnsAlways: true }];
   }
-  if (lost.length > 0 || unstated.length === 0) return [];
+  const untested = subjects.find((one) => !tested.includes(one));
+  if (untested !== undefined) {
+    const sentence = `The RPO of ${nameText(untested)} was not tested, because it never accepted a write.`;
+    return [{ severity: "problem", of: untested, sentences: [sentence], isEssential: true, warns: true }];
+  }
+  if (tested.length === 0) return [];
   return [{ severity: "result", sentences: ["No acknowledged write was lost."], isEssential: true }];
 }
 
-export function lostWritesSentence(results: PolicyResults, of: string): string {
-  const clauses = lossClauses(results, of);
-  if (clauses.length > 0) return `${capitalised(clauses.join("; "))}.`;
-  return `No acknowledged write${results.subjects("writesLost").length > 1 ? ` of ${nameText(of)}` : ""} was lost.`;
+/** Says why the writes were lost, and what prevents that. */
+function lossHighlight(results: PolicyResults, of: string): Highlight {
+  const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
+  const row = results
+    .run(replication)
+    ?.conditions?.find((one) => one.condition === "dataLost" && one.of === of);
+  const copy =
+    row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
+  const sentences = censored
+    ? [`Every copy of ${nameText(of)} failed.`, "Fix: Keep a copy where this failure does not reach."]
+    : parseSubject(of).kind === "etcd"
+      ? [
+          "The members or the backup that were left did not have them.",
+          "Fix: Place the members so that a quorum survives.",
+        ]
+      : [
+          `The primary of ${nameText(of)} failed before ${copy} had them.`,
+          "Fix: Replicate synchronously to a copy that survives this failure.",
+        ];
+  return { title: "Why writes were lost", rows: [], sentences };
 }
 
 function lossClauses(results: PolicyResults, of: string): string[] {
-  const values = results.values({ metric: "writesLost", of });
+  const writes = new Map(results.values({ metric: "writesLost", of }).map((one) => [one.replication, one]));
+  const values = results
+    .values({ metric: "rpo", of })
+    .filter((rpo) => hasLostData({ rpo, lostWrites: writes.get(rpo.replication) ?? null }));
   const destroyed = values.filter(({ censored }) => censored);
-  const behind = values.filter(({ censored, value }) => !censored && Math.round(value) > 0);
-  const inRuns = (some: readonly RunValue[]): string =>
-    results.inTheseRuns(some.map(({ replication }) => replication));
-  const most = Math.round(behind.reduce((max, { value }) => Math.max(max, value), 0));
-  const writes = `${behind.length > 1 ? "up to " : ""}${countText(most, "acknowledged write")}`;
+  const behind = values.filter(({ censored }) => !censored);
+  const name = nameText(of);
+  const recovery = parseSubject(of).kind === "etcd" ? "Recovering etcd from a copy" : `A failover of ${name}`;
   return [
-    ...(destroyed.length > 0 ? [`no copy of ${nameText(of)} was left${inRuns(destroyed)}`] : []),
-    ...(behind.length > 0 ? [`recovering ${nameText(of)} from a copy loses ${writes}${inRuns(behind)}`] : []),
+    ...(destroyed.length > 0 ? [`No copy of ${name} was left${results.inRuns(destroyed.length)}`] : []),
+    ...(behind.length > 0
+      ? [`${recovery} loses ${lossText(behind, writes)}${results.inRuns(behind.length)}`]
+      : []),
   ];
 }
 
+/** For example `5s of writes (400)`. */
+function lossText(values: readonly RunValue[], writes: ReadonlyMap<number, RunValue>): string {
+  const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
+  const time = amountText(worst.value, "s");
+  const upTo = values.every(({ value }) => amountText(value, "s") === time) ? "" : "up to ";
+  const count = writes.get(worst.replication)?.value;
+  return `${upTo}${time} of acknowledged writes${count === undefined ? "" : ` (${amountText(Math.round(count), "writes")})`}`;
+}
+
 function lossNumber(results: PolicyResults, of: string): FactNumber | undefined {
-  const spread = results.spread({ metric: "writesLost", of });
+  const spread = results.spread({ metric: "rpo", of });
   if (spread === null) return undefined;
-  const number = worstNumber("Lost writes", spread, "writes");
+  const number = worstNumber("Data loss (RPO)", spread, "s");
   const total = spread.worst.censored && { text: "all", notes: ["no copy was left", ...number.notes] };
-  return { ...number, ...total, subject: nameText(of), health: "down" };
+  return { ...number, ...total, subject: nameText(of), health: spread.worst.censored ? "down" : "degraded" };
 }

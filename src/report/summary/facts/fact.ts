@@ -1,11 +1,12 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
+import type { RecoveryTable } from "../../../analysis/outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";
 import type { Selection } from "../../playback/selection.js";
 import type { ReportInput } from "../../report-input.js";
 import { type PolicyResults, runValueText } from "../spread.js";
-import type { KeyNumber, ObjectiveResult, ServiceRow, Spread } from "../types.js";
+import type { KeyNumber, ServiceRow, Spread } from "../types.js";
 
 /**
  * From the highest rank to the lowest:
@@ -22,13 +23,19 @@ export interface Fact {
   readonly severity: Severity;
   /** The subject, such as `deployment/shop/web`, if there is only one. */
   readonly of?: string;
+  /** If the failures take turns: the one in whose runs the fact was found. */
+  readonly failure?: string;
   readonly sentences?: readonly string[];
+  /** The sentences already say which failure they are about. */
+  readonly namesFailure?: boolean;
   /** The verdict states it even if that makes the verdict long. It states every `answer` anyway. */
   readonly isEssential?: boolean;
   /** It is listed among the findings. */
   readonly isFinding?: boolean;
   /** It makes a PASS a WARN. */
   readonly warns?: boolean;
+  /** It gives a WARN even to a scenario without objectives, and leads that verdict. */
+  readonly warnsAlways?: boolean;
   readonly number?: FactNumber | undefined;
   readonly metric?: KeyNumber;
   readonly highlight?: Highlight;
@@ -41,8 +48,9 @@ export interface FactSources {
   /** The most harmed Service comes first. */
   readonly services: readonly ServiceRow[];
   readonly causes: readonly RankedCause[];
-  /** Over all policies. */
-  readonly objectives: readonly ObjectiveResult[];
+  readonly recovery: RecoveryTable | null;
+  /** If the failures take turns: the same for the runs of each, in the order of the recovery table. */
+  readonly underFailures?: readonly FactSources[];
 }
 
 /** One of the large numbers beside the verdict of a page. */

@@ -1,4 +1,5 @@
 /** Which isolation rules held. */
+import type { Replication } from "../../../base/metrics/replication.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
 import { listText, nameText } from "../../../base/words.js";
 import type { Health } from "../../data/report.js";
@@ -45,8 +46,24 @@ export function isolationRules(results: PolicyResults): { rules: string[]; broke
 }
 
 function brokenRuns(results: PolicyResults, of: string): number {
-  return results.values({ metric: "violation", of }).filter(({ value }) => value > 0).length;
+  return violatedRuns(results, of).filter((run) => !keptMinimum(results.run(run), of)).length;
 }
+
+function violatedRuns(results: PolicyResults, of: string): number[] {
+  return results
+    .values({ metric: "violation", of })
+    .flatMap(({ value, replication }) => (value > 0 ? replication : []));
+}
+
+/** Whether a rule's violations in a run, if any, only mean that a second loss is not tolerated. */
+export function keptMinimum(run: Pick<Replication, "isolation"> | undefined, of: string): boolean {
+  const rows = run?.isolation?.rules.filter(
+    ({ rule, source }) => source === "scenario" && rule === qualifiedName(of),
+  );
+  return rows?.every(({ violatedUs, facts }) => violatedUs === 0 || facts?.keptMinimum) ?? false;
+}
+
+export const SECOND_LOSS_TEXT = "held; a second loss is not tolerated";
 
 export interface RuleResult {
   readonly rule: string;
@@ -69,6 +86,8 @@ export function isolationResults(results: PolicyResults): RuleResult[] {
         return { rule, health, text: `preferred, ${shortText} satisfied`, shortText };
       }
       const [broken, shortText] = [brokenRuns(results, of), runValueText(worst, "s")];
+      if (broken === 0 && violatedRuns(results, of).length > 0)
+        return { rule, health: "degraded", text: SECOND_LOSS_TEXT, shortText: "held" };
       if (broken === 0) return { rule, health: "ok", text: "held", shortText: "held" };
       return { rule, health: "down", text: `broken for ${shortText}${results.inRuns(broken)}`, shortText };
     }),

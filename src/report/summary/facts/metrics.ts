@@ -1,4 +1,5 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
+import { DATA_METRICS, moreLossFirst } from "../../../analysis/outages/recovery-table.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../../base/metrics/ranking.js";
@@ -6,31 +7,12 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
 import type { EvaluatedObjective } from "../../report-input.js";
-import {
-  areObjectivesAssumed,
-  isMissed,
-  missedObjectiveSentence,
-  objectiveHealth,
-  worstVerdict,
-} from "../objectives.js";
+import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed, REQUEST_METRICS } from "../services.js";
-import { COUNT_UNITS, lowerCased, metricTitle, metricTitleParts, runValueText } from "../spread.js";
+import { metricPhrase, metricTitle, metricTitleParts, runValueText } from "../spread.js";
 import type { KeyNumber } from "../types.js";
-import { lostWritesSentence } from "./data.js";
 import { type Fact, type FactNumber, type FactSources, type Severity, worstNumber } from "./fact.js";
 import { replicaRecovery } from "./recovery.js";
-
-/** A FAIL must not stand before sentences that do not explain it. A comparison names the objective itself. */
-export function missedObjectiveFacts({ input, objectives, services }: FactSources): Fact[] {
-  const missed = objectives.find(({ status }) => status === "fail");
-  if (missed === undefined || input.policies.length > 1) return [];
-  const isExplained =
-    missed.metric === input.declaredMetrics?.[0]?.metric ||
-    (REQUEST_METRICS.includes(missed.metric) && services.some(isHarmed));
-  return isExplained
-    ? []
-    : [{ severity: "answer", of: missed.of, sentences: [missedObjectiveSentence(missed)] }];
-}
 
 export function askedMetricFacts(sources: FactSources): Fact[] {
   const [primary] = sources.input.declaredMetrics ?? [];
@@ -91,7 +73,7 @@ export function askedMetrics(sources: FactSources): MetricRef[] {
   return [
     ...(missed ? [{ metric: missed.objective.metric, of: missed.of }] : []),
     ...(input.declaredMetrics ?? []),
-    ...[...usualMetrics(sources), ...generalMetrics(sources)].filter(
+    ...[...usualMetrics(sources), ...dataMetrics(sources), ...generalMetrics(sources)].filter(
       (name) => objectiveOn(sources, name) !== undefined,
     ),
   ].filter((name, index, all) => all.findIndex((one) => isSame(one, name)) === index);
@@ -127,6 +109,12 @@ function usualMetrics({ results, services: [service] }: FactSources): MetricRef[
   ];
 }
 
+/** The store with the largest RPO. */
+function dataMetrics({ recovery }: FactSources): MetricRef[] {
+  const [worst] = (recovery?.failures ?? []).toSorted(moreLossFirst);
+  return worst?.store == null ? [] : [{ metric: "rpo", of: worst.store }];
+}
+
 function generalMetrics({ results }: FactSources): MetricRef[] {
   const resources = results.subjects("utilisationAtEnd").filter((of) => !isGpu(of));
   return [
@@ -144,9 +132,11 @@ function isSame(a: MetricRef, b: MetricRef): boolean {
 }
 
 function objectiveOn({ input, results }: FactSources, name: MetricRef): EvaluatedObjective | undefined {
-  return input.objectives.find(
-    ({ policy, of, objective }) =>
-      policy === results.policy && isSame({ metric: objective.metric, of }, name),
+  return worstVerdict(
+    input.objectives.filter(
+      ({ policy, of, objective }) =>
+        policy === results.policy && isSame({ metric: objective.metric, of }, name),
+    ),
   );
 }
 
@@ -194,7 +184,6 @@ function titleOf(
 }
 
 function withHealth(number: FactNumber, { metric, worst }: KeyNumber): FactNumber {
-  if (metric === "writesLost" && Math.round(worst.value) > 0) return { ...number, health: "down" };
   return worst.censored ? { ...number, health: metric === "rto" ? "down" : "degraded" } : number;
 }
 
@@ -211,21 +200,16 @@ function withObjective({ input }: FactSources, number: FactNumber, verdict: Eval
 }
 
 /**
- * For example "The lowest number of replicas of web was 3 (worst run: 2)." The sentences about the Services cover
- * the metrics of requests, and those of a comparison's rankings cover all declared metrics.
+ * For example "The lowest number of replicas of web was 3 (worst run: 2)." Other facts cover the metrics of
+ * requests and of lost data, and the sentences of a comparison's rankings cover all declared metrics.
  */
 function sentencesOf({ input, results }: FactSources, name: MetricRef): string[] {
   const [metric, spread] = [METRICS.Scenario.find(name.metric), results.spread(name)];
-  if (input.policies.length > 1 || REQUEST_METRICS.includes(name.metric)) return [];
+  if (input.policies.length > 1 || [...REQUEST_METRICS, ...DATA_METRICS].includes(name.metric)) return [];
   if (metric === undefined || spread === null) return [];
-  if (name.metric === "writesLost") return [lostWritesSentence(results, name.of)];
-  const { label, statistic, unit, better } = metric;
+  const { unit, better } = metric;
   const [usual, worst] = [runValueText(spread.median, unit), runValueText(spread.worst, unit)];
-  const words = [
-    statistic?.name,
-    COUNT_UNITS.includes(unit) && "number of",
-    lowerCased(metricTitle(statistic?.of ?? label, name.of)),
-  ];
   const value = better === "neither" || usual === worst ? usual : `${usual} (worst run: ${worst})`;
-  return [`The ${words.filter(Boolean).join(" ")} was ${value}.`];
+  const under = spread.failure === undefined ? "" : ` under ${spread.failure}`;
+  return [`The ${metricPhrase(metric, name.of)} was ${value}${under}.`];
 }

@@ -4,11 +4,10 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import { rankCauses } from "../../causes.js";
-import { incidentClause, incidentsOf } from "../../incidents.js";
 import { harmSentences, mainCauseSentence } from "../harm.js";
 import { noHarmHeadline } from "../headline.js";
 import { mainCauses } from "../prose.js";
-import { failureRows, isHarmed, isUnrecovered, serviceState } from "../services.js";
+import { isHarmed, isUnrecovered, serviceState } from "../services.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { ServiceRow } from "../types.js";
 import {
@@ -30,10 +29,17 @@ export function requestFacts(sources: FactSources): Fact[] {
     if (!services.some(({ successRate }) => successRate)) return [];
     return [{ severity: "result", sentences: [noHarmHeadline(results)], isEssential: true }];
   }
-  const sentences = harmSentences(results, services);
+  const { sentences, namesFailure } = harmSentences(results, service, services);
   const number = asksForSuccessRate(sources, service) ? undefined : lowestSuccessNumber(results, service);
   return [
-    { severity: "answer", of: service.of, sentences, number, warns: services.some(isUnrecovered) },
+    {
+      severity: "answer",
+      of: service.of,
+      sentences,
+      namesFailure,
+      number,
+      warns: services.some(isUnrecovered),
+    },
     ...serviceTables(sources, "answer"),
     ...causeFacts(sources, sentences),
   ];
@@ -99,23 +105,8 @@ function lowestSuccessNumber(results: PolicyResults, service: ServiceRow): FactN
   };
 }
 
-/** One row for all failures would join the depth of one outage with the length of another. */
 function serviceTables({ results, services }: FactSources, severity: Severity): Fact[] {
-  const failures = failureRows(results, services[0]).map((harm) => ({
-    ...serviceRow(harm),
-    label: harm.failure,
-    note: failureNote(results, harm),
-  }));
-  const [title, others] =
-    failures.length === 0 ? ["Services", services] : ["Other Services", services.slice(1)];
-  return [
-    ...rowsFact(
-      severity,
-      titleFor(results, `${services[0]?.name} under each failure`, "worst run"),
-      failures,
-    ),
-    ...rowsFact(severity, titleFor(results, title, "worst values"), others.map(serviceRow)),
-  ];
+  return rowsFact(severity, titleFor(results, "Services", "worst values"), services.map(serviceRow));
 }
 
 function serviceRow(service: ServiceRow): HighlightRow {
@@ -130,12 +121,6 @@ function serviceRow(service: ServiceRow): HighlightRow {
   ];
   const value = isHarmed(service) && parts.length > 0 ? parts.join(", ") : text;
   return { label: name, value, health, selection: { kind: "service", name: of } };
-}
-
-/** Says what the failure does, which its name may not. */
-function failureNote(results: PolicyResults, { failedRequests }: ServiceRow): string | undefined {
-  const runs = results.runs.filter(({ replication }) => replication === failedRequests.worst.replication);
-  return incidentClause(incidentsOf({ runs }), true, results.terms);
 }
 
 /** The largest cause and its remedy. The cause is left out if the sentences about the harm have it. */

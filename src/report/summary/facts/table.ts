@@ -4,42 +4,44 @@ import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
+import { alreadyDownFacts, manualActionFacts } from "./failures.js";
 import { isolationFacts } from "./isolation.js";
 import { interruptedJobFacts, jobFacts } from "./jobs.js";
 import {
   askedMetricFacts,
   furtherMetricFacts,
   generalMetricFacts,
-  missedObjectiveFacts,
   ninesFacts,
   usualMetricFacts,
 } from "./metrics.js";
 import { preemptionFacts } from "./queues.js";
 import { recoveryStageFacts, replicaFacts } from "./recovery.js";
 import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
+import { underEachFailure } from "./under-each-failure.js";
 
 /** Among facts of equal severity, those of an earlier line rank higher. */
 const FACT_KINDS = {
-  missedObjective: missedObjectiveFacts,
+  alreadyDown: alreadyDownFacts,
   askedMetric: askedMetricFacts,
-  requests: requestFacts,
+  requests: underEachFailure(requestFacts),
   usualMetric: usualMetricFacts,
-  entryPoint: entryPointFacts,
-  isolation: isolationFacts,
-  missedTarget: missedTargetFacts,
-  data: dataFacts,
-  jobs: jobFacts,
+  manualAction: manualActionFacts,
+  entryPoint: underEachFailure(entryPointFacts),
+  isolation: underEachFailure(isolationFacts),
+  missedTarget: underEachFailure(missedTargetFacts),
+  data: underEachFailure(dataFacts),
+  jobs: underEachFailure(jobFacts),
   furtherMetric: furtherMetricFacts,
-  nines: ninesFacts,
-  controlPlane: controlPlaneFacts,
-  condition: conditionFacts,
-  preemption: preemptionFacts,
-  replicas: replicaFacts,
-  recoveryStages: recoveryStageFacts,
-  interruptedJob: interruptedJobFacts,
+  nines: underEachFailure(ninesFacts),
+  controlPlane: underEachFailure(controlPlaneFacts),
+  condition: underEachFailure(conditionFacts),
+  preemption: underEachFailure(preemptionFacts),
+  replicas: underEachFailure(replicaFacts),
+  recoveryStages: underEachFailure(recoveryStageFacts),
+  interruptedJob: underEachFailure(interruptedJobFacts),
   services: serviceFacts,
-  placement: placementFacts,
-  capacity: capacityFacts,
+  placement: underEachFailure(placementFacts),
+  capacity: underEachFailure(capacityFacts),
   generalMetric: generalMetricFacts,
 } satisfies Record<string, (sources: FactSources) => Fact[]>;
 
@@ -55,9 +57,15 @@ const LENGTH_MAX = 360;
 const OPTIONAL_MAX = 2;
 
 export function rankedFacts(sources: FactSources): RankedFact[] {
+  // The details are in the order of the recovery table, so that those of one failure stay together.
+  const places = new Map(sources.recovery?.failures.map(({ failure }, index) => [failure, index]));
+  const placeOf = ({ severity, failure = "" }: Fact): number =>
+    (severity === "detail" && places.get(failure)) || 0;
   const facts = (Object.keys(FACT_KINDS) as RankedFact["kind"][])
     .flatMap((kind) => FACT_KINDS[kind](sources).map((fact) => ({ kind, sentences: [], ...fact })))
-    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+    .sort(
+      (a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) || placeOf(a) - placeOf(b),
+    );
   let [length, optional] = [0, 0];
   return facts.map((fact) => {
     if (fact.severity === "detail" || fact.sentences.length === 0) return { ...fact, isStated: false };

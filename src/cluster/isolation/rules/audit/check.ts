@@ -62,4 +62,6 @@ export interface Check {
   move(role: number, node: number, delta: 1 | -1): void;
   /** The size of the violation: the number of misplaced or missing pods. 0 means that the rule holds. */
   readonly extent: number;
+  /** Only a check of what a loss would leave has this. It says whether too few pods are running already. */
+  readonly isBelowMinimum?: boolean;
 }

@@ -108,6 +108,11 @@ export class SurvivorsCheck implements Check {
 
   move(): void {}
 
+  get isBelowMinimum(): boolean {
+    const { complete, desired, total } = this.distribution;
+    return complete && total < minSurvivors(this.#minimum, desired);
+  }
+
   /**
    * How many pods the workload would be short of its required minimum after losing the failure domain that
    * has the most of its pods.

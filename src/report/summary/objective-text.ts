@@ -1,0 +1,121 @@
+/** Puts the result of one objective into words, always with the value that was measured. */
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { boundText, percentText, preciseValueText } from "../../base/metrics/metric-text.js";
+import { listText, nameText } from "../../base/words.js";
+import type { EvaluatedObjective } from "../report-input.js";
+import { underText } from "./prose.js";
+import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
+
+export interface ObjectiveVerdicts {
+  /** One for each subject, policy and failure. */
+  readonly group: readonly EvaluatedObjective[];
+  readonly missed: readonly EvaluatedObjective[];
+  /** The one that is furthest from meeting the objective. */
+  readonly worst: EvaluatedObjective;
+  readonly hasPolicies: boolean;
+  /** The number of failures that take turns. */
+  readonly failureCount: number;
+  readonly unit: string;
+}
+
+/** For example `8s for db under zone-a, in 1 of 3 runs; also under zone-b`. */
+export function measuredText(verdicts: ObjectiveVerdicts): string {
+  const { worst, group } = verdicts;
+  if (worst.runs === 0) return untestedText(worst);
+  const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
+  const others = othersText(verdicts);
+  return `${valueText(worst)}${subject}${whereText(verdicts)}${runsText(worst)}${others && `; also ${others}`}`;
+}
+
+/** For example `The RPO of db is 8s under zone-a; the objective is at most 3s.` */
+export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
+  const { worst, unit } = verdicts;
+  const { objective, met } = worst;
+  const metric = METRICS.Scenario.find(objective.metric);
+  const short = SHORT_LABELS[objective.metric];
+  const title =
+    short === undefined && metric
+      ? metricPhrase(metric, worst.of)
+      : metricTitle(short ?? objective.metric, worst.of);
+  if (worst.runs === 0)
+    return `The objective on the ${title} ${met ? "was" : "is missed:"} ${untestedText(worst)}.`;
+  const measured = `The ${title} is ${valueText(worst)}${whereText(verdicts)}`;
+  const limit = preciseValueText(objective.atLeast ?? objective.atMost ?? 0, unit);
+  if (met) {
+    const relation = objective.atLeast === undefined ? "within" : "which meets";
+    return `${measured}, ${relation} the objective of ${limit}${runsText(worst)}.`;
+  }
+  const others = othersText(verdicts);
+  const { runsFraction: _, ...bound } = objective;
+  return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
+}
+
+const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };
+
+function untestedText({ met }: EvaluatedObjective): string {
+  return met ? "not tested, because no failure affected it" : "no run produced this metric";
+}
+
+/** The value that decides the objective, and which runs it stands for if they differ. */
+function valueText({ objective, value, worst, unit }: EvaluatedObjective): string {
+  const bound = objective.atLeast ?? objective.atMost ?? 0;
+  const text = (amount: number): string =>
+    (closeAmountText(amount, unit) === closeAmountText(bound, unit) ? preciseValueText : closeAmountText)(
+      amount,
+      unit,
+    );
+  if (value === null) {
+    if (objective.metric === "rpo" || objective.metric === "writesLost")
+      return "everything (no copy is left)";
+    return worst === null
+      ? "unknown (a run ended first)"
+      : `more than ${text(worst.value)} (a run ended first)`;
+  }
+  if (worst === null || text(worst.value) === text(value)) return text(value);
+  const { runsFraction } = objective;
+  if (runsFraction === undefined) return `${text(value)} on average`;
+  return `${text(value)} or better in ${percentText(runsFraction)} of the runs`;
+}
+
+/** Names the failure and the policy of the worst verdict, unless all of them have the same value. */
+function whereText(verdicts: ObjectiveVerdicts): string {
+  const { worst, hasPolicies } = verdicts;
+  const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
+  const under = isEachFailure ? " under each failure" : underText(worst);
+  if (!hasPolicies) return under;
+  if (isEveryPolicy) return `${under} with every policy`;
+  return `${under} with ${worst.policy}${worst.met ? " (the worst policy)" : ""}`;
+}
+
+/** Whether the worst verdict has the same value under the other failures, and with the other policies. */
+function agreementOf({ worst, group, failureCount }: ObjectiveVerdicts) {
+  const own = group.filter(({ of }) => of === worst.of);
+  const same = own.filter((one) => one.runs > 0 && valueText(one) === valueText(worst));
+  const policies = new Set(group.map(({ policy }) => policy)).size;
+  return {
+    isEachFailure:
+      failureCount > 1 && same.filter(({ policy }) => policy === worst.policy).length === failureCount,
+    isEveryPolicy: same.filter(({ failure }) => failure === worst.failure).length === policies,
+  };
+}
+
+/** A bound on the mean, or on a fraction of the runs, can be met although some runs miss it. */
+function runsText({ met, runs, missedRuns }: EvaluatedObjective): string {
+  if (missedRuns === 0 || missedRuns === runs) return "";
+  return `, ${met ? "but " : ""}missed in ${missedRuns} of ${runs} runs`;
+}
+
+/** Names the other subjects, failures and policies that miss the objective, or returns "". */
+function othersText(verdicts: ObjectiveVerdicts): string {
+  const { worst, missed } = verdicts;
+  const others = (word: string, name: (one: EvaluatedObjective) => string | undefined): string[] => {
+    const names = [...new Set(missed.flatMap((one) => name(one) ?? []))].filter((one) => one !== name(worst));
+    return names.length === 0 ? [] : [`${word} ${listText(names, 2)}`];
+  };
+  const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
+  return [
+    ...others("for", ({ of }) => nameText(of)),
+    ...(isEachFailure ? [] : others("under", ({ failure }) => failure)),
+    ...(isEveryPolicy ? [] : others("with", ({ policy }) => policy)),
+  ].join(", and ");
+}

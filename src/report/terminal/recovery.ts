@@ -1,0 +1,122 @@
+/** Prints the recovery table. */
+import type { FailureOutcome, RecoveryRow } from "../../analysis/outages/types.js";
+import { counted, tableBlocks, tableLines } from "../../base/text-table.js";
+import { nameText } from "../../base/words.js";
+import {
+  lostWritesCell,
+  manualActionCell,
+  NOT_MEASURED,
+  quorumCell,
+  resultCell,
+  rpoCell,
+  rtoCell,
+} from "../recovery-text.js";
+import type { Summary } from "../summary/types.js";
+import { growing, type Section } from "./screen.js";
+import { joinedSections, type Line, styledLines } from "./styles.js";
+import { shortened } from "./summary-tables.js";
+
+/** The rank of each row, for {@link growing}. */
+const ROW_RANKS = [1, 1, 1, 1, 3, 3, 5, 5, 8, 8, 8, 8];
+const GAP = 2;
+
+interface Entry {
+  readonly failure: FailureOutcome;
+  /** The failure itself, if the line stands for all of its Services. */
+  readonly row: RecoveryRow;
+}
+
+interface Column {
+  readonly title: string;
+  cell(entry: Entry): string;
+  /** Columns with a higher number are left out first if the table is too wide. */
+  readonly dispensable?: number;
+}
+
+const SERVICE: Column = { title: "SERVICE", cell: ({ row }) => nameText(row.of), dispensable: 2 };
+const COLUMNS: readonly Column[] = [
+  { title: "RTO", cell: ({ row }) => rtoCell(row) },
+  { title: "RPO", cell: ({ row }) => rpoCell(row) },
+  { title: "LOST WRITES", cell: ({ row }) => lostWritesCell(row), dispensable: 4 },
+  { title: "QUORUM", cell: ({ failure }) => quorumCell(failure), dispensable: 1 },
+  { title: "MANUAL", cell: ({ row }) => manualActionCell(row), dispensable: 3 },
+];
+const RESULT: Column = { title: "RESULT", cell: ({ row }) => resultCell(row) };
+
+/**
+ * Has a line for each failure, or for each Service if there is only one failure or `showAll` is set. It is empty if the
+ * scenario has neither traffic nor data, and etcd kept its quorum.
+ */
+export function recoverySection({ recovery, objectives }: Summary, width: number, showAll: boolean): Section {
+  const failures = recovery?.failures ?? [];
+  const [first] = failures;
+  const isEmpty = failures.every(({ of, noQuorum }) => of === "cluster" && !noQuorum?.value);
+  if (first === undefined || isEmpty) return [];
+  const isByService = showAll || failures.length === 1;
+  const entries = failures.flatMap((failure) =>
+    (isByService ? failure.rows : [failure]).map((row) => ({ failure, row })),
+  );
+  const label: Column =
+    failures.length === 1
+      ? { title: `UNDER ${first.failure}`, cell: SERVICE.cell }
+      : { title: "FAILURE", cell: ({ failure }) => failure.failure };
+  const hasServices = failures.length > 1 && new Set(entries.map(({ row }) => row.of)).size > 1;
+  const hasObjectives = objectives.length > 0 && entries.some(({ row }) => row.result !== "none");
+  const columns = [
+    ...(hasServices ? [SERVICE] : []),
+    ...COLUMNS.filter(({ cell }) => entries.some((entry) => cell(entry) !== NOT_MEASURED)),
+    ...(hasObjectives ? [RESULT] : []),
+  ];
+  const runs = first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "";
+  return growing(ROW_RANKS, entries.length, showAll, (count) => {
+    const note = [hiddenText(entries.slice(count), isByService ? "Service" : "failure"), runs]
+      .join(" ")
+      .trim();
+    const blocks = blocksOf(label, columns, entries.slice(0, count), width, showAll);
+    return [
+      ...joinedSections(blocks.map(([header = "", ...rows]) => [...styledLines([header], "dim"), ...rows])),
+      ...styledLines(note === "" ? [] : [note], "dim"),
+    ] satisfies Line[];
+  });
+}
+
+/** Names are shortened only after the dispensable columns have been left out. With `showAll`, none is. */
+function blocksOf(
+  label: Column,
+  all: readonly Column[],
+  entries: readonly Entry[],
+  width: number,
+  showAll: boolean,
+): string[][] {
+  const tableOf = (columns: readonly Column[], nameWidth = Number.POSITIVE_INFINITY) => ({
+    header: [shortened(label.title, nameWidth), ...columns.map(({ title }) => title)],
+    rows: entries.map((entry) => [
+      shortened(label.cell(entry), nameWidth),
+      ...columns.map(({ cell }) => cell(entry)),
+    ]),
+    labelColumns: columns.includes(SERVICE) ? 2 : 1,
+    endsWithText: columns.includes(RESULT),
+    gap: GAP,
+  });
+  if (showAll) return tableBlocks(tableOf(all), width);
+  const excess = (columns: readonly Column[]): number =>
+    Math.max(...tableLines(tableOf(columns)).map(({ length }) => length)) - width;
+  let columns = all;
+  for (const column of all.toSorted((a, b) => (b.dispensable ?? 0) - (a.dispensable ?? 0)))
+    if (column.dispensable !== undefined && excess(columns) > 0)
+      columns = columns.filter((one) => one !== column);
+  const longest = Math.max(label.title.length, ...entries.map((entry) => label.cell(entry).length));
+  return [tableLines(tableOf(columns, longest - excess(columns)))];
+}
+
+function hiddenText(hidden: readonly Entry[], noun: string): string {
+  if (hidden.length === 0) return "";
+  const count = (result: RecoveryRow["result"]): number =>
+    hidden.filter(({ row }) => row.result === result).length;
+  const parts = [
+    ...(count("missed") > 0 ? [`${count("missed")} missed`] : []),
+    ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
+    ...(count("met") > 0 ? [`${count("met")} met`] : []),
+  ];
+  return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
+}

@@ -1,0 +1,161 @@
+/** Tests the recovery table and the objectives under each failure, as a user runs them. */
+import { afterAll, describe, expect, it } from "vitest";
+import type { FailureOutcome } from "../../../src/analysis/outages/types.js";
+import type { Summary } from "../../../src/report/summary/types.js";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const POOL = '[{ name: w, count: 1, allocatable: { cpu: "8", memory: 32Gi } }]';
+
+/** A Patroni database with 3s of lag has a pod in each of three centres. The centre `spare` runs nothing. */
+function scenario(failures: readonly string[], more = "", cpu = "1"): string {
+  return `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: bank }
+spec:
+  warmUp: 1m
+  horizon: 6m
+  replications: 1
+  topology:
+    sites:
+      - { name: metro, centres: [{ name: a, nodePools: ${POOL} }, { name: b, nodePools: ${POOL} }] }
+      - { name: away, centres: [{ name: c, nodePools: ${POOL} }, { name: spare }] }
+  controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } }
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: { name: db }
+        spec:
+          replicas: 3
+          podManagementPolicy: Parallel
+          serviceName: db
+          selector: { matchLabels: { app: db } }
+          template:
+            metadata: { labels: { app: db } }
+            spec: { containers: [{ name: db, image: spilo, resources: { requests: { cpu: "${cpu}" } } }] }
+      - { apiVersion: v1, kind: Service, metadata: { name: db }, spec: { selector: { app: db, spilo-role: master }, ports: [{ port: 5432 }] } }
+    traffic: [{ service: default/db, from: { c: 20/s } }]
+  applications:
+    rules: [{ of: statefulset/default/db, profile: patroni, primaryIn: [a, b], replication: { mode: async, lag: 3s } }]
+  data: [{ of: statefulset/default/db, writes: 20/s }]
+  failures:
+${failures.map((failure) => `    - { ${failure}, at: 2m, separateRuns: true }`).join("\n")}
+${more}`;
+}
+
+const PRIMARY = "name: a-lost, kind: power, scope: { centre: a }";
+const REPLICA = "name: b-lost, kind: power, scope: { centre: b }";
+const SITE = "name: metro-lost, kind: power, scope: { site: metro }";
+const LINK = "name: link, kind: linkDown, scope: { between: [a, c] }, for: 2m";
+const HARMLESS = ["a", "b", "c"].map(
+  (to) => `name: spare-${to}, kind: linkDown, scope: { between: [spare, ${to}] }`,
+);
+
+function objectives(rpo: string, rto = "5m"): string {
+  return `  objectives:
+    - { metric: rpo, of: statefulset/default/db, atMost: ${rpo} }
+    - { metric: rto, of: statefulset/default/db, atMost: ${rto} }
+`;
+}
+
+async function run(text: string, ...options: string[]) {
+  workspace.write("bank.yaml", text);
+  return workspace.inFolder("run", "bank.yaml", "--workers", "0", "--out", "out", ...options);
+}
+
+async function answerOf(text: string, ...options: string[]) {
+  const { stdout, stderr, code } = await run(text, "--json", ...options);
+  expect(stdout, stderr).not.toBe("");
+  const { answer } = JSON.parse(stdout) as { answer: Summary };
+  const failures = Object.fromEntries((answer.recovery?.failures ?? []).map((one) => [one.failure, one]));
+  return { answer, failures, code };
+}
+
+describe("the recovery table", () => {
+  it("has each failure's RTO, RPO and quorum, the worst first, within 25 lines and in recovery.csv", async () => {
+    const { stdout, code } = await run(scenario([REPLICA, PRIMARY, SITE], objectives("2s")));
+    const lines = stdout.trimEnd().split("\n");
+    expect(code).toBe(1);
+    expect(lines.length).toBeLessThanOrEqual(25);
+    expect(lines.filter((line) => /^\S+-lost {2}/.test(line)).map((line) => line.split(/ {2,}/))).toEqual([
+      ["metro-lost", "> 4m", "3s", "60", "lost", "yes", "both missed"],
+      ["a-lost", expect.stringMatching(/^\d+s$/), "3s", "60", "kept", "no", "RPO missed"],
+      ["b-lost", "0s", "0s", "0", "kept", "no", "met"],
+    ]);
+    expect(workspace.read("out/recovery.csv").split("\n")[1]).toMatch(
+      /^default,metro-lost,service\/default\/db,1,240,none,statefulset\/default\/db,3,60,false,240,true,yes,false,missed,rpo rto/,
+    );
+  });
+
+  it("gives each failure the same verdict and values when harmless failures are added", async () => {
+    const values = (outcome: FailureOutcome | undefined): string =>
+      JSON.stringify(outcome, (key, value: unknown) => (key === "replication" ? undefined : value));
+    for (const seed of ["1", "2"]) {
+      const few = await answerOf(scenario([PRIMARY, REPLICA], objectives("2s")), "--seed", seed);
+      const many = await answerOf(
+        scenario([...HARMLESS, PRIMARY, REPLICA], objectives("2s")),
+        "--seed",
+        seed,
+      );
+      expect([few.code, many.code], `seed ${seed}`).toEqual([1, 1]);
+      for (const name of ["a-lost", "b-lost"])
+        expect(values(many.failures[name]), `seed ${seed}`).toBe(values(few.failures[name]));
+      expect(many.answer.verdict.headline).toBe(
+        "The RPO of db is 3s under a-lost; the objective is at most 2s.",
+      );
+      expect(many.failures["spare-a"]?.result).toBe("met");
+    }
+  });
+
+  it("does not count an outage that lasts until the repair as survived", async () => {
+    const { answer, failures, code } = await answerOf(scenario([LINK, REPLICA], objectives("5s")));
+    expect(failures.link).toMatchObject({ rto: { end: "repair" }, manualAction: "yes", result: "warn" });
+    expect([code, answer.verdict.status]).toEqual([0, "warn"]);
+    expect(answer.verdict.text).toContain("1 of 2 failures needs manual action: link.");
+  });
+
+  it("warns of lost writes only if no objective covers them", async () => {
+    const without = await answerOf(scenario([PRIMARY, REPLICA]));
+    expect(without.answer.verdict).toMatchObject({
+      status: "warn",
+      headline: "Under a-lost: A failover of db loses 3s of acknowledged writes (60).",
+    });
+    const covered = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s")));
+    expect(covered.answer.verdict.status).toBe("pass");
+    expect(covered.answer.verdict.headline).toBe(
+      "The RPO of db is 3s under a-lost, within the objective of 5s.",
+    );
+  });
+
+  it("says that nothing was tested if the database never started", async () => {
+    const { answer, failures } = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s"), "64"));
+    expect(answer.verdict.headline).toBe(
+      "db was already down before any failure, so its recovery was not tested.",
+    );
+    expect(answer.verdict.text).not.toContain("No acknowledged write was lost");
+    expect(failures["a-lost"]).toMatchObject({ wasDown: true, rto: null, rpo: null, result: "warn" });
+    expect(answer.objectives.find(({ metric }) => metric === "rpo")?.outcome).toContain("not tested");
+  });
+
+  it("names its failure in every cause and finding", async () => {
+    const { answer } = await answerOf(scenario([PRIMARY, REPLICA, SITE]));
+    expect(new Set(answer.causes.map(({ failure }) => failure))).toEqual(new Set(["metro-lost", "a-lost"]));
+    expect(answer.findings.length).toBeGreaterThan(3);
+    expect(answer.findings.filter((text) => !text.startsWith("Under "))).toEqual([]);
+    expect(answer.findings.filter((text) => text.includes("etcd had no leader"))).toEqual([
+      expect.stringMatching(/^Under metro-lost: /),
+    ]);
+  });
+
+  it("tells a rule that held from one that was broken by the loss", async () => {
+    const rule =
+      "  isolation: [{ name: spread, of: statefulset/default/db, over: centre, survivors: 2/3 }]\n";
+    const held = await run(scenario([REPLICA], rule), "--details");
+    expect(held.stdout).toContain("held; a second loss is not tolerated");
+    const broken = await answerOf(scenario([SITE], rule));
+    expect(broken.answer.verdict.text).toContain("isolation rule spread was violated");
+  });
+});
