@@ -26,9 +26,13 @@ export function modelForRun(all: Model, policy: PolicyModel, replication: number
  * Returns the random streams of one run. The runs of one round of `separateRuns` failures share theirs, so that
  * each failure meets the same placement, and a pod cannot escape all of them by chance.
  */
-export function streamsForRun({ seed, failures }: Model, replication: number): RandomStreams {
-  const turns = Math.max(1, failures.filter(({ separateRuns }) => separateRuns).length);
-  return new RandomStreams(`${seed}/${Math.floor(replication / turns)}`);
+export function streamsForRun(model: Model, replication: number): RandomStreams {
+  return new RandomStreams(`${model.seed}/${roundOf(model, replication)}`);
+}
+
+/** In each round, every failure with `separateRuns` has one run. */
+export function roundOf({ failures }: Model, replication: number): number {
+  return Math.floor(replication / Math.max(1, failures.filter(({ separateRuns }) => separateRuns).length));
 }
 
 /**

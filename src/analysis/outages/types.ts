@@ -1,4 +1,5 @@
 /** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+import type { Certainty } from "../../base/metrics/replication.js";
 
 /** A value of the worst run. */
 export interface Measured {
@@ -33,14 +34,6 @@ export type ManualAction = "no" | "unknown" | "yes";
  */
 export type RecoveryResult = "missed" | "warn" | "met" | "none";
 
-/**
- * How far an expected downtime can be trusted:
- * - `settled`: the success rate was steady before the longest simulated repair, and came back after it
- * - `unsettled`: it was still changing, so the cost of longer repairs is uncertain
- * - `lowerBound`: requests still failed long after the repair
- */
-export type Certainty = "settled" | "unsettled" | "lowerBound";
-
 /** Expected downtime per year. It is weighted by requests: if a third of them fail for 60 s, that is 20 s. */
 export interface YearlyDowntime {
   readonly seconds: number;
@@ -55,7 +48,7 @@ export interface ServiceYear {
   readonly availability: number;
   /** The failure that causes the most downtime, and its fraction of the total. It is null without downtime. */
   readonly dominant: { readonly failure: string; readonly fraction: number } | null;
-  /** The fraction of requests that fail without any failure. `downtime` and `availability` leave them out. */
+  /** The fraction of requests that fail without any failure. They count as downtime only if all fail. */
   readonly failingAnyway: number;
 }
 
@@ -64,8 +57,10 @@ export interface YearlyAvailability {
   readonly services: readonly ServiceYear[];
   /** The time per year for which two or more failures are in effect: an upper estimate of what overlaps add. */
   readonly overlapSeconds: number;
-  /** The failures without rates. */
+  /** The failures that have no rates, or no runs. */
   readonly notIncluded: readonly string[];
+  /** Set if an outage still lasted after this time, and is assumed to last until the repair. */
+  readonly extrapolatedAfterSeconds?: number;
 }
 
 /** One Service under one failure. A data store that is behind no Service with traffic has a row of its own. */

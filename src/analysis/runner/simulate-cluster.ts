@@ -4,6 +4,7 @@ import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { simulate } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
+import { measureFailureCost } from "../outages/failure-cost.js";
 import type { RunIndex } from "./runs.js";
 import type { JobContext } from "./worker-messages.js";
 
@@ -17,7 +18,11 @@ export async function simulateCluster(
   const registry = await registryFor(policy);
   const options =
     replication === scenario.eventsOf ? { ...scenario.options, events: true } : scenario.options;
-  return blocking(() => simulate(scenario.model, policy, replication, options, registry, onProgress));
+  return blocking(() => {
+    const run = simulate(scenario.model, policy, replication, options, registry, onProgress);
+    const failureCost = measureFailureCost(scenario.model, policy, replication, registry);
+    return failureCost === undefined ? run : { ...run, failureCost };
+  });
 }
 
 /** The built-in plugins, and that of the policy's file if it has one. */

@@ -130,6 +130,38 @@ export interface CapacityLoss {
   readonly spans: readonly StageSpan<CapacityStage>[];
 }
 
+/**
+ * How far an expected downtime can be trusted:
+ * - `settled`: the success rate was steady before the longest simulated repair, and came back after it
+ * - `unsettled`: it was still changing, so the cost of longer repairs is uncertain
+ * - `lowerBound`: requests still failed long after the repair
+ */
+export type Certainty = "settled" | "unsettled" | "lowerBound";
+
+/** The rate of a failure, and what one occurrence of it costs each Service with traffic. */
+export interface FailureCost {
+  readonly failure: string;
+  /** The number of equivalent targets that the failure stands for. The next two values apply to each of them. */
+  readonly targets: number;
+  readonly timesPerYear: number;
+  /** The fraction of the time for which the target is failed or coming back. */
+  readonly inEffect: number;
+  /** The other failures of the run, without which the cost was measured. */
+  readonly leftOut: readonly string[];
+  readonly services: readonly ServiceCost[];
+}
+
+export interface ServiceCost {
+  readonly of: string;
+  /** The mean over the times to repair, weighted by the fraction of requests that fail. */
+  readonly downtimeUs: number;
+  readonly certainty: Certainty;
+  /** Set if the outage still lasted after this time, and is assumed to last until the repair. */
+  readonly extrapolatedAfterUs?: Micros;
+  /** The fraction of requests that fail without the failure. */
+  readonly failingAnyway: number;
+}
+
 /** The lifecycle of one pod. */
 export interface PodRow {
   readonly pod: string;
@@ -204,6 +236,8 @@ export interface Replication {
   readonly failures: readonly FailureRow[];
   /** The failures that affected no workload; undefined if there are none. */
   readonly unfelt?: readonly InjectedFailure[];
+  /** Set if the run's failure has rates. The runner measures it in further simulations. */
+  readonly failureCost?: FailureCost;
   /** The abnormal conditions of the run, with their causes. */
   readonly conditions?: readonly ConditionRow[];
   /** The request counts of each Service with traffic. Results stored by older versions lack them. */
