@@ -1,6 +1,15 @@
 /** The text of each cell of the recovery table, for the terminal and the pages. */
-import type { FailureOutcome, RecoveryResult, RecoveryRow } from "../analysis/outages/types.js";
-import { amountText } from "../base/metrics/metric-text.js";
+import type {
+  FailureOutcome,
+  RecoveryResult,
+  RecoveryRow,
+  RecoveryTable,
+  ServiceYear,
+  YearlyDowntime,
+} from "../analysis/outages/types.js";
+import { amountText, percentText } from "../base/metrics/metric-text.js";
+import { secondsText } from "../base/units/duration-text.js";
+import { listText, nameText } from "../base/words.js";
 import type { Health } from "./data/report.js";
 
 /** The scenario does not measure the value. */
@@ -48,3 +57,56 @@ export const RESULT_HEALTH: Readonly<Record<RecoveryResult, Health>> = {
   met: "ok",
   none: "unknown",
 };
+
+export function yearlyCell({ downtimePerYear }: Pick<RecoveryRow, "downtimePerYear">): string {
+  return downtimePerYear === undefined ? NOT_MEASURED : downtimeText(downtimePerYear);
+}
+
+/** Returns the expected availability of the worst Service, followed by what it leaves out. It is empty without rates. */
+export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): string[] {
+  const worst = yearly?.services[0];
+  if (yearly === undefined || worst === undefined) return [];
+  const { services, overlapSeconds, notIncluded, extrapolatedAfterSeconds } = yearly;
+  const failing = services.reduce((most, one) => (one.failingAnyway > most.failingAnyway ? one : most));
+  const uncertain = services.find(({ downtime }) => downtime.certainty !== "settled");
+  const notes = [
+    uncertain?.downtime.certainty === "lowerBound" && `${nameText(uncertain.of)} stays down after a repair.`,
+    uncertain?.downtime.certainty === "unsettled" && "An outage had not settled; raise the horizon.",
+    extrapolatedAfterSeconds !== undefined &&
+      `An outage of over ${roundedText(extrapolatedAfterSeconds)} counts until the repair.`,
+    overlapSeconds >= 1 && `Overlapping failures could add up to ${roundedText(overlapSeconds)}.`,
+    notIncluded.length > 0 && `Not included: ${listText(notIncluded, 2)}.`,
+    failing.failingAnyway >= FAILING_SHOWN_MIN &&
+      `Without any failure, ${percentText(failing.failingAnyway)} of the requests to ${nameText(failing.of)} fail.`,
+  ].filter((note) => note !== false);
+  const sentence = `Expected availability of ${nameText(worst.of)}: ${availabilityText(worst)}${sourceText(worst)}.`;
+  return notes.length === 0 ? [sentence] : [sentence, notes.join(" ")];
+}
+
+/** At three nines, this many failed requests would be all of the downtime. */
+const FAILING_SHOWN_MIN = 0.001;
+
+/** For example `99.991 % (47m a year)`. It has two digits after the nines, so it never rounds up to 100 %. */
+export function availabilityText({ availability, downtime }: ServiceYear): string {
+  const [, exponent] = (100 * (1 - availability)).toExponential(1).split("e");
+  const percent = Number((100 * availability).toFixed(Math.min(7, Math.max(0, 1 - Number(exponent)))));
+  const bound = { settled: "", unsettled: "about ", lowerBound: "at most " }[downtime.certainty];
+  return `${bound}${percent} % (${downtimeText(downtime)} a year)`;
+}
+
+function sourceText({ dominant }: ServiceYear): string {
+  if (dominant === null) return "";
+  const { failure, fraction } = dominant;
+  if (fraction <= 0.5) return `, ${percentText(fraction)} of it from ${failure}`;
+  return `, ${fraction < 1 ? "mostly " : ""}from ${failure}`;
+}
+
+function downtimeText({ seconds, certainty }: YearlyDowntime): string {
+  return `${{ settled: "", unsettled: "~", lowerBound: "> " }[certainty]}${roundedText(seconds)}`;
+}
+
+/** An estimate gets at most two units, and no seconds from 10 minutes on. */
+function roundedText(seconds: number): string {
+  const step = seconds >= 86_400 ? 3_600 : seconds >= 600 ? 60 : 1;
+  return seconds > 0 && seconds < 1 ? "< 1s" : secondsText(Math.round(seconds / step) * step);
+}

@@ -53,7 +53,7 @@ export interface ReportInput {
     | "metrics"
     | "warnings"
   > &
-    Partial<Pick<Replication, "backends" | "facts" | "isolation" | "series" | "queues">>)[];
+    Partial<Pick<Replication, "backends" | "facts" | "failureCost" | "isolation" | "series" | "queues">>)[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly ComparisonRow[];
   readonly objectives: readonly EvaluatedObjective[];

@@ -163,7 +163,7 @@ function serviceCost(
   );
   return {
     of,
-    downtimeUs,
+    downtimeUs: Math.round(downtimeUs),
     certainty: staysDown ? "lowerBound" : isChanging ? "unsettled" : "settled",
     ...(isDoubtful(lastRate) && { extrapolatedAfterUs: lateUs }),
     failingAnyway: anywayUs(late.endUs) / late.endUs,

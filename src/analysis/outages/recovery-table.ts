@@ -23,6 +23,7 @@ import type {
   RecoveryRow,
   RecoveryTable,
 } from "./types.js";
+import { downtimePerYear, yearlyAvailability } from "./yearly.js";
 
 type RowVerdict = Omit<Verdict, "mean" | "detail">;
 
@@ -45,7 +46,9 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
     const ownVerdicts = byFailure.get(failure) ?? byFailure.get(undefined) ?? [];
     return outcomeOf(failure, { ...sources, runs: own, verdicts: ownVerdicts, bounded });
   });
-  return failures.length === 0 ? null : { policy, failures: failures.sort(worseOutcomeFirst) };
+  if (failures.length === 0) return null;
+  const yearly = yearlyAvailability(runs, sources.separateFailures);
+  return { policy, failures: failures.sort(worseOutcomeFirst), ...(yearly && { yearly }) };
 }
 
 /** Whether the row lost a whole write or, if their rate is unknown, any time of writes. */
@@ -67,6 +70,7 @@ function outcomeOf(failure: string, sources: FailureSources): FailureOutcome {
   const first = present(rows[0], "a failure has a row");
   const [slowest = first] = rows.toSorted(slowerRowFirst);
   const [data = first] = rows.toSorted(moreLossFirst);
+  const [downtime] = rows.flatMap((row) => row.downtimePerYear ?? []).sort((a, b) => b.seconds - a.seconds);
   const needsQuorum = runs.some(needsHelpForQuorum) ? "yes" : "no";
   return {
     failure,
@@ -80,6 +84,7 @@ function outcomeOf(failure: string, sources: FailureSources): FailureOutcome {
     noQuorum: hasEtcd ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
     manualAction: worstAction([needsQuorum, ...rows.map(({ manualAction }) => manualAction)]),
     ...resultOf(verdicts, first.result === "warn", bounded.size > 0),
+    ...(downtime && { downtimePerYear: downtime }),
     rows,
   };
 }
@@ -109,11 +114,13 @@ const NO_TRAFFIC = { rto: null, wasDown: false, manualAction: "no" } as const;
 function serviceRecovery(
   of: string,
   { runs, horizonUs }: RecoverySources,
-): Pick<RecoveryRow, "rto" | "wasDown" | "manualAction"> {
+): Pick<RecoveryRow, "rto" | "wasDown" | "manualAction" | "downtimePerYear"> {
   if (runs.some((run) => wasDownBefore(run, of)))
     return { rto: null, wasDown: true, manualAction: "unknown" };
   const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, horizonUs) }));
+  const downtime = downtimePerYear(runs, of);
   return {
+    ...(downtime && { downtimePerYear: downtime }),
     rto: times.map(({ rto }) => rto).sort(slowerFirst)[0] ?? null,
     wasDown: false,
     manualAction: worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto))),

@@ -17,6 +17,7 @@ export type OutageRun = Pick<
   | "causes"
   | "backends"
   | "facts"
+  | "failureCost"
 >;
 
 /** From the best to the worst. */

@@ -21,6 +21,8 @@ export const RECOVERY_COLUMNS = [
   "wasDown",
   "result",
   "missed",
+  "downtimePerYearSeconds",
+  "downtimeCertainty",
 ] as const;
 
 /** Returns no table if nothing failed. */
@@ -31,24 +33,28 @@ export function recoveryCsv(tables: readonly RecoveryTable[]): Table[] {
 
 export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[][] {
   return failures.flatMap(({ failure, runs, noQuorum, rows }) =>
-    rows.map(({ of, rto, store, rpo, lostWrites, manualAction, wasDown, result, missed }) => [
-      policy,
-      failure,
-      of,
-      runs,
-      derived(rto?.value ?? null),
-      rto?.end ?? null,
-      store,
-      lossCell(rpo),
-      lossCell(lostWrites),
-      rpo?.censored ?? null,
-      derived(noQuorum?.value ?? null),
-      noQuorum?.censored ?? null,
-      manualAction,
-      wasDown,
-      result,
-      missed.join(" "),
-    ]),
+    rows.map(
+      ({ of, rto, store, rpo, lostWrites, manualAction, wasDown, result, missed, downtimePerYear }) => [
+        policy,
+        failure,
+        of,
+        runs,
+        derived(rto?.value ?? null),
+        rto?.end ?? null,
+        store,
+        lossCell(rpo),
+        lossCell(lostWrites),
+        rpo?.censored ?? null,
+        derived(noQuorum?.value ?? null),
+        noQuorum?.censored ?? null,
+        manualAction,
+        wasDown,
+        result,
+        missed.join(" "),
+        derived(downtimePerYear?.seconds ?? null),
+        downtimePerYear?.certainty ?? null,
+      ],
+    ),
   );
 }
 

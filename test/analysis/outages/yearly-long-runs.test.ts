@@ -1,7 +1,6 @@
 /**
- * Compares the yearly availability with a long run in which the same failures occur at random. They are frequent, so
- * that the run is short, and a target does not fail again while it boots. `SEATRIAL_CASES` multiplies the length of the
- * long run and the number of short runs.
+ * Compares the yearly availability with a long run in which the same failures occur at random. They are frequent, to
+ * keep that run short. `SEATRIAL_CASES` multiplies its length and the number of short runs.
  */
 import { describe, expect, it } from "vitest";
 import { yearlyAvailability } from "../../../src/analysis/outages/yearly.js";
@@ -22,6 +21,7 @@ interface Case extends Setup {
   readonly batchHours: number;
 }
 
+const exponential = (mean: string) => ({ exponential: { mean } });
 const uniform = (min: string, max: string) => ({ uniform: { min, max } });
 
 const CASES: Readonly<Record<string, Case>> = {
@@ -31,7 +31,7 @@ const CASES: Readonly<Record<string, Case>> = {
         kind: "power",
         scope: { nodeOf: "deployment/default/app" },
         timeToFailure: uniform("20m", "100m"),
-        timeToRepair: { exponential: { mean: "4m" } },
+        timeToRepair: exponential("4m"),
       },
     ],
     replications: 12,
@@ -55,17 +55,18 @@ const CASES: Readonly<Record<string, Case>> = {
     replicas: 3,
     pod: ONE_PER_CENTRE,
     spec: { applications: { rules: [{ of: "statefulset/default/app", profile: "patroni" }] } },
+    // A failover favours nodes that have not failed for long. Only with exponential times are they no more likely to fail.
     failures: [
       {
         kind: "power",
         scope: { eachNode: true },
-        timeToFailure: uniform("1h", "5h"),
+        timeToFailure: exponential("2h"),
         timeToRepair: { logNormal: { median: "1m", p90: "3m" } },
       },
-      { kind: "isolate", scope: { eachNode: true }, timeToFailure: uniform("1h", "5h"), timeToRepair: "2m" },
+      { kind: "isolate", scope: { eachNode: true }, timeToFailure: exponential("2h"), timeToRepair: "2m" },
     ],
     replications: 24,
-    batchHours: 12,
+    batchHours: 16,
   },
 };
 
