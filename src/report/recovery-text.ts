@@ -38,8 +38,8 @@ export function quorumCell({ noQuorum }: FailureOutcome): string {
   return noQuorum.value === 0 ? "kept" : `${amountText(noQuorum.value, "s")} out`;
 }
 
-export function manualActionCell({ manualAction }: RecoveryRow): string {
-  return manualAction;
+export function manualActionCell({ rto, manualAction }: RecoveryRow): string {
+  return rto === null && manualAction === "no" ? NOT_MEASURED : manualAction;
 }
 
 const METRIC_NAMES: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO", writesLost: "RPO" };

@@ -14,6 +14,7 @@ import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export type MetricSummary = Pick<
@@ -91,7 +92,15 @@ export function reportInputOf(
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = separateFailuresOf(model);
   const hasEtcd = model.controlPlane.etcd.members.length > 0;
-  const sources = { runs: replications, verdicts, separateFailures, horizonUs: header.horizonUs, hasEtcd };
+  const graceUs = Math.max(...gracePeriodsOf(model));
+  const sources = {
+    runs: replications,
+    verdicts,
+    separateFailures,
+    horizonUs: header.horizonUs,
+    hasEtcd,
+    graceUs,
+  };
   const input = {
     ...header,
     question,

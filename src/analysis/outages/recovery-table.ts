@@ -34,6 +34,8 @@ export interface RecoverySources {
   readonly horizonUs: Micros;
   /** False for a managed control plane, whose etcd is not simulated. */
   readonly hasEtcd: boolean;
+  /** The longest node monitor grace period. */
+  readonly graceUs?: Micros;
 }
 
 /** Returns null if none of the policy's runs had a failure. */
@@ -113,7 +115,7 @@ const NO_TRAFFIC = { rto: null, wasDown: false, manualAction: "no" } as const;
 
 function serviceRecovery(
   of: string,
-  { runs, horizonUs }: RecoverySources,
+  { runs, horizonUs, graceUs }: RecoverySources,
 ): Pick<RecoveryRow, "rto" | "wasDown" | "manualAction" | "downtimePerYear"> {
   if (runs.some((run) => wasDownBefore(run, of)))
     return { rto: null, wasDown: true, manualAction: "unknown" };
@@ -123,7 +125,7 @@ function serviceRecovery(
     ...(downtime && { downtimePerYear: downtime }),
     rto: times.map(({ rto }) => rto).sort(slowerFirst)[0] ?? null,
     wasDown: false,
-    manualAction: worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto))),
+    manualAction: worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto, graceUs))),
   };
 }
 

@@ -3,7 +3,7 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { isDown } from "../../base/metrics/down.js";
 import type { FailureRow, Replication, ServiceRecovery } from "../../base/metrics/replication.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { ManualAction, OutageEnd, RecoveryTime } from "./types.js";
 
 export type OutageRun = Pick<
@@ -78,15 +78,28 @@ const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
   "noFailover",
   "noCopy",
 ];
-const LASTING_CAUSES: readonly CauseKindName[] = ["noCentreLeft"];
 
-export function manualActionFor(run: OutageRun, service: string, { end }: RecoveryTime): ManualAction {
+/** Kubernetes works around these only by marking nodes NotReady. If it has not done so in time, it never will. */
+const NETWORK_CAUSES: readonly CauseKindName[] = ["partition", "packetLoss", "slowNetwork"];
+/** The time beyond the grace period in which the control plane elects its leaders and the proxies follow. */
+const REACTION_US = 2 * MINUTE;
+
+/** `graceUs` is the longest node monitor grace period, if it is known. */
+export function manualActionFor(
+  run: OutageRun,
+  service: string,
+  { end }: RecoveryTime,
+  graceUs = Number.POSITIVE_INFINITY,
+): ManualAction {
   if (end !== "none") return end === "automatic" ? "no" : "yes";
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set(causes.map(({ object }) => object));
   const isLasting =
     (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null) ||
-    causes.some(({ kind }) => LASTING_CAUSES.includes(kind)) ||
+    causes.some(({ kind }) => kind === "noCentreLeft") ||
+    causes.some(
+      (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + REACTION_US,
+    ) ||
     (run.conditions ?? []).some(
       ({ of, cause, untilUs }) => untilUs === null && objects.has(of) && LASTING_CONDITIONS.includes(cause),
     );

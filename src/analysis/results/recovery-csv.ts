@@ -47,7 +47,7 @@ export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[
         rpo?.censored ?? null,
         derived(noQuorum?.value ?? null),
         noQuorum?.censored ?? null,
-        manualAction,
+        rto === null ? null : manualAction,
         wasDown,
         result,
         missed.join(" "),

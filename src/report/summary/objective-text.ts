@@ -1,4 +1,5 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
+import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, percentText, preciseValueText } from "../../base/metrics/metric-text.js";
 import { listText, nameText } from "../../base/words.js";
@@ -45,9 +46,12 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     const relation = objective.atLeast === undefined ? "within" : "which meets";
     return `${measured}, ${relation} the objective of ${limit}${runsText(worst)}.`;
   }
-  const others = othersText(verdicts);
   const { runsFraction: _, ...bound } = objective;
-  return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
+  const failures = new Set(verdicts.missed.map(({ failure }) => failure)).size;
+  const isCounted = failures > 1 && !agreementOf(verdicts).isEachFailure;
+  const count = isCounted ? `, which ${failures} of ${verdicts.failureCount} failures miss` : "";
+  const others = othersText(verdicts, false);
+  return `${measured}; the objective is ${boundText(bound, unit)}${count}.${others && ` It is also missed ${others}.`}`;
 }
 
 const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };
@@ -65,11 +69,9 @@ function valueText({ objective, value, worst, unit }: EvaluatedObjective): strin
       unit,
     );
   if (value === null) {
-    if (objective.metric === "rpo" || objective.metric === "writesLost")
-      return "everything (no copy is left)";
-    return worst === null
-      ? "unknown (a run ended first)"
-      : `more than ${text(worst.value)} (a run ended first)`;
+    if (DATA_METRICS.includes(objective.metric)) return "everything (no copy is left)";
+    if (worst === null) return "unknown (a run ended first)";
+    return `over ${text(worst.value)} (${objective.metric === "rto" ? "no recovery" : "a run ended first"})`;
   }
   if (worst === null || text(worst.value) === text(value)) return text(value);
   const { runsFraction } = objective;
@@ -106,7 +108,7 @@ function runsText({ met, runs, missedRuns }: EvaluatedObjective): string {
 }
 
 /** Names the other subjects, failures and policies that miss the objective, or returns "". */
-function othersText(verdicts: ObjectiveVerdicts): string {
+function othersText(verdicts: ObjectiveVerdicts, withFailures = true): string {
   const { worst, missed } = verdicts;
   const others = (word: string, name: (one: EvaluatedObjective) => string | undefined): string[] => {
     const names = [...new Set(missed.flatMap((one) => name(one) ?? []))].filter((one) => one !== name(worst));
@@ -115,7 +117,7 @@ function othersText(verdicts: ObjectiveVerdicts): string {
   const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
   return [
     ...others("for", ({ of }) => nameText(of)),
-    ...(isEachFailure ? [] : others("under", ({ failure }) => failure)),
+    ...(isEachFailure || !withFailures ? [] : others("under", ({ failure }) => failure)),
     ...(isEveryPolicy ? [] : others("with", ({ policy }) => policy)),
   ].join(", and ");
 }

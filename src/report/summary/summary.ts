@@ -5,7 +5,7 @@ import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
-import { inputUnder, type ReportInput } from "../report-input.js";
+import { type EvaluatedObjective, inputUnder, type ReportInput } from "../report-input.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
@@ -25,13 +25,13 @@ const KEY_NUMBERS_MAX = 4;
 
 export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Summary {
   const { question, rankings = [], assumptions = [] } = input;
-  const objectives = objectiveResults(
-    input.objectives,
-    areObjectivesAssumed(input),
-    input.separateFailures?.length,
-  );
   const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
   const inputs = new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
+  // Of verdicts that are equally bad, the one that is reported is the first in the recovery table.
+  const places = new Map([...inputs.keys()].map((failure, index) => [failure, index]));
+  const placeOf = ({ failure = "" }: EvaluatedObjective): number => places.get(failure) ?? 0;
+  const verdicts = input.objectives.toSorted((a, b) => placeOf(a) - placeOf(b));
+  const objectives = objectiveResults(verdicts, areObjectivesAssumed(input), input.separateFailures?.length);
   const outcomeOf = (policy: string) => {
     const sources = sourcesOf(input, policy, inputs);
     return { ...sources, facts: sources.results.runs.length === 0 ? [] : rankedFacts(sources) };

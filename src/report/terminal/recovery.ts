@@ -17,7 +17,7 @@ import { joinedSections, type Line, styledLines } from "./styles.js";
 import { shortened } from "./summary-tables.js";
 
 /** The rank of each row, for {@link growing}. */
-const ROW_RANKS = [1, 1, 1, 1, 3, 3, 5, 5, 8, 8, 8, 8];
+const ROW_RANKS = [1, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
 const GAP = 2;
 
 interface Entry {

@@ -3,6 +3,7 @@ import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
+import { capitalised } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
 import { mainCauseSentence } from "../summary/harm.js";
 import {
@@ -29,8 +30,8 @@ import { commandLines, proseWidth, wrapped } from "./wrap.js";
 /** The rank of each item of a list, for {@link growing}. */
 const RANKS = {
   policies: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7],
-  causes: [1, 8, 9],
-  findings: [4, 5, 6, 8, 8, 8, 9],
+  causes: [4, 8, 9],
+  findings: [5, 5, 6, 8, 8, 8, 9],
   assumptions: [1, 3, 3, 7, 7, 7],
 } as const;
 
@@ -41,7 +42,7 @@ const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
   none: undefined,
 };
 
-/** `showAll` lifts the limits of the lists. */
+/** The first paragraph is the verdict, and the last has the objectives and assumptions. `showAll` lifts all limits. */
 export function summaryParagraphs(summary: Summary, width: number, showAll: boolean): Paragraph[] {
   const { incident, findings } = unstated(summary);
   const { rankings, baseline, policy, keyNumbers, runs, improvements, assumptions } = summary;
@@ -68,7 +69,7 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
     ],
     [
       whole(6, wrapped(incident, line, "  ")),
-      whole(2, improvements && !showAll ? [] : lossLines(summary, line)),
+      whole(improvements ? 4 : 1, lossLines(summary, line)),
       causeSection(summary, line, showAll),
       growing(RANKS.findings, findings.length, showAll, (count) =>
         findings.slice(0, count).flatMap((text) => wrapped(text, line, "  ")),
@@ -90,7 +91,7 @@ const VERDICT_LINES = 4;
 
 /** Grows by sentences. It leaves out what the causes below repeat, but never that something was not simulated. */
 function verdictSection(summary: Summary, width: number, showAll: boolean): Section {
-  const { verdict, unmodelled = [], causes } = summary;
+  const { verdict, unmodelled = [], causes, objectives } = summary;
   const { status, sentences } = verdict;
   if (showAll) return whole(0, verdictLines(verdict, width));
   const caveats = unmodelledSentences(unmodelled);
@@ -98,12 +99,16 @@ function verdictSection(summary: Summary, width: number, showAll: boolean): Sect
   const own = sentences
     .slice(0, sentences.length - caveats.length)
     .filter((text) => !repeated.includes(text));
+  const opening = own
+    .slice(0, 2)
+    .filter((text) => objectives.some(({ sentence }) => sentence === text)).length;
   const formOf = (count: number, notes: readonly string[]) =>
     verdictLines(verdictOf(status, [...own.slice(0, count), ...notes]), width);
   return [
     { rank: 0, lines: formOf(1, caveats.slice(0, 2)) },
     ...own.map((_, index) => {
       const lines = formOf(index + 1, caveats);
+      if (index < opening) return { rank: 1, lines };
       return { rank: formOf(index + 1, []).length <= VERDICT_LINES ? 1 : 6, lines };
     }),
   ];
@@ -125,7 +130,7 @@ function lossLines({ facts }: Summary, width: number): Line[] {
   return title === undefined ? [] : wrapped(`${title}: ${sentences.join(" ")}`, width, "  ");
 }
 
-function causeSection({ causes }: Summary, width: number, showAll: boolean): Section {
+function causeSection({ causes, improvements }: Summary, width: number, showAll: boolean): Section {
   const all = [...groupedBy(causes, ({ failure }) => failure).values()].map(mainCauses);
   const [main = []] = all;
   if (showAll)
@@ -133,7 +138,14 @@ function causeSection({ causes }: Summary, width: number, showAll: boolean): Sec
       0,
       all.flatMap((own) => causeLines(own, width)),
     );
-  return growing(RANKS.causes, main.length, false, (count) => causeLines(main.slice(0, count), width));
+  const [first] = main;
+  if (first === undefined) return [];
+  const brief = `Why requests failed${underText(first)}: ${capitalised(first.clause)}.${first.remedy && ` Fix: ${first.remedy}`}`;
+  return [
+    // The changes that were tried take the place of the advice.
+    { rank: improvements ? 4 : 1, lines: wrapped(brief, width, "  ") },
+    ...growing(RANKS.causes, main.length, false, (count) => causeLines(main.slice(0, count), width)),
+  ];
 }
 
 /** The causes belong to one failure. */

@@ -54,8 +54,8 @@ function lossHighlight(results: PolicyResults, of: string): Highlight {
           "Fix: Place the members so that a quorum survives.",
         ]
       : [
-          `The primary of ${nameText(of)} failed before ${copy} had them.`,
-          "Fix: Replicate synchronously to a copy that survives this failure.",
+          `The primary of ${nameText(of)} failed or was cut off before ${copy} had them.`,
+          "Fix: Replicate synchronously to a copy that survives.",
         ];
   return { title: "Why writes were lost", rows: [], sentences };
 }
