@@ -10,6 +10,7 @@ import {
   resultCell,
   rpoCell,
   rtoCell,
+  yearlyCell,
 } from "../recovery-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section } from "./screen.js";
@@ -40,6 +41,7 @@ const COLUMNS: readonly Column[] = [
   { title: "LOST WRITES", cell: ({ row }) => lostWritesCell(row), dispensable: 4 },
   { title: "QUORUM", cell: ({ failure }) => quorumCell(failure), dispensable: 1 },
   { title: "MANUAL", cell: ({ row }) => manualActionCell(row), dispensable: 3 },
+  { title: "A YEAR", cell: ({ row }) => yearlyCell(row) },
 ];
 const RESULT: Column = { title: "RESULT", cell: ({ row }) => resultCell(row) };
 

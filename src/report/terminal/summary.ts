@@ -5,6 +5,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
+import { yearlySentences } from "../recovery-text.js";
 import { mainCauseSentence } from "../summary/harm.js";
 import {
   assumptionsText,
@@ -30,6 +31,7 @@ import { commandLines, proseWidth, wrapped } from "./wrap.js";
 /** The rank of each item of a list, for {@link growing}. */
 const RANKS = {
   policies: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7],
+  yearly: [1, 1],
   causes: [4, 8, 9],
   findings: [5, 5, 6, 8, 8, 8, 9],
   assumptions: [1, 3, 3, 7, 7, 7],
@@ -48,6 +50,7 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
   const { rankings, baseline, policy, keyNumbers, runs, improvements, assumptions } = summary;
   const line = proseWidth(width);
   const recovery = recoverySection(summary, width, showAll);
+  const yearly = summary.recovery === null ? [] : yearlySentences(summary.recovery);
   const services = serviceLines(summary, width, showAll);
   const hasTable = recovery.length > 0 || rankings.length > 0;
   const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
@@ -56,7 +59,12 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
     [verdictSection(summary, width, showAll)],
     [growing(RANKS.policies, policies, showAll, (count) => rankingLines(rankings, width, "POLICY", count))],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
-    [rankings.length > 0 && !showAll ? recovery.map((form) => ({ ...form, rank: form.rank + 2 })) : recovery],
+    [
+      recovery.map((form) => ({ ...form, rank: form.rank + (rankings.length > 0 ? 2 : 0) })),
+      growing(RANKS.yearly, yearly.length, showAll, (count) =>
+        wrapped(yearly.slice(0, count).join(" "), line, "  "),
+      ),
+    ],
     [whole(hasTable ? 9 : 1, services)],
     [
       whole(
