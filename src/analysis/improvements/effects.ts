@@ -30,16 +30,17 @@ export function comparedAs(failure: string, { model, isEachFailure }: Trial): st
  * difference than this fraction of the larger value is therefore not an effect.
  */
 const FRACTION_MIN = 0.2;
+/** The downtime per year is a sum over many outages, in which such shifts mostly cancel out. */
+const YEARLY_FRACTION_MIN = 0.05;
 
 /** The smallest difference that is an effect, in the order in which the measures are shown. */
 const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
   objective: 1,
+  yearlyDowntime: 1,
   rto: 2,
   rpo: 0.01,
-  yearlyDowntime: 1,
   manualAction: 1,
-  // An election is shorter.
-  noQuorum: 10,
+  noQuorum: 2,
   writeLatency: 0.0001,
 };
 
@@ -91,13 +92,14 @@ const UNBOUNDED = 1e6;
 /** It is negative for a harm, and 0 if the difference is too small to count. */
 function gainOf({ measure, before, after }: Effect): number {
   const [first, second] = [sizeOf(measure, before), sizeOf(measure, after)];
+  const fraction = measure === "yearlyDowntime" ? YEARLY_FRACTION_MIN : FRACTION_MIN;
   const isClear =
-    Math.abs(first - second) >= Math.max(DIFFERENCES_MIN[measure], FRACTION_MIN * Math.max(first, second));
+    Math.abs(first - second) >= Math.max(DIFFERENCES_MIN[measure], fraction * Math.max(first, second));
   return isClear ? first - second : 0;
 }
 
 function sizeOf(measure: Measure, { value, censored, end, wasDown }: Level): number {
-  if (measure === "manualAction") return value;
+  if (measure === "manualAction" || measure === "yearlyDowntime") return value;
   return wasDown ? 2 * UNBOUNDED : censored || end === "repair" ? UNBOUNDED : value;
 }
 
@@ -130,6 +132,11 @@ function readingsOf(trial: Trial): Map<string, Reading> {
     const isUnknown = manualAction === "unknown";
     add("manualAction", failure, "cluster", { value: Number(manualAction !== "no"), censored: isUnknown });
   }
+  for (const { of, downtime } of trial.table.yearly?.services ?? [])
+    add("yearlyDowntime", null, of, {
+      value: downtime.seconds,
+      censored: downtime.certainty === "lowerBound",
+    });
   for (const { metric, of, value } of trial.runs.flatMap(({ metrics }) => metrics))
     if (metric === "writeLatency") add("writeLatency", null, of, { value: (value * MILLISECOND) / SECOND });
   return readings;

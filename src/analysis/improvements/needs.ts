@@ -1,13 +1,12 @@
 /** Chooses the remedies that can help with what was diagnosed under each failure. */
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { MORE_REPLICAS, UNBLOCK } from "../check/fixes/remedies/candidates.js";
 import { shorterTolerations } from "../check/fixes/remedies/pods.js";
 import { oneMoreReplica } from "../check/fixes/remedies/replicas.js";
 import { RULES } from "../check/rules/list.js";
-import { diagnose } from "../diagnosis/diagnose.js";
+import { diagnose, diagnosePending } from "../diagnosis/diagnose.js";
 import { failedIn } from "../diagnosis/main-cause.js";
 import type { Diagnosis, Root } from "../diagnosis/types.js";
 import { hasLostData } from "../outages/recovery-table.js";
@@ -17,7 +16,7 @@ import { FAILSAFE, FASTER_FAILOVER, SYNCHRONOUS_COPIES, SYNCHRONOUS_REPLICAS } f
 import { OTHER_ETCD_LAYOUT } from "./remedies/etcd-layout.js";
 import type { Remedy } from "./remedies/remedy.js";
 import { FASTER_ENTRY, SHORTER_GRACE_PERIOD } from "./remedies/timers.js";
-import { ofManifests, SPARE_NODES } from "./remedies/workloads.js";
+import { LOCAL_TRAFFIC, ofManifests, SPARE_NODES } from "./remedies/workloads.js";
 
 /** A remedy, with the objects that it should change. */
 export interface Need {
@@ -31,19 +30,15 @@ export interface Need {
 
 /** A cause with a smaller fraction of an outage's failed requests is left alone, unless it lasts longest. */
 const FRACTION_MIN = 0.02;
-/** A longer time without an etcd leader is more than an election. */
-const ELECTION_SECONDS_MAX = 10;
 
 /** The needs of the worst failure come first, and among them that of the cause which ends its outage. */
 export function needsOf(trial: Trial): Need[] {
-  const { table, runs, model } = trial;
+  const { table, model } = trial;
   const found = table.failures.flatMap((outcome) => {
     const { failure, rows, noQuorum, result } = outcome;
     const ofOutages = [
-      ...((noQuorum?.value ?? 0) > ELECTION_SECONDS_MAX
-        ? [{ remedy: OTHER_ETCD_LAYOUT, subject: "etcd" }]
-        : []),
-      ...rows.flatMap((row) => diagnosesOf(row, runs).flatMap((one) => remediesFor(one, model))),
+      ...((noQuorum?.value ?? 0) > 0 ? [{ remedy: OTHER_ETCD_LAYOUT, subject: "etcd" }] : []),
+      ...rows.flatMap((row) => outageRemedies(row, trial)),
     ];
     return [
       ...ofOutages.map((one) => ({ ...one, outage: [comparedAs(failure, trial)] })),
@@ -66,15 +61,21 @@ interface Wanted {
   readonly subject: string;
 }
 
-/** Explains the worst run of a row. The cause that lasts longest comes first. */
-function diagnosesOf({ of, rto }: RecoveryRow, runs: readonly CompactRun[]): Diagnosis[] {
+/** Diagnoses the worst run of a row. The cause that lasts longest comes first. */
+function outageRemedies({ of, rto }: RecoveryRow, { runs, model }: Trial): Wanted[] {
   const run = runs.find(({ replication }) => replication === rto?.replication);
   if (run === undefined || rto?.value === 0) return [];
+  // A replica that never found a node fails no request itself, but would have kept the Service up.
+  const atEnd = (run.conditions ?? []).filter(({ untilUs }) => untilUs === null);
+  const pending = atEnd.flatMap(({ of: subject, facts }) => {
+    if (facts?.pending === undefined || !run.backends?.[of]?.includes(subject)) return [];
+    const { chain } = diagnosePending(atEnd, subject, facts.pending);
+    return chain.flatMap((root) => remediesForRoot(root, false)).map((remedy) => ({ remedy, subject }));
+  });
   const causes = (run.causes ?? []).filter((row) => row.of === of).sort((a, b) => b.untilUs - a.untilUs);
   const least = FRACTION_MIN * failedIn(causes);
-  return causes
-    .filter(({ failedRequests }, index) => index === 0 || failedRequests >= least)
-    .map((cause) => diagnose(run, cause));
+  const main = causes.filter(({ failedRequests }, index) => index === 0 || failedRequests >= least);
+  return [...pending, ...main.flatMap((cause) => remediesFor(diagnose(run, cause), model))];
 }
 
 const REPLICAS = ofManifests(MORE_REPLICAS);
@@ -89,7 +90,7 @@ const FEWER_RULES = ofManifests(UNBLOCK);
 const LOST_PODS: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "nodeNotReady", "partition"];
 const SLOW_ENTRY: readonly CauseKindName[] = ["entryFailover", "entryPoint", "deadTarget", "nodeWithoutPod"];
 
-function remediesFor({ cause, object, chain }: Diagnosis, { applications = [] }: Model): Wanted[] {
+function remediesFor({ cause, object, chain, field }: Diagnosis, { applications = [] }: Model): Wanted[] {
   const { kind, effect, facts: { outage } = {} } = cause;
   const application = applications.find(({ members }) => members.some(({ workload }) => workload === object));
   const isLost = LOST_PODS.includes(kind);
@@ -103,6 +104,7 @@ function remediesFor({ cause, object, chain }: Diagnosis, { applications = [] }:
   ];
   const ofApplication = [outage === "failover" && FASTER_FAILOVER, outage === "noApiAccess" && FAILSAFE];
   return [
+    ...(field?.setting === "trafficDistribution" ? [{ remedy: LOCAL_TRAFFIC, subject: field.object }] : []),
     ...ofApplication.flatMap((remedy) =>
       remedy && application ? { remedy, subject: application.name } : [],
     ),

@@ -169,4 +169,20 @@ const DNS: Files = {
   ),
 };
 
-export const SCENARIOS = { MASKED, PINNED, FULL, PATRONI, STANDBY, DNS };
+/** Kubernetes does not notice a link between two centres that both still reach the control plane. */
+const LINK: Files = {
+  "web.yaml": web(3),
+  "scenario.yaml": scenario(
+    "link",
+    "3m",
+    `${THREE_CENTRES}
+  controlPlane: { managed: true }
+  workload:
+    manifests: [web.yaml]
+    traffic: [{ service: web, from: { b: 10/s } }]
+  failures: [{ name: link-down, kind: linkDown, scope: { between: [b, c] }, at: 1m, timeToFailure: 1y, timeToRepair: 1h }]
+`,
+  ),
+};
+
+export const SCENARIOS = { LINK, MASKED, PINNED, FULL, PATRONI, STANDBY, DNS };

@@ -89,6 +89,7 @@ describe("an improvement that is applied by hand", () => {
     ["FULL", ["1 spare node in 1 pool", "replicas 1 -> 2, spread over nodes for web"]],
     ["PATRONI", ["etcd members 3+0+0 -> 1+1+1", "sync replication to 1 replica for db"]],
     ["STANDBY", ["failover detection 30s -> 20s for db", "semiSync replication to 1 replica for db"]],
+    ["LINK", ["trafficDistribution: PreferClose for web"]],
     ["DNS", ["faster health checks for www", "a synchronous copy of web in b"]],
   ])("gives the stated result in the scenario %s", async (name, expected) => {
     const { helpful } = await tried(name);
@@ -126,6 +127,25 @@ describe("seatrial run --try-fixes", () => {
         expect.stringMatching(/^write latency 0s -> 2/),
       ]),
     );
+  });
+
+  it("states the effect on the downtime per year", async () => {
+    const [best] = (await tried("LINK")).helpful;
+    // A third of the requests fail for an hour.
+    expect(best?.better.map(effectText)).toContain("downtime a year 20m -> 0s (web)");
+  });
+
+  it("compares only the worst node with --each-failure, because a change can move the pods", async () => {
+    const args = ["--each-failure", "--horizon", "150s", "--try-fixes"];
+    const { improvements } = await run("each", SCENARIOS.FULL, ...args);
+    const [best] = improvements?.helpful ?? [];
+    expect(best?.better.map(effectText)).toContain("RTO over 1m 30s -> 50s (web, any node lost)");
+    const again = await run(
+      "each-edited",
+      editedByHand(SCENARIOS.FULL, best?.edits ?? []),
+      ...args.slice(0, -1),
+    );
+    expect(again.recovery).toEqual(best?.recovery);
   });
 
   it("states the cost in nodes and requests", async () => {

@@ -1,10 +1,14 @@
-/** Remedies for workloads: the changes to manifests that `seatrial check` has, and spare nodes. */
+/** Remedies for workloads: the changes to manifests that `seatrial check` has, zone-local routing, and spare nodes. */
+import { parseSubject } from "../../../base/metrics/subject.js";
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
+import { valueAt } from "../../../base/units/plain-data.js";
 import { listText, nameText } from "../../../base/words.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import { untoleratedTaints } from "../../../kube/api/tolerations.js";
+import { manifestKey } from "../../check/fixes/edits.js";
 import { type Candidate, stepsOf } from "../../check/fixes/remedies/candidates.js";
+import { setMembers } from "../../check/fixes/remedies/remedy.js";
 import { questionsOf } from "../../check/fixes/search.js";
 import { changeOf, type Proposal, type Remedy } from "./remedy.js";
 
@@ -33,6 +37,25 @@ export function ofManifests(candidates: readonly Candidate[]): Remedy {
     };
   });
 }
+
+export const LOCAL_TRAFFIC: Remedy = [
+  ({ files, subjects }) => {
+    const changes = subjects.flatMap((subject) => {
+      const { namespace = "", name } = parseSubject(subject);
+      const source = files.manifests().written.get(manifestKey("", "Service", namespace, name));
+      if (source === undefined || valueAt(source.manifest, ["spec", "trafficDistribution"])) return [];
+      return {
+        name: nameText(subject),
+        edits: setMembers(source, ["spec"], { trafficDistribution: "PreferClose" }),
+      };
+    });
+    return changeOf(
+      `trafficDistribution: PreferClose for ${listText(changes.map(({ name }) => name))}`,
+      changes.flatMap(({ edits }) => edits),
+      "The pods of each zone must then carry all its requests, also at peaks that the scenario does not have.",
+    );
+  },
+];
 
 /** Half as many nodes again replace one of three centres, and twice as many replace one of two. */
 export const SPARE_NODES: Remedy = [0, 0.5, 1].map(spareNodes);
