@@ -31,6 +31,7 @@ export interface ImprovementText {
 export function triedText({ helpful, unhelpful, notTried, stoppedBy }: Improvements): string {
   const count = helpful.length + unhelpful.length;
   const stopped = stoppedBy === null ? "" : stoppedBy === "limit" ? " (at the limit)" : " (interrupted)";
+  if (count > 0 && helpful.length === 0) return `no change helps, of ${count} simulated${stopped}`;
   if (count > 0)
     return `${helpful.length} of ${counted(count, "change")} ${helpful.length === 1 ? "helps" : "help"}${stopped}`;
   return stoppedBy !== null || notTried.length > 0
