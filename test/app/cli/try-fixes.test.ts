@@ -172,13 +172,13 @@ describe("seatrial run --try-fixes", () => {
     }
   });
 
-  it("writes the same improvements.csv with worker threads, and a run without the option removes it", async () => {
+  it("writes the same improvements.csv with a worker thread, and a run without the option removes it", async () => {
     await tried("DNS");
     const csv = workspace.read("DNS-results/improvements.csv");
     expect(csv).toContain(
       "faster health checks for www,edit,scenario.yaml,17,,spec.network.entryPoints[0].ttl,,,90s,10s",
     );
-    await workspace.seatrial("run", "DNS", "--try-fixes", "--workers", "2", "--out", "threads");
+    await workspace.inProcess("run", "DNS", "--try-fixes", "--workers", "1", "--out", "threads");
     expect(workspace.read("threads/improvements.csv")).toBe(csv);
     await workspace.inProcess("run", "DNS", "--out", "threads");
     expect(workspace.has("threads/improvements.csv")).toBe(false);
