@@ -17,8 +17,6 @@ export interface Side {
 }
 
 const SIDES = ["before", "after"] as const;
-/** What the users of a Service notice. */
-const HARM_METRICS = ["requestsLost", "rto", "rpo", "writesLost"];
 /** Each further comparison makes it harder for the others to be significant. */
 const CHANGED_MAX = 8;
 
@@ -46,13 +44,14 @@ function differenceUnder(
     runsUnder(side, failure).map((run) => ({ ...run, policy: SIDES[index] ?? "" })),
   );
   const { rows: summary } = summarise(SIDES, runs);
-  const changes = relativeChanges(
-    summary.filter(
-      (row) =>
-        (HARM_METRICS.includes(row.metric) && row.of !== "cluster") ||
-        declared.some((one) => keyOf(one) === keyOf(row)),
-    ),
-  ).slice(0, CHANGED_MAX);
+  const candidates = summary.filter(
+    (row) => isHarm(row) || declared.some((one) => keyOf(one) === keyOf(row)),
+  );
+  // A success rate would repeat the row of the failed requests.
+  const changes = relativeChanges(candidates.filter(({ metric }) => metric !== "availability")).slice(
+    0,
+    CHANGED_MAX,
+  );
   const rankings = furtherRankings(SIDES, summary, [], [...changes, ...declared]);
   const data = differenceOf(SIDES, summary, rankings, changes.length);
   const rows = data.rows.map((row, index) => ({
@@ -60,6 +59,11 @@ function differenceUnder(
     change: changes[index]?.change ?? (row.outcome === "same" ? -1 : 0),
   }));
   return { data, rows };
+}
+
+/** Whether the users of a Service notice the metric. */
+function isHarm({ metric, of }: MetricRef): boolean {
+  return of !== "cluster" && ["requestsLost", "rto", "rpo", "writesLost"].includes(metric);
 }
 
 /** The runs of one round share their random numbers, so they are paired by their round. */
@@ -81,9 +85,8 @@ function relativeChanges(summary: readonly MetricSummary[]): (MetricRef & { chan
     .sort((a, b) => b.change - a.change);
 }
 
-/** A lower bound counts with its value. What matters in a success rate is the part that fails. */
+/** A lower bound counts with its value. */
 function sizeOf(row: MetricSummary | undefined): number {
   const values = row?.runs ?? [];
-  const mean = values.reduce((sum, { value }) => sum + value, 0) / Math.max(1, values.length);
-  return row?.metric === "availability" ? 1 - mean : mean;
+  return values.reduce((sum, { value }) => sum + value, 0) / Math.max(1, values.length);
 }

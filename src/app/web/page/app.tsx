@@ -7,7 +7,7 @@ import { Card, Page } from "../../../report/ui/common/page.js";
 import { CheckView as Findings } from "../../../report/ui/pages/check.js";
 import { AssumptionsControl } from "../../../report/ui/verdict/verdict.js";
 import type { Progress } from "../messages.js";
-import { HOME } from "./address.js";
+import { formatAddress, HOME } from "./address.js";
 import { CheckView } from "./check-view.js";
 import { Dialog } from "./dialog.js";
 import { DropZone, PasteBox } from "./drop-zone.js";
@@ -58,12 +58,17 @@ export function App({ session }: { readonly session: Session }) {
   const isOver = useDroppedFiles(onFiles);
   const title = shown && titleOf(shown.view);
   useEffect(() => setDialog(undefined), [location]);
+  const experiment =
+    shown && formatAddress({ ...shown.address, run: null, seconds: null, zoom: null, select: "" });
+  // Another run of the same experiment keeps the map in view.
+  useEffect(() => {
+    if (shown !== undefined && shown.key > 1) scrollTo(0, 0);
+  }, [experiment]);
   useEffect(() => {
     document.title = title ? `${title} – Seatrial` : "Seatrial";
     if (shown === undefined || shown.key === 1) return;
     // The control that the user pressed was removed with the previous view.
     if (document.activeElement === document.body) content.current?.focus({ preventScroll: true });
-    scrollTo(0, 0);
   }, [shown, title]);
   const origin = view?.kind === "failed" ? undefined : view?.origin;
   const gallery = (
@@ -107,7 +112,11 @@ export function App({ session }: { readonly session: Session }) {
       {progress?.findings && (
         <div class="view early-findings">
           {progressCard}
-          <Findings data={progress.findings} onSelect={(select) => writeCursor({ select })} />
+          <Findings
+            data={progress.findings}
+            onSelect={(select) => writeCursor({ select })}
+            onReplay={({ id }) => navigate({ ...location.address, finding: id })}
+          />
         </div>
       )}
       {shown === undefined && !progress?.findings && (
