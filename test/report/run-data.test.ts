@@ -20,7 +20,7 @@ function numbersOf(input: ReportInput) {
 function tableOf(input: ReportInput, title: string) {
   const summary = summaryOf(input);
   const tables = [
-    ...overallTables(input, summary),
+    ...overallTables(input),
     ...resultTables(input, summary, new PolicyResults(input, "default")),
   ];
   return tables.find((table) => table.title === title);

@@ -3,7 +3,7 @@ import type { Improvements } from "../../analysis/improvements/types.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import { improvementText, triedText } from "../improvement-text.js";
+import { effectText, improvementText, remainderTexts, triedText } from "../improvement-text.js";
 import { mainCauses } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
 import type { FailureResults } from "./run-failures.js";
@@ -16,6 +16,12 @@ export interface Advice {
   readonly items: readonly { readonly change: string; readonly detail: string; readonly worse: string }[];
 }
 
+export interface TriedChange {
+  readonly title: string;
+  /** Its edits, effects, cost and risks. */
+  readonly lines: readonly string[];
+}
+
 const ITEMS_MAX = 3;
 
 export function adviceOf({ improvements }: Summary, byFailure: readonly FailureResults[]): Advice {
@@ -24,7 +30,29 @@ export function adviceOf({ improvements }: Summary, byFailure: readonly FailureR
     return { note, isTried: false, items: remedies(byFailure) };
   }
   const items = improvements.helpful.length > 0 ? helpfulChanges(improvements) : remedies(byFailure);
-  return { note: `Tried in the simulation: ${triedText(improvements)}.`, isTried: true, items };
+  return {
+    note: `Tried in the simulation: ${triedText(improvements)}. Their edits and risks are listed below the timeline.`,
+    isTried: true,
+    items,
+  };
+}
+
+/** Everything that `--try-fixes` simulated, the best change first. */
+export function triedChanges(improvements: Improvements): TriedChange[] {
+  const helpful = improvements.helpful.map((one, index) => {
+    const { title, cost, edits } = improvementText(one, improvements);
+    const lines = [
+      ...edits.map((edit) => `Edit ${edit}`),
+      ...one.better.map((effect) => `Better: ${effectText(effect)}`),
+      ...one.worse.map((effect) => `Worse: ${effectText(effect)}`),
+      ...(cost === "" ? [] : [cost]),
+      ...one.caveats.map((caveat) => `Not simulated: ${caveat}`),
+    ];
+    return { title: `${index + 1}. ${title}`, lines };
+  });
+  return [...helpful, { title: "Other changes", lines: remainderTexts(improvements) }].filter(
+    ({ lines }) => lines.length > 0,
+  );
 }
 
 function helpfulChanges(improvements: Improvements): Advice["items"] {

@@ -1,11 +1,9 @@
 /** The tables below the first screen of the report, with every value formatted. */
 
-import type { Improvements } from "../../analysis/improvements/types.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
-import { effectText, improvementText, remainderTexts } from "../improvement-text.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
 import { isolationResults } from "../summary/facts/isolation.js";
@@ -34,8 +32,8 @@ export type Cell = string | { readonly text: string; readonly note?: string; rea
 const ROWS_MAX = 500;
 
 /** The tables that cover all failures. */
-export function overallTables(input: ReportInput, { improvements }: Summary): ResultTable[] {
-  return shownTables([...(improvements ? [improvementTable(improvements)] : []), objectiveTable(input)]);
+export function overallTables(input: ReportInput): ResultTable[] {
+  return shownTables([objectiveTable(input)]);
 }
 
 /** The tables about the runs of one failure. */
@@ -105,24 +103,6 @@ function serviceTable({ services, runs }: Summary): ResultTable {
       spreadCell(service.failedRequests, "requests"),
       spreadCell(service.successRate, "share"),
     ]),
-  };
-}
-
-function improvementTable(improvements: Improvements): ResultTable {
-  return {
-    place: "outcome",
-    title: "Improvements that were tried",
-    note: remainderTexts(improvements).join(" "),
-    columns: ["Change", "Better", "Worse", "Cost and risks"].map((title) => ({ title })),
-    rows: improvements.helpful.map((improvement) => {
-      const { title, cost, edits } = improvementText(improvement, improvements);
-      const { better, worse, caveats } = improvement;
-      return [
-        { text: title, note: edits.join("\n") },
-        ...[better, worse].map((effects) => effects.map(effectText).join("\n") || NO_VALUE),
-        { text: cost, note: caveats.map((text) => `Not simulated: ${text}`).join("\n") },
-      ];
-    }),
   };
 }
 

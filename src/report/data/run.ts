@@ -7,7 +7,7 @@ import type { Highlight } from "../summary/facts/fact.js";
 import { proseOf } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
-import { type Advice, adviceOf } from "./advice.js";
+import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
@@ -30,6 +30,7 @@ export interface RunReport extends ReportBase {
 export interface RunSectionsData {
   /** The policy that the sections describe, if there are several. Otherwise "". */
   readonly policy: string;
+  readonly tried: readonly TriedChange[];
   /** These cover all failures, and name the one that each row or sentence is about. */
   readonly tables: readonly ResultTable[];
   readonly findings: readonly string[];
@@ -92,7 +93,8 @@ export function runReportOf(parts: RunReportInput): RunReport {
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",
       findings: [summary.incident, ...summary.findings].filter((text) => text !== ""),
-      tables: overallTables(input, summary),
+      tried: summary.improvements ? triedChanges(summary.improvements) : [],
+      tables: overallTables(input),
       details: byFailure.map(detailsOf),
       warnings: [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])],
       provenance: provenanceOf(parts, byFailure[0]?.summary.worstRun ?? summary.worstRun),

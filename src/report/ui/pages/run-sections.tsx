@@ -28,10 +28,19 @@ interface RunSectionsProps {
 }
 
 export function RunSections({ data, details }: RunSectionsProps) {
-  const { policy, findings, tables, warnings, provenance } = data;
+  const { policy, tried, findings, tables, warnings, provenance } = data;
   return (
     <>
       {policy && <h2 class="run-policy">Details of policy {policy}</h2>}
+      {tried.length > 0 && (
+        <Card title="Changes that were tried">
+          {tried.map(({ title, lines }, index) => (
+            <Details key={title} summary={title} open={index === 0}>
+              <List items={lines} />
+            </Details>
+          ))}
+        </Card>
+      )}
       {tables.map((table) => (
         <TableCard key={table.title} {...table} />
       ))}
@@ -82,7 +91,7 @@ function FailureSections({
 
 function TableCard({ title, note, columns, rows }: ResultTable) {
   return (
-    <Card title={title} note={note} class="run-table">
+    <Card title={title} note={note}>
       <DataTable
         label={title}
         limit={12}
@@ -137,14 +146,20 @@ function ListCard({ title, items }: { readonly title: string; readonly items: re
   if (items.length === 0) return null;
   return (
     <Card title={title}>
-      <ul class="run-list">
-        {items.map((item) => (
-          <li key={item}>
-            <Prose text={item} />
-          </li>
-        ))}
-      </ul>
+      <List items={items} />
     </Card>
+  );
+}
+
+function List({ items }: { readonly items: readonly string[] }) {
+  return (
+    <ul class="run-list">
+      {items.map((item) => (
+        <li key={item}>
+          <Prose text={item} />
+        </li>
+      ))}
+    </ul>
   );
 }
 
