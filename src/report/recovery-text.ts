@@ -8,12 +8,30 @@ import type {
   YearlyDowntime,
 } from "../analysis/outages/types.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
+import { counted } from "../base/text-table.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { listText, nameText } from "../base/words.js";
 import type { Health } from "./data/report.js";
 
 /** The scenario does not measure the value. */
 export const NOT_MEASURED = "–";
+
+/** Whether there is neither traffic nor data, and etcd kept its quorum. */
+export function hasNoValues({ of, noQuorum }: FailureOutcome): boolean {
+  return of === "cluster" && !noQuorum?.value;
+}
+
+/** Counts the rows that a table has no room for. */
+export function hiddenText(hidden: readonly RecoveryRow[], noun: string): string {
+  if (hidden.length === 0) return "";
+  const count = (result: RecoveryResult): number => hidden.filter((row) => row.result === result).length;
+  const parts = [
+    ...(count("missed") > 0 ? [`${count("missed")} missed`] : []),
+    ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
+    ...(count("met") > 0 ? [`${count("met")} met`] : []),
+  ];
+  return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
+}
 
 export function rtoCell({ rto, wasDown }: RecoveryRow): string {
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;

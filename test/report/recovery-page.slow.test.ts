@@ -76,7 +76,7 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     const page = await open(REPORT);
     const box = await page.locator(".advice").boundingBox();
     expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
-    expect(await page.innerText(".recovery")).toContain("Not shown: 4 more rows.");
+    expect(await page.innerText(".recovery")).toContain("… and 4 more failures");
     const services = page.locator("section[aria-label=Services]");
     expect(await services.innerText()).toContain("not recovered");
 

@@ -1,12 +1,13 @@
 /** What the first page of a report suggests to change: the improvements that were tried, or else the remedies. */
 import type { Improvements } from "../../analysis/improvements/types.js";
+import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { effectText, improvementText, remainderTexts, triedText } from "../improvement-text.js";
 import { mainCauses } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
-import type { FailureResults } from "./run-failures.js";
+import { type FailureResults, titleUnder } from "./run-failures.js";
 
 export interface Advice {
   /** Says whether the changes were simulated. */
@@ -62,20 +63,30 @@ function helpfulChanges(improvements: Improvements): Advice["items"] {
   });
 }
 
-/** The main cause of each failure. Of the failures that share a remedy, the worst one gives the cause. */
+/** Of the failures that share a remedy, the worst one gives the cause. */
 function remedies(byFailure: readonly FailureResults[]): Advice["items"] {
-  const causes = byFailure.flatMap(({ failure, summary }) =>
-    mainCauses(summary.causes)
-      .slice(0, 1)
-      .map(({ sentence, remedy }) => ({ failure, sentence, remedy })),
-  );
-  return [...groupedBy(causes, ({ remedy, sentence }) => remedy || sentence).values()]
+  return [
+    ...groupedBy(byFailure.flatMap(causesToRemedy), ({ remedy, sentence }) => remedy || sentence).values(),
+  ]
     .slice(0, ITEMS_MAX)
     .map((alike) => {
-      const { sentence, remedy } = present(alike[0], "a group has a member");
-      const [first, ...others] = alike.flatMap(({ failure }) => failure ?? []);
+      const { harm, failure, sentence, remedy } = present(alike[0], "a group has a member");
+      const others = alike.slice(1).flatMap((one) => one.failure ?? []);
       const also = others.length === 0 ? "" : ` The same remedy applies to ${listText(others, 2)}.`;
-      const detail = `Main cause${first === undefined ? "" : ` under ${first}`}: ${sentence}${also}`;
+      const detail = `${titleUnder(harm, failure)}. ${sentence}${also}`;
       return { change: remedy || "Seatrial knows no remedy for this cause.", detail, worse: "" };
     });
+}
+
+/** Returns why requests failed and why writes were lost. If objectives were missed, only their causes count. */
+function causesToRemedy({ failure, summary: { causes, facts, recovery } }: FailureResults) {
+  const outcome = recovery?.failures.find((one) => one.failure === (failure ?? one.failure));
+  const isAboutData = (outcome?.missed ?? []).map((metric) => DATA_METRICS.includes(metric));
+  const isLossAccepted = outcome?.result === "met" || (isAboutData.length > 0 && !isAboutData.includes(true));
+  const [main] = isAboutData.length > 0 && !isAboutData.includes(false) ? [] : mainCauses(causes);
+  const loss = isLossAccepted ? undefined : facts.find(({ kind }) => kind === "data")?.cause;
+  return [
+    ...(main ? [{ ...main, failure, harm: "Requests failed" }] : []),
+    ...(loss ? [{ ...loss, failure, harm: "Writes were lost" }] : []),
+  ];
 }

@@ -8,6 +8,7 @@ import { PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
 import type { AnyChart, HeatCell, HeatMapData } from "./chart-types.js";
 import type { LargeNumber } from "./report.js";
+import { titleUnder } from "./run-failures.js";
 
 /** One policy's part of a comparison. */
 export interface PolicySummary {
@@ -51,7 +52,7 @@ export function serviceMatrix(policies: readonly PolicySummary[]): AnyChart[] {
   ];
 }
 
-export function isolationMatrix(policies: readonly PolicySummary[]): AnyChart[] {
+export function isolationMatrix(policies: readonly PolicySummary[], ranked: ReportInput): AnyChart[] {
   const results = policies.map(({ name, input }) => isolationResults(new PolicyResults(input, name)));
   const rules = [...new Set(results.flat().map(({ rule }) => rule))];
   if (rules.length === 0) return [];
@@ -68,18 +69,23 @@ export function isolationMatrix(policies: readonly PolicySummary[]): AnyChart[] 
           name,
           cells: results.map((own) => ruleCell(own.find(({ rule }) => rule === name))),
         })),
-        ...costRows(policies),
+        ...costRows(policies, ranked),
       ],
     },
   ];
 }
 
-/** What keeping the rules costs, as means over the runs. */
-function costRows(policies: readonly PolicySummary[]): HeatMapData["rows"] {
+/** What keeping the rules costs, as means over the runs that are ranked. */
+function costRows(
+  policies: readonly PolicySummary[],
+  { summary, failure }: ReportInput,
+): HeatMapData["rows"] {
   const rowOf = (name: string, metric: string) => ({
-    name,
-    cells: policies.map(({ input }) => {
-      const value = input.summary.find((row) => row.metric === metric && row.of === "cluster")?.mean ?? null;
+    name: titleUnder(name, failure),
+    cells: policies.map(({ name: policy }) => {
+      const value =
+        summary.find((row) => row.policy === policy && row.metric === metric && row.of === "cluster")?.mean ??
+        null;
       return value === null ? null : { text: value.toFixed(1), value };
     }),
   });

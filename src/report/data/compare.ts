@@ -3,7 +3,7 @@ import type { Ranking } from "../../base/metrics/ranking.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
-import type { ReportInput } from "../report-input.js";
+import { inputUnder, type ReportInput } from "../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveSentences } from "../summary/objectives.js";
 import { statedSentences, withPolicy } from "../summary/prose.js";
 import { differsFromBaseline, showsDifference } from "../summary/ranking-text.js";
@@ -21,6 +21,7 @@ import { bestNumbers, type RankingSource, rankingChart, rankingNumbers, varies }
 import { type RecoveryData, recoveryOf } from "./recovery.js";
 import type { LargeNumber, Note, ReportBase, VerdictData } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
+import { titleUnder } from "./run-failures.js";
 import { verdictOf } from "./verdict.js";
 
 export interface CompareReport extends ReportBase {
@@ -48,7 +49,11 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const policies = input.policies
     .filter((policy) => runs.some((run) => run.policy === policy))
     .map((policy) => policySummary(input, policy));
-  const further = furtherRankings(input.policies, input.summary, rankings);
+  // Like the rankings, the charts describe one failure if the failures take turns.
+  const { rankedUnder } = input;
+  const ranked = rankedUnder === undefined ? input : { ...inputUnder(input, rankedUnder), rankings };
+  const named = (chart: AnyChart): AnyChart => ({ ...chart, title: titleUnder(chart.title, rankedUnder) });
+  const further = furtherRankings(input.policies, ranked.summary, rankings);
   const [varying, constant] = [further.filter(varies), further.filter((ranking) => !varies(ranking))];
   const candidates = groupedBy(objectives, ({ policy }) => policy);
   const reports = policies.map(({ name, input: own, summary: ofPolicy }) => ({
@@ -65,10 +70,17 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const harm = outcome !== "" && summary.services.some(isHarmed) ? statedSentences(summary.facts) : [];
   const baseline = withPolicy(summary.policy, splitText(harm, BASELINE_LENGTH_MAX).shown);
   const { panel, rest: otherCharts } = splitCharts(
-    mainCharts(input, policies, summary),
+    [
+      ...isolationMatrix(policies, ranked),
+      ...mainCharts(
+        ranked,
+        ranked === input ? policies : policies.map(({ name }) => policySummary(ranked, name)),
+        summary,
+      ).map(named),
+    ],
     baseline === "" ? 0 : 3,
   );
-  const { verdict, rest } = compareVerdict(parts, policies, reports[0]?.report);
+  const { verdict, rest } = compareVerdict(parts, ranked, policies, reports[0]?.report);
   return {
     kind: "compare",
     name: input.name,
@@ -84,13 +96,13 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     panelCharts: panel,
     findings: [rest, outcome].filter((text) => text !== ""),
     charts: [
-      ...differenceCharts(input, further),
+      ...differenceCharts(ranked, further).map(named),
       ...otherCharts,
       ...objectiveMatrix(candidates, "policy", areObjectivesAssumed(input)),
     ],
     furtherCharts: varying
       .sort((a, b) => Number(showsDifference(b)) - Number(showsDifference(a)))
-      .map((ranking) => rankingChart(sourceOf(input, ranking), "policy")),
+      .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy"))),
     policies: reports,
     warnings: [...new Set([...parts.warnings, ...runs.flatMap((run) => run.warnings)])],
     method: methodOf(parts, constant),
@@ -100,11 +112,12 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
 /** `rest` has the sentences of the summary's verdict for which the page's verdict has no room. */
 function compareVerdict(
   parts: RunReportInput,
+  ranked: ReportInput,
   policies: readonly PolicySummary[],
   baseline: RunReport | undefined,
 ): { verdict: VerdictData; rest: string } {
   const { input, summary } = parts;
-  const verdict = verdictOf(summary, numbersOf(parts, policies, baseline), summary.assumptions);
+  const verdict = verdictOf(summary, numbersOf(parts, ranked, policies, baseline), summary.assumptions);
   // The summary ends with the missed objective, which the page must not cut off.
   const missed = verdict.status === "fail" ? objectiveSentences(summary.objectives).slice(0, 1) : [];
   const detail = [...new Set([...missed, ...summary.verdict.sentences])].filter(
@@ -121,10 +134,11 @@ function compareVerdict(
 /** The numbers follow the verdict, which is about isolation rules, the ranking, or the baseline's runs. */
 function numbersOf(
   { input, summary }: RunReportInput,
+  under: ReportInput,
   policies: readonly PolicySummary[],
   baseline: RunReport | undefined,
 ): LargeNumber[] {
-  const sources = orderedRankings(input, summary).map((ranking) => sourceOf(input, ranking));
+  const sources = orderedRankings(input, summary).map((ranking) => sourceOf(under, ranking));
   const described = (summary.baseline === "" ? (baseline?.verdict.numbers.slice(0, 2) ?? []) : []).map(
     (number) => ({
       ...number,
@@ -144,7 +158,9 @@ function numbersOf(
           groupedBy(input.objectives, ({ policy }) => policy),
           "Policies",
         );
-  return [...[...leading, ...ranked].slice(0, 4 - counts.length), ...counts];
+  const scope = input.rankedUnder === undefined ? [] : [`under ${input.rankedUnder}`];
+  const scoped = ranked.map((number) => ({ ...number, notes: [...number.notes, ...scope] }));
+  return [...[...leading, ...scoped].slice(0, 4 - counts.length), ...counts];
 }
 
 /** Summarises one policy as if it had been run alone. */
@@ -162,14 +178,13 @@ function policySummary(all: ReportInput, name: string): PolicySummary {
   return { name, input, summary: summaryOf(input) };
 }
 
-/** The first chart is about the same thing as the headline: isolation rules, Jobs, the deciding metric or the Services. */
+/** The first chart is about the same thing as the headline: Jobs, the deciding metric or the Services. */
 function mainCharts(input: ReportInput, policies: readonly PolicySummary[], summary: Summary): AnyChart[] {
   const ranked = orderedRankings(input, summary).map((ranking) =>
     rankingChart(sourceOf(input, ranking), "policy"),
   );
   const leading = summary.baseline === "" ? 0 : 1;
   return [
-    ...isolationMatrix(policies),
     ...jobMatrix(policies),
     ...ranked.slice(0, leading),
     ...serviceMatrix(policies),

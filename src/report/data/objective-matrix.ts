@@ -11,6 +11,7 @@ import { NO_VALUE } from "./chart-text.js";
 import type { AnyChart, HeatCell, Limit } from "./chart-types.js";
 import { limitOf } from "./estimate.js";
 import type { LargeNumber } from "./report.js";
+import { titleUnder } from "./run-failures.js";
 
 const OBJECTIVE_STATES = {
   ok: "met",
@@ -98,9 +99,9 @@ function objectiveTitle(verdicts: readonly EvaluatedObjective[]): string {
 function objectiveCell(verdicts: readonly EvaluatedObjective[], areAssumed: boolean): HeatCell | null {
   const worst = worstVerdict(verdicts);
   if (worst === undefined) return null;
-  const { value, runs, missedRuns, of } = worst;
+  const { value, runs, missedRuns, of, failure } = worst;
   const missed = missedRuns > 0 && runs > 1 ? [`missed in ${missedRuns} of ${runs} runs`] : [];
-  const subject = verdicts.length > 1 ? [nameText(of)] : [];
+  const subject = verdicts.length > 1 ? [titleUnder(nameText(of), failure)] : [];
   return {
     text: verdictValueText(worst),
     value,

@@ -2,7 +2,16 @@
 import { DATA_METRICS, hasLostData } from "../../analysis/outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
 import { nameText, rangeText } from "../../base/words.js";
-import { lostWritesCell, quorumCell, RESULT_HEALTH, resultCell, rpoCell, rtoCell } from "../recovery-text.js";
+import {
+  hasNoValues,
+  hiddenText,
+  lostWritesCell,
+  quorumCell,
+  RESULT_HEALTH,
+  resultCell,
+  rpoCell,
+  rtoCell,
+} from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
 import { areObjectivesAssumed } from "../summary/objectives.js";
 import { NO_VALUE } from "./chart-text.js";
@@ -15,6 +24,8 @@ export interface RecoveryData {
   readonly failures: readonly RecoveryLines[];
   /** The number of failures that fit on the first screen and on one sheet of paper. */
   readonly shownCount: number;
+  /** A sentence that counts the others, or "". */
+  readonly hidden: string;
   /** What the values are, such as `worst of 5 runs`, or "". */
   readonly scope: string;
   /** Sentences that explain the cells. */
@@ -40,13 +51,15 @@ const FAILURES_SHOWN = 10;
 /** More rows would push the ranking of a comparison off the first screen. */
 const POLICIES_SHOWN = 4;
 
-/** Returns null if nothing failed. */
+/** Returns null if nothing failed, or if the table would have no values. */
 export function recoveryOf(input: ReportInput): RecoveryData | null {
   const tables = (input.recovery ?? []).filter(({ policy }) => input.policies.includes(policy));
   const outcomes = tables
     .flatMap(({ policy, failures }) => failures.map((outcome, rank) => ({ policy, outcome, rank })))
     .sort((a, b) => a.rank - b.rank);
-  if (outcomes.length === 0) return null;
+  if (outcomes.every(({ outcome }) => hasNoValues(outcome))) return null;
+  const shownCount = tables.length > 1 ? Math.min(tables.length, POLICIES_SHOWN) : FAILURES_SHOWN;
+  const hidden = outcomes.slice(shownCount).map(({ outcome }) => outcome);
   const columns = columnsOf(tables, areObjectivesAssumed(input));
   const runs = outcomes.map(({ outcome }) => outcome.runs);
   return {
@@ -57,7 +70,8 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
       const services = outcome.rows.length > 1 ? outcome.rows.map(cellsOf) : [];
       return { policy, failure: outcome.failure, cells: cellsOf(outcome), services };
     }),
-    shownCount: tables.length > 1 ? Math.min(tables.length, POLICIES_SHOWN) : FAILURES_SHOWN,
+    shownCount,
+    hidden: hiddenText(hidden, tables.length > 1 ? "row" : "failure"),
     scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
     notes: [
       ...(tables.length > 1 && outcomes.length > tables.length

@@ -1,8 +1,10 @@
 /** Prints the recovery table. */
 import type { FailureOutcome, RecoveryRow } from "../../analysis/outages/types.js";
-import { counted, tableBlocks, tableLines } from "../../base/text-table.js";
+import { tableBlocks, tableLines } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import {
+  hasNoValues,
+  hiddenText,
   lostWritesCell,
   manualActionCell,
   NOT_MEASURED,
@@ -52,8 +54,7 @@ const RESULT: Column = { title: "RESULT", cell: ({ row }) => resultCell(row) };
 export function recoverySection({ recovery, objectives }: Summary, width: number, showAll: boolean): Section {
   const failures = recovery?.failures ?? [];
   const [first] = failures;
-  const isEmpty = failures.every(({ of, noQuorum }) => of === "cluster" && !noQuorum?.value);
-  if (first === undefined || isEmpty) return [];
+  if (first === undefined || failures.every(hasNoValues)) return [];
   const isByService = showAll || failures.length === 1;
   const entries = failures.flatMap((failure) =>
     (isByService ? failure.rows : [failure]).map((row) => ({ failure, row })),
@@ -71,7 +72,13 @@ export function recoverySection({ recovery, objectives }: Summary, width: number
   ];
   const runs = first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "";
   return growing(ROW_RANKS, entries.length, showAll, (count) => {
-    const note = [hiddenText(entries.slice(count), isByService ? "Service" : "failure"), runs]
+    const note = [
+      hiddenText(
+        entries.slice(count).map(({ row }) => row),
+        isByService ? "Service" : "failure",
+      ),
+      runs,
+    ]
       .join(" ")
       .trim();
     const blocks = blocksOf(label, columns, entries.slice(0, count), width, showAll);
@@ -109,16 +116,4 @@ function blocksOf(
       columns = columns.filter((one) => one !== column);
   const longest = Math.max(label.title.length, ...entries.map((entry) => label.cell(entry).length));
   return [tableLines(tableOf(columns, longest - excess(columns)))];
-}
-
-function hiddenText(hidden: readonly Entry[], noun: string): string {
-  if (hidden.length === 0) return "";
-  const count = (result: RecoveryRow["result"]): number =>
-    hidden.filter(({ row }) => row.result === result).length;
-  const parts = [
-    ...(count("missed") > 0 ? [`${count("missed")} missed`] : []),
-    ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
-    ...(count("met") > 0 ? [`${count("met")} met`] : []),
-  ];
-  return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }

@@ -5,7 +5,7 @@ import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { nameText } from "../../../base/words.js";
 import type { PolicyResults } from "../spread.js";
-import { type Fact, type FactNumber, type FactSources, type Highlight, worstNumber } from "./fact.js";
+import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
 export function dataFacts(sources: FactSources): Fact[] {
   const { input, results } = sources;
@@ -22,7 +22,7 @@ export function dataFacts(sources: FactSources): Fact[] {
       severity: "problem",
       of,
       isEssential: true,
-      highlight: lossHighlight(results, of),
+      ...lossCause(results, of),
     } as const;
     if (isBounded(of)) return [{ ...fact, sentences: [sentence] }];
     const sentences = [sentence, "No RPO objective covers that."];
@@ -39,25 +39,26 @@ export function dataFacts(sources: FactSources): Fact[] {
 }
 
 /** Says why the writes were lost, and what prevents that. */
-function lossHighlight(results: PolicyResults, of: string): Highlight {
+function lossCause(results: PolicyResults, of: string): Pick<Fact, "cause" | "highlight"> {
   const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
   const row = results
     .run(replication)
     ?.conditions?.find((one) => one.condition === "dataLost" && one.of === of);
   const copy =
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
-  const sentences = censored
-    ? [`Every copy of ${nameText(of)} failed.`, "Fix: Keep a copy where this failure does not reach."]
+  const [sentence, remedy] = censored
+    ? [`Every copy of ${nameText(of)} failed.`, "Keep a copy where this failure does not reach."]
     : parseSubject(of).kind === "etcd"
       ? [
           "The members or the backup that were left did not have them.",
-          "Fix: Place the members so that a quorum survives.",
+          "Place the members so that a quorum survives.",
         ]
       : [
           `The primary of ${nameText(of)} failed or was cut off before ${copy} had them.`,
-          "Fix: Replicate synchronously to a copy that survives.",
+          "Replicate synchronously to a copy that survives.",
         ];
-  return { title: "Why writes were lost", rows: [], sentences };
+  const highlight = { title: "Why writes were lost", rows: [], sentences: [sentence, `Fix: ${remedy}`] };
+  return { highlight, cause: { sentence, remedy } };
 }
 
 function lossClauses(results: PolicyResults, of: string): string[] {

@@ -39,6 +39,8 @@ export interface Fact {
   readonly number?: FactNumber | undefined;
   readonly metric?: KeyNumber;
   readonly highlight?: Highlight;
+  /** Why it happened and what prevents it, as sentences. */
+  readonly cause?: { readonly sentence: string; readonly remedy: string };
 }
 
 /** What the facts of one policy are found in. */

@@ -1,7 +1,6 @@
 /** What opens the report of an outage study, and prints on one page: the verdict, the recovery table and the advice. */
 import "./recovery.css";
 import { useState } from "preact/hooks";
-import { countText } from "../../../base/words.js";
 import type { Advice } from "../../data/advice.js";
 import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
 import type { VerdictData } from "../../data/report.js";
@@ -43,10 +42,9 @@ export function Opening({ verdict, recovery, advice, replayOf }: OpeningProps) {
 }
 
 export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {
-  const { columns, failures, shownCount, scope, notes } = data;
+  const { columns, failures, shownCount, hidden, scope, notes } = data;
   const [showsAll, setShowsAll] = useState(false);
-  const omitted = failures.length - shownCount;
-  const toggle = (omitted > 0 || failures.some(({ services }) => services.length > 0)) && (
+  const toggle = (hidden !== "" || failures.some(({ services }) => services.length > 0)) && (
     <button type="button" class="recovery-link no-print" onClick={() => setShowsAll(!showsAll)}>
       {showsAll ? "Show the worst only" : "Show all rows"}
     </button>
@@ -82,7 +80,7 @@ export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: R
         ))}
       </table>
       <p class="recovery-notes muted">
-        {omitted > 0 && !showsAll && <b>Not shown: {countText(omitted, "more row")}. </b>}
+        {!showsAll && <b>{hidden} </b>}
         {notes.join(" ")}
       </p>
     </section>
