@@ -22,7 +22,7 @@ spec:
     objects: [{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }]
     traffic: [{ service: default/web, from: { r: 10/s } }]
   failures:
-    - { name: node, kind: power, scope: { eachNode: true }, at: 1m, separateRuns: true }
+    - { name: node, kind: power, scope: { eachNode: true }, at: 1m, timeToFailure: published, separateRuns: true }
     - { name: brief, kind: power, scope: { region: r }, at: 1m, for: 20s, separateRuns: true }
     - { name: gone, kind: power, scope: { region: r }, at: 1m, separateRuns: true }
   objectives: [{ metric: rto, of: deployment/default/web, atMost: 4m, over: worst }]
@@ -77,10 +77,11 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     const box = await page.locator(".advice").boundingBox();
     expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
     expect(await page.innerText(".recovery")).toContain("… and 4 more failures");
+    expect(await page.innerText(".recovery")).toMatch(/Downtime a year.*Expected availability of web: 99/s);
     const services = page.locator("section[aria-label=Services]");
     expect(await services.innerText()).toContain("not recovered");
 
-    await page.locator(".recovery").getByText("brief").click();
+    await page.click(".recovery button:text-is('brief')");
     expect(await page.innerText(".screen-timeline")).toContain("Range of 2 runs of brief");
     expect(await page.innerText(".top-bar option:checked")).toMatch(/^Run \d+: brief/);
     expect(await services.innerText()).not.toContain("not recovered");

@@ -50,9 +50,10 @@ describe("report.html", () => {
     const body = page.slice(page.indexOf("<main>"), page.indexOf("</main>"));
     expect(body).toContain("&lt;/script&gt;&lt;script&gt;window.ran = 1");
     expect(body).not.toContain("<script");
-    expect(body).toMatch(/<h1>FAIL: .* requests to web failed/);
+    expect(body).toMatch(/<h1>FAIL: The success rate of web is .*\n.* requests to web failed/);
     expect(body).toContain("Node a-w-1 lost its power at 2m, permanently.");
-    expect(body).toMatch(/Objective availability of web at least 99.99 %: mean [\d.]+ %, missed in 3 of 3/);
+    expect(body).toMatch(/Objective availability of web at least 99.99 %: missed \([\d.]+ % on average/);
+    expect(body).toContain("Failure plug. Service: web; RTO: 50s;");
     expect(page).toContain("default-src 'none'");
   });
 

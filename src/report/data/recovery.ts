@@ -3,6 +3,7 @@ import { DATA_METRICS, hasLostData } from "../../analysis/outages/recovery-table
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
 import { nameText, rangeText } from "../../base/words.js";
 import {
+  availabilityText,
   hasNoValues,
   hiddenText,
   lostWritesCell,
@@ -11,6 +12,8 @@ import {
   resultCell,
   rpoCell,
   rtoCell,
+  yearlyCell,
+  yearlySentences,
 } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
 import { areObjectivesAssumed } from "../summary/objectives.js";
@@ -28,6 +31,8 @@ export interface RecoveryData {
   readonly hidden: string;
   /** What the values are, such as `worst of 5 runs`, or "". */
   readonly scope: string;
+  /** The expected availability over a year and what it leaves out, or "". */
+  readonly yearly: string;
   /** Sentences that explain the cells. */
   readonly notes: readonly string[];
 }
@@ -73,6 +78,7 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
     shownCount,
     hidden: hiddenText(hidden, tables.length > 1 ? "row" : "failure"),
     scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
+    yearly: yearlyText(tables),
     notes: [
       ...(tables.length > 1 && outcomes.length > tables.length
         ? ["The worst failure of each policy comes first."]
@@ -84,10 +90,12 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
 
 /** A sentence for each failure, for readers without JavaScript. */
 export function recoveryTexts(data: RecoveryData | null): string[] {
-  return (data?.failures ?? []).map(({ failure, cells }) => {
-    const values = cells.map(({ text }, index) => `${data?.columns[index]}: ${text}`);
+  if (data === null) return [];
+  const rows = data.failures.map(({ failure, cells }) => {
+    const values = cells.map(({ text }, index) => `${data.columns[index]}: ${text}`);
     return `Failure ${failure}. ${values.join("; ")}.`;
   });
+  return [...rows, data.yearly];
 }
 
 interface Column {
@@ -97,6 +105,7 @@ interface Column {
 
 function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Column[] {
   const policy: Column = { title: "Policy", cell: (_row, _outcome, text) => ({ text }) };
+  const year: Column = { title: "Downtime a year", cell: (row) => ({ text: yearlyCell(row) }) };
   return [
     ...(tables.length > 1 ? [policy] : []),
     { title: "Service", cell: serviceCell },
@@ -108,6 +117,7 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
       title: "Manual action",
       cell: ({ manualAction: text }) => ({ text, health: text === "yes" ? "degraded" : undefined }),
     },
+    ...(tables.some(({ yearly }) => yearly) ? [year] : []),
     { title: "Result", cell: (row) => objectivesCell(row, areAssumed) },
   ];
 }
@@ -141,6 +151,14 @@ function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
   if (row.result === "none") return { text: "no objective", health: "unknown" };
   if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
   return { text: resultCell(row), health: RESULT_HEALTH[row.result] };
+}
+
+function yearlyText(tables: readonly RecoveryTable[]): string {
+  if (tables.length === 1) return tables.flatMap(yearlySentences).join(" ");
+  const totals = tables.flatMap(({ policy, yearly }) =>
+    (yearly?.services ?? []).slice(0, 1).map((worst) => `${availabilityText(worst)} with ${policy}`),
+  );
+  return totals.length === 0 ? "" : `Expected availability of the worst Service: ${totals.join("; ")}.`;
 }
 
 function notesOf(rows: readonly RecoveryRow[]): string[] {

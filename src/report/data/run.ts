@@ -4,10 +4,12 @@ import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
 import type { Highlight } from "../summary/facts/fact.js";
-import { proseOf } from "../summary/prose.js";
+import { proseOf, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
+import { unmodelledSentences } from "../summary/unmodelled.js";
 import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.js";
+import { DETAIL_LENGTH_MAX, splitText } from "./compare-screen.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
@@ -77,11 +79,16 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const byFailure = resultsByFailure(input, summary);
   const recovery = recoveryOf({ ...input, policies: [summary.policy] });
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
+  const { shown, rest } =
+    recovery === null ? { shown: summary.verdict.detail, rest: "" } : shortDetail(summary);
+  // The findings that the verdict states are either shown there or are part of `rest`.
+  const { incident, findings } = rest === "" ? summary : unstated(summary);
   return {
     kind: "run",
     name: input.name,
-    verdict: runVerdict(parts),
+    verdict: { ...runVerdict(parts), detail: shown },
     text: [
+      rest,
       ...recoveryTexts(recovery),
       ...paragraphs.slice(1),
       ...items,
@@ -92,7 +99,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     screen: runScreenOf(parts, byFailure),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",
-      findings: [summary.incident, ...summary.findings].filter((text) => text !== ""),
+      findings: [rest, incident, ...findings].filter((text) => text !== ""),
       tried: summary.improvements ? triedChanges(summary.improvements) : [],
       tables: overallTables(input),
       details: byFailure.map(detailsOf),
@@ -100,6 +107,14 @@ export function runReportOf(parts: RunReportInput): RunReport {
       provenance: provenanceOf(parts, byFailure[0]?.summary.worstRun ?? summary.worstRun),
     },
   };
+}
+
+/** Leaves room for the recovery table, but never cuts off that something was not simulated. */
+function shortDetail({ verdict, unmodelled = [] }: Summary): { shown: string; rest: string } {
+  const caveats = unmodelledSentences(unmodelled);
+  const own = verdict.sentences.slice(1, verdict.sentences.length - caveats.length);
+  const { shown, rest } = splitText(own, DETAIL_LENGTH_MAX);
+  return { shown: [shown, ...caveats].join(" ").trim(), rest };
 }
 
 function detailsOf({ failure, input, summary }: FailureResults): RunDetails {

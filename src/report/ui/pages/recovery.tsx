@@ -42,7 +42,7 @@ export function Opening({ verdict, recovery, advice, replayOf }: OpeningProps) {
 }
 
 export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {
-  const { columns, failures, shownCount, hidden, scope, notes } = data;
+  const { columns, failures, shownCount, hidden, scope, yearly, notes } = data;
   const [showsAll, setShowsAll] = useState(false);
   const toggle = (hidden !== "" || failures.some(({ services }) => services.length > 0)) && (
     <button type="button" class="recovery-link no-print" onClick={() => setShowsAll(!showsAll)}>
@@ -83,6 +83,11 @@ export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: R
         {!showsAll && <b>{hidden} </b>}
         {notes.join(" ")}
       </p>
+      {yearly && (
+        <p class="recovery-year">
+          <Prose text={yearly} />
+        </p>
+      )}
     </section>
   );
 }
