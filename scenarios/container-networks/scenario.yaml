@@ -5,6 +5,8 @@
 # while. After the repair, Calico needs seconds to use the link again, and kube-router up to two minutes. A mesh
 # routes around the failed link. To compare six container networks:
 #   seatrial run scenarios/container-networks/study.yaml
+#
+# With Calico, requests fail until the link is repaired. That misses the RTO objective, so the exit code is 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -41,4 +43,4 @@ spec:
     - { name: fibre, kind: linkDown, scope: { between: [a, b] }, at: 4m, for: 10m }
 
   objectives:
-    - { metric: availability, of: service/shop/web, atLeast: 80% }
+    - { metric: rto, of: deployment/shop/web, atMost: 2m, over: worst }

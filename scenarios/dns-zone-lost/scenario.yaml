@@ -4,6 +4,8 @@
 # For each page, the storefront calls the stock service by name, and half of those calls open a new
 # connection. Zone a loses power after five minutes. The second policy adds two CoreDNS pods in the other
 # zones.
+#
+# The first policy misses the RTO objective, so the exit code is 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -48,4 +50,4 @@ spec:
     - { name: zone-a-dark, kind: power, scope: { centre: a }, at: 5m }
 
   objectives:
-    - { metric: availability, of: service/shop/storefront, atLeast: 60% }
+    - { metric: rto, of: deployment/shop/storefront, atMost: 2m, over: worst }

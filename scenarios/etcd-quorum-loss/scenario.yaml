@@ -3,6 +3,8 @@
 #
 # A node fails shortly after the quorum is lost. It cannot be marked NotReady, so its endpoints keep receiving
 # traffic until the quorum is back.
+#
+# That misses the RTO objective, so the exit code is 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -46,4 +48,4 @@ spec:
     - { name: node-dies-unseen, kind: power, scope: { node: local-dr-web-2 }, at: 5m }
 
   objectives:
-    - { metric: availability, of: service/web/front, atLeast: 0.9 }
+    - { metric: rto, of: deployment/web/front, atMost: 2m, over: worst }

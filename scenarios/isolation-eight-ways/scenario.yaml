@@ -3,6 +3,8 @@
 # There is one rule for each dimension, from site to container runtime. Each policy runs with the rules
 # enforced and with the rules only audited. A rack is partitioned and a centre loses power, so some rules are
 # violated under every policy.
+#
+# The rule one-a-rack must always hold. Without enforcement it does not, so `seatrial compare` exits with 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -68,4 +70,4 @@ spec:
     - { name: operator-later, at: 18m, do: [{ inService: { rack: production-r1 } }] }
 
   objectives:
-    - { metric: violationWorst, of: isolation/one-a-rack, atMost: 3 }
+    - { metric: violationWorst, of: isolation/one-a-rack, atMost: 0, over: worst }

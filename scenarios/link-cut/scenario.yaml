@@ -3,6 +3,8 @@
 # repair?
 #
 # Later the same link fails in one direction only, which is harder to detect.
+#
+# Requests fail until the link is repaired. That misses the RTO objective, so the exit code is 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -51,4 +53,4 @@ spec:
       for: { uniform: { min: 30s, max: 90s } }
 
   objectives:
-    - { metric: availability, of: service/web/front, atLeast: 0.6 }
+    - { metric: rto, of: deployment/web/front, atMost: 2m, over: worst }

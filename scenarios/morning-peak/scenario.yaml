@@ -4,6 +4,8 @@
 # Requests use CPU, and the traffic rises through the morning. After half an hour, production loses power
 # permanently. The policies compare the full set-up with one that lacks the HorizontalPodAutoscaler, new nodes
 # or spare capacity.
+#
+# Without the HorizontalPodAutoscaler, the RTO objective is missed, so `seatrial compare` exits with 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -52,6 +54,6 @@ spec:
   failures:
     - { name: production-dark, kind: power, scope: { centre: production }, at: 30m }
   objectives:
-    - { metric: availability, of: service/shop/web, atLeast: 98.5% }
+    - { metric: rto, of: deployment/shop/web, atMost: 2m, over: worst }
 
   plan: { pool: local-dr/web, min: 2, max: 8 } # with --policy no-new-nodes: how many nodes would have been enough?

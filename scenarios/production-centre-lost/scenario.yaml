@@ -4,6 +4,9 @@
 # The cluster has three centres in two sites and five etcd members (2+2+1). It runs a shop, its database, an
 # agent on every node and a stream of batch jobs. Production loses power after ten minutes and returns fifteen
 # minutes later. Four scheduling policies are compared on the same arrivals and the same failure.
+#
+# Only the frontend is designed to survive this: it is spread over the centres, and has an RTO objective. Checkout
+# and search are not, so a policy that packs them into one centre causes an outage of minutes, with a warning.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -77,5 +80,4 @@ spec:
     - { name: production-dark, kind: power, scope: { centre: production }, at: 10m, for: 15m }
 
   objectives: # a missed objective gives exit code 1
-    - { metric: availability, of: service/shop/frontend, atLeast: 0.9 }
-    - { metric: rto, of: deployment/shop/*, atMost: 10m }
+    - { metric: rto, of: deployment/shop/frontend, atMost: 2m, over: worst }

@@ -3,6 +3,8 @@
 # Both services have the same clients, which time out and retry. One service has an unbounded queue, so it
 # keeps working on requests that have already timed out. The other rejects the requests that it cannot answer
 # in time.
+#
+# The service with the unbounded queue misses the RTO objective, so the exit code is 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -31,4 +33,4 @@ spec:
   failures:
     - { name: one-dark, kind: power, scope: { centre: one }, at: 10m, for: 2m }
   objectives:
-    - { metric: availability, of: service/shop/short-queue, atLeast: 95% }
+    - { metric: rto, of: deployment/shop/*, atMost: 5m, over: worst }

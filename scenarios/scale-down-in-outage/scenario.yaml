@@ -3,6 +3,8 @@
 #
 # Two services differ only in their HorizontalPodAutoscaler: the first scales down as it does by default, and
 # the second never scales down. Both are simulated with and without a node autoscaler that removes nodes.
+#
+# The service that scales down misses the response time objective, so the exit code is 1.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -41,4 +43,4 @@ spec:
   failures:
     - { name: line-cut, kind: linkDown, scope: { between: [production, gateway] }, at: 8m, for: 25m }
   objectives:
-    - { metric: responseTimeP99, of: service/shop/stays, atMost: 1s }
+    - { metric: responseTimeP99, of: service/shop/*, atMost: 1s }
