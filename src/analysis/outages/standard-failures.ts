@@ -97,14 +97,10 @@ function machineFailure({ machines, standsFor, workloads }: Choice, { topology }
   const centre = topology.centres[topology.nodes[nodes[0] ?? -1]?.centre ?? -1];
   const what = `${centre?.name} ${target.kind}`;
   const held = workloads?.slice(0, WORKLOADS_NAMED_MAX).join("+");
+  const subject = held === undefined ? `idle ${what}` : held === "" ? `other ${what}` : `${what} of ${held}`;
   return {
     ...failure,
-    name:
-      held === undefined
-        ? `idle ${what} lost`
-        : held === ""
-          ? `other ${what} lost`
-          : `${what} of ${held} lost`,
+    name: `${subject} lost${standsFor > 1 ? ` (${standsFor})` : ""}`,
     byState: machines.map((one) => one.target),
     ...(standsFor > 1 && { standsFor }),
   };

@@ -119,8 +119,8 @@ describe("the failures of --each-failure", () => {
     });
     expect(compiled.model.failures.map(({ name, standsFor }) => [name, standsFor])).toEqual([
       ["zone a lost", undefined],
-      ["idle a node lost", 1998],
-      ["a node of web lost", 2],
+      ["idle a node lost (1998)", 1998],
+      ["a node of web lost (2)", 2],
     ]);
   });
 
