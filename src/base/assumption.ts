@@ -6,8 +6,25 @@ export interface Assumption {
   readonly file: string;
   /** Counted from 1. */
   readonly line?: number;
-  /** The `field` of an entry of `spec.assumptions`. `objectives` means that the user did not choose the objectives. */
+  /**
+   * The `field` of an entry of `spec.assumptions`, or the field that replaces a default. It is shown if there is no line.
+   * `objectives` means that the user did not choose the objectives.
+   */
   readonly field?: string;
   /** Set if it decides the headline. The summary lists such assumptions first. */
   readonly isKey?: true;
+}
+
+/** A default that the user did not change. It becomes an assumption if it decided the length of an outage. */
+export interface OutageDefault extends Required<Pick<Assumption, "text" | "file" | "field">> {
+  readonly decides:
+    | "entryFailover"
+    | "nodeDetection"
+    | "eviction"
+    | "failover"
+    | "podStart"
+    | "rerouting"
+    | "isolatedEntry";
+  /** The workloads to which it applies, if it does not apply to all. */
+  readonly workloads?: readonly string[];
 }

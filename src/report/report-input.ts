@@ -7,7 +7,7 @@ import { policyRankings } from "../analysis/results/rankings.js";
 import type { CompactResult } from "../analysis/runner/experiment.js";
 import type { Verdict } from "../analysis/runner/objectives.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../analysis/statistics/summary.js";
-import type { Assumption } from "../base/assumption.js";
+import type { Assumption, OutageDefault } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
@@ -63,6 +63,7 @@ export interface ReportInput {
   /** The metrics that the scenario declares, the primary one first. */
   readonly declaredMetrics?: readonly MetricRef[];
   readonly assumptions?: readonly Assumption[];
+  readonly outageDefaults?: readonly OutageDefault[];
   readonly unmodelled?: readonly Unmodelled[];
   readonly settingLines?: ObjectLines | undefined;
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
@@ -84,7 +85,7 @@ export function reportInputOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
-  { model, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+  { model, assumptions = [], outageDefaults = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
 ): ReportInput {
   const { header, replications, summary } = result;
   const comparison = withConstantsSignificant(result.comparison);
@@ -108,6 +109,7 @@ export function reportInputOf(
     ...tables,
     declaredMetrics,
     assumptions,
+    outageDefaults,
     ...(unmodelled && { unmodelled }),
     separateFailures,
     recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),

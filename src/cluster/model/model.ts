@@ -4,7 +4,7 @@
  * defaults and their sources are in scenario/defaults.ts.
  */
 
-import type { Assumption } from "../../base/assumption.js";
+import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
@@ -162,6 +162,8 @@ export interface ScenarioModel {
   readonly wantedReplications?: number;
   /** What the scenario and its compilation assumed. The simulation does not read it. */
   readonly assumptions?: readonly Assumption[];
+  /** The defaults that can decide an outage. The simulation does not read it. */
+  readonly outageDefaults?: readonly OutageDefault[];
   /** What the compilation had to leave out. The simulation does not read it. */
   readonly unmodelled?: readonly Unmodelled[];
   /** The metrics that the summary starts with, the primary one first. */

@@ -16,6 +16,7 @@ export function verdictOf(
 }
 
 /** Only the file's name is shown, so that a report does not depend on the folder in which it was made. */
-function assumptionText({ text, file, line }: Assumption): string {
+function assumptionText({ text, file, line, field }: Assumption): string {
+  if (line === undefined && field !== undefined) return `${text} (${field})`;
   return `${text} (${file.split(/[/\\]/).at(-1)}${line === undefined ? "" : `:${line}`})`;
 }

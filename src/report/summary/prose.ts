@@ -57,7 +57,8 @@ export function assumptionsText(
 ): string {
   let lastFile = "";
   const sorted = assumptions.toSorted((a, b) => Number(b.isKey === true) - Number(a.isKey === true));
-  const parts = sorted.slice(0, max).map(({ text, file, line }) => {
+  const parts = sorted.slice(0, max).map(({ text, file, line, field }) => {
+    if (line === undefined && field !== undefined) return `${text} (${field})`;
     const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
     const place = line === undefined ? name : `${file === lastFile ? "" : name}:${line}`;
     lastFile = file;

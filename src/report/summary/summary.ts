@@ -6,6 +6,7 @@ import { capitalised } from "../../base/words.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import { type EvaluatedObjective, inputUnder, type ReportInput } from "../report-input.js";
+import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
@@ -24,7 +25,7 @@ export type ReplayCommand = (run: { readonly policy: string; readonly replicatio
 const KEY_NUMBERS_MAX = 4;
 
 export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Summary {
-  const { question, rankings = [], assumptions = [] } = input;
+  const { question, rankings = [] } = input;
   const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
   const inputs = new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
   // Of verdicts that are equally bad, the one that is reported is the first in the recovery table.
@@ -64,7 +65,10 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
     findings: findingsOf(facts),
     worstRun: worstRunOf(input, policies, keyNumbers, replayCommand),
     objectives,
-    assumptions,
+    assumptions: assumptionsOf(
+      input,
+      policies.flatMap((own) => own.underFailures ?? own),
+    ),
   };
   return withUnmodelled(summary, input.unmodelled);
 }

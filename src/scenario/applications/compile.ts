@@ -71,6 +71,7 @@ export function compileApplications(
       election,
       operators: election === "operator" ? operatorsOf(application, settings, workloads, problems) : [],
       detectionUs: scaled(variateUs(settings.detection ?? APPLICATION_DEFAULTS.detection), detectionFactor),
+      ...(application.own.detection === undefined && detectionFactor === 1 && { hasDefaultDetection: true }),
       promotionUs: variateUs(settings.promotion ?? APPLICATION_DEFAULTS.promotion),
       stepDownUs: stepDown === "never" ? Infinity : durationUs(stepDown),
       handover: settings.handover ?? true,

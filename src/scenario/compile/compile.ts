@@ -66,6 +66,7 @@ import { compileKarpenter } from "./karpenter.js";
 import { compileLoad } from "./load.js";
 import { withMachineTypes } from "./machines.js";
 import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
+import { outageDefaults } from "./outage-defaults.js";
 import { compilePlacement } from "./placement.js";
 import {
   compilePolicies,
@@ -189,6 +190,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
     ...(wanted !== replications && { wantedReplications: wanted }),
     options: overrides.options ?? {},
     assumptions: problems.assumptions(),
+    outageDefaults: outageDefaults(parsed, model),
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),
   };

@@ -41,6 +41,8 @@ export interface ApplicationModel {
    * is no longer Ready in the API.
    */
   readonly detectionUs: Variate;
+  /** Set if neither the scenario nor the manifests state that time. It affects only the assumptions in the output. */
+  readonly hasDefaultDetection?: true;
   /** The time from then until the new leader serves, in µs. */
   readonly promotionUs: Variate;
   /** How long a primary that is cut off keeps accepting writes. Infinity means until it is replaced. */

@@ -1,0 +1,65 @@
+/** Adds the defaults that decided the outages to the assumptions of a summary. */
+import type { OutageStage } from "../../analysis/diagnosis/stages.js";
+import type { Assumption, OutageDefault } from "../../base/assumption.js";
+import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import type { RankedCause } from "../causes.js";
+import type { ReportInput } from "../report-input.js";
+import { isHarmed, isUnrecovered } from "./services.js";
+import { type PolicyHarm, slowestRecovery } from "./worst-run.js";
+
+type Decided = OutageDefault["decides"];
+
+/** The results under one failure, or under all if they share their runs. */
+interface Outage extends PolicyHarm {
+  readonly causes: readonly RankedCause[];
+}
+
+const BY_STAGE: Partial<Record<OutageStage, Decided>> = {
+  clients: "entryFailover",
+  noticed: "nodeDetection",
+  evicted: "eviction",
+  failover: "failover",
+  podsReady: "podStart",
+  serving: "podStart",
+};
+
+/** The worst outage comes first in `outages`, and so do its defaults in the result. */
+export function assumptionsOf(
+  { assumptions = [], outageDefaults = [] }: ReportInput,
+  outages: readonly Outage[],
+): Assumption[] {
+  const used = new Set(outages.flatMap((outage) => decidingDefaults(outage, outageDefaults)));
+  const deciding = Array.from(
+    used,
+    ({ text, file, field }): Assumption => ({ text, file, field, isKey: true }),
+  );
+  return [...deciding, ...assumptions];
+}
+
+/** Returns the defaults behind the stages of the most harmed Service's slowest recovery, the longest stage first. */
+function decidingDefaults(
+  { results, services, causes }: Outage,
+  all: readonly OutageDefault[],
+): OutageDefault[] {
+  const [service] = services;
+  if (service === undefined || !isHarmed(service)) return [];
+  const own = causes.filter((cause) => cause.matters && cause.services.includes(service.of));
+  const { stages, row } = slowestRecovery(results, service);
+  const kind = row && kindOfRecorded(row.kind);
+  const outlasted = isUnrecovered(service) || stages.some(({ stage }) => stage === "repaired");
+  const isCutOff = outlasted && own.some((cause) => cause.kind === "partition");
+  const decided: (Decided | undefined)[] = [
+    kind === "linkDown" ? "rerouting" : undefined,
+    kind === "isolate" && isCutOff ? "isolatedEntry" : undefined,
+    ...(isUnrecovered(service) ? [] : stages)
+      .toSorted((a, b) => b.seconds - a.seconds)
+      .map(({ stage }) => BY_STAGE[stage]),
+  ];
+  const involved = [...service.workloads, ...own.flatMap(({ objects }) => objects)];
+  return decided.flatMap((what) =>
+    all.filter(
+      ({ decides, workloads }) =>
+        decides === what && (workloads?.some((one) => involved.includes(one)) ?? true),
+    ),
+  );
+}

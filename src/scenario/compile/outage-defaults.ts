@@ -1,0 +1,75 @@
+/** Lists the defaults that can decide how long an outage lasts, and that the scenario leaves as they are. */
+import type { OutageDefault } from "../../base/assumption.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import { termFor } from "../../base/topology-terms.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+import type { Model } from "../../cluster/model/model.js";
+import { TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { meanFailoverUs } from "../applications/describe.js";
+import { API_SERVER_DEFAULTS, CONTROLLER_MANAGER_DEFAULTS, NETWORK_DEFAULTS } from "../defaults.js";
+import { durationUs } from "../scalars.js";
+import type { ScenarioFile } from "../scenario.js";
+
+export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model: Model): OutageDefault[] {
+  const { controlPlane, kubelet, network } = spec;
+  const centre = termFor("centre", model.terms);
+  const seconds = API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds;
+  const tolerating = model.objects.filter((object) =>
+    podSpecOf(object)?.tolerations.some(
+      (one) => one.key === TAINT_UNREACHABLE && one.tolerationSeconds === seconds,
+    ),
+  );
+  const untimed = model.objects.filter(
+    (object) => podSpecOf(object) !== undefined && model.kubelet.timings?.has(subjectOf(object)) !== true,
+  );
+  const all: (Omit<OutageDefault, "file"> | false)[] = [
+    network?.entryFailover === undefined && {
+      decides: "entryFailover",
+      text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
+      field: "network.entryFailover",
+    },
+    model.network.entryPoints === undefined && {
+      decides: "isolatedEntry",
+      text: `users stay in an isolated ${centre}`,
+      field: "network.entryPoints",
+    },
+    controlPlane?.controllerManager?.nodeMonitorGracePeriod === undefined && {
+      decides: "nodeDetection",
+      text: `nodes are NotReady after ${CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod}`,
+      field: "controlPlane.controllerManager.nodeMonitorGracePeriod",
+    },
+    controlPlane?.apiServer?.defaultUnreachableTolerationSeconds === undefined && {
+      decides: "eviction",
+      text: `pods are evicted after ${durationText(seconds * SECOND)}`,
+      field: "tolerationSeconds",
+      workloads: tolerating.map(subjectOf),
+    },
+    (kubelet?.imagePull ?? kubelet?.readiness) === undefined && {
+      decides: "podStart",
+      text: "pods start in seconds",
+      field: "workload.timings",
+      workloads: untimed.map(subjectOf),
+    },
+    model.topology.centres.length > 2 &&
+      model.network.container?.mode.convergence.kind !== "mesh" && {
+        decides: "rerouting",
+        text: `nothing is rerouted through a third ${centre}`,
+        field: "topology.links",
+      },
+    ...(model.applications ?? []).map((application) => {
+      const failoverUs = meanFailoverUs(application);
+      return (
+        failoverUs !== undefined &&
+        application.hasDefaultDetection === true && {
+          decides: "failover" as const,
+          text: `${qualifiedName(application.name)} fails over in about ${durationText(failoverUs)}`,
+          field: "applications.rules[].detection",
+          workloads: application.members.map(({ workload }) => workload),
+        }
+      );
+    }),
+  ];
+  return all.filter((one) => one !== false).map((one) => ({ ...one, file }));
+}
