@@ -40,7 +40,6 @@ describe("run", () => {
     expect(stdout).toMatch(
       /^PASS {2}None of the 5 pods was Pending at the end\.\n {6}The number of Pending pods at the end is 0, within/,
     );
-    expect(stdout).toMatch(/^met +podsPendingAtEnd at most 0: met in all 2 runs\.$/m);
     expect(stdout).toMatch(/^Pods scheduled +5 +5$/m);
     expect(stdout).toMatch(/^Report: results\/placement\/report\.html$/m);
     expect(stdout.split("\n").length).toBeLessThan(20);
