@@ -34,7 +34,7 @@ const RANKS = {
   yearly: [1, 1],
   causes: [4, 8, 9],
   findings: [5, 5, 6, 8, 8, 8, 9],
-  assumptions: [1, 3, 3, 7, 7, 7],
+  assumptions: [0, 3, 3, 7, 7, 7],
 } as const;
 
 const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {

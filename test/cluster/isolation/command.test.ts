@@ -310,7 +310,7 @@ describe("isolation-eight-ways", () => {
     const workspace = new Workspace();
     const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
     const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
-    const { stdout } = await workspace.inProcess(...args, "--out", "out");
+    const { stdout } = await workspace.inProcess(...args, "--details", "--out", "out");
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     // The fourth policy does not fit into 80 columns, so the table continues below.
     expect(table).toMatch(/^\nIsolation +default +default-unruled +packed\n/);
