@@ -48,4 +48,6 @@ export interface LayoutCell {
 export interface LayoutsView {
   readonly layouts: readonly LayoutView[];
   readonly replications: number;
+  /** Whether the failures and their rates follow from each topology, so that a missing failure cannot happen there. */
+  readonly isExhaustive?: boolean;
 }

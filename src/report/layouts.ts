@@ -9,9 +9,10 @@ import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { boundsText, countText } from "../base/words.js";
+import type { RatedLayout } from "./layout-ranking.js";
 import type { CommitLatency, LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import { rpoCell, rtoCell } from "./recovery-text.js";
+import { availabilityText, rpoCell, rtoCell } from "./recovery-text.js";
 import type { ReportInput } from "./report-input.js";
 
 export const LATENCY_HEADER = "etcd write latency";
@@ -117,20 +118,16 @@ export function applicationLatencies(layouts: readonly LayoutView[]): { header: 
   }));
 }
 
-/** Returns the columns of the layouts' cost: their nodes and, if any layout has one, their price. */
-export function costColumns(layouts: readonly LayoutView[]): { header: string; texts: string[] }[] {
-  const nodes = layouts.map(({ sketch }) =>
-    sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, centre) => sum + centre.nodes, 0),
-  );
-  return [
-    { header: "nodes", values: nodes },
-    { header: "price per hour", values: layouts.map(({ sketch }) => sketch?.pricePerHour) },
-  ]
-    .filter(({ values }) => values.some((value) => value !== undefined))
-    .map(({ header, values }) => ({
-      header,
-      texts: values.map((value) => (value === undefined ? "–" : String(Number(value.toFixed(2))))),
-    }));
+/** Returns the columns of the layouts' expected availability and of their cost, as far as any layout has a value. */
+export function valueColumns(layouts: readonly RatedLayout[]): { header: string; texts: string[] }[] {
+  const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
+    "expected availability": ({ year }) => year && availabilityText(year),
+    nodes: ({ sketch }) => sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, { nodes }) => sum + nodes, 0),
+    "price per hour": ({ sketch }) => sketch?.pricePerHour?.toFixed(2),
+  };
+  return Object.entries(columns)
+    .map(([header, valueFor]) => ({ header, texts: layouts.map((layout) => String(valueFor(layout) ?? "–")) }))
+    .filter(({ texts }) => texts.some((text) => text !== "–"));
 }
 
 /**

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { recoveryTable } from "../../src/analysis/outages/recovery-table.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { FailureRow } from "../../src/base/metrics/replication.js";
+import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { layoutsReport } from "../../src/report/data/layouts.js";
 import { rankLayouts } from "../../src/report/layout-ranking.js";
@@ -109,6 +109,45 @@ describe("the ranking of layouts", () => {
     const [a, b] = [lossy("a", 35, 1, 66), lossy("b", 34, 1.01, 65)];
     expect(compared(a, b, lossy("slow", 35, 1, 300)).chosen).toEqual(["a", "b"]);
     expect(compared(a, b).chosen).toEqual([]);
+  });
+});
+
+describe("layouts whose failures have rates", () => {
+  /** The failure happens once a year, and costs this many minutes. */
+  function rated(failure: string, run: Run, minutes: number, certainty: Certainty = "settled") {
+    const services = [{ of: "service/shop/web", downtimeUs: minutes * MINUTE, certainty, failingAnyway: 0 }];
+    const failureCost = { failure, targets: 1, timesPerYear: 1, inEffect: 0, leftOut: [], services };
+    return { [failure]: [{ ...run, failureCost }] };
+  }
+  const steady = layout("steady", { ...rated("node", recovers(), 5), ...rated("zone", NEVER, 10) });
+  const shaky = layout("shaky", { ...rated("node", recovers(), 60), ...rated("zone", recovers(), 1) });
+
+  it("are ranked by their expected availability, even against the number of survived failures", () => {
+    const { text, lines } = compared(shaky, steady);
+    expect(text).toBe(
+      "Choose steady: it has the best expected availability, 99.9971 % (15m a year). Not survived: zone (no recovery).",
+    );
+    expect(lines().join("\n")).toMatch(/^shaky +99\.988 % \(1h 01m a year\)/m);
+  });
+
+  it("do not win by omitting the rates of a failure that they do not survive", () => {
+    const { chosen, text } = compared(shaky, layout("silent", { ...rated("node", recovers(), 5), zone: [NEVER] }));
+    expect(chosen).toEqual(["shaky"]);
+    expect(text).toContain("The availability leaves out zone, for which a layout has no rates");
+  });
+
+  it("do not win by omitting a failure, unless their topology cannot have it", () => {
+    const layouts = [layout("short", rated("node", recovers(), 10)), steady];
+    expect(compared(...layouts).text).toMatch(
+      /^Choose steady: .*\(5m a year\)\. With all of its own rated failures, steady has .*\(15m a year\)/,
+    );
+    const { chosen } = rankLayouts({ layouts, replications: 1, isExhaustive: true });
+    expect(chosen.map(({ name }) => name)).toEqual(["short"]);
+  });
+
+  it("do not win with a downtime that is only a lower bound", () => {
+    const stuck = layout("stuck", { ...rated("node", recovers(), 1), ...rated("zone", NEVER, 1, "lowerBound") });
+    expect(compared(stuck, steady).chosen).toEqual(["steady"]);
   });
 });
 

@@ -4,6 +4,7 @@ import { withoutRuns } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
+import { rankLayouts } from "../../report/layout-ranking.js";
 import { layoutsTable } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { Answer } from "../../report/summary/types.js";
@@ -111,9 +112,11 @@ export function jsonDocument({
         files,
       };
     }
-    case "Layouts":
+    case "Layouts": {
+      const yearly = rankLayouts(details.view).layouts.flatMap(({ name, year }) => (year ? { layout: name, ...year } : []));
       // The JSON output keeps the header "a write takes" for the write latency column, because users' scripts
       // may depend on it.
-      return { ...layoutsTable(details.view, "a write takes"), answer: details.answer, ...variantVerdicts };
+      return { ...layoutsTable(details.view, "a write takes"), answer: details.answer, ...variantVerdicts, ...(yearly.length > 0 && { yearly }) };
+    }
   }
 }

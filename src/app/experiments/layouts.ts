@@ -57,10 +57,11 @@ type Kind = "clusterSummary" | "commitLatency";
 type LayoutRun = SimulationOutputs[Kind];
 
 export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
-  evaluate(setup, outcomes) {
+  evaluate(setup, outcomes, { inputs }) {
     const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
     const view: LayoutsView = {
       replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
+      isExhaustive: "published-rates" in inputs.overrides,
       layouts: evaluated.map(({ view: layout }) => layout),
     };
     const verdicts = evaluated.flatMap((layout) => layout.verdicts);

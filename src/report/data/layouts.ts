@@ -2,13 +2,13 @@
 
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { countText, listText } from "../../base/words.js";
+import { countText, listText, nameText } from "../../base/words.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import { type LayoutRanking, type RatedLayout, rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
   cellOf,
-  costColumns,
+  valueColumns,
   LATENCY_HEADER,
   latencyText,
   layoutsTable,
@@ -19,6 +19,7 @@ import {
   timeText,
 } from "../layouts.js";
 import type { LayoutCell, LayoutSketch, LayoutView } from "../layouts-view.js";
+import { yearlyCell } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
@@ -72,13 +73,13 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   };
 }
 
-function matrixOf({ layouts, chosen, shared, unshared }: LayoutRanking, replications: number): HeatMapData {
-  const figures = [...applicationLatencies(layouts), ...costColumns(layouts)];
+function matrixOf({ layouts, chosen, shared, unshared, rated }: LayoutRanking, replications: number): HeatMapData {
+  const figures = [...applicationLatencies(layouts), ...valueColumns(layouts)];
   const replicated = [
     ...new Set(layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
   ];
   const noteOf = (layout: RatedLayout): string =>
-    !layout.isFinished || shared.length === 0
+    !layout.isFinished || shared.length + rated.length === 0
       ? "not ranked"
       : `${chosen.includes(layout) ? "recommended," : "survives"} ${layout.survived} of ${shared.length}`;
   return {
@@ -93,7 +94,7 @@ function matrixOf({ layouts, chosen, shared, unshared }: LayoutRanking, replicat
     },
     columns: [
       ...shared,
-      ...unshared.map((failure) => `${failure} (not ranked)`),
+      ...unshared.map((failure) => (rated.includes(failure) ? failure : `${failure} (not ranked)`)),
       LATENCY_HEADER,
       ...figures.map(({ header }) => header),
       ...replicated.map((of) => `${parseSubject(of).name} replication`),
@@ -154,7 +155,7 @@ function failureDetails(result: ReportInput): FailureDetails {
 /** Describes the first recommended layout. Any others are about as good. */
 function numbersOf({ chosen: [layout, ...others], shared }: LayoutRanking): LargeNumber[] {
   if (layout === undefined) return [];
-  const { name, survived, cells, latencies, outcomes } = layout;
+  const { name, survived, cells, latencies, outcomes, year } = layout;
   const [slowest] = outcomes
     .filter((outcome) => shortfallOf(outcome) === null)
     .sort((a, b) => (b.rto?.value ?? 0) - (a.rto?.value ?? 0));
@@ -167,7 +168,8 @@ function numbersOf({ chosen: [layout, ...others], shared }: LayoutRanking): Larg
       notes: [others.length === 0 ? name : `${name} and ${others.length} more`],
       health: cells.every((cell) => shortfallOf(outcomeOf(cell)) === null) ? "ok" : "degraded",
     },
-    ...(slowest
+    ...(year ? [{ label: "Expected downtime per year", value: yearlyCell({ downtimePerYear: year.downtime }), notes: [nameText(year.of)] }] : []),
+    ...(slowest && !year
       ? [
           {
             label: "Slowest of these recoveries",

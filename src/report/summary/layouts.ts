@@ -9,6 +9,7 @@ import {
   type Shortfall,
   shortfallOf,
 } from "../layouts.js";
+import { availabilityText } from "../recovery-text.js";
 
 const MERITS: Readonly<Partial<Record<Merit, string>>> = {
   data: "the least data loss",
@@ -31,9 +32,9 @@ const NAMES_MAX = 4;
 
 /** The first sentence is the answer. */
 export function layoutSentences(ranking: LayoutRanking): string[] {
-  const { shared, unshared, layouts, chosen } = ranking;
+  const { shared, unshared, rated, layouts, chosen } = ranking;
   const finished = layouts.filter(({ isFinished }) => isFinished);
-  if (shared.length === 0)
+  if (shared.length === 0 && chosen.length === 0)
     return [
       "The layouts have no failure in common, so they are not ranked.",
       "Give their failures the same names, or use --each-failure.",
@@ -51,9 +52,10 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     names.length === 0 ? [] : [`${label}: ${listText([...new Set(names)])}.`];
   return [
     ...choiceSentences(ranking),
+    ...yearSentences(ranking),
     ...listed("Not survived", shortfalls),
     ...tradeOff(ranking),
-    ...listed("Not ranked, because some layouts lack them", unshared),
+    ...listed("Not ranked, because some layouts lack them", unshared.filter((failure) => !rated.includes(failure))),
     ...listed("Not ranked, because runs are missing", unfinished),
   ];
 }
@@ -63,7 +65,7 @@ function choiceSentences({ shared, unshared, layouts, chosen, merits }: LayoutRa
   const failures = `${unshared.length > 0 ? "shared " : ""}failure${shared.length === 1 ? "" : "s"}`;
   const unaided = "without manual action or data loss";
   const count = `${survived} of ${shared.length} ${failures} ${unaided}`;
-  if (survived === 0)
+  if (chosen.length === 0 && survived === 0)
     return [
       `No layout is shown to survive ${shared.length === 1 ? shared[0] : `any of the ${failures}`} ${unaided}.`,
     ];
@@ -71,11 +73,28 @@ function choiceSentences({ shared, unshared, layouts, chosen, merits }: LayoutRa
   const [subject, survives, has] =
     chosen.length === 1 ? ["it", "survives", "has"] : ["they", "survive", "have"];
   const reasons = merits.flatMap((merit) => MERITS[merit] ?? []);
+  const year = merits.includes("availability") ? chosen[0]?.year : undefined;
+  const ground = year ? `${has} the best expected availability, ${availabilityText(year)}` : `${survives} ${count}`;
   return [
-    `Choose ${namesText(chosen)}: ${subject} ${survives} ${count}.`,
+    `Choose ${namesText(chosen)}: ${subject} ${ground}.`,
     ...(reasons.length === 0
       ? []
-      : [`Of the layouts that survive as many, ${subject} ${has} ${listText(reasons)}.`]),
+      : [`Of the layouts that ${year ? "are as available" : "survive as many"}, ${subject} ${has} ${listText(reasons)}.`]),
+  ];
+}
+
+/** Says what the expected availability leaves out. */
+function yearSentences({ layouts, shared, rated }: LayoutRanking): string[] {
+  const [best] = layouts;
+  if (best === undefined || !layouts.some(({ ownYear }) => ownYear)) return [];
+  if (rated.length === 0) return ["Availability is not compared, because no failure has rates in every layout."];
+  const unrated = shared.filter((failure) => !rated.includes(failure));
+  const [common, own] = [best.year, best.ownYear].map((year) => year && availabilityText(year));
+  return [
+    ...(unrated.length === 0
+      ? []
+      : [`The availability leaves out ${listText(unrated, 2)}, for which a layout has no rates; survival counts first there.`]),
+    ...(own === common ? [] : [`With all of its own rated failures, ${best.name} has ${own}.`]),
   ];
 }
 

@@ -5,7 +5,7 @@ import { rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
   cellOf,
-  costColumns,
+  valueColumns,
   LATENCY_HEADER,
   latencyText,
   outcomeOf,
@@ -28,7 +28,7 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
     layouts.filter(({ outcomes }) => outcomes.some((one) => one.failure === failure && !shortfallOf(one)))
       .length;
   const columns = [
-    ...costColumns(layouts),
+    ...valueColumns(layouts),
     ...shared.toSorted((a, b) => survivors(a) - survivors(b)).map(failureColumn),
     ...applicationLatencies(layouts),
     { header: LATENCY_HEADER, texts: layouts.map(({ latencies }) => latencyText(latencies)) },
