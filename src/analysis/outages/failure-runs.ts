@@ -40,7 +40,7 @@ export function runsByFailure<Run extends Pick<Replication, "replication" | "fai
   }
   const injected = runs.flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt]);
   const names = new Set(
-    injected.sort((a, b) => a.atUs - b.atUs).map(({ failure }) => failure.replace(/#\d+$/, "")),
+    injected.sort((a, b) => a.atUs - b.atUs).map(({ failure }) => failure.replace(/(?<! )#\d+$/, "")),
   );
   return names.size === 0 ? [] : [{ failure: listText([...names], 2), runs }];
 }
