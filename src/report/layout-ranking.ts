@@ -64,7 +64,9 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
   const failures = failuresOf(view);
   const shared = failures.filter((failure) => view.layouts.every((layout) => cellOf(layout, failure)));
   const rated = failures.filter((failure) =>
-    view.layouts.every((layout) => (cellOf(layout, failure) ? worstYear(layout, [failure]) : view.isExhaustive)),
+    view.layouts.every((layout) =>
+      cellOf(layout, failure) ? worstYear(layout, [failure]) : view.isExhaustive,
+    ),
   );
   const all = view.layouts.map((layout) => rate(layout, shared, rated));
   // A failure without rates has no weight in the availability, so a layout must not gain by omitting them.
@@ -84,7 +86,8 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
   };
   const leaders = main.reduce(narrowed, finished);
   const best = TIE_BREAKERS.reduce(narrowed, leaders);
-  const isBetter = merits.has("availability") || (merits.size > 0 && best.some(({ survived }) => survived > 0));
+  const isBetter =
+    merits.has("availability") || (merits.size > 0 && best.some(({ survived }) => survived > 0));
   const fastest = bestBy(WRITE_LATENCY, leaders);
   return {
     shared,
@@ -111,7 +114,9 @@ function rate(layout: LayoutView, shared: readonly string[], rated: readonly str
 }
 
 function worstYear({ cells }: LayoutView, failures?: readonly string[]): ServiceYear | undefined {
-  const runs = cells.flatMap(({ failure, result }) => (failures?.includes(failure) === false ? [] : result.runs));
+  const runs = cells.flatMap(({ failure, result }) =>
+    failures?.includes(failure) === false ? [] : result.runs,
+  );
   return yearlyAvailability(runs)?.services[0];
 }
 
@@ -119,7 +124,9 @@ function worstYear({ cells }: LayoutView, failures?: readonly string[]): Service
 function downtimeSeconds({ year }: RatedLayout): number {
   if (year === undefined) return 0;
   const { downtime, failingAnyway } = year;
-  return downtime.certainty === "lowerBound" ? YEAR / SECOND : downtime.seconds + (failingAnyway * YEAR) / SECOND;
+  return downtime.certainty === "lowerBound"
+    ? YEAR / SECOND
+    : downtime.seconds + (failingAnyway * YEAR) / SECOND;
 }
 
 function bestBy({ cost, tolerance }: Criterion, layouts: readonly RatedLayout[]): RatedLayout[] {

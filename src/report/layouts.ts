@@ -12,7 +12,7 @@ import { boundsText, countText } from "../base/words.js";
 import type { RatedLayout } from "./layout-ranking.js";
 import type { CommitLatency, LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import { availabilityText, rpoCell, rtoCell } from "./recovery-text.js";
+import { rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
 import type { ReportInput } from "./report-input.js";
 
 export const LATENCY_HEADER = "etcd write latency";
@@ -118,15 +118,19 @@ export function applicationLatencies(layouts: readonly LayoutView[]): { header: 
   }));
 }
 
-/** Returns the columns of the layouts' expected availability and of their cost, as far as any layout has a value. */
+/** Returns the columns of the layouts' expected downtime and of their cost, as far as any layout has a value. */
 export function valueColumns(layouts: readonly RatedLayout[]): { header: string; texts: string[] }[] {
   const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
-    "expected availability": ({ year }) => year && availabilityText(year),
-    nodes: ({ sketch }) => sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, { nodes }) => sum + nodes, 0),
+    "downtime per year": ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
+    nodes: ({ sketch }) =>
+      sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, { nodes }) => sum + nodes, 0),
     "price per hour": ({ sketch }) => sketch?.pricePerHour?.toFixed(2),
   };
   return Object.entries(columns)
-    .map(([header, valueFor]) => ({ header, texts: layouts.map((layout) => String(valueFor(layout) ?? "–")) }))
+    .map(([header, valueFor]) => ({
+      header,
+      texts: layouts.map((layout) => String(valueFor(layout) ?? "–")),
+    }))
     .filter(({ texts }) => texts.some((text) => text !== "–"));
 }
 

@@ -127,11 +127,14 @@ describe("layouts whose failures have rates", () => {
     expect(text).toBe(
       "Choose steady: it has the best expected availability, 99.9971 % (15m a year). Not survived: zone (no recovery).",
     );
-    expect(lines().join("\n")).toMatch(/^shaky +99\.988 % \(1h 01m a year\)/m);
+    expect(lines().join("\n")).toMatch(/^shaky +1h 01m /m);
   });
 
   it("do not win by omitting the rates of a failure that they do not survive", () => {
-    const { chosen, text } = compared(shaky, layout("silent", { ...rated("node", recovers(), 5), zone: [NEVER] }));
+    const { chosen, text } = compared(
+      shaky,
+      layout("silent", { ...rated("node", recovers(), 5), zone: [NEVER] }),
+    );
     expect(chosen).toEqual(["shaky"]);
     expect(text).toContain("The availability leaves out zone, for which a layout has no rates");
   });
@@ -146,7 +149,10 @@ describe("layouts whose failures have rates", () => {
   });
 
   it("do not win with a downtime that is only a lower bound", () => {
-    const stuck = layout("stuck", { ...rated("node", recovers(), 1), ...rated("zone", NEVER, 1, "lowerBound") });
+    const stuck = layout("stuck", {
+      ...rated("node", recovers(), 1),
+      ...rated("zone", NEVER, 1, "lowerBound"),
+    });
     expect(compared(stuck, steady).chosen).toEqual(["steady"]);
   });
 });

@@ -113,10 +113,17 @@ export function jsonDocument({
       };
     }
     case "Layouts": {
-      const yearly = rankLayouts(details.view).layouts.flatMap(({ name, year }) => (year ? { layout: name, ...year } : []));
+      const yearly = rankLayouts(details.view).layouts.flatMap(({ name, year }) =>
+        year ? { layout: name, ...year } : [],
+      );
       // The JSON output keeps the header "a write takes" for the write latency column, because users' scripts
       // may depend on it.
-      return { ...layoutsTable(details.view, "a write takes"), answer: details.answer, ...variantVerdicts, ...(yearly.length > 0 && { yearly }) };
+      return {
+        ...layoutsTable(details.view, "a write takes"),
+        answer: details.answer,
+        ...variantVerdicts,
+        ...(yearly.length > 0 && { yearly }),
+      };
     }
   }
 }

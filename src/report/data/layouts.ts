@@ -8,7 +8,6 @@ import { type LayoutRanking, type RatedLayout, rankLayouts } from "../layout-ran
 import {
   applicationLatencies,
   cellOf,
-  valueColumns,
   LATENCY_HEADER,
   latencyText,
   layoutsTable,
@@ -17,6 +16,7 @@ import {
   type Shortfall,
   shortfallOf,
   timeText,
+  valueColumns,
 } from "../layouts.js";
 import type { LayoutCell, LayoutSketch, LayoutView } from "../layouts-view.js";
 import { yearlyCell } from "../recovery-text.js";
@@ -73,7 +73,10 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   };
 }
 
-function matrixOf({ layouts, chosen, shared, unshared, rated }: LayoutRanking, replications: number): HeatMapData {
+function matrixOf(
+  { layouts, chosen, shared, unshared, rated }: LayoutRanking,
+  replications: number,
+): HeatMapData {
   const figures = [...applicationLatencies(layouts), ...valueColumns(layouts)];
   const replicated = [
     ...new Set(layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
@@ -168,7 +171,15 @@ function numbersOf({ chosen: [layout, ...others], shared }: LayoutRanking): Larg
       notes: [others.length === 0 ? name : `${name} and ${others.length} more`],
       health: cells.every((cell) => shortfallOf(outcomeOf(cell)) === null) ? "ok" : "degraded",
     },
-    ...(year ? [{ label: "Expected downtime per year", value: yearlyCell({ downtimePerYear: year.downtime }), notes: [nameText(year.of)] }] : []),
+    ...(year
+      ? [
+          {
+            label: "Downtime per year",
+            value: yearlyCell({ downtimePerYear: year.downtime }),
+            notes: [nameText(year.of)],
+          },
+        ]
+      : []),
     ...(slowest && !year
       ? [
           {

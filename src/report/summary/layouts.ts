@@ -55,7 +55,10 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     ...yearSentences(ranking),
     ...listed("Not survived", shortfalls),
     ...tradeOff(ranking),
-    ...listed("Not ranked, because some layouts lack them", unshared.filter((failure) => !rated.includes(failure))),
+    ...listed(
+      "Not ranked, because some layouts lack them",
+      unshared.filter((failure) => !rated.includes(failure)),
+    ),
     ...listed("Not ranked, because runs are missing", unfinished),
   ];
 }
@@ -74,12 +77,16 @@ function choiceSentences({ shared, unshared, layouts, chosen, merits }: LayoutRa
     chosen.length === 1 ? ["it", "survives", "has"] : ["they", "survive", "have"];
   const reasons = merits.flatMap((merit) => MERITS[merit] ?? []);
   const year = merits.includes("availability") ? chosen[0]?.year : undefined;
-  const ground = year ? `${has} the best expected availability, ${availabilityText(year)}` : `${survives} ${count}`;
+  const ground = year
+    ? `${has} the best expected availability, ${availabilityText(year)}`
+    : `${survives} ${count}`;
   return [
     `Choose ${namesText(chosen)}: ${subject} ${ground}.`,
     ...(reasons.length === 0
       ? []
-      : [`Of the layouts that ${year ? "are as available" : "survive as many"}, ${subject} ${has} ${listText(reasons)}.`]),
+      : [
+          `Of the layouts that ${year ? "are as available" : "survive as many"}, ${subject} ${has} ${listText(reasons)}.`,
+        ]),
   ];
 }
 
@@ -87,13 +94,16 @@ function choiceSentences({ shared, unshared, layouts, chosen, merits }: LayoutRa
 function yearSentences({ layouts, shared, rated }: LayoutRanking): string[] {
   const [best] = layouts;
   if (best === undefined || !layouts.some(({ ownYear }) => ownYear)) return [];
-  if (rated.length === 0) return ["Availability is not compared, because no failure has rates in every layout."];
+  if (rated.length === 0)
+    return ["Availability is not compared, because no failure has rates in every layout."];
   const unrated = shared.filter((failure) => !rated.includes(failure));
   const [common, own] = [best.year, best.ownYear].map((year) => year && availabilityText(year));
   return [
     ...(unrated.length === 0
       ? []
-      : [`The availability leaves out ${listText(unrated, 2)}, for which a layout has no rates; survival counts first there.`]),
+      : [
+          `The availability leaves out ${listText(unrated, 2)}, for which a layout has no rates; survival counts first there.`,
+        ]),
     ...(own === common ? [] : [`With all of its own rated failures, ${best.name} has ${own}.`]),
   ];
 }

@@ -1,16 +1,16 @@
-/** The terminal's matrix of layouts and failures. The best layouts and the failures that the fewest survive come first. */
+/** The terminal's matrix of layouts and failures. The best layouts and the failures that separate them come first. */
 import { hasLostData } from "../../analysis/outages/recovery-table.js";
 import { counted } from "../../base/text-table.js";
 import { rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
   cellOf,
-  valueColumns,
   LATENCY_HEADER,
   latencyText,
   outcomeOf,
   shortfallOf,
   timeText,
+  valueColumns,
 } from "../layouts.js";
 import type { LayoutCell, LayoutsView } from "../layouts-view.js";
 import { rpoCell } from "../recovery-text.js";
@@ -24,12 +24,15 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
     header,
     texts: layouts.map((layout) => cellText(cellOf(layout, header))),
   });
-  const survivors = (failure: string): number =>
-    layouts.filter(({ outcomes }) => outcomes.some((one) => one.failure === failure && !shortfallOf(one)))
-      .length;
+  const interestOf = (failure: string): number => {
+    const survives = layouts.map(({ outcomes }) =>
+      outcomes.some((one) => one.failure === failure && !shortfallOf(one)),
+    );
+    return !survives.includes(false) ? 0 : survives.includes(true) ? 2 : 1;
+  };
   const columns = [
     ...valueColumns(layouts),
-    ...shared.toSorted((a, b) => survivors(a) - survivors(b)).map(failureColumn),
+    ...shared.toSorted((a, b) => interestOf(b) - interestOf(a)).map(failureColumn),
     ...applicationLatencies(layouts),
     { header: LATENCY_HEADER, texts: layouts.map(({ latencies }) => latencyText(latencies)) },
     ...unshared.map(failureColumn),
