@@ -24,17 +24,21 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
   const untimed = model.objects.filter(
     (object) => podSpecOf(object) !== undefined && model.kubelet.timings?.has(subjectOf(object)) !== true,
   );
+  const shiftsTraffic = model.actors.some(({ steps }) =>
+    steps.some(({ kind }) => kind === "shiftTrafficFrom"),
+  );
   const all: (Omit<OutageDefault, "file"> | false)[] = [
     network?.entryFailover === undefined && {
       decides: "entryFailover",
       text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
       field: "network.entryFailover",
     },
-    model.network.entryPoints === undefined && {
-      decides: "isolatedEntry",
-      text: `users stay in an isolated ${centre}`,
-      field: "network.entryPoints",
-    },
+    model.network.entryPoints === undefined &&
+      !shiftsTraffic && {
+        decides: "isolatedEntry",
+        text: `users stay in an isolated ${centre}`,
+        field: "actors",
+      },
     controlPlane?.controllerManager?.nodeMonitorGracePeriod === undefined && {
       decides: "nodeDetection",
       text: `nodes are NotReady after ${CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod}`,
