@@ -166,8 +166,9 @@ describe("the numbers in a report", () => {
   });
 
   it("of a study come with its assumptions, and its table fits 80 columns", () => {
+    // The study sets the grace period, whose default the comparison lists first.
     expect(reportOf("study", "study").verdict.assumptions).toEqual(
-      reportOf("compare", "compare").verdict.assumptions,
+      reportOf("compare", "compare").verdict.assumptions?.slice(1),
     );
     expect(reportOf("study", "study").verdict.assumptions).not.toEqual([]);
     expect(printed.study).toContain("Assumed: ");
