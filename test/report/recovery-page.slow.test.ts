@@ -22,7 +22,7 @@ spec:
     objects: [{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }]
     traffic: [{ service: default/web, from: { r: 10/s } }]
   failures:
-    - { name: node, kind: power, scope: { eachNode: true }, at: 1m, timeToFailure: published, separateRuns: true }
+    - { name: a-single-worker-node-of-the-cluster-loses-its-power, kind: power, scope: { eachNode: true }, at: 1m, timeToFailure: published, separateRuns: true }
     - { name: brief, kind: power, scope: { region: r }, at: 1m, for: 20s, separateRuns: true }
     - { name: gone, kind: power, scope: { region: r }, at: 1m, separateRuns: true }
   objectives: [{ metric: rto, of: deployment/default/web, atMost: 4m, over: worst }]

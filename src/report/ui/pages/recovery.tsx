@@ -8,7 +8,6 @@ import { Badge, HealthIcon } from "../common/badge.js";
 import { Card } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { Verdict } from "../verdict/verdict.js";
-import { NotesCard } from "./notes.js";
 
 interface TableProps {
   /** Returns the function that replays a row's failure, or undefined if the page has no such run. */
@@ -32,9 +31,11 @@ export function Opening({ verdict, recovery, advice, replayOf }: OpeningProps) {
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
           {advice && (advice.isTried || advice.items.length > 0) && <AdviceCard {...advice} />}
-          <div class="opening-assumptions">
-            <NotesCard title="Assumptions" notes={verdict.assumptions.map((text) => ({ text }))} />
-          </div>
+          {verdict.assumptions.length > 0 && (
+            <p class="card opening-assumptions">
+              <b>Assumed:</b> {verdict.assumptions.join("; ")}.
+            </p>
+          )}
         </>
       )}
     </div>
