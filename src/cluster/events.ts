@@ -151,8 +151,8 @@ export const EVENT_NAMES = [
    */
   "node-reported",
   /**
-   * Retries a patch of a node's taints. The event's subject is the index of the pending patch, and its detail
-   * is the generation of the `TaintPatcher`.
+   * Retries a patch of a node's taints. The event's subject is the generation of the `TaintPatcher`, and its
+   * detail is the handle of the pending patch.
    */
   "taint-retry",
   /**

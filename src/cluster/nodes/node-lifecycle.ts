@@ -136,7 +136,7 @@ export class NodeLifecycle implements Controller {
     },
     "eviction-worker": (_: number, generation: number) => this.#noExecute.tick(generation),
     "node-reported": (node: number, generation: number) => this.#noSchedule.reported(node, generation),
-    "taint-retry": (slot: number, generation: number) => this.#patcher.retry(slot, generation),
+    "taint-retry": (generation: number, slot: number) => this.#patcher.retry(generation, slot),
   };
 
   /**

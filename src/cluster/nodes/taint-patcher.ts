@@ -49,7 +49,7 @@ export class TaintPatcher {
   }
 
   /** Handles the `taint-retry` event. */
-  retry(slot: number, generation: number): void {
+  retry(generation: number, slot: number): void {
     const patch = this.#waiting.take(slot);
     if (generation === this.#generation) this.#try(patch);
   }
@@ -74,6 +74,7 @@ export class TaintPatcher {
   #scheduleRetry(patch: Patch): void {
     const { sim, noise } = this.#core;
     const wait: Micros = BACKOFF_US + Math.floor(noise.uniform("taint-retry") * BACKOFF_US);
-    sim.after(wait, sim.kinds["taint-retry"], this.#waiting.put(patch), this.#generation);
+    // The handle is the detail, because it can exceed the range of a subject (`SUBJECTS_PER_PROCESS`).
+    sim.after(wait, sim.kinds["taint-retry"], this.#generation, this.#waiting.put(patch));
   }
 }
