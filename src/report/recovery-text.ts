@@ -91,7 +91,7 @@ export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): stri
     uncertain?.downtime.certainty === "lowerBound" && `${nameText(uncertain.of)} stays down after a repair.`,
     uncertain?.downtime.certainty === "unsettled" && "An outage had not settled; raise the horizon.",
     extrapolatedAfterSeconds !== undefined &&
-      `An outage of over ${roundedText(extrapolatedAfterSeconds)} counts until the repair.`,
+      `Outages of over ${roundedText(extrapolatedAfterSeconds)} are assumed to last until the repair.`,
     overlapSeconds >= 1 && `Overlapping failures could add up to ${roundedText(overlapSeconds)}.`,
     notIncluded.length > 0 && `Not included: ${listText(notIncluded, 2)}.`,
     failing.failingAnyway >= FAILING_SHOWN_MIN &&

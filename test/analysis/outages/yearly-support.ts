@@ -31,6 +31,20 @@ export const ONE_PER_CENTRE = {
   },
 };
 
+/** The control plane never fails here, so its leaders can renew their leases seldom, which makes long runs faster. */
+const leaderElection = { leaseDuration: "15m", renewDeadline: "10m", retryPeriod: "2m" };
+const CONTROL_PLANE = {
+  managed: true,
+  controllerManager: { leaderElection },
+  scheduler: {
+    configuration: {
+      apiVersion: "kubescheduler.config.k8s.io/v1",
+      kind: "KubeSchedulerConfiguration",
+      leaderElection,
+    },
+  },
+};
+
 /** The centres a, b and c have one node each. The users are in a fourth centre, which never fails. */
 export function scenarioOf(setup: Setup, failures: readonly object[], spec: object = {}): ScenarioModel {
   const { kind = "Deployment", replicas = 1 } = setup;
@@ -63,7 +77,7 @@ export function scenarioOf(setup: Setup, failures: readonly object[], spec: obje
       horizon: "15m",
       replications: 1,
       topology: { sites: [{ name: "metro", centres }] },
-      controlPlane: { managed: true },
+      controlPlane: CONTROL_PLANE,
       workload: { manifests: ["app.yaml"], traffic: [{ service: "app", from: { users: "10/s" } }] },
       failures,
       ...setup.spec,

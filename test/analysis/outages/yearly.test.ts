@@ -82,7 +82,7 @@ describe("the yearly availability", () => {
     expect(table.yearly?.services[0]?.availability).toBeCloseTo(0.99, 6);
     expect(yearlySentences(table)).toEqual([
       "Expected availability of app: 99 % (3d 16h a year), from link.",
-      "An outage of over 30m counts until the repair.",
+      "Outages of over 30m are assumed to last until the repair.",
     ]);
     const [row = []] = recoveryCsvRows(table);
     expect(row[RECOVERY_COLUMNS.indexOf("downtimeCertainty")]).toBe("settled");
@@ -100,7 +100,7 @@ describe("the yearly availability", () => {
     expect(table.yearly?.overlapSeconds).toBeCloseTo(20 * 60 * (1.25 / 876), 6);
     expect(yearlySentences(table)).toEqual([
       "Expected availability of app: 99.88 % (10h 05m a year), mostly from long.",
-      "An outage of over 30m counts until the repair. Overlapping failures could add up to 2s. Not included: unrated.",
+      "Outages of over 30m are assumed to last until the repair. Overlapping failures could add up to 2s. Not included: unrated.",
     ]);
   });
 
