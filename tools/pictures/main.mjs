@@ -6,7 +6,7 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
-/** Each picture shows the first screen of the report that its last command writes. */
+/** Each picture shows the report that its last command writes, down to the timeline. */
 const PICTURES = {
   "report.png": [["run", "production-centre-lost"]],
   "tutorial.png": [
@@ -48,7 +48,9 @@ try {
 }
 
 async function save(page, file) {
-  await page.screenshot({ path: join(root, "docs/images", file) });
+  const { y, height } = await page.locator(".screen").boundingBox();
+  const clip = { x: 0, y: 0, width: 1440, height: Math.ceil(y + height) + 10 };
+  await page.screenshot({ path: join(root, "docs/images", file), fullPage: true, clip });
   console.log(`docs/images/${file}`);
 }
 
