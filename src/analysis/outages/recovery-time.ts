@@ -53,7 +53,7 @@ export function recoveryTimeOf(run: OutageRun, service: string, horizonUs: Micro
   const times = rowsOf(run, service).map((row): RecoveryTime => {
     const { rtoUs, censored } = recoveryIn(row, service);
     // A harmless failure just before the end of the run is censored at 0.
-    const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, rtoUs);
+    const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs);
     return { replication, value: rtoUs / SECOND, censored: end === "none", end };
   });
   // The metric ends with the first recovery, after which the same failure can cause a second, lasting outage.
@@ -125,15 +125,23 @@ function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionR
   return conditions.find(({ of, condition }) => of === service && condition === "unanswered");
 }
 
-function endOf(run: OutageRun, { atUs, users = [] }: FailureRow, rtoUs: Micros): OutageEnd {
+function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros): OutageEnd {
+  const { atUs, endedUs, users = [] } = row;
   const stages = users.filter(({ toUs }) => toUs <= rtoUs).map(({ stage }) => stage);
   if (stages.includes("repaired")) return "repair";
+  // The stages miss the repair of a link if some other change of the endpoints followed it.
+  const isCutOffAt = (us: Micros): boolean =>
+    (run.causes ?? []).some(
+      ({ of, kind, fromUs, untilUs }) =>
+        of === service && NETWORK_CAUSES.includes(kind) && fromUs < us && untilUs >= us,
+    );
+  if (endedUs !== null && endedUs <= atUs + rtoUs && isCutOffAt(endedUs)) return "repair";
   // The control plane can have waited for the repair of another failure.
   const waits = (run.conditions ?? []).filter(
-    (row) =>
-      isWithoutQuorum(row) && row.untilUs !== null && row.untilUs > atUs && row.untilUs <= atUs + rtoUs,
+    (one) =>
+      isWithoutQuorum(one) && one.untilUs !== null && one.untilUs > atUs && one.untilUs <= atUs + rtoUs,
   );
-  if (stages.includes("controlPlane") && waits.some((row) => quorumEnd(run, row) === "repair"))
+  if (stages.includes("controlPlane") && waits.some((one) => quorumEnd(run, one) === "repair"))
     return "repair";
   return hasIntervention(run, atUs, atUs + rtoUs) ? "operator" : "automatic";
 }

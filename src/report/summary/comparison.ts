@@ -48,10 +48,9 @@ export function comparisonAnswer(
   const outcome = statedSentences(facts);
   const worse = worsePolicySentences(baseline, policies);
   const failedJobs = failedJobSentences(policies);
+  const { rankedUnder } = input;
   const scope =
-    input.rankedUnder === undefined
-      ? []
-      : [`Policies are compared under ${input.rankedUnder}, the worst failure.`];
+    rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`];
   const leadsWithRanking = choiceMatters(rankings, areDeclared, services.some(isHarmed));
   if (leadsWithRanking || isolation.length + jobs.length + failedJobs.length > 0) {
     const ranked = rankingSentences(rankings, "policies", areDeclared);
@@ -61,7 +60,7 @@ export function comparisonAnswer(
     const isAboutRanking = isolation.length === 0 && (leadsWithRanking || jobs.length === 0);
     const leader = isAboutRanking && rankings[0] !== undefined ? soleLeader(rankings[0]) : undefined;
     return {
-      sentences: [withLeadersMiss(headline, leader, input), ...scope, ...failedJobs, ...others, ...worse],
+      sentences: [withLeadersMiss(headline, leader, input), ...failedJobs, ...worse, ...others, ...scope],
       baseline: outcome.join(" "),
       facts,
     };
@@ -70,7 +69,7 @@ export function comparisonAnswer(
   const lead = first === undefined ? [] : [withPolicy(results.policy, first)];
   const ranked = sentencesAgainst(results.policy, rankings, areDeclared);
   return {
-    sentences: [...lead, ...details, ...worse, ...ranked, ...scope],
+    sentences: [...lead, ...worse, ...details, ...ranked, ...scope],
     baseline: "",
     facts: facts.map((fact, index) => ({
       ...fact,

@@ -5,11 +5,11 @@ import type { FactSources } from "./facts/fact.js";
 import type { RankedFact } from "./facts/table.js";
 import { objectiveSentences, uncoveredOutages, worstStatus } from "./objectives.js";
 import { verdictOf, withPolicy } from "./prose.js";
-import type { Headline, ObjectiveResult } from "./types.js";
+import type { Headline, ObjectiveResult, ServiceRow } from "./types.js";
 
 export function scenarioVerdict(
   { sentences, baseline }: ComparisonAnswer,
-  policies: readonly (FactSources & { readonly facts: readonly RankedFact[] })[],
+  policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
 ): Headline {
   const uncovered = policies.flatMap(({ services, input }) => uncoveredOutages(services, input.objectives));
@@ -26,24 +26,41 @@ export function scenarioVerdict(
   const wasDown = policies.length === 1 && facts[0]?.kind === "alreadyDown";
   if (!wasDown && (isMissFirst || (hasFailures && (status === "pass" || measured === "warn"))))
     return verdictOf(status, [...stated, ...sentences]);
-  const names = listText([...new Set(uncovered.map(({ name }) => name))]);
-  const notes = [
-    ...(measured !== "none" && status === "warn" && uncovered.length > 0
-      ? [`No objective covers the outage of ${names}.`]
-      : []),
-    ...stated,
-  ];
-  const reason = warns && baseline === "" ? warningOf(policies) : [];
-  return verdictOf(status, [...new Set([...reason, ...sentences, ...notes])]);
+  const { lead, note } = warns
+    ? reasonForWarning(policies, uncovered, baseline === "")
+    : { lead: [], note: [] };
+  // In a comparison, the second sentence can be about the policy that the note concerns.
+  const place = Math.min(policies.length, 2);
+  const all = [...lead, ...sentences.slice(0, place), ...note, ...sentences.slice(place), ...stated];
+  return verdictOf(status, [...new Set(all)]);
 }
 
-/** If the headline does not warn, returns the sentences of the first fact about the recovery table that does. */
-function warningOf(policies: Parameters<typeof scenarioVerdict>[1]): string[] {
-  if (policies[0]?.facts.find(({ isStated }) => isStated)?.warns) return [];
-  for (const { results, facts } of policies) {
-    const fact = facts.find(({ kind, warns }) => warns && (kind === "data" || kind === "manualAction"));
-    const [first = "", ...others] = fact?.sentences ?? [];
-    if (first !== "") return [policies.length === 1 ? first : withPolicy(results.policy, first), ...others];
-  }
-  return [];
+type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
+
+/** These facts come from the recovery table, and are the answer if they are the reason for the label. */
+const LEADING_KINDS: readonly RankedFact["kind"][] = ["data", "manualAction"];
+
+/** Says why no objective is missed and the label is WARN, unless the headline does. A `lead` becomes the headline. */
+function reasonForWarning(
+  policies: readonly PolicyFacts[],
+  uncovered: readonly ServiceRow[],
+  isAboutOutcome: boolean,
+): { lead: string[]; note: string[] } {
+  const names = listText([...new Set(uncovered.map(({ name }) => name))]);
+  const hasObjectives = policies.some(({ input }) => input.objectives.length > 0);
+  const note = hasObjectives && names !== "" ? [`No objective covers the outage of ${names}.`] : [];
+  if (isAboutOutcome && policies[0]?.facts.find(({ isStated }) => isStated)?.warns) return { lead: [], note };
+  const warnings = policies.flatMap(({ results, facts }) =>
+    facts.flatMap(({ kind, warns, sentences: [first, ...others] }) => {
+      if (!warns || first === undefined) return [];
+      const sentence = policies.length === 1 ? first : withPolicy(results.policy, first);
+      return [
+        LEADING_KINDS.includes(kind)
+          ? { isLead: isAboutOutcome, sentences: [sentence, ...others] }
+          : { isLead: false, sentences: [sentence] },
+      ];
+    }),
+  );
+  const lead = warnings.find(({ isLead }) => isLead)?.sentences ?? [];
+  return { lead, note: lead.length + note.length > 0 ? note : (warnings[0]?.sentences ?? []) };
 }

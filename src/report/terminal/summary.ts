@@ -54,10 +54,12 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
   const services = serviceLines(summary, width, showAll);
   const hasTable = recovery.length > 0 || rankings.length > 0;
   const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
+  const [worst, second] = summary.recovery?.failures ?? [];
+  const title = second === undefined ? "POLICY" : `UNDER ${worst?.failure}`;
   const policies = rankings[0]?.rows.length ?? 0;
   return [
     [verdictSection(summary, width, showAll)],
-    [growing(RANKS.policies, policies, showAll, (count) => rankingLines(rankings, width, "POLICY", count))],
+    [growing(RANKS.policies, policies, showAll, (count) => rankingLines(rankings, width, title, count))],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [
       recovery.map((form) => ({ ...form, rank: form.rank + (rankings.length > 0 ? 2 : 0) })),
@@ -110,6 +112,8 @@ function verdictSection(summary: Summary, width: number, showAll: boolean): Sect
   const opening = own
     .slice(0, 2)
     .filter((text) => objectives.some(({ sentence }) => sentence === text)).length;
+  // The reason for a WARN can be the third sentence.
+  const linesMax = VERDICT_LINES + (status === "warn" ? 2 : 0);
   const formOf = (count: number, notes: readonly string[]) =>
     verdictLines(verdictOf(status, [...own.slice(0, count), ...notes]), width);
   return [
@@ -117,7 +121,7 @@ function verdictSection(summary: Summary, width: number, showAll: boolean): Sect
     ...own.map((_, index) => {
       const lines = formOf(index + 1, caveats);
       if (index < opening) return { rank: 1, lines };
-      return { rank: formOf(index + 1, []).length <= VERDICT_LINES ? 1 : 6, lines };
+      return { rank: formOf(index + 1, []).length <= linesMax ? 1 : 6, lines };
     }),
   ];
 }
