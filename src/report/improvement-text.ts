@@ -30,13 +30,19 @@ export interface ImprovementText {
 /** Says how many changes help, as a clause. */
 export function triedText({ helpful, unhelpful, notTried, stoppedBy }: Improvements): string {
   const count = helpful.length + unhelpful.length;
-  const stopped = stoppedBy === null ? "" : stoppedBy === "limit" ? " (at the limit)" : " (interrupted)";
+  const stopped =
+    stoppedBy === null ? "" : stoppedBy === "limit" ? " (the search stops there)" : " (interrupted)";
   if (count > 0 && helpful.length === 0) return `no change helps, of ${count} simulated${stopped}`;
   if (count > 0)
     return `${helpful.length} of ${counted(count, "change")} ${helpful.length === 1 ? "helps" : "help"}${stopped}`;
   return stoppedBy !== null || notTried.length > 0
     ? `no change was simulated${stopped}`
     : "no diagnosed cause has a remedy to simulate";
+}
+
+/** Returns a sentence, or "" if every failure meets the objectives with some change. */
+export function unfixedText({ unfixed }: Improvements): string {
+  return unfixed.length === 0 ? "" : `None meets the objectives under ${listText(unfixed, 2)}.`;
 }
 
 export function improvementText(improvement: Improvement, all: Improvements): ImprovementText {
@@ -91,7 +97,9 @@ function mainEffects(effects: readonly Effect[]): string[] {
   const measured = first.filter(({ measure }) => measure !== "objective");
   return (measured.length > 0 ? measured : first).slice(0, 2).map((effect) => {
     const failures = new Set(byMeasure.get(effect.measure)?.flatMap(({ failure }) => failure ?? []));
-    return `${changeText(effect)}${failures.size === 0 ? "" : ` (${listText([...failures], 1)})`}`;
+    const subject = effect.measure === "rto" || effect.measure === "rpo" ? [nameText(effect.of)] : [];
+    const scope = [...subject, ...(failures.size === 0 ? [] : [listText([...failures], 1)])];
+    return `${changeText(effect)}${scope.length === 0 ? "" : ` (${scope.join(", ")})`}`;
   });
 }
 

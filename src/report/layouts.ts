@@ -37,7 +37,7 @@ export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | 
 
 /** Returns null if every Service recovered by itself in every run, etcd has a quorum, and no data was lost. */
 export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | null {
-  if (outcome === undefined) return "notRun";
+  if (outcome === undefined || outcome.didNotOccur) return "notRun";
   const { rto, wasDown, noQuorum, rows } = outcome;
   if (wasDown) return "wasDown";
   if (rto?.end === "none" || rto?.end === "repair") return rto.end;
@@ -49,7 +49,7 @@ export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | nu
 
 /** The recovery time of the worst run, such as `48s`, `never` or `8m (manual)`. */
 export function timeText(outcome: FailureOutcome | undefined): string {
-  if (outcome === undefined) return "not run";
+  if (outcome === undefined || outcome.didNotOccur) return "not run";
   const shortfall = shortfallOf(outcome);
   if (shortfall === "wasDown") return "was down";
   if (shortfall === "none") return "never";

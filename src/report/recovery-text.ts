@@ -17,8 +17,8 @@ import type { Health } from "./data/report.js";
 export const NOT_MEASURED = "–";
 
 /** Whether there is neither traffic nor data, and etcd kept its quorum. */
-export function hasNoValues({ of, noQuorum }: FailureOutcome): boolean {
-  return of === "cluster" && !noQuorum?.value;
+export function hasNoValues({ rto, wasDown, store, didNotOccur, noQuorum }: FailureOutcome): boolean {
+  return rto === null && store === null && !wasDown && !didNotOccur && !noQuorum?.value;
 }
 
 /** Counts the rows that a table has no room for. */
@@ -33,7 +33,12 @@ export function hiddenText(hidden: readonly RecoveryRow[], noun: string): string
   return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }
 
-export function rtoCell({ rto, wasDown }: RecoveryRow): string {
+export function sharedText(failures: readonly string[]): string {
+  return `Every run also has the ${failures.length === 1 ? "failure" : "failures"} ${listText(failures)}.`;
+}
+
+export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {
+  if (didNotOccur) return "not tested";
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;
   // The length of such an outage is the scenario's own repair time.
   if (rto.end === "repair") return "until repair";

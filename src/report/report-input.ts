@@ -1,19 +1,20 @@
 /** The input of the text summary and the HTML report: an experiment's result tables as plain data. */
 
 import { failureOfRun, separateFailuresOf } from "../analysis/outages/failure-runs.js";
-import { recoveryTable } from "../analysis/outages/recovery-table.js";
+import { recoveryTable, worstTable } from "../analysis/outages/recovery-table.js";
 import type { RecoveryTable } from "../analysis/outages/types.js";
 import { policyRankings } from "../analysis/results/rankings.js";
 import type { CompactResult } from "../analysis/runner/experiment.js";
 import type { Verdict } from "../analysis/runner/objectives.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../analysis/statistics/summary.js";
 import type { Assumption, OutageDefault } from "../base/assumption.js";
+import { hasTrait } from "../base/failures/failure-kinds.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { Unmodelled } from "../base/unmodelled.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
@@ -68,9 +69,11 @@ export interface ReportInput {
   readonly settingLines?: ObjectLines | undefined;
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
   readonly separateFailures?: readonly string[];
+  /** Whether the scenario has failures, even if none occurred. */
+  readonly hasFailures?: boolean;
   /** Set if the runs are only those of this one of the `separateFailures`. */
   readonly failure?: string;
-  /** If the failures take turns: the one whose runs `rankings` and `comparison` cover. It is the baseline's worst. */
+  /** If the failures take turns: the one whose runs `rankings` and `comparison` cover. It is the worst under any policy. */
   readonly rankedUnder?: string;
   /** A table for each policy whose runs had a failure. */
   readonly recovery?: readonly RecoveryTable[];
@@ -101,6 +104,7 @@ export function reportInputOf(
     horizonUs: header.horizonUs,
     hasEtcd,
     graceUs,
+    untestedStores: (failure: string) => storesOfLostMachines(model, failure),
   };
   const input = {
     ...header,
@@ -112,12 +116,26 @@ export function reportInputOf(
     outageDefaults,
     ...(unmodelled && { unmodelled }),
     separateFailures,
+    hasFailures: model.failures.length > 0,
     recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
   };
-  const worst = input.recovery[0]?.failures[0]?.failure;
+  const worst = worstTable(input.recovery)?.failures[0]?.failure;
   if (worst === undefined || separateFailures.length < 2 || header.policies.length < 2) return input;
   const under = inputUnder(input, worst);
   return { ...input, rankedUnder: worst, rankings: under.rankings ?? [], comparison: under.comparison };
+}
+
+/** A primary in `spec.data` is tied to a centre, so the simulation cannot tell whether a node or rack there held it. */
+function storesOfLostMachines({ data = [], failures, topology }: Model, name: string): string[] {
+  const { kind, targets = [] } = failures.find((one) => one.name === name) ?? {};
+  if (kind === undefined || !hasTrait(kind, "stopsProcesses")) return [];
+  const centres = targets.flatMap((target) => {
+    if (target.kind === "node") return topology.nodes[target.node]?.centre ?? [];
+    return target.kind === "rack" ? (topology.racks[target.rack]?.centre ?? []) : [];
+  });
+  return data.flatMap(({ of, source }) =>
+    source !== undefined && centres.includes(source.centre) ? of : [],
+  );
 }
 
 /** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */

@@ -15,7 +15,7 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import { addedResources } from "../check/fixes/describe.js";
 import { BadInput } from "../input/bad-input.js";
 import type { ValidatedScenario } from "../input/open-scenario.js";
-import { betterFirst, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";
+import { betterFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";
 import type { EditedFiles } from "./files.js";
 import { type Need, needsOf } from "./needs.js";
 import type { Change, Proposal } from "./remedies/remedy.js";
@@ -178,6 +178,9 @@ class Search {
       missed: missedIn(this.#original),
       helpful: helpful.map(({ improvement }) => improvement),
       unhelpful: others.map(({ changes, better, worse }) => ({ changes, better, worse })),
+      unfixed: missedFailures(this.#original).filter((failure) =>
+        this.#simulated().every(({ trial }) => missedFailures(trial).includes(failure)),
+      ),
       notTried: [...this.#notTried],
       stoppedBy: this.#stoppedBy,
     };
@@ -213,6 +216,11 @@ class Search {
       etcdMembers: added(({ controlPlane }) => controlPlane.etcd.members.length),
     };
   }
+}
+
+function missedFailures(trial: Trial): string[] {
+  const missed = trial.table.failures.filter(({ result }) => result === "missed");
+  return [...new Set(missed.map(({ failure }) => comparedAs(failure, trial)))];
 }
 
 function ranked(states: readonly State[]): State[] {

@@ -73,6 +73,8 @@ export interface Improvements {
   readonly helpful: readonly Improvement[];
   /** The other changes that were simulated. One that helps is also here if it adds nothing to a simpler one. */
   readonly unhelpful: readonly Pick<Improvement, "changes" | "better" | "worse">[];
+  /** The failures that miss an objective with every change that was simulated. */
+  readonly unfixed: readonly string[];
   /** Why a remedy for a diagnosed cause was not simulated, in full sentences. */
   readonly notTried: readonly string[];
   /** Why the search ended before it had tried everything, or null. */

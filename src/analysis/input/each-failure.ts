@@ -39,11 +39,24 @@ export async function withEachFailure(
   const ownTurns = Math.max(1, own.failures.filter(({ separateRuns }) => separateRuns).length);
   const ownRounds = parsed.scenario.spec.replications && valid.compiled.replications / ownTurns;
   const rounds = options.replications ?? ownRounds ?? RUNS_PER_FAILURE;
-  const failures = await failuresOf(compiled, atUs, rounds, options.publishedRates === true);
-  const tried = new Set(failures.map(keyOf));
-  const replaced = own.failures.filter((one) => ratesOf(one) === undefined || !isTried(one, tried));
+  const standard = await failuresOf(compiled, atUs, rounds, options.publishedRates === true);
+  const tried = new Set(standard.map(keyOf));
+  // Without these, the yearly availability would be too high.
+  const further = own.failures.flatMap((one): FailureModel | [] => {
+    const rates = ratesOf(one);
+    if (rates === undefined || isTried(one, tried)) return [];
+    return { ...one, occurrence: { kind: "at", timesUs: [atUs] }, separateRuns: true, ...withRates(rates) };
+  });
+  const failures = [...standard, ...further];
+  const namesOf = (kind: FailureModel["occurrence"]["kind"]): string =>
+    listText(
+      own.failures.flatMap((one) =>
+        ratesOf(one) === undefined && one.occurrence.kind === kind ? one.name : [],
+      ),
+    );
   const notes = [
-    replaced.length > 0 && `replaces the file's ${listText(replaced.map(({ name }) => name))}`,
+    namesOf("at") !== "" && `replaces the file's ${namesOf("at")}`,
+    namesOf("random") !== "" && `cannot use the rates of ${namesOf("random")} without timeToRepair`,
     horizonUs !== own.horizonUs &&
       `ends the runs at ${durationText(horizonUs)} instead of ${durationText(own.horizonUs)} (--horizon)`,
   ].filter((note) => note !== false);

@@ -38,11 +38,18 @@ export function runsByFailure<Run extends Pick<Replication, "replication" | "fai
       return own === undefined ? [] : [{ failure, runs: own }];
     });
   }
-  const injected = runs.flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt]);
-  const names = new Set(
-    injected.sort((a, b) => a.atUs - b.atUs).map(({ failure }) => failure.replace(/(?<! )#\d+$/, "")),
-  );
-  return names.size === 0 ? [] : [{ failure: listText([...names], 2), runs }];
+  const names = injectedIn(runs);
+  return names.length === 0 ? [] : [{ failure: listText(names, 2), runs }];
+}
+
+/** Returns the names of the failures that occurred and found a target, in order of time. */
+export function injectedIn(runs: readonly Pick<Replication, "failures" | "unfelt">[]): string[] {
+  const injected = runs
+    .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
+    .filter(({ scope }) => scope !== "")
+    .sort((a, b) => a.atUs - b.atUs);
+  // A further occurrence has a suffix such as `#2`, and the name of a standard failure can end with ` #2`.
+  return [...new Set(injected.map(({ failure }) => failure.replace(/(?<! )#\d+$/, "")))];
 }
 
 /** Returns the row's statistics over the runs of each failure that has a value. The row must have kept its `runs`. */

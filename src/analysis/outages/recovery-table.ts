@@ -4,8 +4,9 @@ import { worseFirst } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Verdict } from "../runner/objectives.js";
-import { runsByFailure } from "./failure-runs.js";
+import { injectedIn, runsByFailure } from "./failure-runs.js";
 import {
+  endsWithoutQuorum,
   isWithoutQuorum,
   manualActionFor,
   needsHelpForQuorum,
@@ -36,21 +37,47 @@ export interface RecoverySources {
   readonly hasEtcd: boolean;
   /** The longest node monitor grace period. */
   readonly graceUs?: Micros;
+  /** Returns the data stores whose loss the simulation cannot tell under a failure. */
+  readonly untestedStores?: (failure: string) => readonly string[];
 }
 
 /** Returns null if none of the policy's runs had a failure. */
 export function recoveryTable(sources: RecoverySources, policy: string): RecoveryTable | null {
   const runs = sources.runs.filter((run) => run.policy === policy);
-  const verdicts = sources.verdicts.filter((one) => one.policy === policy && one.runs > 0);
+  const { separateFailures = [] } = sources;
+  const verdicts = sources.verdicts.filter(
+    (one) => one.policy === policy && (one.runs > 0 || (!one.met && one.judged !== false)),
+  );
   const byFailure = groupedBy(verdicts, ({ failure }) => failure);
   const bounded = new Set(verdicts.map(({ of }) => of));
-  const failures = runsByFailure(runs, sources.separateFailures).map(({ failure, runs: own }) => {
-    const ownVerdicts = byFailure.get(failure) ?? byFailure.get(undefined) ?? [];
-    return outcomeOf(failure, { ...sources, runs: own, verdicts: ownVerdicts, bounded });
-  });
+  const yearly = yearlyAvailability(runs, separateFailures);
+  const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) =>
+    outcomeOf(failure, yearly?.services[0]?.of, {
+      ...sources,
+      runs: own,
+      verdicts: [...(byFailure.get(failure) ?? []), ...(byFailure.get(undefined) ?? [])],
+      bounded,
+      didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
+      needsQuorum: own.some(needsHelpForQuorum),
+      untested: sources.untestedStores?.(failure) ?? [],
+    }),
+  );
   if (failures.length === 0) return null;
-  const yearly = yearlyAvailability(runs, sources.separateFailures);
-  return { policy, failures: failures.sort(worseOutcomeFirst), ...(yearly && { yearly }) };
+  const shared =
+    separateFailures.length < 2 ? [] : injectedIn(runs).filter((name) => !separateFailures.includes(name));
+  return {
+    policy,
+    failures: failures.sort(worseOutcomeFirst),
+    ...(shared.length > 0 && { sharedFailures: shared }),
+    ...(yearly && { yearly }),
+  };
+}
+
+/** Returns the table whose first failure is the worst. Among equals, it is the first. */
+export function worstTable(tables: readonly RecoveryTable[]): RecoveryTable | undefined {
+  const firstOf = ({ failures }: RecoveryTable): FailureOutcome =>
+    present(failures[0], "a table has a failure");
+  return tables.toSorted((a, b) => worseOutcomeFirst(firstOf(a), firstOf(b)))[0];
 }
 
 /** Whether the row lost a whole write or, if their rate is unknown, any time of writes. */
@@ -64,27 +91,36 @@ export const DATA_METRICS: readonly string[] = ["rpo", "writesLost"];
 interface FailureSources extends RecoverySources {
   /** The subjects of objectives. One that the failure did not affect has no verdict, and meets its objective. */
   readonly bounded: ReadonlySet<string>;
+  readonly didOccur: boolean;
+  /** Whether etcd lost its quorum and did not get it back by itself. */
+  readonly needsQuorum: boolean;
+  readonly untested: readonly string[];
 }
 
-function outcomeOf(failure: string, sources: FailureSources): FailureOutcome {
-  const { runs, verdicts, bounded, horizonUs, hasEtcd } = sources;
+/** The downtime is that of `yearlyService` under every failure, so that it adds up to its total. */
+function outcomeOf(
+  failure: string,
+  yearlyService: string | undefined,
+  sources: FailureSources,
+): FailureOutcome {
+  const { runs, verdicts, bounded, horizonUs, hasEtcd, didOccur, needsQuorum } = sources;
   const rows = rowsOf(sources).sort(worseRowFirst);
   const first = present(rows[0], "a failure has a row");
   const [slowest = first] = rows.toSorted(slowerRowFirst);
   const [data = first] = rows.toSorted(moreLossFirst);
-  const [downtime] = rows.flatMap((row) => row.downtimePerYear ?? []).sort((a, b) => b.seconds - a.seconds);
-  const needsQuorum = runs.some(needsHelpForQuorum) ? "yes" : "no";
+  const downtime = rows.find(({ of }) => of === yearlyService)?.downtimePerYear;
   return {
     failure,
     runs: runs.length,
     of: slowest.rto === null ? first.of : slowest.of,
     rto: slowest.rto,
     wasDown: rows.some(({ wasDown }) => wasDown),
+    ...(!didOccur && { didNotOccur: true }),
     store: data.store,
     rpo: data.rpo,
     lostWrites: data.lostWrites,
-    noQuorum: hasEtcd ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
-    manualAction: worstAction([needsQuorum, ...rows.map(({ manualAction }) => manualAction)]),
+    noQuorum: hasEtcd && didOccur ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
+    manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
     ...resultOf(verdicts, first.result === "warn", bounded.size > 0),
     ...(downtime && { downtimePerYear: downtime }),
     rows,
@@ -92,11 +128,15 @@ function outcomeOf(failure: string, sources: FailureSources): FailureOutcome {
 }
 
 function rowsOf(sources: FailureSources): RecoveryRow[] {
-  const { runs } = sources;
+  const { runs, verdicts, didOccur, untested } = sources;
   const backends = new Map<string, Set<string>>();
   for (const [service, workloads] of runs.flatMap((run) => Object.entries(run.backends ?? {})))
     backends.set(service, new Set([...(backends.get(service) ?? []), ...workloads]));
-  const losses = dataLosses(runs);
+  const losses = dataLosses(runs).map((loss) =>
+    didOccur && (hasLostData(loss) || !untested.includes(loss.store))
+      ? loss
+      : { ...NO_DATA, store: loss.store },
+  );
   const served = new Set([...backends.values()].flatMap((workloads) => [...workloads]));
   const rows = [
     ...Array.from(backends, ([of, workloads]) => {
@@ -107,7 +147,11 @@ function rowsOf(sources: FailureSources): RecoveryRow[] {
       .filter(({ store }) => !served.has(store))
       .map((loss) => judged({ of: loss.store, ...NO_TRAFFIC, ...loss }, [], sources)),
   ];
-  return rows.length > 0 ? rows : [judged({ of: "cluster", ...NO_TRAFFIC, ...NO_DATA }, [], sources)];
+  // An objective can be about something that has no row yet, such as the whole cluster.
+  const others = new Set(verdicts.flatMap(({ of, met }) => (met || served.has(of) ? [] : of)));
+  for (const { of } of rows) others.delete(of);
+  if (rows.length + others.size === 0) others.add("cluster");
+  return [...rows, ...Array.from(others, (of) => judged({ of, ...NO_TRAFFIC, ...NO_DATA }, [], sources))];
 }
 
 const NO_DATA = { store: null, rpo: null, lostWrites: null } as const;
@@ -115,8 +159,9 @@ const NO_TRAFFIC = { rto: null, wasDown: false, manualAction: "no" } as const;
 
 function serviceRecovery(
   of: string,
-  { runs, horizonUs, graceUs }: RecoverySources,
+  { runs, horizonUs, graceUs, didOccur, needsQuorum }: FailureSources,
 ): Pick<RecoveryRow, "rto" | "wasDown" | "manualAction" | "downtimePerYear"> {
+  if (!didOccur) return NO_TRAFFIC;
   if (runs.some((run) => wasDownBefore(run, of)))
     return { rto: null, wasDown: true, manualAction: "unknown" };
   const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, horizonUs) }));
@@ -125,7 +170,9 @@ function serviceRecovery(
     ...(downtime && { downtimePerYear: downtime }),
     rto: times.map(({ rto }) => rto).sort(slowerFirst)[0] ?? null,
     wasDown: false,
-    manualAction: worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto, graceUs))),
+    manualAction: needsQuorum
+      ? "yes"
+      : worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto, graceUs))),
   };
 }
 
@@ -160,17 +207,18 @@ function timeWithoutQuorum({ conditions = [], replication }: OutageRun, horizonU
 function judged(
   row: Omit<RecoveryRow, "result" | "missed">,
   workloads: readonly string[],
-  { verdicts, bounded }: FailureSources,
+  { verdicts, bounded, didOccur, runs }: FailureSources,
 ): RecoveryRow {
   const own = verdicts.filter(({ of }) => of === row.of || workloads.includes(of));
   const isLossAccepted = own.some(
     ({ of, objective }) => of === row.store && DATA_METRICS.includes(objective.metric),
   );
-  const isStuck = row.rto?.end === "repair" || row.rto?.end === "none";
-  const isUntested = row.wasDown || (row.store !== null && row.rpo === null);
+  const hasNoQuorum = runs.some(endsWithoutQuorum);
+  const isStuck = hasNoQuorum || row.rto?.end === "repair" || row.rto?.end === "none";
+  const isUntested = !didOccur || row.wasDown || (row.store !== null && row.rpo === null);
   const warns = isUntested || isStuck || (hasLostData(row) && !isLossAccepted);
   const hasObjective = [row.of, ...workloads].some((of) => bounded.has(of));
-  return { ...row, ...resultOf(own, warns, hasObjective) };
+  return { ...row, ...(!didOccur && { didNotOccur: true }), ...resultOf(own, warns, hasObjective) };
 }
 
 function resultOf(

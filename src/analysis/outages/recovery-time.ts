@@ -1,4 +1,5 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
+import { type TargetName, targetsOfScope } from "../../base/failures/target-names.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { isDown } from "../../base/metrics/down.js";
@@ -95,7 +96,7 @@ export function manualActionFor(
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set(causes.map(({ object }) => object));
   const isLasting =
-    (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null) ||
+    endsWithoutQuorum(run) ||
     causes.some(({ kind }) => kind === "noCentreLeft") ||
     causes.some(
       (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + REACTION_US,
@@ -109,6 +110,10 @@ export function manualActionFor(
 /** Whether etcd lost its quorum and did not get it back by itself. */
 export function needsHelpForQuorum(run: OutageRun): boolean {
   return (run.conditions ?? []).some((row) => isWithoutQuorum(row) && quorumEnd(run, row) !== "automatic");
+}
+
+export function endsWithoutQuorum({ conditions = [] }: OutageRun): boolean {
+  return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
 }
 
 export function isWithoutQuorum({ of, condition }: ConditionRow): boolean {
@@ -127,23 +132,43 @@ function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionR
 
 function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros): OutageEnd {
   const { atUs, endedUs, users = [] } = row;
+  const untilUs = atUs + rtoUs;
   const stages = users.filter(({ toUs }) => toUs <= rtoUs).map(({ stage }) => stage);
-  if (stages.includes("repaired")) return "repair";
+  // A promoted replica becomes Ready by itself.
+  const neededPods = stages.includes("podsReady") && !stages.includes("failover");
+  const neededLeaders = stages.includes("controlPlane");
+  // Every failure during an outage has a row. That of a control plane process matters only if something waited for it.
+  const mattered: Partial<Record<TargetName["kind"], boolean>> = {
+    etcdMember: false,
+    scheduler: neededPods,
+    controllerManager: neededPods || neededLeaders,
+    apiServer: neededPods || neededLeaders,
+  };
+  const isBystander =
+    run.failures.some(({ failure }) => failure !== row.failure) &&
+    targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
+  if (stages.includes("repaired") && !isBystander) return "repair";
   // The stages miss the repair of a link if some other change of the endpoints followed it.
-  const isCutOffAt = (us: Micros): boolean =>
-    (run.causes ?? []).some(
-      ({ of, kind, fromUs, untilUs }) =>
-        of === service && NETWORK_CAUSES.includes(kind) && fromUs < us && untilUs >= us,
-    );
-  if (endedUs !== null && endedUs <= atUs + rtoUs && isCutOffAt(endedUs)) return "repair";
-  // The control plane can have waited for the repair of another failure.
-  const waits = (run.conditions ?? []).filter(
-    (one) =>
-      isWithoutQuorum(one) && one.untilUs !== null && one.untilUs > atUs && one.untilUs <= atUs + rtoUs,
-  );
-  if (stages.includes("controlPlane") && waits.some((one) => quorumEnd(run, one) === "repair"))
+  if (!isBystander && endedUs !== null && endedUs <= untilUs && isCutOff(run, service, endedUs))
     return "repair";
-  return hasIntervention(run, atUs, atUs + rtoUs) ? "operator" : "automatic";
+  // The control plane can have waited for the repair of another failure, or for an operator.
+  const waits = (neededLeaders ? (run.conditions ?? []) : [])
+    .filter(
+      (one) => isWithoutQuorum(one) && one.untilUs !== null && one.untilUs > atUs && one.untilUs <= untilUs,
+    )
+    .map((one) => quorumEnd(run, one));
+  if (waits.includes("repair")) return "repair";
+  // Any other recovery ends with a timer, whatever an operator does meanwhile.
+  const isOpenToHelp = neededPods || stages.includes("shifted") || stages.includes("load");
+  const wasHelped = waits.includes("operator") || (isOpenToHelp && hasIntervention(run, atUs, untilUs));
+  return wasHelped ? "operator" : "automatic";
+}
+
+function isCutOff({ causes = [] }: OutageRun, service: string, atUs: Micros): boolean {
+  return causes.some(
+    ({ of, kind, fromUs, untilUs }) =>
+      of === service && NETWORK_CAUSES.includes(kind) && fromUs < atUs && untilUs >= atUs,
+  );
 }
 
 function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd {

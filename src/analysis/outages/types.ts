@@ -27,8 +27,8 @@ export type ManualAction = "no" | "unknown" | "yes";
 
 /**
  * - `missed`: an objective was missed
- * - `warn`: none was missed, but writes were lost without an objective, a Service did not recover by itself or was down
- *   before the failure, or a single run missed a bound on the mean
+ * - `warn`: none was missed, but writes were lost without an objective, a Service or etcd did not recover by itself,
+ *   nothing was tested, or a single run missed a bound on the mean
  * - `met`: the objectives that apply were met
  * - `none`: no objective applies
  */
@@ -71,6 +71,8 @@ export interface RecoveryRow {
   readonly rto: RecoveryTime | null;
   /** Whether it was already down before the failure in some run, which therefore tested nothing. */
   readonly wasDown: boolean;
+  /** Set if the failure occurred in none of its runs, or found no target. The row then has no values. */
+  readonly didNotOccur?: true;
   /** The data store that `rpo` and `lostWrites` describe. It is null if the scenario describes no data here. */
   readonly store: string | null;
   readonly rpo: Measured | null;
@@ -99,6 +101,8 @@ export interface RecoveryTable {
   readonly policy: string;
   /** The worst comes first. */
   readonly failures: readonly FailureOutcome[];
+  /** If the failures take turns: those without `separateRuns`, which are part of every row. */
+  readonly sharedFailures?: readonly string[];
   /** It is undefined unless a failure has rates and a Service has traffic. */
   readonly yearly?: YearlyAvailability;
 }

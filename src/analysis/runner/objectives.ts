@@ -142,7 +142,9 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
     };
   }
   const allowed = runs - Math.ceil(runsFraction * runs - ROUNDING);
-  const deciding = worstFirst[Math.min(allowed, worstFirst.length - 1)];
+  const unaffected =
+    atLeast === undefined && worstFirst.length < runs ? { value: 0, censored: false } : undefined;
+  const deciding = worstFirst[allowed] ?? unaffected ?? worstFirst.at(-1);
   const value = deciding === undefined || deciding.censored ? null : deciding.value;
   const detail = `${metric} of ${of}: missed in ${missedRuns} of ${runs} runs, ${expected}`;
   return { objective, policy, of, met: missedRuns <= allowed, value, ...counts, unit, detail };

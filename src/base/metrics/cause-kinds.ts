@@ -90,7 +90,7 @@ export const CAUSE_KINDS = {
   noCentreLeft: {
     description:
       "Every centre that the clients could use was without power (detail: the one that they used).",
-    sentence: ({ detail }) => `${detail} was down, and clients had nowhere else to go`,
+    sentence: ({ detail }) => `clients had nowhere else to go when ${detail} was down`,
     anywhere: () => "every location that clients could use was down",
   },
   entryPoint: {

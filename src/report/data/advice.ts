@@ -4,8 +4,8 @@ import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import { effectText, improvementText, remainderTexts, triedText } from "../improvement-text.js";
-import { mainCauses } from "../summary/prose.js";
+import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
+import { decidingCause } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
 import { type FailureResults, titleUnder } from "./run-failures.js";
 
@@ -30,9 +30,25 @@ export function adviceOf({ improvements }: Summary, byFailure: readonly FailureR
     const note = 'These remedies were not simulated. "seatrial run --try-fixes" tries them.';
     return { note, isTried: false, items: remedies(byFailure) };
   }
-  const items = improvements.helpful.length > 0 ? helpfulChanges(improvements) : remedies(byFailure);
+  const helpful = helpfulChanges(improvements);
+  const open =
+    helpful.length === 0
+      ? byFailure
+      : byFailure.filter(({ failure }) => improvements.unfixed.some((name) => name === (failure ?? name)));
+  // What no simulated change fixed keeps its advice, in the place of the last change.
+  const untried = remedies(open).map((item) => ({
+    ...item,
+    detail: `${item.detail} This advice is not proven.`,
+  }));
+  const items = [...helpful.slice(0, ITEMS_MAX - Math.min(1, untried.length)), ...untried].slice(
+    0,
+    ITEMS_MAX,
+  );
+  const tried = [`Tried in the simulation: ${triedText(improvements)}.`, unfixedText(improvements)]
+    .join(" ")
+    .trim();
   return {
-    note: `Tried in the simulation: ${triedText(improvements)}. Their edits and risks are listed below the timeline.`,
+    note: `${tried} The edits and risks are listed below the timeline.`,
     isTried: true,
     items,
   };
@@ -83,7 +99,7 @@ function causesToRemedy({ failure, summary: { causes, facts, recovery } }: Failu
   const outcome = recovery?.failures.find((one) => one.failure === (failure ?? one.failure));
   const isAboutData = (outcome?.missed ?? []).map((metric) => DATA_METRICS.includes(metric));
   const isLossAccepted = outcome?.result === "met" || (isAboutData.length > 0 && !isAboutData.includes(true));
-  const [main] = isAboutData.length > 0 && !isAboutData.includes(false) ? [] : mainCauses(causes);
+  const main = isAboutData.length > 0 && !isAboutData.includes(false) ? undefined : decidingCause(causes);
   const loss = isLossAccepted ? undefined : facts.find(({ kind }) => kind === "data")?.cause;
   return [
     ...(main ? [{ ...main, failure, harm: "Requests failed" }] : []),

@@ -1,5 +1,6 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 import { percentText } from "../../base/metrics/metric-text.js";
+import { SECOND } from "../../base/units/time.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, Status, Summary } from "./types.js";
@@ -34,6 +35,15 @@ export function mainCauses(causes: readonly RankedCause[]): RankedCause[] {
     .filter(({ failure }) => failure === causes[0]?.failure)
     .filter(({ matters, worst }, index) => matters || (index === 0 && worst.failedRequests >= 1))
     .slice(0, CAUSES_MAX);
+}
+
+/** Of the main causes of the largest outage, the one that ends last. Removing another would not shorten the outage. */
+export function decidingCause(causes: readonly RankedCause[]): RankedCause | undefined {
+  const [largest, ...others] = mainCauses(causes);
+  if (largest === undefined) return undefined;
+  return others
+    .filter(({ worst }) => worst.fromUs <= largest.worst.untilUs + SECOND)
+    .reduce((last, one) => (one.worst.untilUs > last.worst.untilUs + SECOND ? one : last), largest);
 }
 
 export function causeText({ sentence, when, runs, ofRuns }: RankedCause): string {

@@ -19,15 +19,22 @@ export class PolicyResults {
   readonly terms: ReportInput["terms"];
   readonly warmUpUs: Micros;
   readonly #separateFailures: readonly string[];
+  /** The place of each failure in the recovery table. */
+  readonly #places: ReadonlyMap<string | undefined, number>;
   readonly #runs: ReadonlyMap<number, ReportInput["runs"][number]>;
   readonly #rows = new Map<string, Map<string, MetricSummary>>();
 
-  constructor({ runs, summary, terms, warmUpUs, separateFailures = [] }: ReportInput, policy: string) {
+  constructor(
+    { runs, summary, terms, warmUpUs, separateFailures = [], recovery }: ReportInput,
+    policy: string,
+  ) {
     this.policy = policy;
     this.runs = runs.filter((run) => run.policy === policy);
     this.terms = terms;
     this.warmUpUs = warmUpUs;
     this.#separateFailures = separateFailures;
+    const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
+    this.#places = new Map(failures.map(({ failure }, place) => [failure, place]));
     this.#runs = new Map(this.runs.map((run) => [run.replication, run]));
     for (const row of summary) {
       if (row.policy !== policy) continue;
@@ -64,11 +71,14 @@ export class PolicyResults {
   }
 
   /**
-   * Returns null if there are no values. Of equal values, the first is the worst. A median over different failures
+   * Returns null if there are no values. Of equal values, that of the worse failure or else the first is the worst. A median over different failures
    * would describe none of them, so it covers only the failure of the worst run.
    */
   spreadOf(values: readonly RunValue[], better: "higher" | "lower"): Spread | null {
-    const sorted = values.toSorted((a, b) => worseFirst(better)(a, { ...b, replication: a.replication }));
+    const placeOf = ({ replication }: RunValue): number => this.#places.get(this.failureOf(replication)) ?? 0;
+    const sorted = values.toSorted(
+      (a, b) => worseFirst(better)(a, { ...b, replication: a.replication }) || placeOf(a) - placeOf(b),
+    );
     const [worst] = sorted;
     if (worst === undefined) return null;
     const failure = this.failureOf(worst.replication);

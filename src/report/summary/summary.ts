@@ -1,6 +1,6 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
-import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
+import { DATA_METRICS, worstTable } from "../../analysis/outages/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { rankCauses } from "../causes.js";
@@ -17,6 +17,7 @@ import { failureRows, isHarmed, REQUEST_METRICS, serviceRows } from "./services.
 import { PolicyResults } from "./spread.js";
 import type { KeyNumber, Summary, WorstRun } from "./types.js";
 import { withUnmodelled } from "./unmodelled.js";
+import { withoutUntested } from "./untested.js";
 import { mostHarmfulRun, worstRunBy } from "./worst-run.js";
 
 /** Returns the command that replays a run. */
@@ -24,7 +25,8 @@ export type ReplayCommand = (run: { readonly policy: string; readonly replicatio
 
 const KEY_NUMBERS_MAX = 4;
 
-export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Summary {
+export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Summary {
+  const input = withoutUntested(given);
   const { question, rankings = [] } = input;
   const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
   const inputs = new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
@@ -47,6 +49,7 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
         ? { sentences: statedSentences(shown.facts), baseline: "", facts: shown.facts }
         : comparisonAnswer(input, shown, policies);
   const { baseline, facts } = answer;
+  const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const summary = {
     verdict: scenarioVerdict(answer, policies, objectives),
@@ -57,6 +60,8 @@ export function summaryOf(input: ReportInput, replayCommand?: ReplayCommand): Su
     baseline,
     incident: incidentText(input, results),
     recovery,
+    ...(worst && worst.failures[0]?.result !== recovery?.failures[0]?.result && { worseRecovery: worst }),
+    ...(input.rankedUnder !== undefined && { rankedUnder: input.rankedUnder }),
     facts,
     keyNumbers,
     services,

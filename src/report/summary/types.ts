@@ -56,6 +56,10 @@ export interface Summary extends Answer {
   readonly incident: string;
   /** What each failure does under `policy`. It is null if nothing failed. */
   readonly recovery: RecoveryTable | null;
+  /** In a comparison: the table of the policy with the worst result, if that is worse than under `policy`. */
+  readonly worseRecovery?: RecoveryTable;
+  /** If the failures take turns: the one under which the policies are ranked. */
+  readonly rankedUnder?: string;
   /** Everything that can be said about `policy`, the most important first. */
   readonly facts: readonly RankedFact[];
   /** The first four facts that are metrics. */

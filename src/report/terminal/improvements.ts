@@ -1,7 +1,7 @@
 /** Prints the changes that `--try-fixes` has simulated. */
 import type { Improvement, Improvements } from "../../analysis/improvements/types.js";
 import { capitalised } from "../../base/words.js";
-import { effectText, improvementText, remainderTexts, triedText } from "../improvement-text.js";
+import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { proseWidth, wrapped } from "./wrap.js";
 
@@ -13,12 +13,13 @@ export function improvementLines(improvements: Improvements, fullWidth: number, 
   const width = proseWidth(fullWidth);
   const { helpful } = improvements;
   const heading = `Tried (--try-fixes): ${triedText(improvements)}.`;
+  const unfixed = styledLines(wrapped(unfixedText(improvements), width, "  "), "warning");
   const remainder = remainderTexts(improvements).map((text) =>
     wrapped(text, width - 2, "  ").map((line) => `  ${line}`),
   );
   if (showAll) {
     const all = helpful.flatMap((one, index) => detailLines(one, index, improvements, width));
-    return [heading, ...all, ...remainder.flat()];
+    return [heading, ...unfixed, ...all, ...remainder.flat()];
   }
   const blocks =
     helpful.length > 0 ? helpful.map((one, index) => briefLines(one, index, improvements, width)) : remainder;
@@ -28,7 +29,7 @@ export function improvementLines(improvements: Improvements, fullWidth: number, 
     lines.push(...block);
   }
   const hint = helpful.length > 0 && improvements.stoppedBy === null ? " --details has edits and risks." : "";
-  return [heading + hint, ...lines];
+  return [heading + hint, ...unfixed, ...lines];
 }
 
 function briefLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {

@@ -1,5 +1,5 @@
 /** Prints the recovery table. */
-import type { FailureOutcome, RecoveryRow } from "../../analysis/outages/types.js";
+import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
 import { tableBlocks, tableLines } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import {
@@ -12,12 +12,14 @@ import {
   resultCell,
   rpoCell,
   rtoCell,
+  sharedText,
   yearlyCell,
 } from "../recovery-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { shortened } from "./summary-tables.js";
+import { wrapped } from "./wrap.js";
 
 /** The rank of each row, for {@link growing}. */
 const ROW_RANKS = [1, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
@@ -51,7 +53,12 @@ const RESULT: Column = { title: "RESULT", cell: ({ row }) => resultCell(row) };
  * Has a line for each failure, or for each Service if there is only one failure or `showAll` is set. It is empty if the
  * scenario has neither traffic nor data, and etcd kept its quorum.
  */
-export function recoverySection({ recovery, objectives }: Summary, width: number, showAll: boolean): Section {
+export function recoverySection(
+  recovery: RecoveryTable | null,
+  { objectives, rankings }: Summary,
+  width: number,
+  showAll: boolean,
+): Section {
   const failures = recovery?.failures ?? [];
   const [first] = failures;
   if (first === undefined || failures.every(hasNoValues)) return [];
@@ -77,14 +84,14 @@ export function recoverySection({ recovery, objectives }: Summary, width: number
         entries.slice(count).map(({ row }) => row),
         isByService ? "Service" : "failure",
       ),
+      ...(rankings.length > 0 ? [`With ${recovery?.policy}.`] : []),
       runs,
-    ]
-      .join(" ")
-      .trim();
+      recovery?.sharedFailures ? sharedText(recovery.sharedFailures) : "",
+    ].join(" ");
     const blocks = blocksOf(label, columns, entries.slice(0, count), width, showAll);
     return [
       ...joinedSections(blocks.map(([header = "", ...rows]) => [...styledLines([header], "dim"), ...rows])),
-      ...styledLines(note === "" ? [] : [note], "dim"),
+      ...styledLines(wrapped(note, width), "dim"),
     ] satisfies Line[];
   });
 }

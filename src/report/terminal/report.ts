@@ -45,7 +45,7 @@ export function reportLines({
   const hasRuns = result.replications.length > 0;
   const [verdict = [], ...summary] = summaryParagraphs(answer, width, details);
   const incomplete = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
-  const failure = answer.recovery?.failures[0]?.failure;
+  const failure = answer.rankedUnder ?? answer.recovery?.failures[0]?.failure;
   const { narrowed, title } = underFailure(result, separateFailuresOf(model), failure);
   const view = new ResultView(narrowed);
   const isolation = hasRuns ? isolationLines(view, width, details) : [];

@@ -10,6 +10,7 @@ import { mainCauseSentence } from "../summary/harm.js";
 import {
   assumptionsText,
   causeText,
+  decidingCause,
   mainCauses,
   STATUS_LABELS,
   settingText,
@@ -49,13 +50,14 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
   const { incident, findings } = unstated(summary);
   const { rankings, baseline, policy, keyNumbers, runs, improvements, assumptions } = summary;
   const line = proseWidth(width);
-  const recovery = recoverySection(summary, width, showAll);
-  const yearly = summary.recovery === null ? [] : yearlySentences(summary.recovery);
+  const table = summary.worseRecovery ?? summary.recovery;
+  const recovery = recoverySection(table, summary, width, showAll);
+  const yearly = table === null ? [] : yearlySentences(table);
   const services = serviceLines(summary, width, showAll);
   const hasTable = recovery.length > 0 || rankings.length > 0;
   const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
-  const [worst, second] = summary.recovery?.failures ?? [];
-  const title = second === undefined ? "POLICY" : `UNDER ${worst?.failure}`;
+  const isAboutData = summary.recovery?.failures[0]?.missed.includes("rto") !== true;
+  const title = summary.rankedUnder === undefined ? "POLICY" : `UNDER ${summary.rankedUnder}`;
   const policies = rankings[0]?.rows.length ?? 0;
   return [
     [verdictSection(summary, width, showAll)],
@@ -67,6 +69,7 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
         wrapped(yearly.slice(0, count).join(" "), line, "  "),
       ),
     ],
+    [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
     [whole(hasTable ? 9 : 1, services)],
     [
       whole(
@@ -79,14 +82,14 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
     ],
     [
       whole(6, wrapped(incident, line, "  ")),
-      whole(improvements ? 4 : 1, lossLines(summary, line)),
+      whole(improvements ? 4 : isAboutData ? 1 : 2, lossLines(summary, line)),
       causeSection(summary, line, showAll),
       growing(RANKS.findings, findings.length, showAll, (count) =>
         findings.slice(0, count).flatMap((text) => wrapped(text, line, "  ")),
       ),
     ],
     worstRunSections(summary, width),
-    [whole(1, improvements ? improvementLines(improvements, width, showAll) : [])],
+    [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
     [
       ...objectiveSections(summary, line, showAll),
       growing(RANKS.assumptions, assumptions.length, showAll, (count) =>
@@ -142,26 +145,32 @@ function lossLines({ facts }: Summary, width: number): Line[] {
   return title === undefined ? [] : wrapped(`${title}: ${sentences.join(" ")}`, width, "  ");
 }
 
-function causeSection({ causes, improvements }: Summary, width: number, showAll: boolean): Section {
+function causeSection(summary: Summary, width: number, showAll: boolean): Section {
+  const { causes, improvements, rankings } = summary;
+  const policy = rankings.length > 0 ? ` with ${summary.policy}` : "";
   const all = [...groupedBy(causes, ({ failure }) => failure).values()].map(mainCauses);
   const [main = []] = all;
   if (showAll)
     return whole(
       0,
-      all.flatMap((own) => causeLines(own, width)),
+      all.flatMap((own) => causeLines(own, policy, width)),
     );
-  const [first] = main;
+  const first = decidingCause(main);
   if (first === undefined) return [];
-  const brief = `Why requests failed${underText(first)}: ${capitalised(first.clause)}.${first.remedy && ` Fix: ${first.remedy}`}`;
+  const ordered = [first, ...main.filter((one) => one !== first)];
+  const isTried = improvements !== undefined && improvements.unfixed.length === 0;
+  const brief = `Why requests failed${underText(first)}${policy}: ${capitalised(first.clause)}.${first.remedy && ` Fix: ${first.remedy}`}`;
   return [
-    // The changes that were tried take the place of the advice.
-    { rank: improvements ? 4 : 1, lines: wrapped(brief, width, "  ") },
-    ...growing(RANKS.causes, main.length, false, (count) => causeLines(main.slice(0, count), width)),
+    // The changes that were tried take the place of the advice, if they suffice.
+    { rank: isTried || summary.worseRecovery ? 4 : 1, lines: wrapped(brief, width, "  ") },
+    ...growing(RANKS.causes, main.length, false, (count) =>
+      causeLines(ordered.slice(0, count), policy, width),
+    ),
   ];
 }
 
 /** The causes belong to one failure. */
-function causeLines(causes: readonly RankedCause[], width: number): Line[] {
+function causeLines(causes: readonly RankedCause[], policy: string, width: number): Line[] {
   const lines = causes.flatMap((cause) => {
     const label = { text: `${Math.round(100 * cause.share)} %  `.padStart(9), style: "bold" } as const;
     const setting = settingText(cause) === "" ? "" : ` Setting: ${settingText(cause)}.`;
@@ -171,7 +180,7 @@ function causeLines(causes: readonly RankedCause[], width: number): Line[] {
       ...labelledLines({ text: " ".repeat(label.text.length) }, { text: remedy }, width),
     ];
   });
-  return causes[0] === undefined ? [] : [`Why requests failed${underText(causes[0])}:`, ...lines];
+  return causes[0] === undefined ? [] : [`Why requests failed${underText(causes[0])}${policy}:`, ...lines];
 }
 
 function worstRunSections({ worstRun, rankings, runs }: Summary, width: number): Section[] {

@@ -136,8 +136,37 @@ describe("the recovery table", () => {
       "db was already down before any failure, so its recovery was not tested.",
     );
     expect(answer.verdict.text).not.toContain("No acknowledged write was lost");
-    expect(failures["a-lost"]).toMatchObject({ wasDown: true, rto: null, rpo: null, result: "warn" });
+    expect(failures["a-lost"]).toMatchObject({ wasDown: true, rto: null, rpo: null });
     expect(answer.objectives.find(({ metric }) => metric === "rpo")?.outcome).toContain("not tested");
+  });
+
+  it("does not call a failure survived that never occurred", async () => {
+    const late = scenario([REPLICA, SITE], objectives("5s")).replace(/(metro }, at: )2m/, "$19m");
+    const { answer, failures } = await answerOf(late);
+    expect(failures["metro-lost"]).toMatchObject({ didNotOccur: true, rto: null, rpo: null, result: "warn" });
+    expect(answer.verdict.headline).toBe("1 of 2 failures did not occur or found no target: metro-lost.");
+    const none = await answerOf(late.replaceAll("at: 2m", "at: 9m"));
+    expect(none.answer.verdict.headline).toBe(
+      "No failure occurred in these runs, so no recovery was tested.",
+    );
+    expect(none.answer.objectives.filter(({ status }) => status === "pass")).toEqual([]);
+  });
+
+  it("does not take a harmless repair or manual action for the end of an outage", async () => {
+    const more = `    - { name: blip, kind: crash, scope: { scheduler: c }, at: 125s, for: 10s }
+  actors: [{ name: admin, at: 130s, do: [{ uncordon: { node: c-w-0 } }] }]
+`;
+    const { answer } = await answerOf(scenario([PRIMARY], more));
+    expect(answer.recovery?.failures).toMatchObject([{ rto: { end: "automatic" }, manualAction: "no" }]);
+  });
+
+  it("has a row for every missed objective, so that it agrees with the exit code", async () => {
+    const { failures, code } = await answerOf(
+      scenario([PRIMARY, REPLICA], "  objectives: [{ metric: availability, atLeast: 99.9% }]\n"),
+    );
+    expect(code).toBe(1);
+    expect(failures["a-lost"]?.rows[0]).toMatchObject({ of: "cluster", result: "missed" });
+    expect(failures["b-lost"]?.result).toBe("met");
   });
 
   it("names its failure in every cause and finding", async () => {

@@ -1,10 +1,20 @@
 /** What the recovery table says about the failures as a whole. */
 import type { FailureOutcome } from "../../../analysis/outages/types.js";
 import { listText, nameText } from "../../../base/words.js";
+import { incidentsOf } from "../../incidents.js";
+import { sharedText } from "../../recovery-text.js";
 import type { Fact, FactSources } from "./fact.js";
 
 /** A failure that meets a Service that is already down tests nothing, so this comes before any other result. */
-export function alreadyDownFacts({ recovery }: FactSources): Fact[] {
+export function alreadyDownFacts({ input, results, recovery }: FactSources): Fact[] {
+  // A failure that finds no target has a fact of its own.
+  if (input.hasFailures && incidentsOf(results).length === 0) {
+    const sentences = [
+      "No failure occurred in these runs, so no recovery was tested.",
+      "--each-failure injects the standard ones.",
+    ];
+    return [{ severity: "answer", sentences, warns: true, warnsAlways: true }];
+  }
   const rows = (recovery?.failures ?? []).flatMap((failure) => failure.rows).filter(({ wasDown }) => wasDown);
   const names = [...new Set(rows.map(({ of }) => nameText(of)))];
   if (names.length === 0) return [];
@@ -18,12 +28,20 @@ export function manualActionFacts({ recovery, underFailures }: FactSources): Fac
   const failures = recovery?.failures ?? [];
   const [repaired] = failures.filter(({ rto }) => rto?.end === "repair");
   if (underFailures === undefined) {
-    if (repaired === undefined) return [];
+    if (repaired === undefined) {
+      const hasNoQuorum = failures.some(({ noQuorum }) => noQuorum?.censored);
+      const sentences = ["etcd did not get its quorum back, so the cluster needs manual action."];
+      return hasNoQuorum
+        ? [{ severity: "problem", of: "etcd", sentences, warns: true, isEssential: true }]
+        : [];
+    }
     const sentence = `${nameText(repaired.of)} did not recover until the failure was repaired.`;
     return [{ severity: "problem", of: repaired.of, sentences: [sentence], warns: true, isEssential: true }];
   }
   const manual = failures.filter(({ manualAction }) => manualAction === "yes");
   const open = failures.filter((one) => !manual.includes(one) && one.rto?.end === "none");
+  const absent = failures.filter(({ didNotOccur }) => didNotOccur);
+  const shared = recovery?.sharedFailures ?? [];
   const some = (part: readonly FailureOutcome[]): string => `${part.length} of ${failures.length} failures`;
   const names = (part: readonly FailureOutcome[]): string => listText(part.map(({ failure }) => failure));
   const sentences = [
@@ -31,7 +49,12 @@ export function manualActionFacts({ recovery, underFailures }: FactSources): Fac
       ? []
       : [`${some(manual)} ${manual.length === 1 ? "needs" : "need"} manual action: ${names(manual)}.`]),
     ...(open.length === 0 ? [] : [`The run ended before the recovery under ${some(open)}: ${names(open)}.`]),
+    ...(absent.length === 0 ? [] : [`${some(absent)} did not occur or found no target: ${names(absent)}.`]),
+    ...(shared.length === 0 ? [] : [sharedText(shared)]),
   ];
-  const warns = failures.some(({ rto }) => rto?.end === "repair" || rto?.end === "none");
+  const warns = failures.some(
+    ({ rto, noQuorum, didNotOccur }) =>
+      rto?.end === "repair" || rto?.end === "none" || noQuorum?.censored || didNotOccur,
+  );
   return sentences.length === 0 ? [] : [{ severity: "problem", sentences, warns, isEssential: true }];
 }

@@ -159,7 +159,8 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
           notes: runs > 1 ? [`median of ${runs} runs`] : [],
         }
       : worstNumber(label, spread, unit);
-  const number = { ...value, ...titleOf(sources, metric, label) };
+  const isTotalLoss = DATA_METRICS.includes(name) && spread.worst.censored;
+  const number = { ...value, ...(isTotalLoss && { text: "all" }), ...titleOf(sources, metric, label) };
   return [
     {
       severity,

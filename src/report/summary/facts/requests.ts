@@ -6,7 +6,7 @@ import { nameText } from "../../../base/words.js";
 import { rankCauses } from "../../causes.js";
 import { harmSentences, mainCauseSentence } from "../harm.js";
 import { noHarmHeadline } from "../headline.js";
-import { mainCauses } from "../prose.js";
+import { decidingCause } from "../prose.js";
 import { isHarmed, isUnrecovered, serviceState } from "../services.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { ServiceRow } from "../types.js";
@@ -123,9 +123,9 @@ function serviceRow(service: ServiceRow): HighlightRow {
   return { label: name, value, health, selection: { kind: "service", name: of } };
 }
 
-/** The largest cause and its remedy. The cause is left out if the sentences about the harm have it. */
+/** The deciding cause and its remedy. The cause is left out if the sentences about the harm have it. */
 function causeFacts({ causes }: FactSources, stated: readonly string[]): Fact[] {
-  const [cause] = mainCauses(causes);
+  const cause = decidingCause(causes);
   if (cause === undefined) return [];
   const fix = cause.remedy === "" ? [] : [cause.remedy];
   const [title, sentences] = stated.includes(mainCauseSentence(cause))

@@ -26,7 +26,8 @@ export function underEachFailure(find: FactFinder): FactFinder {
         if (text !== undefined && stated.has(text)) return [];
         stated.add(text);
         const failures = new Set(alike.get(text)?.map((one) => one.failure));
-        const names = failures.size === underFailures.length ? "each failure" : listText([...failures]);
+        const names =
+          failures.size === sources.input.separateFailures?.length ? "each failure" : listText([...failures]);
         return labelled(fact, failure, names);
       },
     );
