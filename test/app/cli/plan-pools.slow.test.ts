@@ -111,7 +111,7 @@ spec:
     ]);
     const again = await workspace.runPrinted(`${failing[0]?.replay} --workers 0 --out again`);
     expect(again.code).toBe(1);
-    expect(again.stdout).toContain("podsPendingAtEnd at most 0: missed (3)");
+    expect(again.stdout).toContain("The number of Pending pods at the end is 3; the objective is at most 0.");
   });
 
   it("reports growth, headroom and node sizes from placement only", async () => {
