@@ -49,7 +49,8 @@ function compared(...layouts: LayoutView[]) {
 
 describe("a failure that a layout does not survive", () => {
   const repaired = changed(recovers(360), { users: [{ stage: "repaired", fromUs: 0, toUs: 360 * SECOND }] });
-  const helped = { ...recovers(480), facts: { interventionsUs: [5 * MINUTE] } } as Run;
+  const shifted = changed(recovers(480), { users: [{ stage: "shifted", fromUs: 0, toUs: 480 * SECOND }] });
+  const helped = { ...shifted, facts: { interventionsUs: [5 * MINUTE] } } as Run;
 
   it.each([
     ["requests fail until the repair", [repaired], "until repair", "down"],

@@ -11,7 +11,7 @@ import { fittedLines } from "../../src/report/terminal/screen.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { summaryParagraphs } from "../../src/report/terminal/summary.js";
 import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";
-import { inputOf, LOST_WRITES, RTO, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
+import { inputOf, LOST_WRITES, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
 
 function screenOf(input: ReportInput): string[] {
   const summary = summaryOf(
@@ -19,6 +19,15 @@ function screenOf(input: ReportInput): string[] {
     ({ replication }) => `npx seatrial run shop.yaml --replication ${replication}`,
   );
   return fittedLines(summaryParagraphs(summary, 80, false)).map(plainText);
+}
+
+/** Gives each run the failure whose turn it is. */
+function inTurn(runs: readonly Run[], separateFailures: readonly string[]): ReportInput {
+  const named = runs.map((run) => {
+    const failure = separateFailures[run.replication % separateFailures.length] ?? "";
+    return { ...run, failures: run.failures.map((row) => ({ ...row, failure })) };
+  });
+  return inputOf(named, [], { separateFailures });
 }
 
 describe("the summary of one policy", () => {
@@ -98,9 +107,7 @@ describe("the summary of one policy", () => {
     const runs = [0, 1, 2, 3, 4, 5].map((replication) =>
       runOf(replication, [{ name: "db", seconds: 50, isLasting: replication === 1 }]),
     );
-    expect(summaryOf(inputOf(runs, [], { separateFailures: ["node", "zone"] })).verdict.headline).toContain(
-      "(1 of 3 runs)",
-    );
+    expect(summaryOf(inTurn(runs, ["node", "zone"])).verdict.headline).toContain("(1 of 3 runs)");
   });
 
   it("starts a PASS with the objective and its measured value, because an outage can be within it", () => {
@@ -125,7 +132,7 @@ describe("the summary of one policy", () => {
     const runs = [300, 10, 310, 12, 320, 14].map((seconds, replication) =>
       runOf(replication, [{ name: "db", seconds, low: seconds > 100 ? 0.9 : 0 }]),
     );
-    const input = inputOf(runs, [], { separateFailures: ["link", "node"] });
+    const input = inTurn(runs, ["link", "node"]);
     const { verdict, services, failures } = summaryOf(input);
     expect(verdict.headline).toMatch(
       /^Up to 10 % of the requests to shop\/db failed for 5m 20s .*\(worst of 3 runs\)\.$/,

@@ -71,7 +71,8 @@ export function recoverySection(
       ? { title: `UNDER ${first.failure}`, cell: SERVICE.cell }
       : { title: "FAILURE", cell: ({ failure }) => failure.failure };
   const hasServices = failures.length > 1 && new Set(entries.map(({ row }) => row.of)).size > 1;
-  const hasObjectives = objectives.length > 0 && entries.some(({ row }) => row.result !== "none");
+  const hasObjectives =
+    objectives.some(({ status }) => status !== "none") && entries.some(({ row }) => row.result !== "none");
   const columns = [
     ...(hasServices ? [SERVICE] : []),
     ...COLUMNS.filter(({ cell }) => entries.some((entry) => cell(entry) !== NOT_MEASURED)),

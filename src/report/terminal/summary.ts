@@ -3,7 +3,7 @@ import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { capitalised } from "../../base/words.js";
+import { capitalised, nameText } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
 import { yearlySentences } from "../recovery-text.js";
 import { mainCauseSentence } from "../summary/harm.js";
@@ -34,7 +34,7 @@ const RANKS = {
   policies: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7],
   yearly: [1, 1],
   causes: [4, 8, 9],
-  findings: [5, 5, 6, 8, 8, 8, 9],
+  findings: [3, 3, 3, 4, 5, 5, 5, 8],
   assumptions: [0, 3, 3, 7, 7, 7],
 } as const;
 
@@ -56,7 +56,6 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
   const services = serviceLines(summary, width, showAll);
   const hasTable = recovery.length > 0 || rankings.length > 0;
   const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
-  const isAboutData = summary.recovery?.failures[0]?.missed.includes("rto") !== true;
   const title = summary.rankedUnder === undefined ? "POLICY" : `UNDER ${summary.rankedUnder}`;
   const policies = rankings[0]?.rows.length ?? 0;
   return [
@@ -81,12 +80,12 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
       ),
     ],
     [
-      whole(6, wrapped(incident, line, "  ")),
-      whole(improvements ? 4 : isAboutData ? 1 : 2, lossLines(summary, line)),
+      whole(7, wrapped(incident, line, "  ")),
       causeSection(summary, line, showAll),
-      growing(RANKS.findings, findings.length, showAll, (count) =>
-        findings.slice(0, count).flatMap((text) => wrapped(text, line, "  ")),
-      ),
+      lossSection(summary, line),
+      ...findings
+        .slice(0, showAll ? undefined : RANKS.findings.length)
+        .map((text, index) => whole(RANKS.findings[index] ?? 0, wrapped(text, line, "  "))),
     ],
     worstRunSections(summary, width),
     [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
@@ -124,7 +123,7 @@ function verdictSection(summary: Summary, width: number, showAll: boolean): Sect
     ...own.map((_, index) => {
       const lines = formOf(index + 1, caveats);
       if (index < opening) return { rank: 1, lines };
-      return { rank: formOf(index + 1, []).length <= linesMax ? 1 : 6, lines };
+      return { rank: formOf(index + 1, []).length <= linesMax ? 1 : 3.5, lines };
     }),
   ];
 }
@@ -140,9 +139,16 @@ export function verdictLines({ status, headline, detail }: Headline, width: numb
   ];
 }
 
-function lossLines({ facts }: Summary, width: number): Line[] {
-  const { title, sentences = [] } = facts.find(({ kind }) => kind === "data")?.highlight ?? {};
-  return title === undefined ? [] : wrapped(`${title}: ${sentences.join(" ")}`, width, "  ");
+function lossSection({ facts, improvements }: Summary, width: number): Section {
+  const { highlight, cause, of = "" } = facts.find(({ kind }) => kind === "data") ?? {};
+  if (highlight === undefined || cause === undefined) return [];
+  return [
+    {
+      rank: improvements ? 4 : 1,
+      lines: wrapped(`Fix for the RPO of ${nameText(of)}: ${cause.remedy}`, width, "  "),
+    },
+    { rank: 4, lines: wrapped(`${highlight.title}: ${highlight.sentences.join(" ")}`, width, "  ") },
+  ];
 }
 
 function causeSection(summary: Summary, width: number, showAll: boolean): Section {
@@ -159,10 +165,15 @@ function causeSection(summary: Summary, width: number, showAll: boolean): Sectio
   if (first === undefined) return [];
   const ordered = [first, ...main.filter((one) => one !== first)];
   const isTried = improvements !== undefined && improvements.unfixed.length === 0;
-  const brief = `Why requests failed${underText(first)}${policy}: ${capitalised(first.clause)}.${first.remedy && ` Fix: ${first.remedy}`}`;
+  const brief = (note: string): Line[] => {
+    const parts = [`${capitalised(first.clause)}.`, note, first.remedy && `Fix: ${first.remedy}`];
+    return wrapped(`Why requests failed${underText(first)}${policy}: ${parts.join(" ")}`, width, "  ");
+  };
+  // The changes that were tried take the place of the advice, if they suffice.
+  const rank = isTried || summary.worseRecovery ? 4 : 1;
   return [
-    // The changes that were tried take the place of the advice, if they suffice.
-    { rank: isTried || summary.worseRecovery ? 4 : 1, lines: wrapped(brief, width, "  ") },
+    { rank, lines: brief("") },
+    { rank: Math.max(rank, 2), lines: brief(first.note) },
     ...growing(RANKS.causes, main.length, false, (count) =>
       causeLines(ordered.slice(0, count), policy, width),
     ),

@@ -1,5 +1,5 @@
 /**
- * The same scenario and seed must always produce byte-identical files. Each shipped scenario runs once
+ * The same scenario and seed must always produce byte-identical files. A shipped scenario runs once
  * without worker threads and once with two. The scenario `production-centre-lost` also runs with one worker,
  * and a second time with two.
  */
@@ -14,7 +14,13 @@ import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
 import { shippedScenarios, shippedStudies } from "../../../tools/digests/cases.mjs";
 import { ROOT, Workspace } from "./harness.js";
 
-const SCENARIOS = shippedScenarios(ROOT);
+const FLAGSHIP = "production-centre-lost";
+/** These write the optional files. */
+const ALWAYS = [FLAGSHIP, "gpu-teams", "isolation-eight-ways"];
+/** `npm run nightly` sets SEATRIAL_SCENARIOS=all. Otherwise every second scenario runs, besides those above. */
+const SCENARIOS = shippedScenarios(ROOT).filter(
+  (name, index) => process.env.SEATRIAL_SCENARIOS === "all" || index % 2 === 0 || ALWAYS.includes(name),
+);
 
 /** Each entry is a results folder and a number of workers. */
 const RUNS = [
@@ -22,7 +28,6 @@ const RUNS = [
   ["two", "2"],
 ] as const;
 const ALL_RUNS = [...RUNS, ["one", "1"], ["again", "2"]] as const;
-const FLAGSHIP = "production-centre-lost";
 
 let workspace: Workspace;
 

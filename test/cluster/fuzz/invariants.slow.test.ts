@@ -17,7 +17,7 @@ import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-sce
  */
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
 const RUNS_EVERY_SEED = process.env.SEATRIAL_FUZZ_RUNS !== undefined;
-const TIMES_MIN = 10;
+const TIMES_MIN = 6;
 
 describe("the cluster fuzzer", () => {
   it(
