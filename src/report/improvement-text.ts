@@ -45,6 +45,15 @@ export function unfixedText({ unfixed }: Improvements): string {
   return unfixed.length === 0 ? "" : `None meets the objectives under ${listText(unfixed, 2)}.`;
 }
 
+/** Whether the advice for a cause under a failure is about a field whose change was simulated and did not suffice. */
+export function wasTriedInVain(
+  { setting = "", failure }: { readonly setting?: string; readonly failure?: string | undefined },
+  improvements: Improvements | undefined,
+): boolean {
+  const { unfixed = [], editedFields = [] } = improvements ?? {};
+  return unfixed.some((name) => name === (failure ?? name)) && editedFields.includes(setting);
+}
+
 export function improvementText(improvement: Improvement, all: Improvements): ImprovementText {
   const { changes, edits, missed, better, worse, cost } = improvement;
   const objectives = missed === 0 ? "meets every objective" : `missed objectives ${all.missed} -> ${missed}`;

@@ -181,6 +181,13 @@ class Search {
       unfixed: missedFailures(this.#original).filter((failure) =>
         this.#simulated().every(({ trial }) => missedFailures(trial).includes(failure)),
       ),
+      editedFields: [
+        ...new Set(
+          this.#simulated().flatMap(({ improvement }) =>
+            improvement.edits.map(({ path }) => String(path.at(-1))),
+          ),
+        ),
+      ],
       notTried: [...this.#notTried],
       stoppedBy: this.#stoppedBy,
     };

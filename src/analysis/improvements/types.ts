@@ -75,6 +75,8 @@ export interface Improvements {
   readonly unhelpful: readonly Pick<Improvement, "changes" | "better" | "worse">[];
   /** The failures that miss an objective with every change that was simulated. */
   readonly unfixed: readonly string[];
+  /** The last part of the path of each field that some simulated change edited, such as `trafficDistribution`. */
+  readonly editedFields: readonly string[];
   /** Why a remedy for a diagnosed cause was not simulated, in full sentences. */
   readonly notTried: readonly string[];
   /** Why the search ended before it had tried everything, or null. */

@@ -4,7 +4,14 @@ import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
+import {
+  effectText,
+  improvementText,
+  remainderTexts,
+  triedText,
+  unfixedText,
+  wasTriedInVain,
+} from "../improvement-text.js";
 import { decidingCause } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
 import { type FailureResults, titleUnder } from "./run-failures.js";
@@ -36,7 +43,7 @@ export function adviceOf({ improvements }: Summary, byFailure: readonly FailureR
       ? byFailure
       : byFailure.filter(({ failure }) => improvements.unfixed.some((name) => name === (failure ?? name)));
   // What no simulated change fixed keeps its advice, in the place of the last change.
-  const untried = remedies(open).map((item) => ({
+  const untried = remedies(open, improvements).map((item) => ({
     ...item,
     detail: `${item.detail} This advice is not proven.`,
   }));
@@ -80,10 +87,9 @@ function helpfulChanges(improvements: Improvements): Advice["items"] {
 }
 
 /** Of the failures that share a remedy, the worst one gives the cause. */
-function remedies(byFailure: readonly FailureResults[]): Advice["items"] {
-  return [
-    ...groupedBy(byFailure.flatMap(causesToRemedy), ({ remedy, sentence }) => remedy || sentence).values(),
-  ]
+function remedies(byFailure: readonly FailureResults[], improvements?: Improvements): Advice["items"] {
+  const causes = byFailure.flatMap(causesToRemedy).filter((cause) => !wasTriedInVain(cause, improvements));
+  return [...groupedBy(causes, ({ remedy, sentence }) => remedy || sentence).values()]
     .slice(0, ITEMS_MAX)
     .map((alike) => {
       const { harm, failure, sentence, remedy } = present(alike[0], "a group has a member");

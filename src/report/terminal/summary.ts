@@ -5,6 +5,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, nameText } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
+import { wasTriedInVain } from "../improvement-text.js";
 import { yearlySentences } from "../recovery-text.js";
 import { mainCauseSentence } from "../summary/harm.js";
 import {
@@ -155,7 +156,9 @@ function causeSection(summary: Summary, width: number, showAll: boolean): Sectio
   const { causes, improvements, rankings } = summary;
   const policy = rankings.length > 0 ? ` with ${summary.policy}` : "";
   const all = [...groupedBy(causes, ({ failure }) => failure).values()].map(mainCauses);
-  const [main = []] = all;
+  const [main = []] = all.map((own) =>
+    own.map((cause) => (wasTriedInVain(cause, improvements) ? { ...cause, remedy: "" } : cause)),
+  );
   if (showAll)
     return whole(
       0,

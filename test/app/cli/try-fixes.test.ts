@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isMap, isSeq, LineCounter, parseAllDocuments, visit, type YAMLMap } from "yaml";
 import type { FieldEdit, Improvements } from "../../../src/analysis/improvements/types.js";
 import { valueAt } from "../../../src/base/units/plain-data.js";
-import { effectText } from "../../../src/report/improvement-text.js";
+import { effectText, unfixedText, wasTriedInVain } from "../../../src/report/improvement-text.js";
 import type { Summary } from "../../../src/report/summary/types.js";
 import { improvementLines } from "../../../src/report/terminal/improvements.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
@@ -161,6 +161,22 @@ describe("seatrial run --try-fixes", () => {
   it("keeps the exit code and the user's files", async () => {
     expect((await tried("MASKED")).code).toBe(1);
     expect(workspace.texts("MASKED")).toEqual(SCENARIOS.MASKED);
+  });
+
+  it("says under which failures no change suffices, and stops advising what it tried there", async () => {
+    const impossible = `${SCENARIOS.LINK["scenario.yaml"]}  objectives: [{ metric: podsPlaced, atLeast: 999 }]\n`;
+    const { improvements, causes } = await run(
+      "unfixed",
+      { ...SCENARIOS.LINK, "scenario.yaml": impossible },
+      "--try-fixes",
+    );
+    expect(improvements?.unfixed).toHaveLength(1);
+    expect(improvements && unfixedText(improvements)).toMatch(/^None meets the objectives under /);
+    expect(causes.map((cause) => [cause.setting, wasTriedInVain(cause, improvements)])).toContainEqual([
+      "trafficDistribution",
+      true,
+    ]);
+    expect((await tried("MASKED")).unfixed).toEqual([]);
   });
 
   it("prints a heading and at most five more lines of 80 columns", async () => {

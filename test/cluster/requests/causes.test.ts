@@ -287,7 +287,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of the only centre",
     "noCentreLeft",
-    /clients had nowhere else to go.*one more location/,
+    /Clients had nowhere else to go when a was down.*one more location/,
     { spec: [MANAGED, fail("power", "centre: a")] },
   ],
   [
