@@ -14,7 +14,7 @@ import { registryFor } from "../runner/simulate-cluster.js";
 import { BadInput } from "./bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "./open-scenario.js";
 
-/** With more failures, nobody reads the table, and the runs take hours on a cluster of that size. */
+/** With more failures, the table is too long to read, and the runs take hours on a cluster of that size. */
 const FAILURES_MAX = 200;
 const RUNS_PER_FAILURE = 3;
 /** The time from the end of the warm-up to the failures, unless the file's own failures show another. */
