@@ -14,5 +14,5 @@ export function termFor(kind: string, terms: TopologyTerms | undefined): string 
 
 /** For example `zone north`. A name such as `zone-a` already says what it is, and stands alone. */
 export function placeText(term: string, name: string): string {
-  return name.startsWith(`${term}-`) ? name : `${term} ${name}`;
+  return name === term || name.startsWith(`${term}-`) ? name : `${term} ${name}`;
 }

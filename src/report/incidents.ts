@@ -175,7 +175,7 @@ function subjectOf(targets: readonly NamedTarget[]): FailureSubject {
   const isPlural = targets.length > 1 || kinds.includes("podsOf");
   const sharesNoun = !noun.startsWith("the ") && targets.every((target) => target.noun === noun);
   // A name such as `zone-a` already says what it is.
-  const prefix = targets.every(({ name }) => name.startsWith(`${noun}-`))
+  const prefix = targets.every(({ name }) => placeText(noun, name) === name)
     ? ""
     : `${noun}${isPlural ? "s" : ""} `;
   const text = sharesNoun

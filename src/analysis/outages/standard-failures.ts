@@ -2,7 +2,7 @@
 import { present } from "../../base/assert.js";
 import type { FailureKindName } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import { termFor } from "../../base/topology-terms.js";
+import { placeText, termFor } from "../../base/topology-terms.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -41,7 +41,7 @@ export function standardFailures(
   const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
   const ofCentres = (kind: FailureKindName, outcome: string): StandardFailure[] =>
     centres.map(({ id, name }) => ({
-      name: `${centreWord} ${name} ${outcome}`,
+      name: `${placeText(centreWord, name)} ${outcome}`,
       kind,
       targets: [{ kind: "centre", centre: id }],
       isRedundant: kind === "isolate" && centres.length === 1,
@@ -64,7 +64,7 @@ export function standardFailures(
   return [
     ...sites.map(
       ({ id, name }): StandardFailure => ({
-        name: `${siteWord} ${name} lost`,
+        name: `${placeText(siteWord, name)} lost`,
         kind: "power",
         targets: [{ kind: "site", site: id }],
         isRedundant: centres.filter(({ site }) => site === id).length === 1,
@@ -93,7 +93,7 @@ function machineFailure({ machines, standsFor, workloads }: Choice, { topology }
   const { target, name, nodes } = present(machines[0], "there is at least one state");
   const failure = { kind: "power", targets: [target] } as const;
   if (standsFor === 1 && machines.every((one) => one.target === target))
-    return { ...failure, name: `${target.kind} ${name} lost` };
+    return { ...failure, name: `${placeText(target.kind, name)} lost` };
   const centre = topology.centres[topology.nodes[nodes[0] ?? -1]?.centre ?? -1];
   const what = `${centre?.name} ${target.kind}`;
   const held = workloads?.slice(0, WORKLOADS_NAMED_MAX).join("+");
