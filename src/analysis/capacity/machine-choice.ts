@@ -1,6 +1,7 @@
 /** Lets a plan choose among machine types, by adding an empty pool of each type next to each pool that it sizes. */
 import { namePattern } from "../../base/name-pattern.js";
 import { type MachineType, machineType, machineTypes } from "../../kube/machines/catalogue.js";
+import { CURRENCY, CURRENCY_EXPECTED, commonCurrency } from "../../kube/machines/currencies.js";
 import type { PriceList } from "../../kube/machines/prices.js";
 import { closestOf } from "../../kube/read/problems.js";
 import { priceOfPool, withMachineType } from "../../scenario/compile/machines.js";
@@ -21,6 +22,25 @@ export function pricesOf({ options, parsed }: OpenedScenario<PlanOptions>): Pric
   const configured = parsed.scenario.spec.topology?.prices;
   const path = options.prices ?? (configured && pathBeside(parsed.file, configured));
   return path === undefined ? undefined : readPriceFile(path);
+}
+
+/** Returns "" if neither the options, the scenario nor the price file name a currency. */
+export function currencyOf(
+  { options, parsed, file }: OpenedScenario<PlanOptions>,
+  pools: readonly PlanPool[],
+  prices: PriceList | undefined,
+): string {
+  const stated = options.currency ?? parsed.scenario.spec.topology?.currency;
+  if (stated === undefined) return prices?.currency ?? "";
+  const source = options.currency === undefined ? `${file}: spec.topology.currency` : "--currency";
+  if (!CURRENCY.test(stated)) throw new BadInput([`${source}: ${CURRENCY_EXPECTED}, got "${stated}"`]);
+  if (options.currency !== undefined && pools.every(({ priced }) => priced === "none"))
+    throw new BadInput(["--currency: expected a price for a pool too (use --prices)"]);
+  const common = commonCurrency(stated, prices?.currency ?? "");
+  if (common !== undefined) return common;
+  throw new BadInput([
+    `${source}: expected ${prices?.currency} as in the price file, got "${stated}"; prices are not converted`,
+  ]);
 }
 
 /**

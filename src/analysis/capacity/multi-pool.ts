@@ -52,7 +52,7 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
   readonly blockedDrains?: readonly string[];
   readonly pools: readonly PlanPool[];
-  /** The currency symbol of the price file, or "". */
+  /** The symbol or code of the currency, or "" if none is given. */
   readonly currency: string;
   readonly now: Counts;
   readonly plan: StaticPlan;
@@ -236,6 +236,9 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
       : []),
     ...(!isEqual && unpriced.length > 0
       ? [`a price of 1 for ${unpriced.join(", ")}, for which none is given`]
+      : []),
+    ...(setup.currency === "" && sized.some(({ priced }) => priced === "hourly")
+      ? ["costs are in the currency of the prices, which is not named (--currency)"]
       : []),
     ...controlPlaneAssumptions(setup),
     ...(isKept ? ["no zone is left without nodes (spec.plan.pools)"] : []),

@@ -41,6 +41,7 @@ const ALL_POOLS_OPTIONS = [
   "replica",
   "types",
   "prices",
+  "currency",
   "hpaMax",
   "load",
   "utilisation",

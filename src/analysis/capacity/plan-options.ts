@@ -30,6 +30,8 @@ export interface PlanOptions extends ScenarioOptions {
   readonly types?: readonly string[];
   /** The path of a CSV file of hourly prices. It replaces `spec.topology.prices`. */
   readonly prices?: string;
+  /** The currency of the prices, such as `EUR` or `$`. It replaces `spec.topology.currency`. */
+  readonly currency?: string;
   /** If true, each workload with a HorizontalPodAutoscaler is counted at its maxReplicas. */
   readonly hpaMax?: boolean;
   /** The load as a multiple of today's. Workloads with a HorizontalPodAutoscaler scale with it, within their range. */

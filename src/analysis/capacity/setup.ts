@@ -5,7 +5,7 @@ import { registryWith } from "../../policies/registry.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { BadInput } from "../input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
-import { pricesOf, withCandidates } from "./machine-choice.js";
+import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
 import { loadUsage } from "./measured-use.js";
 import type { PlanTask } from "./plan.js";
 import { PlanCluster } from "./plan-cluster.js";
@@ -74,7 +74,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     model,
     policy: policy.name,
     pools,
-    currency: prices?.currency ?? "",
+    currency: currencyOf(given, pools, prices),
     task: {
       pools,
       ratios: options.pool === undefined ? ratios : [],

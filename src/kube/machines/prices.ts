@@ -12,7 +12,7 @@ export interface Price {
 
 export interface PriceList {
   readonly prices: readonly Price[];
-  /** The currency symbol in the file's cells, or "" if they have none. */
+  /** The symbol or code of the currency, or "" if the file names none. */
   readonly currency: string;
 }
 

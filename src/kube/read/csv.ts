@@ -48,6 +48,11 @@ export class CsvRow {
     });
   }
 
+  /** The names of the columns, in lower case and with `_` for spaces. */
+  get columns(): string[] {
+    return [...this.#table.columns.keys()];
+  }
+
   /** Returns the text of the cell, or "" if the column is missing or the cell is empty. */
   optionalText(column: string): string {
     const { columns } = this.#table;

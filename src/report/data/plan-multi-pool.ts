@@ -6,10 +6,10 @@ import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacit
 import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
-import { costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";
+import { type Money, moneyOf } from "../plan/money.js";
+import { againstToday, costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";
 import { questionBlocks } from "../plan/questions.js";
-import { inTerms, type Money, moneyOf, shortfallText } from "../plan/words.js";
-import { changeText } from "./chart-text.js";
+import { inTerms, shortfallText } from "../plan/words.js";
 import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.js";
 import { exactEstimate } from "./estimate.js";
 import type { PlanParts } from "./plan.js";
@@ -76,21 +76,21 @@ function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[
     health: plan.now.fits ? "ok" : "down",
   };
   if (counts === null) return [today];
-  const [before, quantity] = [costToday(report), costQuantity(report, money)];
+  const before = costToday(report);
   const least = proven
     ? "nothing cheaper is enough"
     : `lower bound: ${money.isPriced ? money.amount(bound ?? 0) : bound}`;
   const price: LargeNumber = {
     label: costTitle(money),
     value: money.amount(cost),
-    notes:
-      before === undefined
-        ? []
-        : [`${changeText(money.shown(cost) - money.shown(before), quantity)} against today`],
+    notes: [
+      ...(before === undefined ? [] : [againstToday(money.shown(cost) - money.shown(before), money)]),
+      ...(money.isMonthly ? [`${money.format(12 * money.shown(cost))} a year`] : []),
+    ],
   };
   const margin = withoutLosses && {
     label: `Extra to survive the loss of ${lossesText(report.survive, terms)}`,
-    value: changeText(money.shown(Math.max(0, cost - withoutLosses.cost)), quantity),
+    value: money.text(cost, Math.min(cost, withoutLosses.cost)),
     notes: [`${counted(withoutLosses.nodes, "node")} would do without it`],
   };
   return [
@@ -152,7 +152,7 @@ function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): Any
       type: "response",
       title: `${money.isPriced ? costTitle(money) : "Pending pods"} against nodes`,
       note: `Each mark is a combination of node counts that was checked.${left}`,
-      ...(money.isPriced ? costQuantity(report, money) : { unit: "pods" }),
+      ...(money.isPriced ? costQuantity(money) : { unit: "pods" }),
       xTitle: "nodes",
       lines: [{ name: "checked", isJoined: false, points }],
       limit:
@@ -200,7 +200,7 @@ function alternativeChart(report: MultiPoolReport, money: Money): AnyChart[] {
       type: "ranked",
       title: `${costTitle(money)} of the plan and its alternatives`,
       note: "The alternatives were checked by placement only.",
-      ...costQuantity(report, money),
+      ...costQuantity(money),
       rowTitle: "nodes",
       rows,
     },
@@ -226,10 +226,10 @@ function limitNotes({ report, terms }: MultiPoolPlan): Note[] {
     });
 }
 
-function costTitle({ isPriced, heading }: Money): string {
-  return !isPriced ? "Nodes" : heading === "COST" ? "Cost" : "Monthly cost";
+function costTitle({ isPriced, isMonthly }: Money): string {
+  return !isPriced ? "Nodes" : isMonthly ? "Monthly cost" : "Cost";
 }
 
-function costQuantity({ currency }: MultiPoolReport, { isPriced, heading }: Money): Quantity {
-  return isPriced ? { unit: "money", currency: heading === "COST" ? "" : currency } : { unit: "nodes" };
+function costQuantity({ isPriced, prefix }: Money): Quantity {
+  return isPriced ? { unit: "money", currency: prefix } : { unit: "nodes" };
 }

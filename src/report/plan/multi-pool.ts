@@ -13,7 +13,8 @@ import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { Note } from "../data/report.js";
-import { inTerms, type Money, moneyOf, rounded, shortfallText, type Terms } from "./words.js";
+import { type Money, moneyOf } from "./money.js";
+import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
 
 const LOSSES: Readonly<Record<Survival, string>> = {
   anyNode: "node",
@@ -109,10 +110,15 @@ function costText(report: MultiPoolReport, moreNodes: number, money: Money): str
     const change = `${Math.abs(moreNodes)} ${moreNodes > 0 ? "more" : "fewer"} than today`;
     return `: ${moreNodes === 0 ? "as many as today" : change}`;
   }
-  const own = money.heading === "COST" ? `a cost of ${money.text(cost)}` : money.text(cost);
+  const own = money.isMonthly ? money.text(cost) : `a cost of ${money.text(cost)}`;
   if (today === undefined) return `: ${own}`;
-  const change = `${money.amount(Math.abs(cost - today))} ${cost > today ? "more" : "less"} than today`;
-  return `: ${own}, ${cost === today ? "the same as today" : change}`;
+  return `: ${own}, ${againstToday(money.shown(cost) - money.shown(today), money)}`;
+}
+
+/** `change` is a difference of shown figures. */
+export function againstToday(change: number, money: Money): string {
+  if (change === 0) return "the same as today";
+  return `${money.format(Math.abs(change))} ${change > 0 ? "more" : "less"} than today`;
 }
 
 /** It is undefined if a current pool has no price and was therefore replaced. */
@@ -136,8 +142,15 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
     ...(hasAlone ? [alone] : []),
   ];
   const today = costToday(report);
+  const costRow = (name: string, months: number): string[] => {
+    const text = (cost: number): string => money.format(months * money.shown(cost));
+    return row(name, "", today === undefined ? "no price" : text(today), text(plan.search.cost));
+  };
+  const costRows = money.isMonthly
+    ? [costRow("cost a month", 1), costRow("cost a year", 12)]
+    : [costRow("cost", 1)];
   return {
-    header: row("POOL", "TYPE", "TODAY", "PLAN", "IF IT ALONE CHANGES"),
+    header: row("POOL", "TYPE", "TODAY", "PLAN", "NEEDED IF NO OTHER POOL CHANGES"),
     labelColumns: hasTypes ? 2 : 1,
     rows: [
       ...pools.map(({ name, type = "" }) =>
@@ -146,16 +159,7 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
       ...(pools.length > 1
         ? [row("total", "", String(nodesIn(pools, now)), String(nodesIn(pools, counts)))]
         : []),
-      ...(money.isPriced
-        ? [
-            row(
-              money.heading.toLowerCase(),
-              "",
-              today === undefined ? "no price" : money.amount(today),
-              money.amount(plan.search.cost),
-            ),
-          ]
-        : []),
+      ...(money.isPriced ? costRows : []),
     ],
   };
 }
@@ -176,9 +180,11 @@ function alternativeLines(report: MultiPoolReport, money: Money, terms: Terms): 
     counted(nodes, "node") + (money.isPriced ? ` (${money.text(cost)})` : "");
   const lines: string[] = [];
   if (withoutLosses !== undefined) {
-    const extra = plan.search.cost - withoutLosses.cost;
+    const { cost } = plan.search;
     const price =
-      extra > 0 ? `${money.text(extra)}: without that, ${text(withoutLosses)} would do` : "nothing extra";
+      cost > withoutLosses.cost
+        ? `${money.text(cost, withoutLosses.cost)}: without that, ${text(withoutLosses)} would do`
+        : "nothing extra";
     lines.push(`Surviving the loss of ${lossesText(survive, terms)} costs ${price}.`);
   }
   if (autoscaled.length > 0) {

@@ -6,7 +6,8 @@ import type { SizeAnswer } from "../../analysis/capacity/sizes.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import type { Note } from "../data/report.js";
-import { inTerms, type Money, rounded, shortfallText, type Terms } from "./words.js";
+import type { Money } from "./money.js";
+import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
 
 /** A paragraph in the terminal, and a card in the report. */
 export interface PlanBlock {
@@ -61,7 +62,7 @@ function sizeNotes(sizes: readonly SizeAnswer[], money: Money, terms: Terms): No
       String(nodes),
       ...(money.isPriced ? [money.amount(cost)] : []),
     ]);
-  const header = ["ONLY", "NODES", ...(money.isPriced ? [money.heading] : [])];
+  const header = ["ONLY", "NODES", ...(money.isPriced ? [money.isMonthly ? "A MONTH" : "COST"] : [])];
   const [first, second] = found.toSorted((a, b) => b.nodes - a.nodes);
   const ratio = !money.isPriced && first !== undefined && second !== undefined && second.nodes > 0;
   return [

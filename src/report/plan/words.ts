@@ -1,45 +1,11 @@
-/** Phrases and amounts that the parts of a capacity plan's output share. */
+/** Phrases that the parts of a capacity plan's output share. */
 
-import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
 import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
 
 export type Terms = TopologyTerms | undefined;
-
-/** The cloud providers' price calculators count a month as this many hours. */
-const HOURS_PER_MONTH = 730;
-
-export interface Money {
-  /** False if the plan counts nodes, because no pool has a price. */
-  readonly isPriced: boolean;
-  readonly heading: string;
-  /** Converts a cost to the number that is shown. */
-  shown(cost: number): number;
-  /** Formats a cost without its period, such as `$4,205`. */
-  amount(cost: number): string;
-  /** Formats a cost for a sentence, such as `$4,205 a month` or `3 nodes`. */
-  text(cost: number): string;
-}
-
-/** Costs are monthly only if every price is hourly. The prices of `spec.plan` have no unit. */
-export function moneyOf({ pools, currency }: MultiPoolReport): Money {
-  const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
-  if (sized.every(({ priced }) => priced === "none"))
-    return {
-      isPriced: false,
-      heading: "",
-      shown: (cost) => cost,
-      amount: rounded,
-      text: (cost) => counted(cost, "node"),
-    };
-  if (sized.some(({ priced }) => priced !== "hourly"))
-    return { isPriced: true, heading: "COST", shown: (cost) => cost, amount: rounded, text: rounded };
-  const shown = (cost: number): number => Math.round(cost * HOURS_PER_MONTH);
-  const amount = (cost: number): string => currency + String(shown(cost)).replace(/\B(?=(\d{3})+$)/g, ",");
-  return { isPriced: true, heading: "COST/MONTH", shown, amount, text: (cost) => `${amount(cost)} a month` };
-}
 
 /** Replaces "centre" and "site" with the scenario's own words. plan.json always keeps the standard ones. */
 export function inTerms(text: string, terms: Terms): string {

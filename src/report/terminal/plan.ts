@@ -6,10 +6,11 @@ import { counted } from "../../base/text-table.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { Note } from "../data/report.js";
+import { moneyOf } from "../plan/money.js";
 import { multiPoolAnswer } from "../plan/multi-pool.js";
 import { questionBlocks } from "../plan/questions.js";
 import { singlePoolAnswer } from "../plan/single-pool.js";
-import { moneyOf, type Terms } from "../plan/words.js";
+import type { Terms } from "../plan/words.js";
 import { headedBlocks, wrapped } from "./wrap.js";
 
 const WIDTH = 80;

@@ -1,5 +1,6 @@
 /** The schema of `spec.topology`: sites, centres, node pools and links. */
 import { z } from "zod";
+import { CURRENCY, CURRENCY_EXPECTED } from "../../kube/machines/currencies.js";
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
 import { oneOf, optional, stringMap } from "../fields.js";
 import {
@@ -142,6 +143,10 @@ export const topology = z.strictObject({
   prices: optional(
     path,
     "A CSV file of hourly prices, with the columns `type` and `price`, and optionally `spot` and `zone` or `region`. It gives the `price` of each pool that has a machine type and no price of its own.",
+  ),
+  currency: optional(
+    z.string().regex(CURRENCY, { error: CURRENCY_EXPECTED }),
+    "The currency in which `seatrial plan` shows costs, such as `EUR`. Prices are not converted. Default: that of the price file.",
   ),
   joining: optional(z.array(joining), "Nodes that join the cluster during the run.", []),
   latency: optional(

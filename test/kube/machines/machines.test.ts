@@ -63,6 +63,29 @@ describe("a price file", () => {
     expect(offerings.map((offering) => priceOf(list, "x", offering))).toEqual([1, 2, 0.3]);
   });
 
+  it.each([
+    ["type,price\nx,0.5\n", ""],
+    ["type,price\nx,$0.5\n", "$"],
+    ["type;Price (EUR)\nx;0,5\n", "EUR"],
+    ["type;Price in €/hour\nx;0,5\n", "€"],
+    ["type,price_usd\nx,0.5\n", "USD"],
+    ["type,price\nx,0.5 CHF\n", "CHF"],
+    ["type,price,currency\nx,$0.5,cad\n", "CAD"],
+  ])("takes the currency of %j to be %j", (text, currency) => {
+    const list = readPrices(text, "p.csv", new Problems());
+    expect([list.currency, priceOf(list, "x")]).toEqual([currency, 0.5]);
+  });
+
+  it.each([
+    ["type,price\na,$1\nb,€1\n", "expected all prices in $, but this is in €"],
+    ["type,price (EUR)\na,$1\n", "expected all prices in EUR, but this is in $"],
+    ["type,price (EUR/month)\na,70\n", 'expected a column "price"'],
+  ])("refuses %j", (text, message) => {
+    const problems = new Problems();
+    readPrices(text, "p.csv", problems);
+    expect(problems.list().map(formatProblem)).toEqual([expect.stringContaining(message)]);
+  });
+
   it("reports every invalid or conflicting price with its line", () => {
     const problems = new Problems();
     readPrices("type,price\na,free\nb,1\nb,2\n", "p.csv", problems);
