@@ -85,7 +85,7 @@ export function ownerFinder(given: readonly KubernetesObject[]): (object: Kubern
   return (object) => subjectOf(controllerAbove(adopt(object)) ?? object);
 }
 
-function readObjects(documents: CheckInput["documents"]) {
+export function readObjects(documents: CheckInput["documents"]) {
   const problems = new Problems();
   const fields = new Map<KubernetesObject, Field>();
   const read = readWithGroups(documents, problems, {

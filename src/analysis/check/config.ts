@@ -38,9 +38,12 @@ export interface ConfiguredObjective extends Location {
 
 export interface AcceptedPattern extends Acceptance {
   readonly rule: RuleName;
-  readonly field: "subject" | "workload";
-  /** The value of that field, in which `*` matches any text. */
-  readonly pattern: string;
+  /** An annotation has `object`, which is the subject, a workload or the involved object of a finding. */
+  readonly field: "subject" | "workload" | "object";
+  /** The values of that field, in which `*` matches any text. Messages name the first. */
+  readonly patterns: readonly string[];
+  /** Where it is written in its document, such as `spec.accepted[0]`. */
+  readonly path: string;
 }
 
 /** The settings without a seatrial.yaml. */
@@ -86,9 +89,14 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
     accepted: accepted.map(({ rule, subject, workload, reason }, index) => ({
       rule,
       field: subject === undefined ? "workload" : "subject",
-      pattern: subject ?? workload ?? "",
-      reason: reason.trim().replace(/\s+/g, " "),
+      patterns: [subject ?? workload ?? ""],
+      reason: oneLine(reason),
+      path: `spec.accepted[${index}]`,
       ...at("accepted", index),
     })),
   };
+}
+
+export function oneLine(text: string): string {
+  return text.trim().replace(/\s+/g, " ");
 }

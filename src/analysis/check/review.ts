@@ -59,22 +59,28 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
 export function accepts(entry: AcceptedPattern, finding: Finding): boolean {
   return (
     entry.rule === finding.rule &&
-    namesOf(finding, entry).some((name) => namePattern(entry.pattern).test(name))
+    namesOf(finding, entry).some((name) => entry.patterns.some((one) => namePattern(one).test(name)))
   );
 }
 
-function namesOf({ subject, workloads }: Finding, { field }: AcceptedPattern): readonly string[] {
+function namesOf({ subject, workloads, object }: Finding, { field }: AcceptedPattern): readonly string[] {
+  if (field === "object") return [...workloads, subject, object ?? subject];
   return field === "subject" ? [subject] : workloads;
 }
 
 /** Warns about the accepted findings and the objectives that match nothing. */
 function unusedEntries({ accepted, settings }: CheckConfig, { findings, services }: CheckResult): string[] {
-  const unusedAccepted = accepted.flatMap((entry, index) => {
+  const unusedAccepted = accepted.flatMap((entry) => {
     if (findings.some((finding) => accepts(entry, finding))) return [];
-    const { file, line, rule, field, pattern } = entry;
+    const { file, line, path, rule, field } = entry;
+    const [pattern = ""] = entry.patterns;
+    if (field === "object") {
+      const message = `${pattern} has no ${rule} finding, so this annotation has no effect`;
+      return [{ file, line, path, message, meant: undefined }];
+    }
     const names = findings.flatMap((finding) => (finding.rule === rule ? namesOf(finding, entry) : []));
     const message = `no ${rule} finding has the ${field} ${pattern}, so this entry has no effect`;
-    return [{ file, line, path: `spec.accepted[${index}]`, message, meant: closestOf(pattern, names) }];
+    return [{ file, line, path, message, meant: closestOf(pattern, names) }];
   });
   const unusedObjectives = settings.objectives.flatMap(({ file, line, of }, index) => {
     if (services.some((service) => namePattern(of).test(service))) return [];

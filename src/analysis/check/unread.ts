@@ -41,7 +41,7 @@ export function unreadObjects({ documents, objects, omissions }: FoundManifests)
   return [...missing.values(), ...omissions.filter(({ subject }) => !missing.has(subject))];
 }
 
-function manifestsIn(field: Field): Field[] {
+export function manifestsIn(field: Field): Field[] {
   const items = String(field.at("kind").value).endsWith("List") ? itemsOf(field.at("items")) : [];
   return items.length === 0 ? [field.manifest()] : items.flatMap(manifestsIn);
 }

@@ -1,5 +1,6 @@
 /** `seatrial check` from the user's paths to its results folder. */
 
+import { annotatedAcceptances } from "../../analysis/check/annotations.js";
 import { type CheckOptions, runCheck } from "../../analysis/check/check.js";
 import { diffText } from "../../analysis/check/fixes/diff.js";
 import { isApplied } from "../../analysis/check/fixes/find.js";
@@ -130,9 +131,10 @@ export async function checkOnce(
     options.onWarning(line);
   };
   const from = withoutCheckResults(options.from ?? userFiles());
-  const { config, baseline } = openCheckFiles(paths, options, from, warn);
-  const name = config.name ?? projectName(paths, ".");
-  const input = readCheckInput(paths, from, { name, settings: config.settings, strict, warn });
+  const { config: written, baseline } = openCheckFiles(paths, options, from, warn);
+  const name = written.name ?? projectName(paths, ".");
+  const input = readCheckInput(paths, from, { name, settings: written.settings, strict, warn });
+  const config = { ...written, accepted: [...annotatedAcceptances(input.documents), ...written.accepted] };
   onRead();
   const reviewOf = (result: CheckResult): CheckReview =>
     reviewCheck(result, { config, baseline, failOn, warnings: [...warnings] });

@@ -18,7 +18,7 @@ export type BaselineState =
   /** `change` is a clause, such as "it affects 3 Services instead of 1". */
   | { readonly state: "worse"; readonly change: string };
 
-/** An entry of `spec.accepted` in seatrial.yaml. */
+/** An entry of `spec.accepted` in seatrial.yaml, or an annotation that accepts a finding. */
 export interface Acceptance extends Location {
   readonly reason: string;
 }

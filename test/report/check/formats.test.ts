@@ -27,7 +27,8 @@ const config = {
     {
       rule: "single-volume",
       field: "subject",
-      pattern: "*",
+      patterns: ["*"],
+      path: "spec.accepted[0]",
       reason: ODD_TEXT,
       file: "seatrial.yaml",
       line: 5,
