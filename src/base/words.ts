@@ -51,7 +51,8 @@ const KINDS: Readonly<Record<string, string>> = {
 
 /** Returns `shop/web` for `deployment/shop/web`. The namespace `default` is omitted. */
 export function nameText(of: string): string {
-  const { namespace, name } = parseSubject(of);
+  const { kind, namespace, name } = parseSubject(of);
+  if (kind === "priority" || kind === "queue") return `${kind} ${name}`;
   return (namespace === "default" ? name : qualifiedName(of)) || of;
 }
 

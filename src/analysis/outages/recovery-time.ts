@@ -181,5 +181,5 @@ function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd
 }
 
 function hasIntervention({ facts }: OutageRun, fromUs: Micros, untilUs: Micros): boolean {
-  return facts?.interventionsUs.some((atUs) => atUs >= fromUs && atUs <= untilUs) ?? false;
+  return facts?.interventionsUs?.some((atUs) => atUs >= fromUs && atUs <= untilUs) ?? false;
 }

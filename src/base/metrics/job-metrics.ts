@@ -1,10 +1,10 @@
 /** The metric table's entries for batch workloads. */
-import { type MetricDefinition, statistic } from "./metric-definition.js";
+import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.js";
 
 export const JOB_METRICS = {
   jobWaitMean: {
     unit: "s",
-    subjects: ["cluster", "namespace"],
+    subjects: [...WAIT_SUBJECTS, "namespace"],
     ...statistic("mean", "Job waiting time"),
     description:
       "The mean time for which a job (a Job, or a bare pod with a run time) existed without any pod on a node. It counts from the job's creation, and includes the wait for admission and any wait after a preemption. It is only a lower bound (censored) if more than 10% of the jobs still wait at the end. Namespaces are reported if several have jobs.",
@@ -13,7 +13,7 @@ export const JOB_METRICS = {
   },
   admissionWaitMean: {
     unit: "s",
-    subjects: ["cluster"],
+    subjects: ["cluster", "queue"],
     ...statistic("mean", "Wait for admission"),
     description:
       "The mean time for which a Workload of Kueue had no quota, including the time after a preemption. It is only a lower bound (censored) if more than 10% of the Workloads still wait at the end.",
@@ -39,7 +39,7 @@ export const JOB_METRICS = {
   },
   jobWaitP95: {
     unit: "s",
-    subjects: ["cluster"],
+    subjects: WAIT_SUBJECTS,
     ...statistic("p95", "Job waiting time"),
     description:
       "The 95th percentile of the time for which a job existed without any pod on a node. It is censored if more than 5% of the jobs still wait at the end.",
@@ -47,7 +47,7 @@ export const JOB_METRICS = {
   },
   jobWaitMax: {
     unit: "s",
-    subjects: ["cluster"],
+    subjects: WAIT_SUBJECTS,
     ...statistic("longest", "Job waiting time"),
     description:
       "The longest time for which a job existed without any pod on a node. It is censored if any job still waits at the end.",
@@ -55,7 +55,7 @@ export const JOB_METRICS = {
   },
   jobSlowdown: {
     unit: "ratio",
-    subjects: ["cluster", "namespace"],
+    subjects: [...WAIT_SUBJECTS, "namespace"],
     ...statistic("mean", "Job slowdown"),
     description:
       "The mean bounded slowdown: a job's time from creation to completion, divided by its run time at full parallelism or by 10 seconds, whichever is longer. It is at least 1. An unfinished job counts with its earliest possible completion. Failed jobs and jobs that never end are left out. It is censored if more than 10% of the jobs still wait at the end.",

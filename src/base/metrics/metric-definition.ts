@@ -27,7 +27,10 @@ export const SUBJECT_FORMS = {
   workload: "KIND/NAMESPACE/NAME",
   scalableWorkload: "KIND/NAMESPACE/NAME",
   job: "job/NAMESPACE/NAME",
+  cronJob: "cronjob/NAMESPACE/NAME",
   namespace: "namespace/NAME",
+  priority: "priority/VALUE",
+  queue: "queue/NAME",
   workloadByDomain: "DOMAIN/KIND/NAMESPACE/NAME",
   resource: "resource/NAME",
   driver: "driver/NAME",
@@ -42,6 +45,9 @@ export const SUBJECT_FORMS = {
 } as const;
 
 export type SubjectKind = keyof typeof SUBJECT_FORMS;
+
+/** What the waits of pods and jobs are measured on. */
+export const WAIT_SUBJECTS = ["cluster", "workload", "cronJob", "priority", "queue"] as const;
 
 /** The places that show a selection of the metrics: the table of `--details`, and the comparisons of the pages. */
 export type MetricView = "details" | "report";

@@ -11,6 +11,7 @@ import type { IsolationTables } from "./isolation.js";
 import type { PendingReasons } from "./pending-reasons.js";
 import type { QueueRow } from "./queues.js";
 import type { CapacityStage, StageSpan, UserStage } from "./recovery-breakdown.js";
+import type { WaitHistogram } from "./waits.js";
 
 /**
  * The stages between a fault and the recovery of a workload, in their usual order:
@@ -246,8 +247,12 @@ export interface Replication {
   readonly causes?: readonly CauseRow[];
   /** The workloads behind each Service with traffic, by `service/NAMESPACE/NAME`. */
   readonly backends?: Readonly<Record<string, readonly string[]>>;
-  /** The times at which an operator intervened. It is undefined if none did, and is in no CSV file. */
-  readonly facts?: { readonly interventionsUs: readonly Micros[] };
+  /** These are in no CSV file. Results stored by older versions lack them. */
+  readonly facts?: {
+    /** The times at which an operator intervened. */
+    readonly interventionsUs?: readonly Micros[];
+    readonly waits?: readonly WaitHistogram[];
+  };
   readonly pods: readonly PodRow[];
   /** Results stored by older versions lack this table. */
   readonly nodes?: readonly NodeRow[];

@@ -1,6 +1,6 @@
 /** The metric table's section for Scenarios. A metric covers the time after the warm-up unless it says otherwise. */
 import { JOB_METRICS } from "./job-metrics.js";
-import { type MetricDefinition, statistic } from "./metric-definition.js";
+import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.js";
 import { PACKING_METRICS } from "./packing-metrics.js";
 
 export const SCENARIO_METRICS = {
@@ -212,14 +212,15 @@ export const SCENARIO_METRICS = {
   },
   schedulingWaitMean: {
     unit: "s",
-    subjects: ["cluster"],
+    subjects: WAIT_SUBJECTS,
     ...statistic("mean", "Scheduling wait"),
-    description: "The mean time from a pod's creation until it is bound to a node.",
+    description:
+      "The mean time from a pod's creation until it is bound to a node. For a workload, priority or queue, a pod that is never bound counts with its wait so far, and the mean is only a lower bound (censored) if more than 10% of the pods are never bound. For the cluster, such a pod counts only if it is still Pending and has waited longer than every bound pod.",
     better: "lower",
   },
   schedulingWaitP99: {
     unit: "s",
-    subjects: ["cluster"],
+    subjects: WAIT_SUBJECTS,
     ...statistic("p99", "Scheduling wait"),
     description: "The 99th percentile of the time from a pod's creation until it is bound to a node.",
     better: "lower",
@@ -227,7 +228,7 @@ export const SCENARIO_METRICS = {
   },
   schedulingWaitMax: {
     unit: "s",
-    subjects: ["cluster"],
+    subjects: WAIT_SUBJECTS,
     ...statistic("longest", "Scheduling wait"),
     description: "The longest time from a pod's creation until it is bound to a node.",
     better: "lower",

@@ -115,6 +115,8 @@ export interface MetricsModel {
   readonly latency?: true;
   /** Set to measure the latency of etcd writes, in a simulation of its own. */
   readonly etcdWriteLatency?: true;
+  /** The workloads, priorities and ClusterQueues whose waits are reported besides those of the cluster. */
+  readonly waitSubjects?: readonly string[];
 }
 
 /** The options of one run that are not part of the model. */

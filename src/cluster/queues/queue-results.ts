@@ -113,17 +113,21 @@ export class QueueResults {
 
   metrics(): Measurement[] {
     if (this.#all.length === 0) return [];
-    const { submitted, waitingAtEnd, waitMeanUs, preemptions } = this.#totals(this.#all);
+    const { waitingAtEnd, preemptions } = this.#totals(this.#all);
+    const byQueue = groupedBy(this.#all, ({ queue }) => queue && `queue/${queue.node.name}`);
+    const { waitSubjects = [] } = this.#core.model.metrics;
     return [
-      measurement(
-        "admissionWaitMean",
-        "cluster",
-        (waitMeanUs ?? 0) / SECOND,
-        waitingAtEnd > WAITING_FRACTION_MAX * submitted,
-      ),
+      ...this.#meanWait("cluster", this.#all),
       measurement("workloadPreemptions", "cluster", preemptions),
       measurement("workloadsWaitingAtEnd", "cluster", waitingAtEnd),
+      ...waitSubjects.flatMap((of) => this.#meanWait(of, byQueue.get(of) ?? [])),
     ];
+  }
+
+  #meanWait(of: string, histories: readonly History[]): Measurement[] {
+    const { submitted, waitingAtEnd, waitMeanUs } = this.#totals(histories);
+    const isCensored = waitingAtEnd > WAITING_FRACTION_MAX * submitted;
+    return waitMeanUs === null ? [] : [measurement("admissionWaitMean", of, waitMeanUs / SECOND, isCensored)];
   }
 
   queueRows(): QueueRow[] {

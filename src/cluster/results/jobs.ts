@@ -10,23 +10,20 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import type { JobRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import { CENSORED_FRACTION_MAX, censoredFractionOf, sortedSeconds, type Wait } from "./waits.js";
 
 /**
  * Shorter jobs count as this long, so that they do not dominate the mean slowdown (Feitelson et al., "Theory
  * and Practice in Parallel Job Scheduling", 1997).
  */
 const SLOWDOWN_BOUND_US = 10 * SECOND;
-/** If more than this fraction of the jobs still waits at the end, a mean is only a lower bound. */
-const WAITING_FRACTION_MAX = 0.1;
 
-export interface JobOutcome {
-  readonly namespace: string;
+/** The wait of a job is the time for which it existed without any pod on a node. */
+export interface JobOutcome extends Wait {
   readonly createdUs: Micros;
   /** When the job ended, or the end of the run if it is unfinished. */
   readonly untilUs: Micros;
   readonly state: "waiting" | "running" | "succeeded" | "failed";
-  /** The time for which the job existed without any pod on a node. */
-  readonly waitUs: Micros;
   /** How long the job takes at full parallelism. It is Infinity if its pods do not exit. */
   readonly runTimeUs: Micros;
 }
@@ -53,37 +50,45 @@ export function jobOutcomes({ arrivals, warmUpUs, horizonUs }: Model, store: Clu
 
 export function jobMetrics(jobs: readonly JobOutcome[]): Measurement[] {
   if (jobs.length === 0) return [];
-  const waits = Float64Array.from(jobs, ({ waitUs }) => waitUs / SECOND).sort();
-  const waiting = waitingFraction(jobs);
   const firstUs = jobs.reduce((first, job) => Math.min(first, job.createdUs), Number.POSITIVE_INFINITY);
   const lastUs = jobs.reduce((last, job) => Math.max(last, job.untilUs), 0);
   const isUnfinished = jobs.some(({ state }) => state === "waiting" || state === "running");
   return [
-    ...meanMetrics("cluster", jobs),
-    measurement("jobWaitP95", "cluster", quantileSorted(waits, 0.95) ?? 0, waiting > 0.05),
-    measurement("jobWaitMax", "cluster", waits.at(-1) ?? 0, waiting > 0),
+    ...jobWaitMetrics("cluster", jobs),
     measurement("jobsCompleted", "cluster", jobs.filter(({ state }) => state === "succeeded").length),
     measurement("makespan", "cluster", (lastUs - firstUs) / SECOND, isUnfinished),
     ...namespaceMetrics(jobs),
   ];
 }
 
+export function jobWaitMetrics(of: string, jobs: readonly JobOutcome[]): Measurement[] {
+  const [seconds, censoredFraction] = [sortedSeconds(jobs), censoredFractionOf(jobs)];
+  return [
+    ...meanMetrics(of, jobs),
+    measurement("jobWaitP95", of, quantileSorted(seconds, 0.95) ?? 0, censoredFraction > 0.05),
+    measurement("jobWaitMax", of, seconds.at(-1) ?? 0, censoredFraction > 0),
+  ];
+}
+
 function barePodOutcome(pod: PodRecord, horizonUs: Micros): JobOutcome {
-  const { namespace, createdUs, boundUs, endedUs, phase, durationUs } = pod;
+  const { createdUs, boundUs, endedUs, phase, durationUs } = pod;
   const untilUs = endedUs < 0 ? horizonUs : endedUs;
   const unfinished = boundUs < 0 ? "waiting" : "running";
+  const state = phase === "Succeeded" ? "succeeded" : endedUs < 0 ? unfinished : "failed";
   return {
-    namespace,
+    source: pod,
+    job: undefined,
     createdUs,
     untilUs,
-    state: phase === "Succeeded" ? "succeeded" : endedUs < 0 ? unfinished : "failed",
+    state,
+    isCensored: state === "waiting",
     waitUs: (boundUs < 0 ? untilUs : boundUs) - createdUs,
     runTimeUs: durationUs,
   };
 }
 
 function jobOutcome(job: JobRecord, pods: readonly PodRecord[], horizonUs: Micros): JobOutcome {
-  const { namespace, createdUs, completions, parallelism, durationUs } = job;
+  const { createdUs, completions, parallelism, durationUs } = job;
   const bound = pods.filter(({ boundUs }) => boundUs >= 0).sort((a, b) => a.boundUs - b.boundUs);
   const endOf = ({ endedUs }: PodRecord): Micros => (endedUs < 0 ? horizonUs : endedUs);
   const state = stateOf(job, bound);
@@ -97,7 +102,8 @@ function jobOutcome(job: JobRecord, pods: readonly PodRecord[], horizonUs: Micro
   }
   waitUs += untilUs - coveredUntilUs;
   const waves = Math.max(1, Math.ceil(completions / Math.max(1, parallelism)));
-  return { namespace, createdUs, untilUs, state, waitUs, runTimeUs: waves * durationUs };
+  const isCensored = state === "waiting";
+  return { source: job, job, createdUs, untilUs, state, isCensored, waitUs, runTimeUs: waves * durationUs };
 }
 
 function stateOf(job: JobRecord, bound: readonly PodRecord[]): JobOutcome["state"] {
@@ -109,7 +115,9 @@ function stateOf(job: JobRecord, bound: readonly PodRecord[]): JobOutcome["state
 }
 
 function namespaceMetrics(jobs: readonly JobOutcome[]): Measurement[] {
-  const namespaces = [...groupedBy(jobs, ({ namespace }) => namespace)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const namespaces = [...groupedBy(jobs, ({ source }) => source.namespace)].sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  );
   if (namespaces.length < 2) return [];
   const means = namespaces.flatMap(([name, own]) => meanMetrics(`namespace/${name}`, own));
   const slowdowns = means.filter(({ metric }) => metric === "jobSlowdown").map(({ value }) => value);
@@ -121,7 +129,7 @@ function namespaceMetrics(jobs: readonly JobOutcome[]): Measurement[] {
 }
 
 function meanMetrics(of: string, jobs: readonly JobOutcome[]): Measurement[] {
-  const isCensored = waitingFraction(jobs) > WAITING_FRACTION_MAX;
+  const isCensored = censoredFractionOf(jobs) > CENSORED_FRACTION_MAX;
   const slowdowns = jobs
     .filter(({ state, runTimeUs }) => state !== "failed" && Number.isFinite(runTimeUs))
     .map(slowdownOf);
@@ -135,10 +143,6 @@ function slowdownOf({ createdUs, untilUs, state, waitUs, runTimeUs }: JobOutcome
   const elapsedUs = untilUs - createdUs;
   const totalUs = state === "succeeded" ? elapsedUs : Math.max(elapsedUs, waitUs + runTimeUs);
   return Math.max(1, totalUs / Math.max(runTimeUs, SLOWDOWN_BOUND_US));
-}
-
-function waitingFraction(jobs: readonly JobOutcome[]): number {
-  return jobs.filter(({ state }) => state === "waiting").length / jobs.length;
 }
 
 function meanOf(values: readonly number[]): number {

@@ -10,12 +10,7 @@ import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-reque
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-
-/**
- * If more than this fraction of the pods is still Pending at the end, the mean scheduling wait is marked as
- * censored (only a lower bound).
- */
-const PENDING_FRACTION_MAX = 0.1;
+import { CENSORED_FRACTION_MAX, type Wait } from "./waits.js";
 
 /** Waiting times are in seconds and cover only the pods created after the warm-up. */
 export class PodOutcomes {
@@ -23,6 +18,8 @@ export class PodOutcomes {
   readonly #store: ClusterStore;
   /** The number of scheduling attempts, by pod id. */
   readonly #attempts: number[] = [];
+  /** The pods that were created after the warm-up and then bound. Pods that name their node are not among them. */
+  readonly #bound: PodRecord[] = [];
   readonly #waits = new Quantiles();
   readonly #waitTally = new Tally();
   readonly #starts = new Quantiles();
@@ -37,8 +34,10 @@ export class PodOutcomes {
     this.#attempts[id] = (this.#attempts[id] ?? 0) + 1;
   }
 
-  bound({ createdUs, boundUs }: PodRecord): void {
+  bound(pod: PodRecord): void {
+    const { createdUs, boundUs } = pod;
     if (createdUs < this.#model.warmUpUs) return;
+    this.#bound.push(pod);
     const seconds = (boundUs - createdUs) / SECOND;
     this.#waits.add(seconds);
     this.#waitTally.add(seconds);
@@ -47,6 +46,21 @@ export class PodOutcomes {
   /** Records that a pod has become Ready for the first time. */
   started({ createdUs, readyUs }: PodRecord): void {
     if (createdUs >= this.#model.warmUpUs) this.#starts.add((readyUs - createdUs) / SECOND);
+  }
+
+  /** A pod that was never bound has waited until its own end or that of the run. */
+  waits(): Wait[] {
+    const { warmUpUs, horizonUs } = this.#model;
+    // A pod that ended at time 0 had already finished in the snapshot from which the run starts.
+    const unbound = this.#store.pods.filter(
+      ({ node, createdUs, endedUs }) => node < 0 && createdUs >= warmUpUs && endedUs !== 0,
+    );
+    return this.#bound.concat(unbound).map((pod) => {
+      const { owner, createdUs, boundUs, endedUs } = pod;
+      const untilUs = boundUs >= 0 ? boundUs : endedUs >= 0 ? endedUs : horizonUs;
+      const job = owner.kind === "Job" ? this.#store.job(owner.id) : undefined;
+      return { source: pod, job, waitUs: untilUs - createdUs, isCensored: boundUs < 0 };
+    });
   }
 
   rows(withReasons: boolean): PodRow[] {
@@ -98,7 +112,7 @@ export class PodOutcomes {
    * Returns the metrics of the time that pods waited to be scheduled. A pod that is still Pending is
    * included, with its wait so far, if it has waited longer than every scheduled pod. Such pods can make a
    * metric censored (only a lower bound). The maximum is censored if there is any such pod, the 99th
-   * percentile if they exceed 1 % of the pods, and the mean if they exceed `PENDING_FRACTION_MAX`.
+   * percentile if they exceed 1 % of the pods, and the mean if they exceed `CENSORED_FRACTION_MAX`.
    */
   #waitMetrics(): Measurement[] {
     const { warmUpUs, horizonUs } = this.#model;
@@ -119,7 +133,7 @@ export class PodOutcomes {
         : scheduledMean + ((pendingMean - scheduledMean) * pending.count) / count;
     const pendingFraction = pending.count / count;
     const metrics: readonly [metric: MetricName, value: number | undefined, censored: boolean][] = [
-      ["schedulingWaitMean", mean, pendingFraction > PENDING_FRACTION_MAX],
+      ["schedulingWaitMean", mean, pendingFraction > CENSORED_FRACTION_MAX],
       // The Pending pods have the longest waits, so a 99th percentile among them is at least the shortest of
       // their waits.
       [

@@ -27,7 +27,7 @@ import type { SuccessRateCause } from "../traffic/traffic.js";
 import { withFacts } from "./cause-facts.js";
 import { Conditions } from "./conditions.js";
 import { earlyStopRows } from "./conditions-users.js";
-import { jobMetrics, jobOutcomes } from "./jobs.js";
+import { jobMetrics, jobOutcomes, jobWaitMetrics } from "./jobs.js";
 import { LEADER_STAGES } from "./occurrence.js";
 import { PodOutcomes } from "./recorder-pods.js";
 import { TransitionLog } from "./recorder-transitions.js";
@@ -38,6 +38,7 @@ import { recoveryMetrics } from "./recovery-time.js";
 import { workloadNameOf } from "./shortfall.js";
 import { SplitBrains } from "./split-brains.js";
 import { Usage } from "./usage.js";
+import { schedulingWaitMetrics, waitHistograms, waitsBySubject } from "./waits.js";
 
 /** The cluster's metrics that count events after the warm-up, in the order of their rows. */
 const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings", "leaderChanges"] as const;
@@ -149,6 +150,8 @@ export class ClusterRecorder implements Observer {
       horizonUs,
     );
     const withoutImpact = this.#recovery.failuresWithoutImpact();
+    const [pods, jobs] = [this.#pods.waits(), jobOutcomes(this.#model, this.#store)];
+    const [podGroups, jobGroups] = [waitsBySubject(this.#model, pods), waitsBySubject(this.#model, jobs)];
     return {
       policy,
       replication,
@@ -159,11 +162,16 @@ export class ClusterRecorder implements Observer {
         ...this.#pods.metrics(),
         ...this.#countMetrics(),
         ...this.#pods.completions(),
-        ...jobMetrics(jobOutcomes(this.#model, this.#store)),
+        ...jobMetrics(jobs),
         ...recoveryMetrics(failures, horizonUs),
+        ...[...podGroups].flatMap(([of, waits]) => schedulingWaitMetrics(of, waits)),
+        ...[...jobGroups].flatMap(([of, waits]) => jobWaitMetrics(of, waits)),
       ],
       backends: this.#users.backends(),
-      ...(this.#interventionsUs.length > 0 && { facts: { interventionsUs: this.#interventionsUs } }),
+      facts: {
+        interventionsUs: this.#interventionsUs,
+        waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
+      },
       failures,
       ...(withoutImpact.length === 0 ? {} : { unfelt: withoutImpact }),
       conditions: [

@@ -164,6 +164,15 @@ export function subjectOf(object: {
   return formatSubject({ kind, namespace, name });
 }
 
+/** Like {@link subjectOf}, but the Job of a CronJob is named after the CronJob. */
+export function ownerSubjectOf(object: Pick<KubernetesObject, "kind" | "metadata">): string {
+  const { namespace, ownerReferences } = object.metadata;
+  const owner = ownerReferences.find(({ controller, kind }) => controller && kind === "CronJob");
+  return subjectOf(
+    owner === undefined ? object : { kind: owner.kind, metadata: { namespace, name: owner.name } },
+  );
+}
+
 export function isWorkload(object: KubernetesObject): object is WorkloadObject {
   return BY_KIND.has(object.kind);
 }

@@ -10,7 +10,7 @@ import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
 import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { VOLCANO_SCHEDULER } from "../../kube/api/gangs.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -18,6 +18,7 @@ import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { Scenario } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
+import { waitSubjectsOf } from "./wait-subjects.js";
 
 /**
  * Warns about pods whose `schedulerName` matches no profile. Such a pod stays Pending, as it does in
@@ -126,6 +127,7 @@ export function checkFeatureGates(model: Model | undefined, place: Place, proble
 export function checkObjectives(
   { scenario }: ScenarioFile,
   model: Model | undefined,
+  policies: readonly PolicyModel[],
   place: Place,
   problems: Problems,
 ): void {
@@ -140,7 +142,7 @@ export function checkObjectives(
     if (of === "cluster" || of === "*" || subjects === undefined) continue;
     const [known, what] = subjects.includes("data")
       ? dataSubjects(subjects, model)
-      : subjectsOf(of, scenario, model);
+      : subjectsOf(of, scenario, model, policies);
     const pattern = namePattern(of);
     // If a manifest could not be read, no subjects are known, and that error has already been reported.
     if (known.some((name) => pattern.test(name)) || (known.length === 0 && problems.hasErrors)) continue;
@@ -156,6 +158,7 @@ function subjectsOf(
   of: string,
   { spec }: Scenario,
   model: Model,
+  policies: readonly PolicyModel[],
 ): readonly [names: readonly string[], what: string] {
   const subject = parseSubject(of);
   const { kind } = subject;
@@ -191,6 +194,8 @@ function subjectsOf(
     const owners = [...model.objects.map(({ metadata }) => metadata), ...classes];
     return [[...new Set(owners.map(({ namespace }) => `namespace/${namespace}`))], "a namespace with jobs"];
   }
+  if (kind === "priority") return [waitSubjectsOf(model, policies).priority, "the priority of a pod"];
+  if (kind === "queue") return [waitSubjectsOf(model, policies).queue, "a ClusterQueue"];
   if (kind === "arrival") return [model.arrivals.map(({ name }) => `arrival/${name}`), "an arrival stream"];
   if (kind === "isolation") {
     const rules = model.isolation?.rules ?? [];

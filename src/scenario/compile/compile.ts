@@ -83,6 +83,7 @@ import { compileTopology, type NodePoolCount, poolNodeTest } from "./topology.js
 import { fittingIntervalUs, horizonWithTraces } from "./trace-end.js";
 import { warnOfUnreachablePorts } from "./unreachable-ports.js";
 import { checkNodeVersions, versionOf } from "./version.js";
+import { withWaitSubjects } from "./wait-subjects.js";
 import { compileRollouts, compileTraces, compileTraffic } from "./workload.js";
 
 /** Settings, usually from the command line, that override those in the file. */
@@ -171,7 +172,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   checkSchedulerNames(model, policies, place, problems);
   checkQueues(model, policies, place, problems);
   const objectives = compileObjectives(spec.objectives ?? []);
-  checkObjectives(parsed, model, place, problems);
+  checkObjectives(parsed, model, policies, place, problems);
   checkWithout(parsed, model, place, problems);
   checkFeatureGates(model, place, problems);
   if (model !== undefined) checkSizeLimits(model, place, problems);
@@ -184,7 +185,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const replications = replicationsFor(wanted, model.failures);
   const unmodelled = problems.unmodelled();
   const compiled = {
-    model,
+    model: withWaitSubjects(model, policies, namedMetrics(spec)),
     policies: withTypicalPods(policies, model.arrivals),
     replications,
     ...(wanted !== replications && { wantedReplications: wanted }),
@@ -409,6 +410,8 @@ function measuresLatency(spec: ScenarioFile["scenario"]["spec"]): boolean {
 }
 
 /** The metrics that the scenario asks for, in objectives or for its summary. */
-function namedMetrics(spec: ScenarioFile["scenario"]["spec"]): { readonly metric: string }[] {
+function namedMetrics(
+  spec: ScenarioFile["scenario"]["spec"],
+): { readonly metric: string; readonly of?: string | undefined }[] {
   return [...(spec.objectives ?? []), ...declaredMetricsOf(spec).map(({ name }) => name)];
 }
