@@ -107,7 +107,7 @@ function isReadable(name: string, needsSeek: boolean): boolean {
   return readable === true;
 }
 
-function attempt<Value>(read: () => Value): Value | undefined {
+export function attempt<Value>(read: () => Value): Value | undefined {
   try {
     return read();
   } catch {

@@ -4,7 +4,7 @@ import type { Field } from "./field.js";
 import { isEncryptedValue } from "./sops.js";
 
 /** The scope of a custom resource is unknown, but by convention only a cluster-scoped kind starts with `Cluster`. */
-const CLUSTER_SCOPED =
+export const CLUSTER_SCOPED =
   /^(?:Namespace|Node|NodePool|NodeClaim|DeviceClass|ResourceSlice|Cluster.+|.+WebhookConfiguration)$/;
 
 /** Describes the object that `field` belongs to, at the position of `field`. */

@@ -27,6 +27,11 @@ export function isKustomization(name: string): boolean {
   return KUSTOMIZATION.test(name);
 }
 
+/** Whether kustomize would download this entry of a kustomization (`NewRepoSpecFromURL`, `IsRemoteFile`). */
+export function isRemoteReference(entry: string): boolean {
+  return /^(?:git::|[a-z][a-z0-9+.-]*:\/\/|[a-z][a-z0-9-]*@[^/]*[:/]|github\.com[/:])/i.test(entry);
+}
+
 /**
  * Returns a message if the folder, whose entries are `names`, is a Helm chart or a kustomization that changes
  * its manifests.

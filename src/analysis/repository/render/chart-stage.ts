@@ -1,0 +1,144 @@
+/**
+ * Copies a chart and its dependencies into a stage, as `helm dependency build` would leave them. A dependency that is
+ * not available is replaced by an empty chart with one marker template. Helm then evaluates its conditions and tags,
+ * and the marker is in the output only if the dependency is enabled.
+ */
+import { posix } from "node:path";
+import type { Unchecked } from "../../../base/check/result.js";
+import { decodeText } from "../../../base/units/text.js";
+import { omittedPath } from "../../../kube/read/omissions.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import type { RemoteChart } from "../types.js";
+import { CHART_BYTES_MAX } from "./archive.js";
+import {
+  type ChartFile,
+  type ChartFiles,
+  chartInFolder,
+  selfContainedSchema,
+  subchartsOf,
+} from "./chart-files.js";
+import { listOf, parseMapping, textAt } from "./documents.js";
+import { RenderFailure } from "./failure.js";
+import type { Stage } from "./programs.js";
+import type { RepositoryFiles } from "./repository-files.js";
+
+export type Download = (chart: RemoteChart) => Promise<ChartFiles>;
+
+export const MARKER = "templates/seatrial-missing.yaml";
+const CHARTS_MAX = 500;
+
+export class ChartStage {
+  readonly stage: Stage = new Map();
+  readonly gaps: Unchecked[] = [];
+  /** By the name that Helm gives them, such as `shop/charts/db/templates/service.yaml`. */
+  readonly templates = new Map<string, ChartFile>();
+  /** By the name of their marker. */
+  readonly missing = new Map<string, Unchecked>();
+  readonly #from: RepositoryFiles;
+  readonly #download: Download;
+  #charts = 0;
+  #bytes = 0;
+
+  constructor(from: RepositoryFiles, download: Download) {
+    this.#from = from;
+    this.#download = download;
+  }
+
+  /** `names` are the prefixes of the chart's templates. A dependency has one for each alias. */
+  async add(files: ChartFiles, folder: string, names = [nameOf(files)]): Promise<void> {
+    for (const [path, file] of files) {
+      if (path.startsWith("charts/")) continue;
+      this.#bytes += file.bytes.length;
+      const content =
+        path === "values.schema.json" ? selfContainedSchema(decodeText(file.bytes)) : file.bytes;
+      if (content !== undefined) this.stage.set(`${folder}/${path}`, content);
+      for (const name of names) this.templates.set(`${name}/${path}`, file);
+    }
+    this.#charts += names.length;
+    if (this.#charts > CHARTS_MAX || this.#bytes > CHART_BYTES_MAX)
+      throw new RenderFailure(
+        "the chart is too large, or depends on itself; check its dependencies and .helmignore",
+      );
+    await this.#addDependencies(files, folder, names);
+  }
+
+  async #addDependencies(files: ChartFiles, folder: string, parents: readonly string[]): Promise<void> {
+    const declared = dependenciesIn(files, "Chart.yaml", "requirements.yaml");
+    const namesOf = (name: string): string[] => {
+      const entries = declared.filter((one) => textAt(one, "name") === name);
+      const own = new Set([name, ...entries.map((one) => textAt(one, "alias") || name)]);
+      return parents.flatMap((parent) => [...own].map((alias) => `${parent}/charts/${alias}`));
+    };
+    const present = new Set<string>();
+    let count = 0;
+    for (const chart of subchartsOf(files)) {
+      present.add(nameOf(chart));
+      await this.add(chart, `${folder}/charts/${count++}`, namesOf(nameOf(chart)));
+    }
+    const added = new Set<string>();
+    for (const dependency of declared) {
+      const name = textAt(dependency, "name");
+      const id = `${name} ${versionOf(dependency)}`;
+      if (present.has(name) || added.has(id)) continue;
+      added.add(id);
+      const chart = await this.#load(dependency, files).catch((error: unknown) => {
+        if (!(error instanceof RenderFailure)) throw error;
+        const file = files.get("Chart.yaml")?.origin ?? "";
+        const gap = { ...omittedPath(posix.join(posix.dirname(file), "charts", name), error.message), file };
+        for (const prefix of namesOf(name)) this.missing.set(`${prefix}/${MARKER}`, gap);
+        return placeholder(name, versionOf(dependency));
+      });
+      await this.add(chart, `${folder}/charts/${count++}`, namesOf(name));
+    }
+  }
+
+  async #load(dependency: unknown, parent: ChartFiles): Promise<ChartFiles> {
+    const [name, repository] = [textAt(dependency, "name"), textAt(dependency, "repository")];
+    if (repository === "" || repository.startsWith("file://")) {
+      const path = repository.slice("file://".length) || `charts/${name}`;
+      const folder = posix.dirname(parent.get("Chart.yaml")?.origin ?? "");
+      return chartInFolder(
+        posix.isAbsolute(path) ? path : posix.join(folder, path, "."),
+        this.#from,
+        this.gaps,
+      );
+    }
+    const locked = dependenciesIn(parent, "Chart.lock", "requirements.lock").filter(
+      (one) => textAt(one, "name") === name && textAt(one, "repository") === repository,
+    );
+    // An exact version wins over a lock file that was not updated with it.
+    const isLocked = locked.length === 1 && !/^v?\d+\.\d+\.\d+\S*$/.test(versionOf(dependency));
+    return this.#download({ repository, name, version: versionOf(isLocked ? locked[0] : dependency) });
+  }
+}
+
+const parsed = new WeakMap<Uint8Array, Mapping>();
+
+function dataOf(file: ChartFile | undefined): Mapping {
+  if (file === undefined) return {};
+  const data = parsed.get(file.bytes) ?? parseMapping(decodeText(file.bytes), file.origin);
+  parsed.set(file.bytes, data);
+  return data;
+}
+
+function nameOf(files: ChartFiles): string {
+  return textAt(dataOf(files.get("Chart.yaml")), "name");
+}
+
+function dependenciesIn(files: ChartFiles, ...names: string[]): unknown[] {
+  return names.flatMap((name) => listOf(dataOf(files.get(name)).dependencies));
+}
+
+function versionOf(dependency: unknown): string {
+  return String((dependency as Mapping | null)?.version ?? "");
+}
+
+/** Helm applies an alias only if the version is in the range, so this takes the range's lower end. */
+function placeholder(name: string, range: string): ChartFiles {
+  const [, major = 0, minor = 0, patch = 0] = /(\d+)(?:\.(\d+))?(?:\.(\d+(?:-[\w.-]+)?))?/.exec(range) ?? [];
+  const file = (data: Mapping): ChartFile => ({ bytes: Buffer.from(JSON.stringify(data)), origin: name });
+  return new Map([
+    ["Chart.yaml", file({ apiVersion: "v2", name, version: `${major}.${minor}.${patch}` })],
+    [MARKER, file({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "missing" } })],
+  ]);
+}

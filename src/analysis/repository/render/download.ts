@@ -1,0 +1,45 @@
+/** Downloads charts with `helm pull`, once each, and only if the user asked for it. */
+import type { RemoteChart } from "../types.js";
+import { chartInArchive } from "./chart-files.js";
+import type { Download } from "./chart-stage.js";
+import { RenderFailure } from "./failure.js";
+import { withoutCredentials } from "./kustomization.js";
+import { helmMessage } from "./messages.js";
+import type { Programs } from "./programs.js";
+
+export function downloader(programs: Programs, isAllowed: boolean): Download {
+  const started = new Map<string, ReturnType<Download>>();
+  return (chart) => {
+    const key = JSON.stringify([chart.repository, chart.name, chart.version]);
+    const download = started.get(key) ?? pull(chart, programs, isAllowed);
+    started.set(key, download);
+    return download;
+  };
+}
+
+async function pull(
+  { repository, name, version = "" }: RemoteChart,
+  programs: Programs,
+  isAllowed: boolean,
+): ReturnType<Download> {
+  const url = withoutCredentials(repository).replace(/\/+$/, "");
+  const subject = `the chart ${name} is in ${url}`;
+  if (!/^(?:https?|oci):\/\//.test(repository) || !/^\w[\w./-]*$/.test(name))
+    throw new RenderFailure(`${subject}, which Seatrial cannot download from; copy it into the repository`);
+  if (!isAllowed) throw new RenderFailure(`${subject}; pass --fetch to download it`);
+  const chart = repository.startsWith("oci:")
+    ? ["--", `${repository.replace(/\/+$/, "")}/${name}`]
+    : [`--repo=${repository}`, "--", name];
+  const { error = "", download } = await programs.run(
+    "helm",
+    ["pull", `--version=${version}`, ...chart],
+    new Map(),
+    true,
+  );
+  if (error === "" && download !== undefined) return chartInArchive(download, `${url}/${name}`);
+  // The ports of a connection differ between runs.
+  const message = helmMessage(error.replaceAll(repository, url).replace(/\S+->\S+ /g, ""), []);
+  throw new RenderFailure(
+    `${subject}, and helm could not download it (${message}); if it needs a login, copy it into the repository`,
+  );
+}

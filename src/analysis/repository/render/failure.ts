@@ -1,0 +1,32 @@
+import type { Rendered } from "../types.js";
+
+/** Ends the rendering of one source. The message is the `failure` of the result. */
+export class RenderFailure extends Error {}
+
+export type Output = Omit<Rendered, "files" | "failure">;
+
+/** `files` may grow while `render` runs. */
+export async function renderedBy(
+  render: () => Output | Promise<Output>,
+  files: ReadonlySet<string>,
+): Promise<Rendered> {
+  try {
+    return { ...(await render()), files };
+  } catch (error) {
+    if (!(error instanceof RenderFailure)) throw error;
+    return { documents: [], files, failure: error.message, gaps: [] };
+  }
+}
+
+export function missingProgram(program: "helm" | "kustomize", what: string): RenderFailure {
+  const needed =
+    program === "helm"
+      ? "helm, which is not on the PATH; install it"
+      : "kustomize or kubectl, and neither is on the PATH; install one of them";
+  return new RenderFailure(`${what} needs ${needed}`);
+}
+
+export function missingPath(path: string, namedIn?: string): RenderFailure {
+  const subject = namedIn === undefined ? path : `${path}, which ${namedIn} names,`;
+  return new RenderFailure(`${subject} is missing or outside the repository; add it, or correct the path`);
+}

@@ -1,0 +1,46 @@
+/**
+ * Renders the `helmCharts` of a kustomization. With `--enable-helm`, kustomize would download charts and pass the
+ * repository's text to helm as arguments, so they are rendered like any other chart and become resources.
+ */
+import { posix } from "node:path";
+import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import type { Values } from "../types.js";
+import { listOf, textAt } from "./documents.js";
+import type { Output } from "./failure.js";
+import { type RenderContext, renderChart } from "./helm.js";
+import { type Kustomization, pathIn } from "./kustomization.js";
+
+/** Follows HelmChartInflationGenerator of kustomize v5.8. */
+export function renderHelmChart(
+  entry: unknown,
+  parent: Kustomization,
+  context: RenderContext,
+): Promise<Output> {
+  const [name, repository] = [textAt(entry, "name"), textAt(entry, "repo")];
+  const version = String(valueAt(entry, ["version"]) ?? "");
+  const home = textAt(parent.fields, "helmGlobals", "chartHome") || "charts";
+  const folder = pathIn(parent, posix.join(home, repository && version && `${name}-${version}`, name));
+  const isLocal = repository === "" || context.from.list(folder) !== undefined;
+  const file = (path: unknown): Values => ({ type: "file", file: pathIn(parent, String(path)) });
+  const data = valueAt(entry, ["valuesInline"]);
+  const inline: Values[] = isMapping(data) ? [{ type: "inline", data }] : [];
+  const own = textAt(entry, "valuesFile") === "" ? [] : [file(textAt(entry, "valuesFile"))];
+  const merge = inline.length === 0 ? "" : textAt(entry, "valuesMerge");
+  const defaults: Values[] = isLocal ? [{ type: "file", file: posix.join(folder, "values.yaml") }] : [];
+  const values =
+    merge === "merge"
+      ? [...inline, ...(own.length > 0 ? own : defaults)]
+      : [...(merge === "replace" ? [] : own), ...inline];
+  const source = {
+    kind: "chart",
+    chart: isLocal ? folder : { repository, name, version },
+    release: textAt(entry, "releaseName") || "release-name",
+    namespace: textAt(entry, "namespace") || textAt(parent.fields, "namespace") || "default",
+    values: [...values, ...listOf(valueAt(entry, ["additionalValuesFiles"])).map(file)],
+  } as const;
+  return renderChart(source, context, [
+    ...listOf(valueAt(entry, ["apiVersions"])).map((one) => `--api-versions=${one}`),
+    ...(valueAt(entry, ["includeCRDs"]) === true ? ["--include-crds"] : []),
+    ...(valueAt(entry, ["skipHooks"]) === true ? ["--no-hooks"] : []),
+  ]);
+}

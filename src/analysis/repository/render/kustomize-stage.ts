@@ -1,0 +1,207 @@
+/**
+ * Copies a kustomization and all that it includes into a stage. kustomize has no option that keeps it from
+ * downloading, so it gets no path that the repository wrote: each kustomization is written again from its parsed
+ * fields into a folder of its own, and each reference in it is replaced by the generated name of a copy.
+ */
+import { posix } from "node:path";
+import type { Unchecked } from "../../../base/check/result.js";
+import { omittedPath } from "../../../kube/read/omissions.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import { writeYaml } from "../../../kube/read/yaml.js";
+import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
+import { listOf, objectsOf, parseRequired, readPlainFile, textAt } from "./documents.js";
+import { missingPath, RenderFailure } from "./failure.js";
+import type { RenderContext } from "./helm.js";
+import {
+  entriesOf,
+  includedKustomization,
+  type Kustomization,
+  localResources,
+  pathIn,
+} from "./kustomization.js";
+import { renderHelmChart } from "./kustomize-charts.js";
+import {
+  INCLUDING,
+  OF_BUILTIN,
+  OF_KUSTOMIZATION,
+  type Reference,
+  withKeysSpelt,
+  withReferencesReplaced,
+} from "./kustomize-references.js";
+import type { Stage } from "./programs.js";
+
+export const STAGED_NAME = /staged-\d+/g;
+const FILES_MAX = 20_000;
+
+interface Origin {
+  readonly file: string;
+  readonly documents: () => readonly YamlDocument[];
+}
+
+/** A kustomization, its folder in the stage, and the kustomizations from the top one down to it. */
+interface Place {
+  readonly own: Kustomization;
+  readonly staged: string;
+  readonly chain: readonly Kustomization[];
+}
+
+export class KustomizeStage {
+  readonly stage: Stage = new Map();
+  readonly gaps: Unchecked[] = [];
+  /** By the names of the staged files and folders. */
+  readonly origins = new Map<string, Origin>();
+  readonly #context: RenderContext;
+
+  constructor(context: RenderContext) {
+    this.#context = context;
+  }
+
+  /** Returns the folder in the stage. `rendered` are further resources. */
+  async add(
+    written: Kustomization,
+    parents: readonly Kustomization[] = [],
+    rendered: readonly YamlDocument[] = [],
+  ): Promise<string> {
+    const own = { ...written, fields: withKeysSpelt(written.fields, INCLUDING) };
+    const { file, fields } = own;
+    const place = { own, staged: this.#name(file), chain: [...parents, own] };
+    if (fields.helmChartInflationGenerator)
+      throw new RenderFailure(`${file} has helmChartInflationGenerator; replace it with helmCharts`);
+    const resources: string[] = [];
+    for (const entry of localResources(own, this.gaps)) resources.push(await this.#include(entry, place));
+    for (const document of [...rendered, ...(await this.#charts(own))])
+      resources.push(this.#write(place, writeYaml(document.data), document.file, () => [document]));
+    const components: string[] = [];
+    for (const entry of entriesOf(fields, "components", file))
+      components.push(await this.#include(entry, place));
+    const others = Object.fromEntries(Object.entries(fields).filter(([key]) => !INCLUDING.includes(key)));
+    const staged = {
+      ...(this.#withCopies(others, OF_KUSTOMIZATION, place) as Mapping),
+      resources,
+      components,
+      configMapGenerator: this.#dataGenerators("configMapGenerator", place),
+      secretGenerator: this.#dataGenerators("secretGenerator", place),
+      generators: this.#plugins("generators", place),
+      transformers: this.#plugins("transformers", place),
+      ...(parents.length === 0 && { buildMetadata: ["originAnnotations"] }),
+    };
+    this.stage.set(`${place.staged}/kustomization.yaml`, writeYaml(staged));
+    return place.staged;
+  }
+
+  async #include(entry: string, place: Place): Promise<string> {
+    const { from } = this.#context;
+    const path = from.canonical(pathIn(place.own, entry));
+    if (from.list(path) === undefined) return this.#copy(entry, "file", place);
+    return `../${await this.add(includedKustomization(path, place.chain, from), place.chain)}`;
+  }
+
+  async #charts(own: Kustomization): Promise<YamlDocument[]> {
+    const documents: YamlDocument[] = [];
+    for (const entry of listOf(own.fields.helmCharts)) {
+      try {
+        const output = await renderHelmChart(entry, own, this.#context);
+        documents.push(...output.documents.filter(({ data }) => textAt(data, "kind") !== ""));
+        this.gaps.push(...output.gaps);
+      } catch (error) {
+        this.#leaveOut(`the chart ${textAt(entry, "name")}`, error, own);
+      }
+    }
+    return documents;
+  }
+
+  /** The files of a Secret are often not committed, and the workloads can be checked without them. */
+  #dataGenerators(key: string, place: Place): unknown[] {
+    return listOf(place.own.fields[key]).flatMap((entry) => {
+      try {
+        return [this.#withCopies(entry, OF_KUSTOMIZATION[key], place)];
+      } catch (error) {
+        return this.#leaveOut(`the ${key} ${textAt(entry, "name")}`, error, place.own);
+      }
+    });
+  }
+
+  /** Without a generator, objects are only missing. Without a transformer, they would be wrong. */
+  #plugins(key: "generators" | "transformers", place: Place): string[] {
+    return entriesOf(place.own.fields, key, place.own.file)
+      .flatMap((entry) => this.#configurations(entry, place.own, place.chain))
+      .flatMap(({ file, data }) => {
+        const kind = textAt(data, "kind");
+        const references = textAt(data, "apiVersion") === "builtin" ? OF_BUILTIN.get(kind) : undefined;
+        if (references !== undefined)
+          return this.#write(place, writeYaml(this.#withCopies(data, references, place)), file);
+        const failure = new RenderFailure(
+          `${file} has the plugin ${kind}, and plugins are never run; run kustomize yourself, and check its output`,
+        );
+        if (key === "transformers") throw failure;
+        return this.#leaveOut("a generator", failure, place.own);
+      });
+  }
+
+  /** An entry is the configuration of a plugin, a file of them, or a kustomization that lists such files. */
+  #configurations(entry: string, own: Kustomization, chain: readonly Kustomization[]): YamlDocument[] {
+    const { from } = this.#context;
+    if (isInline(entry)) return parseRequired(entry, own.file).flatMap(objectsOf);
+    const path = from.canonical(pathIn(own, entry));
+    if (from.list(path) === undefined) {
+      const text = from.readFile(path);
+      if (text === undefined) throw missingPath(path, own.file);
+      return parseRequired(text, path).flatMap(objectsOf);
+    }
+    const inner = includedKustomization(path, chain, from);
+    if (Object.keys(inner.fields).some((key) => !/^(?:apiVersion|kind|metadata|resources)$/.test(key)))
+      throw new RenderFailure(
+        `${inner.file} changes the configuration of plugins; run kustomize yourself, and check its output`,
+      );
+    this.#name(inner.file);
+    return entriesOf(inner.fields, "resources", inner.file).flatMap((one) =>
+      this.#configurations(one, inner, [...chain, inner]),
+    );
+  }
+
+  #withCopies(
+    data: unknown,
+    references: (typeof OF_KUSTOMIZATION)[string] | undefined,
+    place: Place,
+  ): unknown {
+    return withReferencesReplaced(data, references, (entry, type) => this.#copy(entry, type, place));
+  }
+
+  #copy(entry: string, type: Reference, place: Place): string {
+    const { from } = this.#context;
+    if (type === "patch" && isInline(entry)) return this.#write(place, entry, place.own.file);
+    if (type === "source") {
+      const [, key = posix.basename(entry), path = entry] = /^([^=]*)=(.*)$/s.exec(entry) ?? [];
+      return `${key}=${this.#copy(path, "file", place)}`;
+    }
+    const path = pathIn(place.own, entry);
+    const bytes = from.readBytes(path);
+    if (bytes === undefined) throw missingPath(path, place.own.file);
+    const file = from.canonical(path);
+    return this.#write(place, bytes, file, () => readPlainFile(file, from, []).flatMap(objectsOf));
+  }
+
+  #write(place: Place, content: Uint8Array | string, file: string, documents?: Origin["documents"]): string {
+    const name = this.#name(file, documents);
+    this.stage.set(`${place.staged}/${name}`, content);
+    return name;
+  }
+
+  #name(file: string, documents: Origin["documents"] = () => [generatedDocument(file)]): string {
+    if (this.origins.size === FILES_MAX)
+      throw new RenderFailure(`it includes more than ${FILES_MAX} files; check its parts one by one`);
+    const name = `staged-${this.origins.size}`;
+    this.origins.set(name, { file, documents });
+    return name;
+  }
+
+  #leaveOut(what: string, error: unknown, { file }: Kustomization): [] {
+    if (!(error instanceof RenderFailure)) throw error;
+    this.gaps.push(omittedPath(file, `${what} is left out: ${error.message}`));
+    return [];
+  }
+}
+
+function isInline(entry: string): boolean {
+  return /\n|: |^\s*\{/.test(entry);
+}

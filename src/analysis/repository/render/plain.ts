@@ -1,0 +1,72 @@
+/** Renders the sources that need no program: manifests, and kustomizations that only list them. */
+import type { Unchecked } from "../../../base/check/result.js";
+import { listText } from "../../../base/words.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
+import { omittedPath } from "../../../kube/read/omissions.js";
+import { recorded, withTexts } from "../../../kube/read/texts.js";
+import type { YamlDocument } from "../../../kube/read/yaml-document.js";
+import type { Render, Source } from "../types.js";
+import { inNamespace, objectsOf, readPlainFile, textAt } from "./documents.js";
+import { missingPath, missingProgram, type Output, renderedBy } from "./failure.js";
+import {
+  includedKustomization,
+  type Kustomization,
+  localResources,
+  pathIn,
+  topKustomization,
+} from "./kustomization.js";
+
+export function plainRenderer(from: FileSource): Render {
+  return (source, edited = new Map()) => {
+    const texts = [...edited].map(([path, text]) => ({ path, text }));
+    const files = recorded(texts.length === 0 ? from : withTexts(from, "", texts));
+    return renderedBy(() => renderPlain(source, files.from), files.read);
+  };
+}
+
+export function renderPlain(source: Source, from: FileSource): Output {
+  const gaps: Unchecked[] = [];
+  switch (source.kind) {
+    case "chart":
+      throw missingProgram("helm", "a chart");
+    case "manifests":
+      return { documents: source.files.flatMap((file) => readPlainFile(file, from, gaps)), gaps };
+    case "kustomization":
+      return { documents: resourcesOf(topKustomization(source, from, gaps), [], from, gaps), gaps };
+  }
+}
+
+const FOLLOWED = /^(?:apiVersion|kind|metadata|resources|bases|namespace|sortOptions|buildMetadata)$/;
+/** These fields change neither the pods nor their placement. */
+const HARMLESS = /^(?:images|commonAnnotations|configMapGenerator|secretGenerator|generatorOptions)$/;
+/** If these fields apply to all objects alike, the findings differ only in their names. */
+const RENAMING = /^(?:namePrefix|nameSuffix|commonLabels|labels)$/;
+
+function resourcesOf(
+  kustomization: Kustomization,
+  parents: readonly Kustomization[],
+  from: FileSource,
+  gaps: Unchecked[],
+): YamlDocument[] {
+  const { file, fields } = kustomization;
+  const skipped = Object.keys(fields).filter(
+    (key) => !FOLLOWED.test(key) && [fields[key] ?? []].flat().length,
+  );
+  const hasAllObjects = parents.every((parent) => localResources(parent, []).length === 1);
+  const needed = skipped.filter((key) => !HARMLESS.test(key) && !(hasAllObjects && RENAMING.test(key)));
+  if (needed.length > 0) throw missingProgram("kustomize", `${file} has ${listText(needed)}, so it`);
+  if (skipped.length > 0) {
+    const { message } = missingProgram("kustomize", `it is read without ${listText(skipped)}: that`);
+    gaps.push({ ...omittedPath(file, message), affectsVerdict: false });
+  }
+  const chain = [...parents, kustomization];
+  const documents = localResources(kustomization, gaps).flatMap((entry) => {
+    const path = pathIn(kustomization, entry);
+    if (from.list(path) !== undefined)
+      return resourcesOf(includedKustomization(path, chain, from), chain, from, gaps);
+    if (from.readFile(path) === undefined) throw missingPath(path, file);
+    return readPlainFile(path, from, gaps).flatMap(objectsOf);
+  });
+  const namespace = textAt(fields, "namespace");
+  return namespace === "" ? documents : documents.map((document) => inNamespace(document, namespace));
+}
