@@ -65,6 +65,7 @@ export function createAssessor(options: AssessorOptions): Assess {
       },
       findings: merged.map(({ finding }) => withReplay(finding, scenarios[finding.id], options.out)),
       outcomes: outcomesOf(observations),
+      fields: new Map(merged.map(({ finding, written }) => [finding.id, written])),
       sharedCauses: new Set(symptoms.filter(hasSharedCause).map(findingId)),
       relatedTo: (workloads) => relatedTo(grouping.groups, workloads),
       replayFiles: () => replayFiles(replays),

@@ -4,8 +4,8 @@ import type { TextFile } from "../../kube/read/texts.js";
 import type { RunnerOptions } from "../runner/runner.js";
 import { createAssessor } from "./assess.js";
 import type { Edit } from "./fixes/edits.js";
-import { type FixOptions, findFixes } from "./fixes/find.js";
-import type { CheckInput, RepeatedTrials } from "./types.js";
+import { type FixOptions, type FoundFixes, findFixes } from "./fixes/find.js";
+import type { Assessment, CheckInput, RepeatedTrials } from "./types.js";
 
 export interface CheckOptions extends Pick<FixOptions, "skip" | "unsafeFixes"> {
   /** The results folder, for the commands that replay trials. Nothing is written. */
@@ -18,7 +18,7 @@ export interface CheckOptions extends Pick<FixOptions, "skip" | "unsafeFixes"> {
   readonly onFindings?: ((result: CheckResult) => void) | undefined;
 }
 
-export interface CheckOutput {
+export interface CheckOutput extends Pick<FoundFixes, "stages" | "without">, Pick<Assessment, "fields"> {
   readonly result: CheckResult;
   /** The files to write, with paths relative to the results folder. */
   readonly files: readonly TextFile[];
@@ -45,7 +45,7 @@ export async function runCheck(
   const { findings: unfixed } = assessment;
   const result = { name, findings: unfixed, services, workloads, unchecked, trials, runs, assumptions };
   onFindings?.(result);
-  const { findings, files, edits, fixed } = await findFixes(input, assessment, assess, {
+  const { findings, files, edits, stages, without, fixed } = await findFixes(input, assessment, assess, {
     out,
     unsafeFixes,
     skip: fixes ? skip : () => true,
@@ -55,6 +55,9 @@ export async function runCheck(
     result: { ...result, findings },
     files: [...assessment.replayFiles(), ...files],
     edits,
+    fields: assessment.fields,
+    stages,
+    without,
     fixedTrials: () => fixed.repeatTrials(findings.filter(({ fix }) => fix?.patch)),
   };
 }

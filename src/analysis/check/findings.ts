@@ -7,6 +7,7 @@ import {
   type TrialOutcome,
 } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { isMapping } from "../../base/units/plain-data.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Field } from "../../kube/read/field.js";
 import { nearestField, pathOfSetting } from "../../kube/read/setting-lines.js";
@@ -14,6 +15,7 @@ import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "./cluster.js";
 import type { Dependents } from "./dependents.js";
+import { keyOfManifest, type ObjectField } from "./fixes/edits.js";
 import { RULES } from "./rules/list.js";
 import { distinctTitle, titleParts } from "./titles.js";
 import { type Defect, findingId, type Symptom } from "./trials/types.js";
@@ -26,6 +28,8 @@ const NAMED_CALLERS_MAX = 3;
 export interface Merged {
   readonly finding: Finding;
   readonly main: Symptom | Defect;
+  /** The field behind the finding's location. A finding about the whole cluster may have none. */
+  readonly written?: ObjectField | undefined;
 }
 
 export function mergeSymptoms(
@@ -55,6 +59,7 @@ export function mergeSymptoms(
         ? ""
         : ` ${callers.length > NAMED_CALLERS_MAX ? `${callers.length} Services` : listText(callers)} ${callers.length === 1 ? "depends" : "depend"} on it.`;
     const isAnywhere = !cluster.facts.isSnapshot && workloads.length > 0 && !RULES[rule].concernsOnePlace;
+    const { written, ...location } = locate(main);
     const finding = {
       id,
       severity,
@@ -63,7 +68,7 @@ export function mergeSymptoms(
       workloads,
       ...(object !== undefined && { object }),
       affected,
-      ...locate(main),
+      ...location,
       title: RULES[rule].title(titleParts(subject, main, isAnywhere)),
       why: `${main.why}${needs}`,
       ...(field && { setting: field.setting }),
@@ -74,7 +79,7 @@ export function mergeSymptoms(
       otherTrials: worstOfEachKind(ranked).filter((one) => one.trial.kind !== trial.kind),
       ...(likelihood && { likelihood }),
     };
-    return [{ finding, main }];
+    return [{ finding, main, written }];
   });
   const weight = ({ finding }: Merged): number => {
     const { figures, affected, likelihood } = finding;
@@ -89,9 +94,9 @@ export function mergeSymptoms(
     merged.map(({ finding }) => finding),
     ({ title }) => title,
   );
-  const titled = merged.map(({ finding, main }) => ({
+  const titled = merged.map(({ finding, ...rest }) => ({
     finding: { ...finding, title: distinctTitle(finding, byTitle.get(finding.title) ?? []) },
-    main,
+    ...rest,
   }));
   return titled.sort(
     (a, b) =>
@@ -155,7 +160,7 @@ function compareServices(
 function locator(
   { fields, facts }: CheckedCluster,
   { documents, settings }: CheckInput,
-): (symptom: Symptom | Defect) => Location {
+): (symptom: Symptom | Defect) => Location & Pick<Finding, "template"> & Pick<Merged, "written"> {
   const manifests = new Map<string, Field>([...fields].map(([object, field]) => [subjectOf(object), field]));
   const controllerAbove = topControllers(facts.objects);
   // A snapshot can lack a controller. Its first pod then stands for it.
@@ -177,6 +182,13 @@ function locator(
     }
     const path = manifest && (exact ?? (blamed && pathOfSetting(manifest, blamed.setting)));
     const place = nearestField(field, path ?? ["metadata", "name"]);
-    return { file: place.file, line: place.line() };
+    const origin = field.origin(path ?? ["metadata", "name"]);
+    const { value } = field.manifest();
+    return {
+      file: place.file,
+      line: place.line(),
+      ...origin.document.generated,
+      written: isMapping(value) ? { object: keyOfManifest(value), path: origin.path } : undefined,
+    };
   };
 }

@@ -4,6 +4,7 @@ import type { Micros } from "../../base/units/time.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { ClusterFacts, OwnSettings } from "../../scenario/init/facts.js";
+import type { ObjectField } from "./fixes/edits.js";
 
 export interface CheckInput {
   readonly name: string;
@@ -33,6 +34,8 @@ export interface CheckObjective {
 export interface Assessment extends CheckResult {
   /** For each workload and Service, the worst trial of each kind, also if it did no harm. */
   readonly outcomes: ReadonlyMap<string, readonly TrialOutcome[]>;
+  /** For each finding's `id`, the field behind its location. */
+  readonly fields: ReadonlyMap<string, ObjectField | undefined>;
   readonly facts: ClusterFacts;
   /** The number of pods in a snapshot, and 0 for manifests. */
   readonly snapshotPods: number;

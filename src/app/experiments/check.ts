@@ -86,7 +86,9 @@ export async function checkManifests(
   const announce = (): void => {
     const patched = first.review.findings.filter((finding) => finding.fix?.patch);
     const withFix = (isWanted: boolean) =>
-      patched.filter(({ fix }) => fix && isApplied(fix, options) === isWanted);
+      patched.filter(
+        ({ fix }) => fix && (fix.obstacle === undefined && isApplied(fix, options)) === isWanted,
+      );
     options.onEdited?.(
       files.map(({ path }) => path),
       withFix(true),

@@ -91,6 +91,10 @@ export interface Finding extends TrialOutcome, Location {
   readonly why: string;
   /** The setting at `file` and `line` whose change alters the outcome, such as `nodeSelector`. */
   readonly setting?: string;
+  /** The template of a chart that the object comes from. */
+  readonly template?: string;
+  /** The chart's value that decides the setting, such as `web.replicaCount`. */
+  readonly value?: string;
   /** Why the Service went down, as `seatrial run` diagnoses the replay. `kind` and `object` are as in causes.csv. */
   readonly cause?: { readonly kind: string; readonly object: string; readonly roots: readonly string[] };
   /** The measured stages of the outage, in order. They add up to `figures.downSeconds`. */
@@ -142,6 +146,12 @@ export interface Fix extends Location {
   readonly caveats?: readonly string[];
   /** Another change that was simulated and that reduces the harm, as a full sentence. It is not applied. */
   readonly alternative?: string;
+  /** Why `--fix` cannot apply the change, and where to make it instead, in full sentences. */
+  readonly obstacle?: string;
+  /** The part of a larger fix that `--fix` cannot apply, in full sentences. The result was simulated without it. */
+  readonly omitted?: string;
+  /** What `--fix` edits in the sources of a rendered object. `value` is the name of a chart's value. */
+  readonly places?: readonly (Location & { readonly value?: string })[];
 }
 
 /**

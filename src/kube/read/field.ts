@@ -19,7 +19,7 @@ import type { YamlDocument, YamlPath } from "./yaml-document.js";
 
 /** The document that is being read, and the collector for its problems. */
 export interface FieldSource {
-  readonly document: Pick<YamlDocument, "file" | "positionOf" | "itemOf"> & {
+  readonly document: Pick<YamlDocument, "file" | "positionOf" | "itemOf" | "generated"> & {
     /** Set for derived data. Returns the place in the user's files that a value came from. */
     readonly originOf?: (path: YamlPath) => Location;
   };
@@ -46,6 +46,13 @@ export interface IntegerBounds {
 
 /** A field for a number, a switch or one of some words is no place for a credential, so its value is always quoted. */
 const NOT_FREE_TEXT = { isPlain: true } as const;
+
+/** Returns the number of steps that lead through lists of manifests. */
+function manifestDepth(path: YamlPath): number {
+  let depth = 0;
+  while (path[depth] === "items" && typeof path[depth + 1] === "number") depth += 2;
+  return depth;
+}
 
 /** A location in a document and its value. As in Kubernetes, a null value is the same as a missing one. */
 export class Field {
@@ -165,11 +172,16 @@ export class Field {
     return document.originOf?.(path) ?? { document, path, field: this };
   }
 
+  /** Returns the document that a path below this field was read from, and the path within its {@link manifest}. */
+  origin(below: YamlPath): Pick<Location, "document" | "path"> {
+    const { document, path } = this.#location(below);
+    return { document, path: path.slice(manifestDepth(path)) };
+  }
+
   /** Returns the manifest that this field was read from. An item of a typed list such as `PodList` gets its kind. */
   manifest(): Field {
     const { document, path, field } = this.#location();
-    let depth = 0;
-    while (path[depth] === "items" && typeof path[depth + 1] === "number") depth += 2;
+    const depth = manifestDepth(path);
     let manifest = field;
     for (let steps = field.path().length; steps > depth; steps--) manifest = manifest.#parent ?? manifest;
     const items = manifest.#parent;

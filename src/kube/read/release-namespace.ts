@@ -72,12 +72,12 @@ function releaseOf(document: YamlDocument): string {
 
 /** The readers of cluster-scoped kinds ignore the namespace, as the API server does. */
 function inNamespace(document: YamlDocument, namespace: string): YamlDocument {
-  const { file, data } = document;
+  const { data } = document;
   if (!isMapping(data) || !isMapping(data.metadata)) return document;
   // A namespace of the wrong type is kept, so that it is reported.
   if ((data.metadata.namespace ?? "") !== "") return document;
   const placed = { ...data, metadata: { ...data.metadata, namespace } };
-  return { file, data: placed, positionOf: (path) => document.positionOf(path) };
+  return { ...document, data: placed };
 }
 
 function textAt({ data }: YamlDocument, ...path: string[]): string {

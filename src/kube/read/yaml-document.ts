@@ -2,6 +2,7 @@
  * The result of reading YAML or JSON: a document's plain data, and a way to find the position of each path in
  * the file.
  */
+import type { Generated } from "./generated-text.js";
 import type { Position } from "./yaml-parts.js";
 
 /** The keys and 0-based list indices that lead from the document's root to a value. */
@@ -20,6 +21,8 @@ export interface YamlDocument {
   positionOf(path: YamlPath): Position;
   /** Set if this document is an item of a list that is too long to be read at once. */
   readonly itemOf?: ListItemContext;
+  /** Set if a program has written the text, so that an edit would be overwritten. */
+  readonly generated?: Generated;
 }
 
 /** Returns a document of data that no file holds. Every path is at its first line. */

@@ -5,6 +5,7 @@
  */
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { formatPath } from "./field.js";
+import { helmTemplateOf, isMarkedAsGenerated } from "./generated-text.js";
 import { JsonLocator, jsonErrorOffset } from "./json-locator.js";
 import { omittedPath } from "./omissions.js";
 import { type Problem, Problems, showValue } from "./problems.js";
@@ -54,9 +55,13 @@ function readParts(
     return documents;
   }
   const syntaxProblems = new Problems();
+  const isMarked = isMarkedAsGenerated(clean);
   for (const part of splitDocuments(clean)) {
     const document = readDocument(part, file, syntaxProblems, allowsDuplicateKeys);
-    if (document !== undefined && document.data !== null) documents.push(document);
+    if (document === undefined || document.data === null) continue;
+    const template = helmTemplateOf(part.text);
+    const generated = template === undefined ? isMarked && {} : { template };
+    documents.push(generated ? { ...document, generated } : document);
   }
   const first = syntaxProblems.list().find(({ severity }) => severity === "error");
   const cause = first === undefined ? undefined : causeOf(clean, first.line ?? 1);

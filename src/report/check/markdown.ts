@@ -13,6 +13,7 @@ import {
   isChanged,
   locationText,
   lostTexts,
+  ruleText,
 } from "./words.js";
 
 /** GitHub rejects a comment of more than 65,536 characters. The rest is left for the lists after the findings. */
@@ -64,7 +65,7 @@ export function checkMarkdown(review: CheckReview, details = false): string {
 }
 
 function groupBlock([first, ...similar]: FindingGroup, max: number): string {
-  const facts = [{ label: "Rule", text: `${first.rule}, at ${locationText(first)}` }, ...factsOf(first, max)];
+  const facts = [{ label: "Rule", text: ruleText(first) }, ...factsOf(first, max)];
   const similarTexts = similar.map(
     (finding) => `${finding.title} (${locationText(finding)})${shortFixText(finding)}`,
   );

@@ -129,6 +129,8 @@ export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, li
     ["Affects", others.some((name) => !named.has(name)) && `${listText(others, listMax)}.`],
     ["Also", otherTrials.length > 0 && outcomesText(otherTrials)],
     ["Fix", fix && `${locationText(fix)}: ${fixText(fix)}`],
+    ["Edits", fix && placesText(fix)],
+    ["By hand", fix?.obstacle ?? fix?.omitted],
     ["Confirm", fix?.questions?.join(" ")],
     ["Result", fix && resultText(fix)],
     ["Note", fix?.caveats?.join(" ")],
@@ -139,8 +141,26 @@ export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, li
 }
 
 /** The change, and whether `--fix` applies it. */
-export function fixText({ summary, applicability }: Fix): string {
-  return applicability === "manual" ? summary : `${summary} (${applicability})`;
+export function fixText({ summary, applicability, obstacle }: Fix): string {
+  if (applicability === "manual") return summary;
+  return `${summary} (${applicability}${obstacle === undefined ? "" : ", but --fix cannot apply it"})`;
+}
+
+/** The line of the fix already names a single place that is not a value. */
+function placesText({ places = [] }: Fix): string | undefined {
+  const files = groupedBy(places, ({ file }) => file);
+  if (files.size <= 1 && places.every(({ value }) => value === undefined)) return undefined;
+  const texts = [...files].map(([file, own]) => {
+    const values = [...new Set(own.flatMap(({ value }) => value ?? []))];
+    return values.length === 0 ? file : `${listText(values, values.length)} in ${file}`;
+  });
+  return `${texts.join("; ")}.`;
+}
+
+/** The rule and the place of a finding, with the value or else the template that it comes from. */
+export function ruleText({ rule, value, template, ...location }: Finding): string {
+  const origin = value ?? (template === location.file ? undefined : template && `from ${template}`);
+  return `${rule}, at ${locationText(location)}${origin === undefined ? "" : ` (${origin})`}`;
 }
 
 function likelihoodText({ likelihood }: Finding): string | undefined {

@@ -20,6 +20,7 @@ import {
   isChanged,
   locationText,
   lostTexts,
+  ruleText,
 } from "../check/words.js";
 import type { Status } from "../summary/types.js";
 import { joinedSections, type Line, labelledLines, type Span, type Style, styledLines } from "./styles.js";
@@ -116,7 +117,7 @@ function groupLines([first, ...similar]: FindingGroup, similarMax: number, layou
   const similarTexts = similar.map((finding) => `${titleOf(finding)} (${locationText(finding)})`);
   return [
     ...labelledLines(severityLabel(first.severity), { text: titleOf(first), style: "bold" }, width),
-    ...factLines({ label: "Rule", text: `${first.rule}, at ${locationText(first)}` }),
+    ...factLines({ label: "Rule", text: ruleText(first) }),
     ...factsOf(first, max).flatMap(factLines),
     ...(details && first.replay !== undefined
       ? [

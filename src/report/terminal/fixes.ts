@@ -10,7 +10,7 @@ import { proseWidth, wrapped } from "./wrap.js";
 
 export interface EditedFiles {
   readonly files: readonly string[];
-  /** The findings whose fixes are in the files, and those whose fixes were left out because they are unsafe. */
+  /** The findings whose fixes are in the files, and those whose fixes were left out because they are unsafe or have an obstacle. */
   readonly applied: readonly Finding[];
   readonly withheld: readonly Finding[];
   /** True if the files were not written. */
@@ -21,16 +21,34 @@ export function editedLines({ files, applied, withheld, isPreview }: EditedFiles
   const width = proseWidth(columns);
   const fixes = fixesOf(applied);
   // After `--fix`, the findings follow with their questions.
-  const left = changeTexts(fixesOf(withheld), isPreview);
+  const unsafe = fixesOf(withheld).filter(({ obstacle }) => obstacle === undefined);
+  const left = changeTexts(unsafe, ({ questions }) => (isPreview ? questions?.join(" ") : undefined));
+  const byHand = changeTexts(
+    fixesOf(withheld).filter(({ obstacle }) => obstacle !== undefined),
+    ({ obstacle }) => obstacle,
+  );
+  const where = byHand.length > 0 ? "that --fix can apply" : "in the manifests";
   const edited = `${isPreview ? "--fix would edit" : "Edited"} ${files.length > 2 ? `${files.length} files` : listText(files)}:`;
-  const none = `${isPreview ? "--fix would edit no file" : "No file was edited"}, because no finding has a ${left.length > 0 ? "safe " : ""}fix in the manifests.`;
+  const none = `${isPreview ? "--fix would edit no file" : "No file was edited"}, because no finding has a ${left.length > 0 ? "safe " : ""}fix ${where}.`;
   return [
     ...joinedSections([
-      files.length === 0 ? wrapped(none, width) : listLines(edited, changeTexts(fixes), width),
+      files.length === 0
+        ? wrapped(none, width)
+        : listLines(
+            edited,
+            changeTexts(fixes, ({ omitted }) => omitted),
+            width,
+          ),
       listLines("Check before you deploy the changes:", noteTexts(fixes), width, "warning"),
       listLines(
         `Left out ${counted(left.length, "unsafe change")}. Answer the questions, then add --unsafe-fixes:`,
         left,
+        width,
+        "warning",
+      ),
+      listLines(
+        `Left out ${counted(byHand.length, "change")} that --fix cannot apply:`,
+        byHand,
         width,
         "warning",
       ),
@@ -43,9 +61,9 @@ function fixesOf(findings: readonly Finding[]): Fix[] {
   return findings.flatMap(({ fix }) => fix ?? []);
 }
 
-function changeTexts(fixes: readonly Fix[], hasQuestions = false): string[] {
+function changeTexts(fixes: readonly Fix[], noteOf: (fix: Fix) => string | undefined): string[] {
   const texts = fixes.map((fix) =>
-    [`${locationText(fix)}: ${fix.summary}`, ...(hasQuestions ? [fix.questions?.join(" ")] : [])].join(". "),
+    [`${locationText(fix)}: ${fix.summary}`, noteOf(fix)].filter(Boolean).join(". "),
   );
   return [...new Set(texts)];
 }

@@ -4,6 +4,7 @@ import { percentText } from "../../../base/metrics/metric-text.js";
 import { counted } from "../../../base/text-table.js";
 import { secondsText } from "../../../base/units/duration-text.js";
 import { listText, nameText } from "../../../base/words.js";
+import type { Generated } from "../../../kube/read/generated-text.js";
 import { workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.js";
 import { worsening } from "../baseline.js";
@@ -14,6 +15,7 @@ import { patchText } from "./patches.js";
 import type { Change } from "./remedies/candidates.js";
 import { editsOf } from "./rounds.js";
 import {
+  changesOf,
   type Failure,
   type Mitigation,
   questionsOf,
@@ -33,7 +35,7 @@ export function describeFix(
 ): Fix {
   const original = start.manifests();
   const { before, after, alternative, rejected } = solution;
-  const changes = after.changes.slice(before.changes.length);
+  const changes = changesOf(solution);
   const edits = editsOf(changes);
   const { file, line } = edits.map((edit) => original.written.locate(edit)).find(Boolean) ?? finding;
   const caveats = [...(rejected ? [rejectionText(rejected, finding)] : []), ...caveatsOf(changes)];
@@ -95,8 +97,16 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
   return sentences.filter(Boolean).join(" ");
 }
 
+/** Says where to make a change to a generated file. */
+export function generatedText(file: string, { template }: Generated): string {
+  const name = file === "-" ? "The standard input" : file;
+  return template === undefined
+    ? `${name} is marked as generated. Change what generates it, or apply the patch with kustomize.`
+    : `${name} is the output of Helm. Change the chart's values or ${template}, or check the chart itself to find the value.`;
+}
+
 /** Names the workload of a change unless it is the finding's own. */
-function summaryOf(changes: readonly Change[], { workloads }: Finding): string {
+export function summaryOf(changes: readonly Change[], { workloads }: Finding): string {
   const names = new Map<string, string[]>();
   for (const { summary, workload } of withoutSuperseded(changes))
     names.set(summary, [...(names.get(summary) ?? []), workload]);

@@ -19,6 +19,12 @@ export type Edit =
   /** Adds an object in a document of its own, after the document that holds the object `beside`. */
   | { readonly op: "create"; readonly object: string; readonly manifest: Mapping; readonly beside: string };
 
+/** A field of the object with this `manifestKey`. It need not be present. */
+export interface ObjectField {
+  readonly object: string;
+  readonly path: YamlPath;
+}
+
 /** An object as it is written in a document. */
 export interface WrittenObject {
   readonly key: string;
@@ -50,6 +56,11 @@ export function manifestKey(group: string, kind: string, namespace: string, name
 export function keyOfManifest(manifest: Mapping): string {
   const [namespace, name] = ["namespace", "name"].map((key) => valueAt(manifest, ["metadata", key]) ?? "");
   return manifestKey(groupOf(manifest.apiVersion), String(manifest.kind), String(namespace), String(name));
+}
+
+/** Returns the key of the existing object whose document an edit changes. */
+export function editedObject(edit: Edit): string {
+  return edit.op === "create" ? edit.beside : edit.object;
 }
 
 /** Only a change to the pod template replaces the running pods. */
@@ -113,7 +124,7 @@ export class WrittenObjects {
 
   /** Returns the position of the edited field or of its nearest parent. It is undefined for a field of a new object. */
   locate(edit: Edit): Location | undefined {
-    const object = this.get(edit.op === "create" ? edit.beside : edit.object);
+    const object = this.get(editedObject(edit));
     if (object === undefined) return undefined;
     const { document, path } = object;
     const { line } = document.positionOf(edit.op === "create" ? path : [...path, ...edit.path]);
@@ -150,7 +161,7 @@ function applyEdit(manifest: unknown, edit: Edit): unknown {
   }
 }
 
-function withValue(data: unknown, [step, ...rest]: YamlPath, value: unknown): unknown {
+export function withValue(data: unknown, [step, ...rest]: YamlPath, value: unknown): unknown {
   if (step === undefined) return value;
   const member = withValue(valueAt(data, [step]), rest, value);
   if (typeof step === "string") return { ...(isMapping(data) ? data : {}), [step]: member };
@@ -158,7 +169,7 @@ function withValue(data: unknown, [step, ...rest]: YamlPath, value: unknown): un
 }
 
 /** Returns undefined if nothing is left of `data`. */
-function withoutValue(data: unknown, [step, ...rest]: YamlPath): unknown {
+export function withoutValue(data: unknown, [step, ...rest]: YamlPath): unknown {
   if (step === undefined) return undefined;
   if (valueAt(data, [step]) === undefined) return data;
   const member = withoutValue(valueAt(data, [step]), rest);

@@ -3,9 +3,11 @@ import type { Finding, Fix } from "../../../base/check/result.js";
 import { nameText } from "../../../base/words.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
-import { describeFailure, describeFix, describeSpareNodes } from "./describe.js";
-import type { Edit } from "./edits.js";
+import { describeFailure, describeFix, describeSpareNodes, generatedText } from "./describe.js";
+import { type Edit, editedObject, type WrittenObjects } from "./edits.js";
 import { kustomizeFiles } from "./kustomize.js";
+import { type Obstacles, type WritableFixes, writableFixes } from "./partial.js";
+import type { Change } from "./remedies/candidates.js";
 import { editsOf, evaluator } from "./rounds.js";
 import { noFailure } from "./search.js";
 import { findSpareNodes } from "./spare-nodes.js";
@@ -27,8 +29,12 @@ export interface FoundFixes {
   readonly findings: readonly Finding[];
   /** The kustomize patches, with paths relative to the results folder. */
   readonly files: readonly TextFile[];
-  /** The edits of the chosen fixes, which were simulated together. */
+  /** The edits of the chosen fixes, which were simulated together. None is in a generated file. */
   readonly edits: readonly Edit[];
+  /** The changes of all fixes, the safe ones first. */
+  readonly stages: readonly Stage[];
+  /** Returns the fixes that remain if some of those changes cannot be written. */
+  without(obstacles: Obstacles): Promise<WritableFixes>;
   /** The assessment of the input with all fixes, safe or not. */
   readonly fixed: Assessment;
 }
@@ -44,7 +50,10 @@ export async function findFixes(
     needsUser(one) && !isSkipped(one) ? { ...one, noFix: treatmentOf(one).advice } : one,
   );
   const wanted = advised.filter((finding) => !isSkipped(finding) && !needsUser(finding));
-  if (wanted.length === 0) return { findings: advised, files: [], edits: [], fixed: assessment };
+  if (wanted.length === 0) {
+    const without = () => Promise.resolve({ findings: advised, kept: new Set<Change>() });
+    return { findings: advised, files: [], edits: [], stages: [], without, fixed: assessment };
+  }
   const ids = new Set(wanted.map(({ id }) => id));
   const evaluate = evaluator(input, assessment, assess);
   const original = await evaluate([]);
@@ -85,7 +94,28 @@ export async function findFixes(
     { changes: written.changes(withheld, edits), summaries: summariesIf(false) },
     options.out,
   );
-  return { findings, files, edits, fixed: fixed.assessment };
+  const without = (obstacles: Obstacles) => writableFixes(findings, stages, evaluate, obstacles);
+  const writable = await without(generatedFiles(fixed.changes, written));
+  const chosen = stages.flatMap((stage) => (isApplied(stage, options) ? stage.fixed.changes : []));
+  return {
+    findings: writable.findings,
+    files,
+    edits: editsOf(chosen.filter((change) => writable.kept.has(change))),
+    stages,
+    without,
+    fixed: fixed.assessment,
+  };
+}
+
+function generatedFiles(changes: readonly Change[], written: WrittenObjects): Obstacles {
+  return new Map(
+    changes.flatMap((change) =>
+      change.edits.flatMap((edit) => {
+        const { file = "", generated } = written.get(editedObject(edit))?.document ?? {};
+        return generated === undefined ? [] : [[change, generatedText(file, generated)] as const];
+      }),
+    ),
+  );
 }
 
 /** Whether `--fix` applies a fix, or the fixes of a stage. */

@@ -9,7 +9,7 @@ import { blockLines } from "../../../kube/read/yaml-layout.js";
 import { lineAndColumn, splitDocuments } from "../../../kube/read/yaml-parts.js";
 import { readManifestYaml, readYaml } from "../../../kube/read/yaml-reader.js";
 import { spliceYaml } from "../../../kube/read/yaml-splice.js";
-import { type Edit, type EditedDocument, editDocuments, WrittenObjects } from "./edits.js";
+import { type Edit, type EditedDocument, editDocuments, editedObject, WrittenObjects } from "./edits.js";
 
 export interface EditedFile {
   readonly path: string;
@@ -33,7 +33,7 @@ export function editInPlace(
   const written = new WrittenObjects(documents);
   const exported = new Set(
     edits
-      .map((edit) => written.get(edit.op === "create" ? edit.beside : edit.object))
+      .map((edit) => written.get(editedObject(edit)))
       .filter((object) => valueAt(object?.manifest, ["metadata", "uid"]) !== undefined)
       .map((object) => object?.document.file),
   );

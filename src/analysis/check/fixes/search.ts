@@ -57,6 +57,10 @@ export interface Solution {
   readonly rejected?: Rejection | undefined;
 }
 
+export function changesOf({ before, after }: Solution): Change[] {
+  return after.changes.slice(before.changes.length);
+}
+
 /** A change that removed a finding, with the finding that it caused or made worse. */
 export interface Rejection {
   readonly changes: readonly Change[];

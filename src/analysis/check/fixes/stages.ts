@@ -5,7 +5,15 @@
 import type { Finding } from "../../../base/check/result.js";
 import { combine } from "./combine.js";
 import { type Evaluate, type Evaluation, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
-import { type Failure, type FixResult, fixInTurn, noFailure, questionsOf, type Solution } from "./search.js";
+import {
+  changesOf,
+  type Failure,
+  type FixResult,
+  fixInTurn,
+  noFailure,
+  questionsOf,
+  type Solution,
+} from "./search.js";
 
 /** The most dropped lanes that are searched again. Each of their candidates then needs an assessment of its own. */
 const RETRIED_LANES_MAX = 3;
@@ -112,8 +120,8 @@ async function searchStage(
 
 function rejections({ solutions }: FixResult, harm: Finding, original: Evaluation): [string, Failure][] {
   const earlier = original.findings.find(({ id }) => id === harm.id);
-  return [...solutions].map(([id, { before, after }]) => [
+  return [...solutions].map(([id, solution]) => [
     id,
-    { ...noFailure(), harmful: [{ changes: after.changes.slice(before.changes.length), harm, earlier }] },
+    { ...noFailure(), harmful: [{ changes: changesOf(solution), harm, earlier }] },
   ]);
 }

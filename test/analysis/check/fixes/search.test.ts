@@ -77,6 +77,7 @@ async function search(
       ...{
         snapshotPods,
         sharedCauses: new Set(["insufficient-capacity:cluster"]),
+        fields: new Map(),
         relatedTo: (own) => new Set(own),
       },
       repeatTrials: () => ({ scenarios: {}, files: [] }),

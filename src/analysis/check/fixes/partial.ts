@@ -1,0 +1,112 @@
+/**
+ * Some changes cannot be written, for example because a chart has no value for them. The others have been simulated
+ * only together with those, so they are simulated again by themselves, and kept only if they still help.
+ */
+import type { Finding, Fix } from "../../../base/check/result.js";
+import { worsening } from "../baseline.js";
+import { describeFix, summaryOf } from "./describe.js";
+import type { Change } from "./remedies/candidates.js";
+import type { Evaluate, Evaluation } from "./rounds.js";
+import { changesOf, isClearlyLower, type Solution, seriousRegressions } from "./search.js";
+import type { Stage } from "./stages.js";
+
+/** For each change that cannot be written, why not and where to make it instead, in full sentences. */
+export type Obstacles = ReadonlyMap<Change, string>;
+
+export interface WritableFixes {
+  /** A fix has only its writable changes. If none of them helps, it stays whole, and has an `obstacle`. */
+  readonly findings: readonly Finding[];
+  /** The changes to write. */
+  readonly kept: ReadonlySet<Change>;
+}
+
+const NEEDS_OTHERS = "It helps only together with another fix, which --fix cannot apply.";
+
+export async function writableFixes(
+  findings: readonly Finding[],
+  stages: readonly Stage[],
+  evaluate: Evaluate,
+  obstacles: Obstacles,
+): Promise<WritableFixes> {
+  const all = stages.flatMap(({ fixed }) => fixed.changes);
+  const kept = new Set(all.filter((change) => !obstacles.has(change)));
+  if (kept.size === all.length) return { findings, kept };
+  const fixes = new Map<string, Fix>();
+  const earlier: Change[] = [];
+  for (const stage of stages) {
+    const solved = findings.flatMap((finding) => {
+      const solution = stage.solutions.get(finding.id);
+      return solution === undefined ? [] : [{ finding, solution, changes: changesOf(solution) }];
+    });
+    const original = stages[0]?.start.findings ?? [];
+    const keptChanges = (): Change[] => stage.fixed.changes.filter((change) => kept.has(change));
+    let after: Evaluation;
+    for (;;) {
+      const count = kept.size;
+      after = await evaluate([...earlier, ...keptChanges()]);
+      const remaining = new Map(after.findings.map((one) => [one.id, one]));
+      const helpful = new Set(
+        solved.flatMap(({ finding, changes }) =>
+          isClearlyLower(finding, remaining.get(finding.id)) ? changes : [],
+        ),
+      );
+      for (const change of keptChanges()) if (!helpful.has(change)) kept.delete(change);
+      for (const change of harmful(keptChanges(), original, after, stage)) kept.delete(change);
+      if (kept.size === count) break;
+    }
+    earlier.push(...keptChanges());
+    for (const { finding, solution, changes } of solved) {
+      const left = changes.filter((change) => !kept.has(change));
+      const reasons = [...new Set(left.flatMap((change) => obstacles.get(change) ?? []))].join(" ");
+      if (left.length === changes.length) {
+        if (finding.fix) fixes.set(finding.id, { ...finding.fix, obstacle: reasons || NEEDS_OTHERS });
+        continue;
+      }
+      const part = left.length === 0 ? solution : keptPart(solution, kept, after);
+      const fix = describeFix(finding, part, { ...stage, fixed: after });
+      const remains = seriousRegressions(original, after.findings)
+        .filter(({ workloads }) => left.some(({ workload }) => workloads.includes(workload)))
+        .map(({ title }) => `Without it, ${title}.`);
+      const note = [`The whole fix also has "${summaryOf(left, finding)}".`, ...remains.slice(0, 1), reasons];
+      fixes.set(finding.id, left.length === 0 ? fix : { ...fix, omitted: note.join(" ").trim() });
+    }
+  }
+  const withFix = (finding: Finding): Finding => {
+    const fix = fixes.get(finding.id);
+    return fix === undefined ? finding : { ...finding, fix };
+  };
+  return { findings: findings.map(withFix), kept };
+}
+
+function keptPart({ before, after }: Solution, kept: ReadonlySet<Change>, fixed: Evaluation): Solution {
+  const isKept = (change: Change): boolean => kept.has(change);
+  return {
+    before: { ...before, changes: before.changes.filter(isKept) },
+    after: { ...fixed, changes: after.changes.filter(isKept) },
+  };
+}
+
+/** Returns the changes that cause a finding, unless it is a milder form of one that they remove. */
+function harmful(
+  changes: readonly Change[],
+  original: readonly Finding[],
+  { findings }: Evaluation,
+  { fixed }: Stage,
+): Change[] {
+  const removed = original.filter(({ id }) => !findings.some((one) => one.id === id));
+  const isMilder = (finding: Finding): boolean =>
+    removed.some(
+      (old) =>
+        old.workloads[0] === finding.workloads[0] &&
+        worsening(old, finding) === undefined &&
+        worsening(finding, old) !== undefined,
+    );
+  // What the whole fixes cause too has already been accepted.
+  const known = [...original, ...seriousRegressions(original, fixed.findings)];
+  return seriousRegressions(known, findings)
+    .filter((harm) => !isMilder(harm))
+    .flatMap(({ workloads }) => {
+      const own = changes.filter(({ workload }) => workloads.includes(workload));
+      return own.length > 0 ? own : changes;
+    });
+}
