@@ -404,7 +404,8 @@ export class Scheduler {
    * victims asynchronously. Each eviction sets the DisruptionTarget condition and then deletes the pod. As in
    * prepareCandidateAsync in preemption.go, all victims but one are evicted in parallel. The last one
    * follows, and its removal requeues the preemptor. Since v1.35, victims that are already terminating are left
-   * alone, and the preemptor is held back until the last victim terminates.
+   * alone, and the preemptor is held back until the last victim terminates. Before v1.35, it is an error if a victim
+   * no longer exists when its condition is set, and the preemptor is then activated.
    */
   #preempt(waiting: WaitingPod, node: number, chosen: readonly PodInfo[]): void {
     const { store, model } = this.#core;
@@ -422,19 +423,26 @@ export class Scheduler {
     const last = victims.at(-1);
     let remaining = victims.length - 1;
     waiting.preempting = remaining > 0;
+    let hasMissedVictim = false;
     const evictLast = (): void => {
       waiting.preempting =
         hasExecutor && last !== undefined && !last.terminating && !store.pod(last.id).removed;
       if (last === undefined) return;
       if (waiting.preempting) this.#heldBack.set(last.id, [...(this.#heldBack.get(last.id) ?? []), waiting]);
-      this.#evict(last, waiting, () => this.#releasePreemptors(last.id));
+      this.#evict(last, waiting, (wasGone) => {
+        this.#releasePreemptors(last.id);
+        if (hasExecutor || !(wasGone || hasMissedVictim)) return;
+        this.#view?.queue.activate(waiting);
+        this.#wake();
+      });
     };
     if (remaining <= 0) {
       evictLast();
       return;
     }
     for (const victim of victims.slice(0, -1)) {
-      this.#evict(victim, waiting, () => {
+      this.#evict(victim, waiting, (wasGone) => {
+        hasMissedVictim ||= wasGone;
         if (--remaining === 0) evictLast();
       });
     }
@@ -446,7 +454,7 @@ export class Scheduler {
     this.#heldBack.delete(victim);
   }
 
-  #evict(victim: PodInfo, preemptor: WaitingPod, done: () => void): void {
+  #evict(victim: PodInfo, preemptor: WaitingPod, done: (wasGone: boolean) => void): void {
     const record = this.#core.store.pod(victim.id);
     this.#core.observer.evicting(record, {
       by: "scheduler",
@@ -455,9 +463,14 @@ export class Scheduler {
       victimPriority: victim.shape.priority,
     });
     const graceUs = gracePeriodUs(record.template.spec);
-    this.#client.submit({ type: "disruptionTarget", pod: victim.id, reason: "PreemptionByScheduler" }, () => {
-      this.#client.submit({ type: "deletePod", pod: victim.id, gracePeriodUs: graceUs }, done);
-    });
+    this.#client.submit(
+      { type: "disruptionTarget", pod: victim.id, reason: "PreemptionByScheduler" },
+      (outcome) => {
+        this.#client.submit({ type: "deletePod", pod: victim.id, gracePeriodUs: graceUs }, () =>
+          done(outcome === "notFound"),
+        );
+      },
+    );
   }
 
   #flushBackoff(): void {

@@ -177,6 +177,11 @@ export class SchedulingQueue {
     this.#toActive(pod);
   }
 
+  /** Retries an unschedulable pod without a cluster event (PodActivator). */
+  activate(pod: WaitingPod): void {
+    if (pod.subQueue === "unschedulable" && !pod.preempting) this.#toActive(pod);
+  }
+
   /** Removes a pod that was bound or deleted. */
   delete(podId: number): void {
     const pod = this.#pods.get(podId);

@@ -209,6 +209,26 @@ describe("the scheduler", () => {
     expect(attemptsAfter(cordon(false))).toBe(1);
   });
 
+  it("retries a preemptor whose victim no longer exists when it is evicted", () => {
+    const { store, sim, show, create, nextBind, sent, attempts } = schedulerOver(1);
+    const low = create("low", "2");
+    show();
+    const bind = nextBind();
+    store.apply({ type: "bindPod", pod: low.id, node: bind.node }, sim.now);
+    bind.answer("ok");
+    create("high", "2", 1000);
+    show();
+    const answer = (type: ApiWrite["type"], outcome: RequestOutcome): void =>
+      sent.find(({ operation }) => operation.type === type)?.answer(outcome);
+    answer("podUnschedulable", "ok");
+    show();
+    expect(attempts).toEqual(["low", "high"]);
+    answer("disruptionTarget", "notFound");
+    answer("deletePod", "notFound");
+    show();
+    expect(attempts).toEqual(["low", "high", "high"]);
+  });
+
   it("neither preempts nor nominates a node for a pod that was deleted during its scheduling cycle", () => {
     const { store, sim, show, create, nextBind, sent } = schedulerOver(1);
     const low = create("low", "2");
