@@ -2,11 +2,13 @@
 export class PolicyRunError extends Error {
   override readonly name = "PolicyRunError";
   readonly file: string;
+  readonly line: number;
 
   /** `lines` are the lines of the file on the call stack, the innermost first. */
   constructor(file: string, lines: readonly number[], cause: unknown) {
     super(cause instanceof Error ? cause.message : String(cause), { cause });
     this.file = file;
+    this.line = lines[0] ?? 1;
     this.stack = [String(cause), ...lines.map((line) => `    at ${file}:${line}`)].join("\n");
   }
 }

@@ -1,4 +1,5 @@
 /** Validates scenarios, studies, manifests, scheduler configurations and policy files. */
+
 import { extname } from "node:path";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -18,6 +19,7 @@ import { userFiles } from "../input/files.js";
 import { checkStudy } from "../input/open-study.js";
 import type { ScenarioOptions } from "../input/options.js";
 import { checkPolicyFiles } from "../input/policy-choice.js";
+import { tryOnSample, tryPolicies } from "../input/policy-trial.js";
 
 /** `traces` is the folder that holds the scenarios' trace files. */
 export type ValidateOptions = Pick<ScenarioOptions, "traces">;
@@ -31,7 +33,7 @@ export interface ValidatedFile {
   readonly problems: Problems;
 }
 
-/** Reads each file and every file that it names. Nothing is simulated. */
+/** Reads each file and every file that it names. Policy files are tried on a few pods. */
 export async function validateFiles(
   files: readonly string[],
   options: ValidateOptions = {},
@@ -43,7 +45,7 @@ export async function validateFiles(
 }
 
 async function check(file: string, options: ValidateOptions, from: FileSource): Promise<ValidatedFile> {
-  if ([".ts", ".mts", ".js", ".mjs"].includes(extname(file))) return checkPolicy(file);
+  if ([".ts", ".mts", ".js", ".mjs"].includes(extname(file))) return checkPolicy(file, from);
   switch (kindOfFile(file, from)) {
     case "Scenario":
       return checkScenarioFile(file, options, from);
@@ -72,6 +74,7 @@ async function checkScenarioFile(
   const { compiled, problems, scenario } = loadScenario(file, from, overrides);
   if (compiled === undefined) return { file, what: "scenario", problems };
   await checkPolicyFiles(compiled, problems);
+  if (!problems.hasErrors) await tryPolicies(compiled, problems);
   const { topology, objects } = compiled.model;
   const counts = [
     counted(topology.centres.length, termFor("centre", compiled.model.terms)),
@@ -137,10 +140,11 @@ function checkConfiguration(file: string, from: FileSource): ValidatedFile {
   return { file, what: `scheduler configuration: ${profiles.join(", ")}`, problems };
 }
 
-async function checkPolicy(file: string): Promise<ValidatedFile> {
+async function checkPolicy(file: string, from: FileSource): Promise<ValidatedFile> {
   const problems = new Problems();
   try {
     const { name } = await loadPolicy(file);
+    await tryOnSample(file, name, from, problems);
     return { file, what: `policy ${name}`, problems };
   } catch (error) {
     if (!(error instanceof PolicyFileError)) throw error;

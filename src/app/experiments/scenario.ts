@@ -17,6 +17,7 @@ import {
 } from "../../analysis/input/open-scenario.js";
 import { openVariant } from "../../analysis/input/open-study.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
+import { stopOnPolicyErrors } from "../../analysis/input/policy-trial.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
 import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
 import { type ExperimentInputs, writeResult } from "../../analysis/results/csv.js";
@@ -192,6 +193,7 @@ export async function openScenarioExperiment(
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
   const { compiled, objectives, warnings, settingLines } = await compileAndValidate(opened, nodes);
   const scenario = withSelection(compiled, options);
+  await stopOnPolicyErrors(scenario);
   const inputs = inputsOfScenario(opened, scenario, options);
   const runs =
     replication === undefined

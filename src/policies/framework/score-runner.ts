@@ -100,13 +100,15 @@ export class ScoreRunner {
 }
 
 /** A plugin returned a score outside the allowed range. This is a bug in the plugin. */
-class InvalidScoreError extends Error {
+export class InvalidScoreError extends Error {
   override readonly name = "InvalidScoreError";
+  readonly score: number;
 
   constructor(plugin: string, node: string, score: number) {
     super(
       `policy ${plugin} gave node ${node} the score ${score} after normalisation; expected an integer 0..${MAX_NODE_SCORE}` +
         " (round the score, or declare a normalizer)",
     );
+    this.score = score;
   }
 }

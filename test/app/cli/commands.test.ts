@@ -163,18 +163,25 @@ profiles:
     expect(stderr).toMatch(/^mine\/broken\.ts: expected one policy as the default export .*found none$/m);
   });
 
+  // The trial of a policy covers five pods, so these policies fail only in their runs.
+  const eightPods = PLACEMENT.replace("pods.yaml", "eight-pods.yaml");
+  beforeAll(() => {
+    workspace.write("eight.yaml", eightPods);
+    workspace.write("eight-pods.yaml", deployment(8));
+  });
+
   it("exits with 3 if a run fails, keeps the other results, and prints a command that repeats the run", async () => {
     workspace.write(
       "mine/it's broken.ts",
       `import { definePolicy } from "seatrial";
        export default definePolicy({
          name: "Breaking", dependsOn: "node",
-         score: () => { throw new Error("the injected error"); },
+         create: () => { let pods = 0; return { score: () => 0, reserve: () => { if (++pods > 5) throw new Error("the injected error"); } }; },
        });`,
     );
     const { code, stderr } = await workspace.seatrial(
       "compare",
-      "scenario.yaml",
+      "eight.yaml",
       "--policy",
       "default",
       "--policy",
@@ -209,7 +216,7 @@ profiles:
       `import { definePolicy } from "seatrial";
        export default definePolicy({
          name: "Throwing", dependsOn: "node",
-         score: () => { throw new Error("the injected error"); },
+         create: () => { let pods = 0; return { score: () => 0, reserve: () => { if (++pods > 5) throw new Error("the injected error"); } }; },
        });`,
     );
     workspace.write(
@@ -218,14 +225,14 @@ profiles:
 kind: Study
 metadata: { name: throwing }
 spec:
-  base: scenario.yaml
+  base: eight.yaml
   policies: [./mine/throwing.ts]
   primary: { metric: podsPlaced }
 `,
     );
     const layouts = ["a", "b"].map((name) => {
       const failures = "  failures: [{ name: lost, kind: power, scope: { node: one-web-0 }, at: 10s }]\n";
-      const named = PLACEMENT.replace("name: placement", `name: ${name}`);
+      const named = eightPods.replace("name: placement", `name: ${name}`);
       workspace.write(`${name}.yaml`, named.replace("  controlPlane: { mode: ideal }\n", failures));
       return `${name}.yaml`;
     });
@@ -272,9 +279,9 @@ spec:
       "--out",
       "stopped",
     );
-    // The policy appends one character to the log when a run starts. With one worker, three characters mean
-    // that two runs have finished.
-    while (readFileSync(log, "utf8").length < 3 && child.exitCode === null) {
+    // The policy appends one character to the log when a run starts, and one for its trial. With one worker, four
+    // characters mean that two runs have finished.
+    while (readFileSync(log, "utf8").length < 4 && child.exitCode === null) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     child.kill("SIGINT");

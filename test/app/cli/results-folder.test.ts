@@ -88,7 +88,7 @@ describe("complete results", () => {
       "--out",
       "kept",
     );
-    while (readFileSync(log, "utf8").length < 3 && child.exitCode === null) {
+    while (readFileSync(log, "utf8").length < 4 && child.exitCode === null) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     child.kill("SIGINT");

@@ -183,7 +183,7 @@ describe("a study", () => {
 
   it("reports a repeated error once with a command that reproduces it, and runs one variant as a scenario", async () => {
     const policy = `import { definePolicy } from "seatrial";
-export default definePolicy({ name: "Bad", dependsOn: "node", score: () => { throw new Error("no"); } });`;
+export default definePolicy({ name: "Bad", dependsOn: "node", create: () => { let pods = 0; return { score: () => 0, reserve: () => { if (++pods > 5) throw new Error("no"); } }; } });`;
     workspace.write("bad.ts", policy);
     workspace.write("bad.yaml", study("policies: [default, bad.ts]\n  replications: 2"));
     const { code, stderr } = await workspace.inProcess("run", "bad.yaml", "--workers", "0", "--out", "bad");

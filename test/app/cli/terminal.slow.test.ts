@@ -105,9 +105,12 @@ describe("a long run", () => {
     const loop = `require("node:fs").writeFileSync("looping-${signal}", ""); for (;;);`;
     workspace.write(
       "loop.ts",
-      `export default definePolicy({ name: "Loop", dependsOn: "node", score: () => { ${loop} } });`,
+      `let pods = 0; export default definePolicy({ name: "Loop", dependsOn: "node", score: () => 0, reserve: () => { if (++pods > 5) { ${loop} } } });`,
     );
-    const { child, ended } = workspace.start("run", "scenario.yaml", "--policy=./loop.ts", "--workers=0");
+    // The trial of the policy covers only five pods.
+    workspace.write("eight.yaml", PLACEMENT.replace("pods.yaml", "eight-pods.yaml"));
+    workspace.write("eight-pods.yaml", deployment(8));
+    const { child, ended } = workspace.start("run", "eight.yaml", "--policy=./loop.ts", "--workers=0");
     try {
       await expect.poll(() => workspace.has(`looping-${signal}`), { timeout: 40_000 }).toBe(true);
       child.kill(signal);

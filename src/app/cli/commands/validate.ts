@@ -34,7 +34,7 @@ export function addValidateCommand(program: Command, run: Run): void {
     .command("validate")
     .summary("check scenarios and manifests for errors")
     .description(
-      "Reads the given files and the files they refer to, and reports every error with its location. Does not simulate anything.",
+      "Reads the given files and the files they refer to, and reports every error with its location. Tries each policy file on the first few pods.",
     )
     .argument(
       "<file...>",
