@@ -51,7 +51,8 @@ function azureTypes(text) {
     const [, series, size, rest] = /^Standard_(B|D|DS|E|F|L|NC|ND)(\d+)([a-z_].*)$/.exec(name) ?? [];
     if (series === undefined || /Promo|_cc_|MI300/.test(rest) || field("VCPU") < 2) return [];
     const architecture = /^[a-z]*p/.test(rest) ? "arm64" : "amd64";
-    const numbers = [field("VCPU"), field("MemoryMb") / 1024, 110, field("GPU")];
+    // 250 pods is the default of Azure CNI Overlay, the default network of AKS.
+    const numbers = [field("VCPU"), field("MemoryMb") / 1024, 250, field("GPU")];
     return [{ pattern: `Standard_${series}*${rest}`, architecture, size, numbers }];
   });
 }

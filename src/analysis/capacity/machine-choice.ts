@@ -1,10 +1,13 @@
 /** Lets a plan choose among machine types, by adding an empty pool of each type next to each pool that it sizes. */
 import { namePattern } from "../../base/name-pattern.js";
+import { formatQuantity, parseQuantity, type Quantity, wholeValue } from "../../base/units/quantity.js";
+import { allocatableOf } from "../../kube/machines/allocatable.js";
 import { type MachineType, machineType, machineTypes } from "../../kube/machines/catalogue.js";
 import { CURRENCY, CURRENCY_EXPECTED, commonCurrency } from "../../kube/machines/currencies.js";
+import { podLimitAfterChange } from "../../kube/machines/pod-limit.js";
 import type { PriceList } from "../../kube/machines/prices.js";
 import { closestOf } from "../../kube/read/problems.js";
-import { priceOfPool, withMachineType } from "../../scenario/compile/machines.js";
+import { priceOfPool, typeOfPool, withMachineType } from "../../scenario/compile/machines.js";
 import { pathBeside } from "../../scenario/paths.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../../scenario/schema/topology.js";
@@ -44,7 +47,7 @@ export function currencyOf(
 }
 
 /**
- * Returns the scenario and the pools with the candidates added. A candidate has the labels and taints of its pool.
+ * Returns the scenario and the pools with the candidates added. A candidate has the labels, taints and settings of its pool.
  * Pools with GPUs get only types with GPUs, and the reverse. A pool without a price cannot be compared with its
  * candidates, so they replace it.
  */
@@ -104,20 +107,51 @@ export function withCandidates(
 /** Labels that describe the machine and not its role. */
 const MACHINE_LABEL = /instance-|kubernetes\.io\/arch$|machine-family$|\/sku-/;
 
-function candidateOf(
-  { name, labels = {}, taints = [] }: NodePoolInput,
-  group: string,
-  type: MachineType,
-): NodePoolInput {
+function candidateOf(pool: NodePoolInput, group: string, type: MachineType): NodePoolInput {
+  const { name, labels = {}, taints = [] } = pool;
   const slug = type.name.toLowerCase().replace("standard_", "").replaceAll(/[._]/g, "-");
   const role = Object.entries(labels).filter(([key]) => !MACHINE_LABEL.test(key));
   return {
     name: `${group.slice(0, 30)}-${slug}`,
     count: 0,
     instanceType: type.name,
-    labels: { [LABEL_POOL]: name, ...Object.fromEntries(role) },
+    allocatable: inheritedAllocatable(pool, type),
+    labels: {
+      [LABEL_POOL]: name,
+      ...Object.fromEntries(role),
+      // Older DaemonSets still select by this label.
+      ...("beta.kubernetes.io/arch" in labels && { "beta.kubernetes.io/arch": type.architecture }),
+    },
     taints,
   };
+}
+
+/**
+ * The pod limit, the disk and any reservation above the provider's are settings of the pool, so they stay when its
+ * machine type changes.
+ */
+function inheritedAllocatable(pool: NodePoolInput, type: MachineType): Record<string, string> {
+  const own = withMachineType(pool).allocatable ?? {};
+  const current = machineType(typeOfPool(pool) ?? "");
+  const limit = own.pods === undefined ? undefined : Number(wholeValue(quantityOf(own.pods)));
+  const maxPods = limit && podLimitAfterChange(limit, current, type, pool.labels ?? {});
+  const usual = current && allocatableOf(current, { maxPods: limit });
+  const offered = allocatableOf(type, { maxPods });
+  const reduced = ["cpu", "memory"].flatMap((resource) => {
+    const reserved = quantityOf(usual?.[resource]) - quantityOf(own[resource]);
+    const left = quantityOf(offered[resource]) - reserved;
+    return reserved > 0n && resource in own ? [[resource, formatQuantity(left > 0n ? left : 0n)]] : [];
+  });
+  const disk = pool.allocatable?.["ephemeral-storage"];
+  return {
+    ...Object.fromEntries(reduced),
+    ...(maxPods !== undefined && { pods: String(maxPods) }),
+    ...(disk !== undefined && { "ephemeral-storage": disk }),
+  };
+}
+
+function quantityOf(amount: string | number = 0): Quantity {
+  return parseQuantity(String(amount)) ?? 0n;
 }
 
 /** A pattern selects the matching types that have a price. A plain name must have one. */

@@ -6,7 +6,10 @@
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
 import { hasKueue } from "../../kube/api/kueue.js";
+import { workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
+import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import { type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { makeFolder } from "../results/results-folder.js";
 import { LossSimulator, type Proof } from "./loss-simulator.js";
@@ -22,6 +25,7 @@ import { type PlanSetup, setUpPlan } from "./setup.js";
 import { type SizeAnswer, sizesOf } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
 import type { Survival } from "./survivals.js";
+import { strictestDrivers } from "./volume-limits.js";
 
 /** The cheapest nodes for a variation of the question, by placement only. */
 export interface Alternative {
@@ -65,6 +69,8 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   /** The nodes that the requests need, if the plan is for measured use. */
   readonly byRequests?: Alternative;
   readonly assumptions: readonly string[];
+  /** What will need capacity, but is not counted. It is absent if there is nothing. */
+  readonly uncounted?: readonly string[];
   /** True if the plan was interrupted. It then holds the best counts found until then. */
   readonly stopped?: boolean;
 }
@@ -142,6 +148,7 @@ export async function planMultiPool(
       : {}),
     autoscaled: setup.sizing.autoscaled,
     assumptions: assumptionsOf(setup, search),
+    ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };
   return {
@@ -251,7 +258,39 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
       ? []
       : ["the node autoscaler adds no nodes"]),
     ...kueueAssumptions(cluster),
+    ...podAssumptions(setup),
     ...sizing.assumptions,
+  ];
+}
+
+function podAssumptions({ cluster: { objects, survive }, opened }: PlanSetup): string[] {
+  const extended = workloadsWithAdditions(objects);
+  const stateful = objects.flatMap(({ kind, metadata }) =>
+    kind === "StatefulSet" ? `${metadata.namespace}/${metadata.name}` : [],
+  );
+  const hasClaims = objects.some((object) =>
+    podSpecOf(object)?.volumes.some((one) => one.claimName ?? one.ephemeral ?? one.volumeClaimTemplate),
+  );
+  const limits = strictestDrivers(objects).flatMap(({ name, volumesMax }) =>
+    volumesMax === undefined ? [] : `${volumesMax} volumes of ${name}`,
+  );
+  const volumes =
+    limits.length > 0
+      ? `a node of any type attaches ${listText(limits)}`
+      : "a node attaches any number of volumes (add the CSINode objects)";
+  return [
+    ...(opened.parsed.scenario.spec.assumptions ?? []).flatMap(({ field, text }) =>
+      field === "plan" ? text : [],
+    ),
+    ...(extended.length === 0
+      ? []
+      : [
+          `new pods of ${listText(extended)} are like the largest in the snapshot, with what admission added`,
+        ]),
+    ...(stateful.length === 0 || survive.length === 0
+      ? []
+      : [`pods of ${listText(stateful)} wait for a failed node, so they get no capacity on another`]),
+    ...(hasClaims ? [volumes] : []),
   ];
 }
 

@@ -17,23 +17,17 @@ import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { withObstacles } from "../../policies/framework/obstacles.js";
-import {
-  LABEL_HOSTNAME,
-  LABEL_RACK,
-  LABEL_ZONE,
-  type Topology,
-  type TopologyNode,
-} from "../../topology/topology.js";
-import { Budgets } from "../snapshot/budgets.js";
+import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../snapshot/cluster.js";
 import { Displacement, fateOnFailedNode, type ObjectLookup } from "../snapshot/displacement.js";
-import { isDrained } from "../snapshot/nodes.js";
 import { schedulePending } from "../snapshot/schedule.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../snapshot/what-if.js";
 import { type Demand, demandOf } from "./demand.js";
+import { drainOf, drainSets, permanentRefusals } from "./drains.js";
 import type { Counts } from "./search/space.js";
 import { type Loss, lossesOf, type Survival } from "./survivals.js";
+import { withVolumeLimits } from "./volume-limits.js";
 
 /** A pod that stays Pending. */
 export interface PendingPod {
@@ -57,6 +51,8 @@ export interface FitResult {
   readonly lost: string | undefined;
   /** The parts of `lost`, if it also names drained nodes. */
   readonly duringDrain?: { readonly lost: string; readonly drained: readonly string[] };
+  /** Set if pods stay Pending in a drain of these nodes, without a failure. `isHeld` means that a budget waits for them. */
+  readonly drain?: { readonly nodes: readonly string[]; readonly isHeld: boolean };
   /** The Pending pods that make the check fail. Batch jobs and pods that match `plan.allowPending` are excluded. */
   readonly left: readonly PendingPod[];
   /** Set if all pods fit, but the counts break a rule of the plan, such as the target utilisation. */
@@ -71,8 +67,7 @@ export interface PlanClusterOptions extends ClusterOptions {
    */
   readonly allowPending?: readonly string[];
   /**
-   * The number of nodes that are drained for maintenance when the failure happens. Each centre (zone) is
-   * checked in turn, with its surviving nodes that have the most CPU drained.
+   * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
    */
   readonly drained?: number;
 }
@@ -166,17 +161,25 @@ export class PlanCluster {
    */
   expand(counts: Counts): ChangedSnapshot {
     const problems = new Problems();
-    const changed = whatIf(this.nodes(counts), { add: this.#objects }, problems);
+    const changed = whatIf(
+      withVolumeLimits(this.nodes(counts), this.#objects),
+      { add: this.#objects },
+      problems,
+    );
     if (problems.hasErrors) throw new Error(problems.list().map(formatProblem).join("\n"));
     return changed;
   }
 
   /** Schedules all pods on a cluster with these node counts. */
   place(counts: Counts): PlacementCluster {
+    return this.#place(counts).placed;
+  }
+
+  #place(counts: Counts): { placed: PlacementCluster; objects: readonly KubernetesObject[] } {
     const changed = this.expand(counts);
     const cluster = PlacementCluster.of(changed.objects, { ...this.#options, volumes: changed.volumes });
     scheduleAfterChanges(cluster, changed);
-    return cluster;
+    return { placed: cluster, objects: changed.objects };
   }
 
   /** Returns what the pods need and what the nodes of each pool offer. */
@@ -210,7 +213,7 @@ export class PlanCluster {
 
   /**
    * Returns the pods that got a replacement. The drain has ended when the nodes fail, so the budgets are checked
-   * without the failure, in {@link blockedDrains}.
+   * without the failure, in `drainOf`.
    */
   #displace(cluster: PlacementCluster, failed: readonly string[], drained: readonly string[]): string[] {
     const displaced = new Displacement(cluster);
@@ -225,23 +228,10 @@ export class PlanCluster {
     return [...displaced.moved.keys()];
   }
 
-  /**
-   * Returns why the eviction API refuses pods although all pods are Ready. More nodes do not help, and the drain of
-   * any node with such a pod never ends.
-   */
+  /** Returns the refusals of budgets that keep a drain from ending, whatever the number of nodes. */
   blockedDrains(counts: Counts): string[] {
-    const pods = [...this.place(counts).pods].map(
-      ({ object, node }): Pod =>
-        node === undefined ? object : { ...object, status: { phase: "Running", ready: true } },
-    );
-    // The status of a snapshot's budget describes the old pods.
-    const others = this.expand(counts).objects.flatMap((object): KubernetesObject[] => {
-      if (object.kind !== "PodDisruptionBudget") return object.kind === "Pod" ? [] : [object];
-      const { disruptionsAllowed, ...budget } = object;
-      return [budget];
-    });
-    const budgets = new Budgets([...others, ...pods]);
-    return [...new Set(pods.filter(isDrained).flatMap((pod) => budgets.refusal(pod) ?? []))];
+    const { placed, objects } = this.#place(counts);
+    return permanentRefusals(placed, objects);
   }
 
   /**
@@ -250,14 +240,22 @@ export class PlanCluster {
    * Pending.
    */
   answer(counts: Counts, first?: string): FitResult {
-    const placed = this.place(counts);
+    const { placed, objects } = this.#place(counts);
     const now = this.left(placed);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };
+    const { drained: count = 0 } = this.#options;
+    for (const nodes of count === 0 ? [] : drainSets(placed, count)) {
+      const { cluster, awaited } = drainOf(placed, objects, nodes);
+      const isHeld = awaited.length > 0;
+      // A budget that blocks the drain for good has to be changed, and its pods then need a node too.
+      const left = isHeld ? pendingPods(cluster, awaited) : this.left(this.lose(placed, [], nodes));
+      if (left.length > 0) return { fits: false, lost: undefined, left, drain: { nodes, isHeld } };
+    }
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode = losses.length > COPIED_LOSSES_MAX ? this.#nodeLossCheck(placed) : undefined;
     for (const loss of losses) {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
-      for (const drained of this.#drainSets(placed, loss)) {
+      for (const drained of count === 0 ? [[]] : drainSets(placed, count, loss.nodes)) {
         const left = this.left(this.lose(placed, loss.nodes, drained));
         if (left.length === 0) continue;
         if (drained.length === 0) return { fits: false, lost: loss.name, left };
@@ -295,25 +293,6 @@ export class PlanCluster {
     };
   }
 
-  /**
-   * Returns one set of nodes to drain for each centre (zone): its nodes with the most CPU among those that
-   * survive the failure. If the `drained` option is 0, the result is a single empty set.
-   */
-  #drainSets({ nodes }: PlacementCluster, loss: Loss): string[][] {
-    const { drained = 0 } = this.#options;
-    if (drained === 0) return [[]];
-    const cpuOf = (node: Node): number => Number(node.allocatable.cpu ?? 0n);
-    const alive = nodes.filter(({ metadata }) => !loss.nodes.includes(metadata.name));
-    const zones = [...new Set(alive.map(({ metadata }) => metadata.labels[LABEL_ZONE]))];
-    return zones.map((zone) =>
-      alive
-        .filter(({ metadata }) => metadata.labels[LABEL_ZONE] === zone)
-        .sort((a, b) => cpuOf(b) - cpuOf(a))
-        .slice(0, drained)
-        .map(({ metadata }) => metadata.name),
-    );
-  }
-
   losses(counts: Counts): Loss[] {
     return lossesOf(this.nodes(counts), this.#options.survive);
   }
@@ -324,15 +303,7 @@ export class PlanCluster {
       ({ key, object, info, node }) =>
         node === undefined && !info.terminating && !this.#mayStayPending(key, object),
     );
-    // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
-    // reason is cached. Pods with volumes are not cached, because their claims differ.
-    const known = new Map<number, Omit<PendingPod, "pod">>();
-    return pods.map((pod) => {
-      const { shape } = pod.info;
-      const refusal = known.get(shape.id) ?? refusalOf(cluster, pod);
-      if (shape.volumes.length === 0) known.set(shape.id, refusal);
-      return { pod: pod.key, ...refusal };
-    });
+    return pendingPods(cluster, pods);
   }
 
   #mayStayPending(key: string, { metadata }: Pod): boolean {
@@ -340,6 +311,18 @@ export class PlanCluster {
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
     return this.#allowPending.some((pattern) => pattern.test(key));
   }
+}
+
+function pendingPods(cluster: PlacementCluster, pods: readonly PlacedPod[]): PendingPod[] {
+  // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
+  // reason is cached. Pods with volumes are not cached, because their claims differ.
+  const known = new Map<number, Omit<PendingPod, "pod">>();
+  return pods.map((pod) => {
+    const { shape } = pod.info;
+    const refusal = known.get(shape.id) ?? refusalOf(cluster, pod);
+    if (shape.volumes.length === 0) known.set(shape.id, refusal);
+    return { pod: pod.key, ...refusal };
+  });
 }
 
 /** The message is empty if the scheduler accepts the pod, which then waits for a gate or for its PodGroup. */

@@ -57,9 +57,12 @@ export function keepsZones({ spec }: Scenario, survive: readonly Survival[]): bo
 
 function isControlPlanePool({ labels = {}, taints = [] }: NodePoolInput): boolean {
   const keys = [...Object.keys(labels), ...taints.map(({ key }) => key)];
-  return keys.some((key) =>
-    /^node-role\.kubernetes\.io\/(?:control-plane|controlplane|master|etcd)$/.test(key),
-  );
+  return keys.some(isControlPlaneRole);
+}
+
+/** `key` is that of a label or a taint. */
+export function isControlPlaneRole(key: string): boolean {
+  return /^node-role\.kubernetes\.io\/(?:control-plane|controlplane|master|etcd)$/.test(key);
 }
 
 /**

@@ -132,10 +132,10 @@ async function shrink(
     const isTied = ratios.some((ratio) => Object.hasOwn(ratio, name));
     if ((counts[name] ?? 0) <= min || isTied || planner.brokenRule(fewer) !== undefined) continue;
     if (planner.cluster.nodes(fewer).length === 0) continue;
-    const { lost, fits } = planner.answer(fewer);
+    const { lost, fits, drain } = planner.answer(fewer);
     // A run has no drained nodes and only some node failures, so it cannot overrule placement on those.
     const isCovered =
-      lost === undefined ||
+      (lost === undefined && drain === undefined) ||
       lossesToSimulate(planner.cluster.losses(fewer)).some((loss) => loss.name === lost);
     if (!fits && !isCovered) continue;
     const others = await simulateLosses(fewer, planner, simulator, lost);

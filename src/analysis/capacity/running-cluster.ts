@@ -53,7 +53,7 @@ export function withNodesAsPools(opened: Opened, warn: Warn): Opened | undefined
   if (poolsOf(scenario).length > 0) return undefined;
   const problems = new Problems();
   const configuration = new PodConfiguration();
-  const written = writtenManifests(parsed, from, problems, configuration);
+  const written = writtenManifests(parsed, from, problems, { configuration });
   const snapshot = { objects: [...written.keys()], raw: [...written.values()], configuration };
   if (!snapshot.objects.some(({ kind }) => kind === "Node")) return undefined;
   stopOrWarn(problems, warn);

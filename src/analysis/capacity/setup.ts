@@ -12,6 +12,7 @@ import { PlanCluster } from "./plan-cluster.js";
 import type { PlanOptions } from "./plan-options.js";
 import { currentCounts, keepsZones, type PlanPool, searchPools } from "./pools.js";
 import { type Sizing, type SizingOptions, sizingOf } from "./sizing.js";
+import { uncountedOf } from "./uncounted.js";
 import { withCounts, withScenario } from "./variant.js";
 
 export interface PlanSetup {
@@ -26,6 +27,8 @@ export interface PlanSetup {
   readonly cluster: PlanCluster;
   /** Returns the cluster with the workloads sized differently. */
   readonly resized: (change: SizingOptions) => PlanCluster;
+  /** What will need capacity, but is not counted. */
+  readonly uncounted: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -88,6 +91,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       const other = sizingOf(model.objects, policy.profiles, { ...sizingOptions, ...change });
       return cluster.with({ objects: other.applyTo(model).objects });
     },
+    uncounted: uncountedOf(given, cluster.objects),
     // The plan places the pods of other schedulers itself, and lists that among its assumptions.
     warnings: base.warnings.filter((line) => !line.includes("has no such profile")),
   };
@@ -105,7 +109,9 @@ function forSimulation(scenario: Scenario, { hpaMax, load }: PlanOptions): Scena
     ...scenario,
     spec: {
       ...spec,
-      ...(isDerived ? { objectives: [], assumptions: [] } : {}),
+      ...(isDerived
+        ? { objectives: [], assumptions: spec.assumptions?.filter(({ field }) => field === "plan") ?? [] }
+        : {}),
       ...((hpaMax ?? load) === undefined ? {} : { autoscaling: { ...spec.autoscaling, horizontal } }),
     },
   };

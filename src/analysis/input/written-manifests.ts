@@ -3,8 +3,8 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { readManifests } from "../../kube/read/manifests.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
+import type { ReadOptions } from "../../kube/read/read-options.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
 import { pathBeside } from "../../scenario/paths.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
@@ -14,7 +14,7 @@ export function writtenManifests(
   parsed: ScenarioFile,
   from: FileSource,
   problems = new Problems(),
-  configuration = new PodConfiguration(),
+  options: ReadOptions = {},
 ): Map<KubernetesObject, Record<string, unknown>> {
   const { manifests = [], objects = [] } = parsed.scenario.spec.workload ?? {};
   const raw = new Map<KubernetesObject, Record<string, unknown>>();
@@ -22,7 +22,7 @@ export function writtenManifests(
   const documents = [...new Set(paths)].flatMap((path) => [...readDocuments(path, from, problems)]);
   const inline = objects.map((data) => generatedDocument(parsed.file, data));
   readManifests([...documents, ...inline], problems, {
-    configuration,
+    ...options,
     onObject: (object, field) => raw.set(object, field.value as Record<string, unknown>),
   });
   return raw;

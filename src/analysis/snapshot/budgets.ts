@@ -54,6 +54,10 @@ export class Budgets {
     for (const budget of this.#selecting(pod)) budget.addHealthy(1);
   }
 
+  selectBoth(pod: Pod, other: Pod): boolean {
+    return this.#selecting(pod).some((budget) => budget.selects(other));
+  }
+
   #selecting(pod: Pod): TrackedBudget[] {
     return this.#budgets.filter((budget) => budget.selects(pod));
   }

@@ -11,7 +11,10 @@ import type { ChangedSnapshot } from "./what-if.js";
 export type ScheduledChanges = ScheduleResult & Pick<DisplacedPods, "moved" | "held">;
 
 /** Schedules all Pending pods. `cluster` must have been built from the changed snapshot's objects. */
-export function scheduleAfterChanges(cluster: PlacementCluster, changed: ChangedSnapshot): ScheduledChanges {
+export function scheduleAfterChanges(
+  cluster: PlacementCluster,
+  changed: Pick<ChangedSnapshot, "budgets" | "moved" | "lost" | "held">,
+): ScheduledChanges {
   const { budgets } = changed;
   const drain = new Displacement(cluster, budgets);
   const { moved, lost, held } = drain;

@@ -1,6 +1,7 @@
 /** Applies changes to a snapshot: adding nodes, losing zones, draining nodes and applying manifests. */
 
 import { counted } from "../../base/text-table.js";
+import { listText } from "../../base/words.js";
 import { withClaimsReleased } from "../../kube/api/devices.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -11,6 +12,7 @@ import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../../ku
 import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
 import { Quotas } from "../../kube/rules/quotas.js";
 import { keyOf } from "../../kube/rules/snapshot/controllers.js";
+import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { sliceForNode } from "../../policies/devices/pools.js";
 import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
@@ -72,6 +74,19 @@ export function whatIf(
   editor.apply(changes.add ?? []);
   const { added, queued, budgets, volumes } = editor;
   return { ...editor.displaced, objects: editor.objects, added, queued, budgets, volumes };
+}
+
+/** Gives the manifests of the snapshot's own workloads what admission added to their pods, and says so. */
+export function likeRunningPods(
+  manifests: readonly KubernetesObject[],
+  snapshot: readonly KubernetesObject[],
+  problems: Problems,
+): readonly KubernetesObject[] {
+  const objects = withPodAdditions(manifests, snapshot);
+  const names = workloadsWithAdditions(objects);
+  const message = `new pods of ${listText(names)} get what admission added to the pods of the snapshot`;
+  if (names.length > 0) problems.add({ file: "--add", path: "", message, severity: "warning" });
+  return objects;
 }
 
 class SnapshotEditor implements EditableCluster {

@@ -37,6 +37,8 @@ export const ANNOTATION_REVISION = "deployment.kubernetes.io/revision";
 /** On a workload of a saved snapshot: the hash of its pod template, or `TEMPLATE_EDITED` (see template-stamp.ts). */
 export const ANNOTATION_SNAPSHOT_TEMPLATE = "seatrial.dev/snapshot-template";
 export const TEMPLATE_EDITED = "edited";
+/** On a workload whose template includes what admission added to the pods of a snapshot (see pod-additions.ts). */
+export const ANNOTATION_POD_ADDITIONS = "seatrial.dev/pod-additions";
 
 /**
  * The priority of system-cluster-critical (types.SystemCriticalPriority). The kubelet does not evict pods at

@@ -22,6 +22,7 @@ import { REDUCED_NOTICE, reducedManifest, reducedYaml } from "./reduce/reduce.js
 import { templateStamp } from "./template-stamp.js";
 import type { TextFile } from "./texts.js";
 import { apiVersionOf } from "./unmodelled.js";
+import { withWrittenAdditions } from "./written-additions.js";
 import type { YamlDocument } from "./yaml-document.js";
 
 /** The topology labels from before Kubernetes 1.17, which old clusters still have. */
@@ -112,7 +113,8 @@ export interface ManifestGroup {
  * need. Every node gets zone and region labels. With `owned`, the pods and ReplicaSets of controllers are kept, so that
  * a scenario starts from the snapshot's exact placement. Otherwise the simulated controllers recreate them.
  */
-export function reducedSnapshot(snapshot: Snapshot, { owned = false } = {}): ManifestGroup[] {
+export function reducedSnapshot(given: Snapshot, { owned = false } = {}): ManifestGroup[] {
+  const snapshot = owned ? given : withWrittenAdditions(given);
   const isKept = keptObjectTest(snapshot.objects, owned);
   const kept = snapshot.objects.flatMap((object, index) => {
     const raw = snapshot.raw[index];

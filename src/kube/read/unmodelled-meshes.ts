@@ -2,6 +2,8 @@
  * Recognises service meshes. Their proxies choose the endpoints, retry and eject pods, whereas the simulation routes
  * requests as kube-proxy does. Sources: each mesh's documentation of proxy injection.
  */
+import type { ObjectMeta } from "../api/metadata.js";
+import type { PodTemplate } from "../api/pods.js";
 import { itemsOf } from "./api-rules/rule.js";
 import type { Field } from "./field.js";
 
@@ -43,6 +45,22 @@ export const MESH_EFFECT =
 
 export function isMeshGroup(group: string): boolean {
   return MESH_GROUP.test(group);
+}
+
+/** Vault's agent and OpenTelemetry are injected like the proxies. The readiness gate of AWS needs no container. */
+const INJECTION = /^(?!.*readiness-gate).*\/.*inject|^istio-injection$|^istio\.io\/rev$|^dapr\.io\/enabled$/;
+
+/** Whether a label or annotation asks a webhook for a container that the template does not have yet. */
+export function asksForInjection(template: PodTemplate, namespace: ObjectMeta | undefined): boolean {
+  const switches = (on: Pick<ObjectMeta, "labels" | "annotations"> | undefined): boolean[] =>
+    Object.entries({ ...on?.labels, ...on?.annotations })
+      .filter(([key]) => INJECTION.test(key))
+      .map(([, value]) => !OFF.test(value));
+  const { containers, initContainers } = template.spec;
+  if ([...containers, ...initContainers].some(({ name }) => MESHES.some(({ proxy }) => proxy === name)))
+    return false;
+  const own = switches(template);
+  return (own.length > 0 ? own : switches(namespace)).includes(true);
 }
 
 /** Returns the meshes that a Namespace, a Pod or a pod template joins, each with the field that shows it. */

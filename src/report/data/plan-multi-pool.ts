@@ -54,9 +54,13 @@ function statusOf({
   settled,
   stopped,
   unreachable,
+  uncounted,
+  blockedDrains = [],
 }: MultiPoolReport): Pick<VerdictData, "status" | "label"> {
   if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
   if (plan.search.counts === null) return { status: "fail", label: "NOT ENOUGH" };
+  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
+  if (blockedDrains.length > 0) return { status: "warn", label: "DRAIN BLOCKED" };
   if (!simulated) return { status: "warn", label: "NOT SIMULATED" };
   return settled && unreachable === undefined ? { status: "pass", label: "CONFIRMED" } : { status: "warn" };
 }
@@ -79,7 +83,7 @@ function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[
   const before = costToday(report);
   const least = proven
     ? "nothing cheaper is enough"
-    : `lower bound: ${money.isPriced ? money.amount(bound ?? 0) : bound}`;
+    : `theoretical minimum: ${money.isPriced ? money.amount(bound ?? 0) : bound}`;
   const price: LargeNumber = {
     label: costTitle(money),
     value: money.amount(cost),
@@ -157,7 +161,11 @@ function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): Any
       lines: [{ name: "checked", isJoined: false, points }],
       limit:
         money.isPriced && bound
-          ? { value: money.shown(bound), label: `lower bound: ${money.amount(bound)}`, excludes: "below" }
+          ? {
+              value: money.shown(bound),
+              label: `nothing below ${money.amount(bound)} is enough`,
+              excludes: "below",
+            }
           : undefined,
       states: {
         ok: "enough",
@@ -174,7 +182,7 @@ function alternativeChart(report: MultiPoolReport, money: Money): AnyChart[] {
   const costs: [name: string, cost: number | null | undefined][] = [
     ["plan", plan.search.cost],
     [plan.now.fits ? "today" : "today (not enough)", costToday(report)],
-    ["lower bound", plan.search.proven ? undefined : plan.search.bound],
+    ["theoretical minimum", plan.search.proven ? undefined : plan.search.bound],
     ["without surviving a loss", withoutLosses?.cost],
     ["by placement alone (failed in simulation)", byPlacement?.cost],
     ["at the HPA maximum", atHpaMax?.cost],
@@ -199,7 +207,7 @@ function alternativeChart(report: MultiPoolReport, money: Money): AnyChart[] {
     {
       type: "ranked",
       title: `${costTitle(money)} of the plan and its alternatives`,
-      note: "The alternatives were checked by placement only.",
+      note: "The alternatives were calculated, but not simulated.",
       ...costQuantity(money),
       rowTitle: "nodes",
       rows,

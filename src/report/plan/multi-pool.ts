@@ -80,7 +80,7 @@ function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: 
   const also = drained === 0 ? "" : ` with ${counted(drained, "node")} drained`;
   const claim =
     survive.length === 0
-      ? `run${s} all pods`
+      ? `run${s} all pods${also}`
       : `survive${s} the loss of ${lossesText(survive, terms)}${also}`;
   const prefix =
     stopped === true ? "Interrupted. Best so far: " : settled ? "" : "Not confirmed by simulation: ";
@@ -92,6 +92,7 @@ function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: 
     `${prefix}${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`,
     ...limit,
     ...blockedDrainLines(report),
+    ...uncountedLines(report),
   ];
 }
 
@@ -168,6 +169,11 @@ function blockedDrainLines({ blockedDrains: [first, ...others] = [] }: MultiPool
   if (first === undefined) return [];
   const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
   return [`However, kubectl drain would never finish on some nodes, whatever their number: ${first}${more}.`];
+}
+
+export function uncountedLines({ uncounted = [] }: Pick<MultiPoolReport, "uncounted">): string[] {
+  if (uncounted.length === 0) return [];
+  return [`The plan may be too small, because it leaves out ${uncounted.join("; and ")}.`];
 }
 
 function todayLines({ plan: { now } }: MultiPoolReport, terms: Terms): string[] {

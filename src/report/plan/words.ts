@@ -16,16 +16,18 @@ export function inTerms(text: string, terms: Terms): string {
 }
 
 /** For example: `3 pods stay Pending when zone north fails (Insufficient cpu)`. */
-export function shortfallText({ lost, duringDrain, left, rule }: FitResult, terms: Terms): string {
+export function shortfallText({ lost, duringDrain, drain, left, rule }: FitResult, terms: Terms): string {
   if (rule !== undefined) return `the plan does not have ${inTerms(rule, terms)}`;
   const also = duringDrain === undefined ? "" : ` with ${duringDrain.drained.join(", ")} drained`;
-  const when = lost === undefined ? "" : ` when ${inTerms(duringDrain?.lost ?? lost, terms)} fails${also}`;
+  const alone = drain === undefined ? "" : ` in a drain of ${drain.nodes.join(", ")}`;
+  const when = lost === undefined ? alone : ` when ${inTerms(duringDrain?.lost ?? lost, terms)} fails${also}`;
+  const held = drain?.isHeld === true ? ", so a PodDisruptionBudget blocks the drain" : "";
   // Counts can fail without a Pending pod only in a simulation.
   if (left.length === 0) return `the simulation misses an objective${when}`;
   const [binding] = constraintsOf(left);
   const reason = binding?.code === "nodeDown" ? "no other node may run them" : binding?.reason;
   const why = reason === undefined ? "" : ` (${reason})`;
-  return `${counted(left.length, "pod stays", "pods stay")} Pending${when}${why}`;
+  return `${counted(left.length, "pod stays", "pods stay")} Pending${when}${why}${held}`;
 }
 
 export function rounded(value: number): string {

@@ -1,6 +1,7 @@
 /** Fills in the resources, labels and prices of node pools that name a machine type. */
 import { allocatableOf, LABEL_INSTANCE_TYPE, labelsOf } from "../../kube/machines/allocatable.js";
 import { machineType, machineTypes } from "../../kube/machines/catalogue.js";
+import { defaultPodLimit } from "../../kube/machines/pod-limit.js";
 import { capacityTypeOf, type PriceList, priceOf } from "../../kube/machines/prices.js";
 import { readPrices } from "../../kube/read/prices.js";
 import { pathBeside } from "../paths.js";
@@ -44,7 +45,7 @@ export function withMachineType(pool: NodePoolInput): NodePoolInput {
   const type = machineType(pool.instanceType ?? "");
   if (type === undefined) return pool;
   const pods = Number(pool.allocatable?.pods);
-  const settings = { maxPods: Number.isInteger(pods) ? pods : undefined };
+  const settings = { maxPods: Number.isInteger(pods) ? pods : defaultPodLimit(type, pool.labels ?? {}) };
   return {
     ...pool,
     allocatable: { ...allocatableOf(type, settings), ...pool.allocatable },

@@ -7,6 +7,7 @@ import type { ObjectLines } from "../../base/metrics/settings.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { type Micros, parseDuration } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
+import { listText } from "../../base/words.js";
 import type { ArrivalClass, ArrivalModel } from "../../cluster/model/workload.js";
 import { LABEL_QUEUE_NAME } from "../../kube/api/kueue.js";
 import type { Node } from "../../kube/api/nodes.js";
@@ -32,6 +33,7 @@ import {
   withinQuotas,
 } from "../../kube/rules/admission.js";
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
+import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption, addKeyAssumption } from "../assumptions.js";
 import { pathBeside, pathFrom } from "../paths.js";
@@ -142,7 +144,12 @@ export function compileObjects(
     if (assumes !== undefined) addKeyAssumption(context.place, ["workload", "manifests"], assumes, problems);
   }
   const nodes = read.filter((object) => object.kind === "Node");
-  const rest = read.filter((object) => object.kind !== "Node");
+  const rest = withPodAdditions(read, given).filter((object) => object.kind !== "Node");
+  const extended = workloadsWithAdditions(rest);
+  if (extended.length > 0) {
+    const text = `new pods of ${listText(extended)} get what admission added to the pods of the snapshot`;
+    addAssumption(context.place, ["workload", "manifests"], text, problems);
+  }
   if (complete) {
     for (const message of [...warnings, ...missingStorage(rest).map(describeMissing)]) {
       addProblem(context.place, ["workload"], { message, severity: "warning" }, problems);

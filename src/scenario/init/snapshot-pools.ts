@@ -2,20 +2,23 @@
 
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { valueAt } from "../../base/units/plain-data.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import { formatDuration } from "../../base/units/time.js";
+import { listText } from "../../base/words.js";
 import { LABEL_DEVICES } from "../../kube/api/devices.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { isMirrorPod } from "../../kube/api/pods.js";
+import { isMirrorPod, isTerminal } from "../../kube/api/pods.js";
 import { clusterVersionOf, DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
 import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
 import { capacityTypeOf } from "../../kube/machines/prices.js";
 import { placeOf, reducedSnapshot, type Snapshot } from "../../kube/read/snapshot.js";
 import type { TextFile } from "../../kube/read/texts.js";
-import { podSpecOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { missingControllers } from "../../kube/rules/snapshot/controllers.js";
+import { topControllers } from "../../kube/rules/snapshot/workloads.js";
+import { isScalable, podSpecOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import type { ControlPlaneInput } from "../schema/control-plane.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import type { NodePoolInput, TopologyInput } from "../schema/topology.js";
@@ -57,7 +60,8 @@ export function pooledCluster(
 ): { readonly spec: ScenarioSpec; readonly files: readonly TextFile[] } {
   const snapshot = withDeviceTemplates(given);
   const nodes = snapshot.objects.filter((object) => object.kind === "Node");
-  const unbound = withPodsUnbound(withoutStaticPods(snapshot));
+  const { surging, ...withSurge } = withSurgePods(withoutStaticPods(snapshot));
+  const unbound = withPodsUnbound(withSurge);
   const groups = reducedSnapshot(unbound).filter(({ name }) => name !== "nodes");
   const placeholders = placeholdersPart({ ...facts, objects: unbound.objects }).spec?.workload;
   const storage = (placeholders?.objects ?? []).flatMap(({ kind, metadata }) =>
@@ -67,16 +71,21 @@ export function pooledCluster(
     warn(
       `warning: the snapshot has no ${storage.join(", no ")}; the plan uses placeholders for them (to get the real ones, run kubectl get storageclasses,pv,pvc)`,
     );
+  const surge = {
+    field: "plan",
+    text: `the extra pods that ${listText(surging)} had in the snapshot, as in a rollout, count as replicas`,
+  };
   const rules = [...(spec.applications?.rules ?? []), ...rulesForReducedCopy(facts)];
   return {
     spec: {
       ...spec,
       ...(rules.length > 0 && { applications: { ...spec.applications, rules } }),
+      ...(surging.length > 0 && { assumptions: [...(spec.assumptions ?? []), surge] }),
       controlPlane: withoutNodes(spec.controlPlane ?? {}),
       topology: { ...spec.topology, sites: regionsOf(nodes, selectedLabels(snapshot.objects)) },
       workload: { ...workload, manifests: [manifests], ...placeholders },
     },
-    files: manifestFiles([...groups, ...staticPodManifests(snapshot, warn)]),
+    files: manifestFiles([...groups, ...staticPodManifests(snapshot)]),
   };
 }
 
@@ -114,9 +123,29 @@ function withPodsUnbound({ objects, raw }: Snapshot): Snapshot {
   });
   const pending = (object: KubernetesObject): KubernetesObject =>
     object.kind === "Pod" && object.status.phase === "Running"
-      ? { ...object, status: { phase: "Pending", ready: false } }
+      ? { ...object, status: { ...object.status, phase: "Pending", ready: false } }
       : object;
   return { objects: objects.map(pending), raw: unbound };
+}
+
+/** Raises the replicas of each workload that has more pods than that, and returns the names of those workloads. */
+function withSurgePods({ objects, raw }: Snapshot): Snapshot & { readonly surging: readonly string[] } {
+  const { added, adopt } = missingControllers(objects);
+  const controllerAbove = topControllers([...objects, ...added]);
+  const active = objects.filter(
+    (pod) => pod.kind === "Pod" && !isTerminal(pod.status) && pod.metadata.deletionTimestamp === undefined,
+  );
+  const pods = groupedBy(active, (pod): KubernetesObject | undefined => controllerAbove(adopt(pod)));
+  const surging: string[] = [];
+  const raised = raw.map((written, index) => {
+    const object = objects[index];
+    const replicas = (object && pods.get(object)?.length) ?? 0;
+    if (!object || !isScalable(object) || replicas <= object.replicas || !isMapping(written.spec))
+      return written;
+    surging.push(`${object.metadata.namespace}/${object.metadata.name}`);
+    return { ...written, spec: { ...written.spec, replicas } };
+  });
+  return { objects, raw: raised, surging };
 }
 
 function withoutStaticPods({ objects, raw }: Snapshot): Snapshot {

@@ -2,57 +2,73 @@
  * Carries static pods over to planned nodes. GKE and RKE2 run kube-proxy as a static pod, whose requests reduce
  * the free capacity of every node like those of a DaemonSet.
  */
-import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import type { Node } from "../../kube/api/nodes.js";
 import { isMirrorPod } from "../../kube/api/pods.js";
+import { NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { reducedManifest } from "../../kube/read/reduce/reduce.js";
 import type { ManifestGroup, Snapshot } from "../../kube/read/snapshot.js";
 import { detectControlPlane } from "../../kube/rules/control-plane-detection.js";
 
-/** Returns a DaemonSet for each static pod that runs on most of the worker nodes. */
-export function staticPodManifests(
-  { objects, raw }: Snapshot,
-  warn: (line: string) => void,
-): ManifestGroup[] {
+interface StaticPod {
+  /** Without the name of the node, which the kubelet appends. */
+  readonly name: string;
+  readonly namespace: string;
+  readonly node: Node;
+  readonly spec: Mapping;
+}
+
+/**
+ * Returns a DaemonSet for each static pod that runs on most of the worker nodes, and pods without a controller for
+ * the others. Those of a tainted control plane are left out, because they take no capacity from the workloads.
+ */
+export function staticPodManifests({ objects, raw }: Snapshot): ManifestGroup[] {
   const nodes = objects.filter((object) => object.kind === "Node");
   const controlPlane = detectControlPlane(nodes);
   const servers = controlPlane?.kind === "stacked" ? controlPlane.nodes : [];
-  const workers = new Set(
-    nodes.map(({ metadata }) => metadata.name).filter((name) => !servers.includes(name)),
-  );
-  const pods = objects.flatMap((pod, index) => {
-    if (pod.kind !== "Pod" || !isMirrorPod(pod.metadata) || !workers.has(pod.spec.nodeName ?? "")) return [];
-    // The kubelet appends the node's name to that of a static pod.
-    const name = pod.metadata.name.replace(`-${pod.spec.nodeName}`, "");
-    return [{ name, namespace: pod.metadata.namespace, spec: raw[index]?.spec as Mapping }];
+  const isWorker = ({ metadata }: Node): boolean => !servers.includes(metadata.name);
+  const workers = nodes.filter(isWorker).length;
+  const shared = nodes.filter((node) => isWorker(node) || node.taints.length === 0);
+  const byName = new Map(shared.map((node) => [node.metadata.name, node]));
+  const pods = objects.flatMap((pod, index): StaticPod[] => {
+    const node = pod.kind === "Pod" && isMirrorPod(pod.metadata) && byName.get(pod.spec.nodeName ?? "");
+    if (!node) return [];
+    const { nodeName, priority, ...written } = raw[index]?.spec as Mapping;
+    const spec = { ...written, restartPolicy: "Always", tolerations: [{ operator: "Exists" }] };
+    return [
+      { name: pod.metadata.name.replace(`-${nodeName}`, ""), namespace: pod.metadata.namespace, node, spec },
+    ];
   });
-  const daemonSets = [...groupedBy(pods, ({ namespace, name }) => `${namespace}/${name}`)].flatMap(
-    ([key, same]) => {
-      if (2 * same.length > workers.size) return same.slice(0, 1).map(daemonSetOf);
-      warn(
-        `warning: the plan leaves out the static pod ${key}, which runs on ${counted(same.length, "node")}`,
-      );
-      return [];
-    },
+  const manifests = [...groupedBy(pods, ({ namespace, name }) => `${namespace}/${name}`).values()].flatMap(
+    (same) =>
+      2 * same.filter(({ node }) => isWorker(node)).length > workers
+        ? same.slice(0, 1).map(daemonSetOf)
+        : same.map(podOf),
   );
-  return daemonSets.length === 0 ? [] : [{ name: "static-pods", manifests: daemonSets.map(reducedManifest) }];
+  return manifests.length === 0 ? [] : [{ name: "static-pods", manifests: manifests.map(reducedManifest) }];
 }
 
-function daemonSetOf(pod: { name: string; namespace: string; spec: Mapping }): Mapping {
-  const { nodeName, priority, ...spec } = pod.spec;
+/** The pod stays with the nodes of its group and role. */
+function podOf({ name, namespace, node, spec }: StaticPod, index: number): Mapping {
+  const labels = Object.entries(node.metadata.labels).filter(
+    ([key]) => NODE_GROUP_LABELS.includes(key) || key.startsWith("node-role.kubernetes.io/"),
+  );
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: `${name}-static-${index}`, namespace },
+    spec: { ...spec, nodeSelector: Object.fromEntries(labels) },
+  };
+}
+
+function daemonSetOf({ namespace, spec, ...pod }: StaticPod): Mapping {
   const name = `${pod.name}-static`;
   const labels = { "seatrial.dev/static-pod": name };
   return {
     apiVersion: "apps/v1",
     kind: "DaemonSet",
-    metadata: { name, namespace: pod.namespace },
-    spec: {
-      selector: { matchLabels: labels },
-      template: {
-        metadata: { labels },
-        spec: { ...spec, restartPolicy: "Always", tolerations: [{ operator: "Exists" }] },
-      },
-    },
+    metadata: { name, namespace },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
   };
 }

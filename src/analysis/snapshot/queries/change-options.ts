@@ -3,7 +3,7 @@
 import { Problems } from "../../../kube/read/problems.js";
 import { stopOrWarn, type Warn } from "../../input/bad-input.js";
 import type { OpenedSnapshot } from "../../input/scenario-snapshot.js";
-import { type ChangedSnapshot, whatIf } from "../what-if.js";
+import { type ChangedSnapshot, likeRunningPods, whatIf } from "../what-if.js";
 
 export interface ChangeOptions {
   /** Manifests to apply. */
@@ -40,7 +40,8 @@ export function changedSnapshot(
     problems.addFileError("--nodes-deleted", "expected --without-centre ZONE with it");
   }
   const addNodes = count !== undefined && like !== undefined ? { addNodes: { count, like } } : {};
-  const changes = { ...addNodes, drain, withoutZones: withoutCentre, nodesDeleted, add: added.objects };
+  const add = likeRunningPods(added.objects, snapshot.objects, problems);
+  const changes = { ...addNodes, drain, withoutZones: withoutCentre, nodesDeleted, add };
   const changed = whatIf(snapshot.objects, changes, problems);
   stopOrWarn(problems, warn);
   return changed;

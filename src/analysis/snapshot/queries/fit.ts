@@ -9,7 +9,7 @@ import type { PlacementCluster } from "../cluster.js";
 import { withSamplePod } from "../expand.js";
 import { type Headroom, headroomFor, nextPods } from "../headroom.js";
 import { readObjects } from "../read.js";
-import { whatIf } from "../what-if.js";
+import { likeRunningPods, whatIf } from "../what-if.js";
 
 /**
  * Counts how many more copies of each wanted pod fit into the cluster. The counts are independent: each
@@ -40,7 +40,7 @@ function podsFor(argument: string, cluster: PlacementCluster, objects: readonly 
   stopOnErrors(problems);
   // Expand each workload to a sample pod, which serves as the template for the copies. The cluster's existing
   // pods are left out of the expansion, so that their names cannot collide with the sample's.
-  const single = read.map(withSamplePod);
+  const single = likeRunningPods(read, objects, problems).map(withSamplePod);
   const others = objects.filter(({ kind }) => kind !== "Pod");
   const { added, objects: after } = whatIf(others, { add: single }, problems);
   stopOnErrors(problems);

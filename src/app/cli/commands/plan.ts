@@ -80,7 +80,7 @@ export function addPlanCommand(program: Command, run: Run): void {
     )
     .option(
       "--drained <n>",
-      "with --survive: assume that n nodes are also drained for maintenance",
+      "assume that n nodes are drained for maintenance, also during a loss of --survive",
       parseWholeNumber,
     )
     .option(

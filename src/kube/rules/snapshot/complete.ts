@@ -52,7 +52,7 @@ export function completeSnapshot(
   return { objects: edited.length === 0 ? all : withoutPodsOf(all, isEdited), edited, warnings };
 }
 
-function isEdited({ metadata }: KubernetesObject): boolean {
+export function isEdited({ metadata }: KubernetesObject): boolean {
   return metadata.annotations[ANNOTATION_SNAPSHOT_TEMPLATE] === TEMPLATE_EDITED;
 }
 

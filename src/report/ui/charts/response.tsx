@@ -57,6 +57,7 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
     lines.length === 1 &&
     across.step >= VALUE_WIDTH &&
     new Set(points.map(({ x }) => x)).size === points.length;
+  const marks = points.map(({ x, estimate }) => ({ x: across.x(x), y: y(estimate.mean ?? axis.max) }));
   const nameOf = ({ x }: ResponsePoint): string => `${xTitle}: ${categories?.[x] ?? x}`;
   return (
     <svg
@@ -127,9 +128,7 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
                     </text>
                   )}
                   {label && (
-                    <text class="chart-strong chart-halo chart-end" x={x(point) - 9} y={middle - 14}>
-                      {label}
-                    </text>
+                    <PointLabel text={label} x={x(point)} y={middle} marks={marks} isAbove={line.isJoined} />
                   )}
                 </g>
               );
@@ -138,6 +137,44 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
         );
       })}
     </svg>
+  );
+}
+
+interface PointLabelProps {
+  readonly text: string;
+  readonly x: number;
+  readonly y: number;
+  /** The positions of all points. */
+  readonly marks: readonly { readonly x: number; readonly y: number }[];
+  /** True if a line or a value is beside the point. */
+  readonly isAbove: boolean;
+}
+
+/** The distances of a label's centre from its point, the preferred one first. */
+const LABEL_OFFSETS = [
+  [-40, 0],
+  [-36, -26],
+  [36, -26],
+  [40, 0],
+  [-36, 26],
+  [36, 26],
+] as const;
+
+/** Rings a point, and ties it to a label at the place that covers the fewest other points. */
+function PointLabel({ text, x, y, marks, isAbove }: PointLabelProps) {
+  const covered = ([dx, dy]: readonly [number, number]): number =>
+    marks.filter((mark) => Math.abs(mark.x - x - dx) < 32 && Math.abs(mark.y - y - dy) < 18).length;
+  const [dx, dy] = LABEL_OFFSETS.slice(isAbove ? 1 : 0).reduce((best, one) =>
+    covered(one) < covered(best) ? one : best,
+  );
+  return (
+    <g>
+      <circle class="chart-ring" cx={x} cy={y} r={11} />
+      <line class="chart-ring" x1={x + 0.27 * dx} y1={y + 0.27 * dy} x2={x + 0.55 * dx} y2={y + 0.55 * dy} />
+      <text class="chart-strong chart-halo chart-middle" x={x + dx} y={y + dy}>
+        {text}
+      </text>
+    </g>
   );
 }
 

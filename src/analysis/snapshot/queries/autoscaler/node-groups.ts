@@ -12,6 +12,7 @@ import {
 } from "../../../../kube/api/well-known.js";
 import { allocatableOf, labelsOf } from "../../../../kube/machines/allocatable.js";
 import { machineType } from "../../../../kube/machines/catalogue.js";
+import { defaultPodLimit } from "../../../../kube/machines/pod-limit.js";
 import type { AutoscaledGroup, NodeGroup } from "../../../../kube/read/node-groups.js";
 import { BadInput, unknownValue } from "../../../input/bad-input.js";
 import { nodeLike } from "../../nodes.js";
@@ -80,7 +81,10 @@ function describedNode({ name: group, instanceType, allocatable, labels, taints,
   const type = machineType(instanceType ?? "");
   const name = `new node of ${group}`;
   const own = { ...(type && labelsOf(type)), ...(zones[0] && { [LABEL_ZONE]: zones[0] }), ...labels };
-  const amounts = Object.entries({ ...(type && allocatableOf(type)), ...allocatable });
+  const amounts = Object.entries({
+    ...(type && allocatableOf(type, { maxPods: defaultPodLimit(type, labels) })),
+    ...allocatable,
+  });
   return {
     kind: "Node",
     metadata: newMetadata(name, { labels: { ...machineLabels(own), ...own, [LABEL_HOSTNAME]: name } }),
