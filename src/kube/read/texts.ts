@@ -18,7 +18,7 @@ export function withTexts(from: FileSource, folder: string, files: readonly Text
   return {
     readFile: (path) => textOf(path) ?? from.readFile(path),
     readChunks: (path, range) => {
-      const text = textOf(path);
+      const text = textOf(path) ?? (from.readChunks === undefined ? from.readFile(path) : undefined);
       if (text === undefined) return from.readChunks?.(path, range);
       const { offset = 0, length } = range ?? {};
       const bytes = new TextEncoder().encode(text);

@@ -34,6 +34,8 @@ export function chartInFolder(folder: string, from: RepositoryFiles, gaps: Unche
   let count = 0;
   const visit = (path: string, prefix: string, parents: readonly string[]): void => {
     for (const name of (from.list(path) ?? []).filter((one) => !isIgnored(one))) {
+      // Seatrial's own output would make each run differ from the one before.
+      if (prefix + name === "results/") continue;
       const written = posix.join(path, name, ".");
       const origin = from.canonical(written);
       if (++count > FILES_MAX || parents.includes(origin))

@@ -127,7 +127,10 @@ function failureOf(error: string, { values }: ChartSource, chart: ChartStage): R
   }
   const advice =
     "correct that, or give the values that it is deployed with (-f, or `sources` in seatrial.yaml)";
-  const more = missing[0] === undefined ? "" : `; it may also need a dependency: ${missing[0].reason}`;
+  const more =
+    missing[0] === undefined || !error.includes("nil pointer")
+      ? ""
+      : `; it may also need a dependency: ${missing[0].reason}`;
   return new RenderFailure(`helm failed (${message}); ${advice}${more}`);
 }
 

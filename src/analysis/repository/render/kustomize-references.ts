@@ -56,14 +56,16 @@ export const INCLUDING = [
   "buildMetadata",
 ];
 
-/** Go's JSON decoder matches keys by Unicode case folding, so `Path` is `path`. */
+/**
+ * Go's JSON decoder matches keys by Unicode case folding, so `Path` is `path`. The key `<<` is dropped, because
+ * kustomize writes a plugin's configuration and parses it again, which could make it a merge key.
+ */
 export function withKeysSpelt(data: Mapping, keys: readonly string[]): Mapping {
   const fold = (key: string): string => key.toUpperCase().toLowerCase();
   return Object.fromEntries(
-    Object.entries(data).map(([key, value]) => [
-      keys.find((known) => fold(known) === fold(key)) ?? key,
-      value,
-    ]),
+    Object.entries(data)
+      .filter(([key]) => key !== "<<")
+      .map(([key, value]) => [keys.find((known) => fold(known) === fold(key)) ?? key, value]),
   );
 }
 

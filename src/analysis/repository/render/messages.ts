@@ -4,7 +4,10 @@ const SECRET_KEY = /pass|secret|token|key|credential|auth|cert|dsn/i;
 
 /** `values` are the data that the chart was given. */
 export function helmMessage(printed: string, values: readonly unknown[]): string {
-  let text = printed.slice(Math.max(0, printed.search(/^Error: /m))).replace(/\s*Use --debug flag.*/s, "");
+  let text = errorIn(printed)
+    .replace(/Use --debug flag.*/s, "")
+    // The violations of a schema come in the order of a Go map, which is random.
+    .replace(/(?:\n *- .*)+/g, (list) => list.split("\n").sort().join("\n"));
   const hidden = values.flatMap((data) => sensitiveTexts(data, false)).sort((a, b) => b.length - a.length);
   for (const value of hidden.filter((one) => text.includes(one))) {
     // The same word may be a step of a path, as in `.Values.redis.auth` or `templates/redis/`.
@@ -20,13 +23,30 @@ export function helmMessage(printed: string, values: readonly unknown[]): string
 }
 
 export function kustomizeMessage(printed: string): string {
-  const text = printed
-    .slice(Math.max(0, printed.search(/^error: /im)))
+  const text = errorIn(printed)
+    .replace(/\\+"/g, '"')
+    .replace(/\[patch: .*/s, "…")
+    // Go prints a pointer and the ID of an object as structs.
+    .replace(/ &\{0x[^}]*\}/g, "")
+    .replace(/id resid\.ResId\{.*?Kind:"(\w*)".*?Name:"([^"]*)".*?\}/g, "$1 $2")
     // Each level of kustomizations adds to the front, and the cause comes last.
     .replace(/^.*(?:recursed accumulation of path '[^']*'|accumulating (?:resources|components)): /s, "")
-    .replace(/(?<!unknown field )"(?:[^"\\]|\\.)*"(?=[\s:,;\]]|$)|`[^`]*`/g, "…")
-    .replace(/(?:map\[|\{|\[\]byte|(?<=(?:literal sources?|node contents|utf8 bytes[^:]*):? )).*/s, "…");
+    .replace(/(?<=^[^"]*)"+\s*$/, "")
+    .replace(/"[^"]*"|`[^`]*`/g, (quoted, at: number, all: string) =>
+      /^"(?:[\w./-]*staged-\d+|[A-Z]\w+\.v\d[\w./[\]-]+)"$/.test(quoted) || all.endsWith("unknown field ", at)
+        ? quoted
+        : "…",
+    )
+    .replace(
+      /(?:\n(?! +line \d)|map\[|\{|\[\]byte|(?<=(?:literal sources?|node contents|utf8 bytes[^:]*):? )).*/s,
+      "…",
+    );
   return oneLine(text);
+}
+
+/** Warnings come before the error, and a template can print any amount of text. */
+function errorIn(printed: string): string {
+  return printed.slice(Math.max(0, printed.search(/^error: /im))).slice(0, 20_000);
 }
 
 function oneLine(text: string): string {

@@ -15,7 +15,7 @@ export function positionInTemplate(template: string, kind: string, path: YamlPat
   let block = documents.find(hasKind) ?? documents.find((lines) => lines.length > 0) ?? [];
   let found: Position = block[0] ?? { line: 1, column: 1 };
   for (const step of path) {
-    const column = Math.min(...block.map((one) => one.column));
+    const column = block.reduce((least, one) => Math.min(least, one.column), Number.POSITIVE_INFINITY);
     const isSibling = (one: KeyLine): boolean =>
       one.column === column && (typeof step === "string" || one.startsItem);
     const siblings = block.filter(isSibling);

@@ -1,0 +1,140 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { isOnPath } from "../../../real-api-server.js";
+import {
+  chart,
+  chartFiles,
+  deployment,
+  type Files,
+  rendererIn,
+  repository,
+  serve,
+  summary,
+} from "./support.js";
+
+function packaged(files: Files = {}): Uint8Array {
+  const cwd = repository({ ...chartFiles("db", "db"), ...files });
+  execFileSync("helm", ["package", "db"], { cwd, stdio: "ignore" });
+  return readFileSync(join(cwd, "db-1.2.3.tgz"));
+}
+
+describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
+  it("applies values in Helm's order, and maps local dependencies to their templates", async () => {
+    const dependency = (name: string, more = {}) => ({
+      name,
+      version: "1.x",
+      repository: `file://../${name}`,
+      ...more,
+    });
+    const root = repository({
+      ...chartFiles("web", "web", [dependency("api", { alias: "backend" })]),
+      ...chartFiles("api", "api", [dependency("db")]),
+      ...chartFiles("db", "db"),
+      "prod.yaml": "replicas: 2\nbackend: {replicas: 2, db: {replicas: 2}}",
+    });
+    const values = [
+      { type: "set", assignment: "replicas=5" },
+      { type: "file", file: "prod.yaml" },
+      { type: "inline", data: { backend: { replicas: 3 } } },
+    ] as const;
+    const edited = new Map([["prod.yaml", "replicas: 2\nbackend: {replicas: 2, db: {replicas: 4}}"]]);
+    expect(summary(await rendererIn(root)(chart("web", { values }), edited))).toEqual([
+      "shop/backend 3 api/templates/app.yaml:6",
+      "shop/db 4 db/templates/app.yaml:6",
+      "shop/web 5 web/templates/app.yaml:6",
+    ]);
+  });
+
+  it("tells the chart the simulated version and the built-in kinds", async () => {
+    const condition = '{{ if .Capabilities.APIVersions.Has "policy/v1/PodDisruptionBudget" }}';
+    const template = `${condition}\n${deployment("a", "{{ .Capabilities.KubeVersion.Minor }}")}{{ end }}`;
+    const root = repository({ ...chartFiles("web", "web"), "web/templates/app.yaml": template });
+    const rendered = await rendererIn(root, { kubernetesVersion: "1.35" })(chart("web"));
+    expect(summary(rendered)).toEqual(["shop/a 35 web/templates/app.yaml:7"]);
+  });
+
+  it("downloads a dependency only if asked to, and otherwise names it unless it is disabled", async () => {
+    const entries = { db: [{ name: "db", version: "1.2.3", urls: ["db.tgz"] }] };
+    const long = `db/templates/${"x".repeat(110)}.yaml`;
+    const { url, requests } = await serve({
+      "index.yaml": JSON.stringify({ apiVersion: "v1", entries }),
+      "db.tgz": packaged({ [long]: deployment("long") }),
+    });
+    const db = { name: "db", version: "^1.2.0", repository: url };
+    const root = repository({
+      ...chartFiles("web", "web", [{ ...db, alias: "store", condition: "store.enabled" }]),
+    });
+    const offline = rendererIn(root);
+    const rendered = await offline(chart("web"));
+    expect(summary(rendered)).toEqual(["shop/web 1 web/templates/app.yaml:6"]);
+    expect(rendered.gaps).toMatchObject([
+      { subject: "web/charts/db", reason: expect.stringContaining("--fetch") },
+    ]);
+    const disabled = chart("web", { values: [{ type: "set", assignment: "store.enabled=false" }] });
+    expect((await offline(disabled)).gaps).toEqual([]);
+    expect((await offline(chart(db))).failure).toContain("--fetch");
+    expect(requests).toEqual([]);
+
+    const online = rendererIn(root, { fetch: true });
+    expect(summary(await online(chart("web")))).toContain(`shop/store 1 ${url}/db/templates/app.yaml:6`);
+    expect(summary(await online(chart(db)))).toContain(`shop/long 1 ${url}/${long}:6`);
+    expect(requests).toEqual(["/index.yaml", "/db.tgz"]);
+    expect((await online(chart({ ...db, name: "other" }))).failure).toMatch(
+      /could not download it \(.*not found/,
+    );
+  });
+
+  it("follows no reference of a schema, even in an archive, but applies a schema without one", async () => {
+    const { url, requests } = await serve({ "s.json": "false" });
+    const root = repository({
+      ...chartFiles("web", "web"),
+      "web/values.schema.json": JSON.stringify({
+        $id: `${url}/id`,
+        properties: { replicas: { $ref: "#/definitions/n" } },
+        definitions: { n: { maximum: 3 } },
+      }),
+      "web/charts/db-1.2.3.tgz": packaged({
+        "db/values.schema.json": JSON.stringify({ $ref: `${url}/s.json` }),
+      }),
+    });
+    const render = rendererIn(root);
+    expect((await render(chart("web"))).documents).toHaveLength(2);
+    const tooMany = chart("web", { values: [{ type: "set", assignment: "replicas=4" }] });
+    expect((await render(tooMany)).failure).toMatch(/schema/);
+    expect(requests).toEqual([]);
+  });
+
+  it("reads nothing outside the repository, and takes no name for a flag or a URL", async () => {
+    const { url, requests } = await serve({ "v.yaml": "replicas: 2" });
+    const root = repository({
+      ...chartFiles("web", "web", [{ name: "db", version: "1.2.3", repository: "file://../../db" }]),
+      ...chartFiles("../db", "db"),
+      "../outside.yaml": deployment("outside"),
+    });
+    symlinkSync("../../../outside.yaml", join(root, "web/templates/link.yaml"));
+    const render = rendererIn(root);
+    const rendered = await render(chart("web"));
+    expect(summary(rendered)).toEqual(["shop/web 1 web/templates/app.yaml:6"]);
+    expect(rendered.gaps.map(({ subject }) => subject)).toEqual(["web/templates/link.yaml", "web/charts/db"]);
+    for (const file of ["../outside.yaml", "web/templates/link.yaml", `${url}/v.yaml`]) {
+      const { failure } = await render(chart("web", { values: [{ type: "file", file }] }));
+      expect(failure).toContain("is missing or outside the repository");
+    }
+    expect((await render(chart("../db"))).failure).toContain("is missing or outside the repository");
+    expect((await render(chart("web", { release: "--help" }))).failure).toMatch(/release name/);
+    expect(requests).toEqual([]);
+  });
+
+  it("explains a failure with the template's path, and without the values", async () => {
+    const root = repository({
+      ...chartFiles("charts/a", "web"),
+      "charts/a/templates/app.yaml": '{{ fail (printf "%s is too short" .Values.db.password) }}',
+    });
+    const values = [{ type: "inline", data: { db: { password: "hunter" } } }] as const;
+    const { failure, files } = await rendererIn(root)(chart("charts/a", { values }));
+    expect(failure).toMatch(/^helm failed \(.*charts\/a\/templates\/app.yaml:1:3\): … is too short\); /);
+    expect(files).toContain("charts/a/values.yaml");
+  });
+});
