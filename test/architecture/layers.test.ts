@@ -114,6 +114,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "analysis/runner/journal.ts",
     "kube/read/files.ts",
     "kube/read/texts.ts",
+    "kube/read/unlisted-files.ts",
     "policies/load.ts",
     "report/terminal",
     "scenario/init",

@@ -3,12 +3,13 @@
 import { describesDevices } from "../../kube/api/devices.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Field } from "../../kube/read/field.js";
-import { expandPaths, type FileSource } from "../../kube/read/files.js";
+import type { FileSource } from "../../kube/read/files.js";
 import { isHarmless } from "../../kube/read/harmless-kinds.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { readManifests } from "../../kube/read/manifests.js";
 import { type AutoscaledGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
 import type { Problems, Severity } from "../../kube/read/problems.js";
+import { deployedFiles } from "../../kube/read/unlisted-files.js";
 import { isCustomGroup } from "../../kube/read/unmodelled.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 
@@ -57,7 +58,7 @@ export function readObjects(
   const raw = new Map<KubernetesObject, RawObject>();
   const leftOut = new Map<string, number>();
   const claims = new Unmodelled(unmodelled);
-  const files = expandPaths(paths, from, problems);
+  const files = deployedFiles(paths, from, problems);
   const nodeGroups = new NodeGroupReader();
   const objects = readManifests(documentsOf(files, from, problems), problems, {
     schedulingOnly: true,

@@ -8,7 +8,7 @@ import { checkObject } from "./api-rules/check.js";
 import { clampReplicas } from "./autoscaler.js";
 import { type BatchKind, batchKindOf, unmodelledFieldsOf } from "./batch-kinds.js";
 import { Field, formatPath } from "./field.js";
-import { expandPaths, type FileSource } from "./files.js";
+import type { FileSource } from "./files.js";
 import { GatedFeatures } from "./gated-features.js";
 import { transientKindOf } from "./install-hooks.js";
 import { readDocuments } from "./json-documents.js";
@@ -25,6 +25,7 @@ import { warnOfSharedClaims } from "./shared-claims.js";
 import { SIMULATION_LIMITS } from "./size-limits.js";
 import { holdsOnlyData, isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 import { withCheckedStamp } from "./template-stamp.js";
+import { deployedFiles } from "./unlisted-files.js";
 import { IgnoredObjects, reportKindTypo } from "./unmodelled.js";
 import { noteUnmodelledFields } from "./unmodelled-fields.js";
 import { readOrLeaveOut } from "./unreadable.js";
@@ -41,7 +42,7 @@ export function loadManifests(
   options: ReadOptions = {},
 ): KubernetesObject[] {
   const reader = new ManifestReader(problems, options);
-  for (const file of expandPaths(paths, from, problems)) reader.add(readDocuments(file, from, problems));
+  for (const file of deployedFiles(paths, from, problems)) reader.add(readDocuments(file, from, problems));
   return reader.finish();
 }
 

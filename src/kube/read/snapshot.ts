@@ -12,7 +12,7 @@ import { ANNOTATION_REVISION, ANNOTATION_SNAPSHOT_TEMPLATE } from "../api/well-k
 import { missingControllers } from "../rules/snapshot/controllers.js";
 import { topControllers } from "../rules/snapshot/workloads.js";
 import { isWorkload, type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.js";
-import { expandPaths, type FileSource } from "./files.js";
+import type { FileSource } from "./files.js";
 import { readDocuments } from "./json-documents.js";
 import { readManifests } from "./manifests.js";
 import { PodConfiguration } from "./pod-configuration.js";
@@ -21,6 +21,7 @@ import type { ReadOptions } from "./read-options.js";
 import { REDUCED_NOTICE, reducedManifest, reducedYaml } from "./reduce/reduce.js";
 import { templateStamp } from "./template-stamp.js";
 import type { TextFile } from "./texts.js";
+import { deployedFiles } from "./unlisted-files.js";
 import { apiVersionOf } from "./unmodelled.js";
 import { withWrittenAdditions } from "./written-additions.js";
 import type { YamlDocument } from "./yaml-document.js";
@@ -46,7 +47,7 @@ export interface Snapshot {
  * size.
  */
 export function readSnapshotFiles(paths: readonly string[], from: FileSource, problems: Problems): Snapshot {
-  const files = expandPaths(paths, from, problems);
+  const files = deployedFiles(paths, from, problems);
   const documents = function* (): Generator<YamlDocument, void, undefined> {
     for (const file of files) yield* readDocuments(file, from, problems);
   };

@@ -24,6 +24,7 @@ import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
 import { addSettingLines } from "../../kube/read/setting-lines.js";
 import { describeMissing, missingStorage } from "../../kube/read/storage.js";
+import { listingOf, UNLISTED } from "../../kube/read/unlisted-files.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../kube/read/yaml-reader.js";
 import {
@@ -173,7 +174,13 @@ export function manifestDocuments(
   const seen = new Set<string>();
   return manifests.flatMap((manifest, index) => {
     const localProblems = new Problems();
-    const files = expandPaths([pathBeside(file, manifest)], from, localProblems);
+    const paths = [pathBeside(file, manifest)];
+    const files = expandPaths(paths, from, localProblems);
+    // The scenario may name the objects in these files, so they are not skipped.
+    for (const unlisted of listingOf(paths, files, from).unlisted) {
+      const message = `${unlisted} is simulated although ${UNLISTED}; name the files instead of the folder`;
+      addProblem(place, ["workload", "manifests", index], { message, severity: "warning" }, problems);
+    }
     for (const { message } of localProblems.list()) {
       addProblem(place, ["workload", "manifests", index], { message, value: manifest }, problems);
     }

@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import type { Unchecked } from "../../base/check/result.js";
 import { isMapping } from "../../base/units/plain-data.js";
-import { expandPaths, type FileSource } from "../../kube/read/files.js";
+import type { FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
 import { omittedPath } from "../../kube/read/omissions.js";
@@ -11,6 +11,7 @@ import { failsStrict, formatProblem, type Problem, Problems } from "../../kube/r
 import type { ReadOptions } from "../../kube/read/read-options.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
+import { deployedFiles } from "../../kube/read/unlisted-files.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 
 export interface FoundManifests extends Snapshot {
@@ -61,7 +62,7 @@ export function findManifests(
   const rejected = new Map<string, readonly string[]>();
   const syntaxWarnings: Problem[] = [];
   let hasConflicts = false;
-  const expanded = expandPaths(inputs, from, notes);
+  const expanded = deployedFiles(inputs, from, notes);
   const paths = expanded.filter((file) => ignoredFolderOf(file, inputs) === undefined);
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({
     ...snapshot,
@@ -192,6 +193,6 @@ export function shortestPaths(
 
 function containsOnly(folder: string, wanted: ReadonlySet<string>, from: FileSource): boolean {
   const problems = new Problems();
-  const found = expandPaths([folder], from, problems);
+  const found = deployedFiles([folder], from, problems);
   return problems.count === 0 && found.length > 0 && found.every((file) => wanted.has(file));
 }
