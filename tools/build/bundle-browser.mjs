@@ -20,6 +20,7 @@ const SHIMS = [
   [/\/(?:package-files|base\/version)\.js$/, "package.ts"],
   [/\/policies\/load\.js$/, "policies.ts"],
   [/\/pool\.js$/, "pool.ts"],
+  [/\/checkout\.js$/, "checkout.ts"],
   [/\/lazy-dependencies\.js$/, "lazy-dependencies.ts"],
 ];
 

@@ -23,12 +23,14 @@ export interface AssessorOptions {
   readonly out: string;
   readonly runner: RunnerOptions;
   readonly onProgress?: ((finished: number, total: number) => void) | undefined;
+  /** The results of the jobs that have run, by their key. Several checks can share it. */
+  readonly known?: Map<string, readonly TrialResults[]> | undefined;
   /** Runs every trial by itself instead of the pruned set. It is the reference for tests. */
   readonly exhaustive?: boolean;
 }
 
 export function createAssessor(options: AssessorOptions): Assess {
-  const known = new Map<string, readonly TrialResults[]>();
+  const { known = new Map<string, readonly TrialResults[]>() } = options;
   return async (input, changed = [], focus = undefined) => {
     const cluster = describeCluster(input, changed);
     const grouping = groupsOf(cluster.model);

@@ -2,12 +2,14 @@
 import type { CheckResult } from "../../base/check/result.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { RunnerOptions } from "../runner/runner.js";
-import { createAssessor } from "./assess.js";
+import { type AssessorOptions, createAssessor } from "./assess.js";
 import type { Edit } from "./fixes/edits.js";
 import { type FixOptions, type FoundFixes, findFixes } from "./fixes/find.js";
 import type { Assessment, CheckInput, RepeatedTrials } from "./types.js";
 
-export interface CheckOptions extends Pick<FixOptions, "skip" | "unsafeFixes"> {
+export interface CheckOptions
+  extends Pick<FixOptions, "skip" | "unsafeFixes">,
+    Pick<AssessorOptions, "known"> {
   /** The results folder, for the commands that replay trials. Nothing is written. */
   readonly out: string;
   readonly runner: RunnerOptions;
@@ -30,12 +32,13 @@ export interface CheckOutput extends Pick<FoundFixes, "stages" | "without">, Pic
 
 export async function runCheck(
   input: CheckInput,
-  { out, runner, fixes = true, skip, unsafeFixes, onProgress, onFindings }: CheckOptions,
+  { out, runner, known, fixes = true, skip, unsafeFixes, onProgress, onFindings }: CheckOptions,
 ): Promise<CheckOutput> {
   let hasFindings = false;
   const assess = createAssessor({
     out,
     runner,
+    known,
     // The search for fixes reports its own progress.
     onProgress: (finished, total) => (hasFindings ? undefined : onProgress?.("trials", finished, total)),
   });

@@ -11,6 +11,7 @@ import { durationUs } from "../../scenario/scalars.js";
 import { readOnlyDocument } from "../../scenario/scenario.js";
 import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor } from "../../scenario/schema/check.js";
 import { checkShape } from "../../scenario/shape.js";
+import { type GivenSource, listedSources } from "../repository/given-sources.js";
 import { RULE_NAMES, type RuleName } from "./rules/list.js";
 import type { CheckSettings } from "./types.js";
 
@@ -23,6 +24,7 @@ export function checkJsonSchema(): Readonly<Record<string, unknown>> {
 
 export interface CheckConfig {
   readonly name?: string;
+  readonly sources: readonly GivenSource[];
   /** What the trials need. */
   readonly settings: Omit<CheckSettings, "objectives"> & {
     readonly objectives: readonly ConfiguredObjective[];
@@ -47,7 +49,11 @@ export interface AcceptedPattern extends Acceptance {
 }
 
 /** The settings without a seatrial.yaml. */
-export const NO_CONFIG: CheckConfig = { settings: { cluster: {}, objectives: [] }, accepted: [] };
+export const NO_CONFIG: CheckConfig = {
+  sources: [],
+  settings: { cluster: {}, objectives: [] },
+  accepted: [],
+};
 
 /** Returns undefined if the file has errors. References to workloads are validated when the manifests are read. */
 export function readCheckConfig(file: string, from: FileSource, problems: Problems): CheckConfig | undefined {
@@ -56,7 +62,11 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
   if (document === undefined) return undefined;
   const written = checkShape(checkSchema, document.data, { document, at: [] }, problems);
   if (written === undefined) return undefined;
-  const { apiVersion, metadata, spec: { objectives = [], accepted = [], ...cluster } = {} } = written;
+  const {
+    apiVersion,
+    metadata,
+    spec: { objectives = [], accepted = [], sources = [], ...cluster } = {},
+  } = written;
   // The cluster's fields must follow the same rules as in a Scenario. The trials add a horizon and traffic.
   const spec = {
     ...cluster,
@@ -68,6 +78,7 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
     problems,
     CHECK_LIMITS,
   );
+  const listed = listedSources(sources, document, from, problems);
   if (problems.errorCount > errorsBefore) return undefined;
   const at = (list: string, index: number): Location => ({
     file,
@@ -75,6 +86,7 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
   });
   return {
     ...metadata,
+    sources: listed,
     settings: {
       cluster,
       document,

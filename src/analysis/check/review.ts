@@ -69,7 +69,10 @@ function namesOf({ subject, workloads, object }: Finding, { field }: AcceptedPat
 }
 
 /** Warns about the accepted findings and the objectives that match nothing. */
-function unusedEntries({ accepted, settings }: CheckConfig, { findings, services }: CheckResult): string[] {
+export function unusedEntries(
+  { accepted, settings }: CheckConfig,
+  { findings, services }: Pick<CheckResult, "findings" | "services">,
+): string[] {
   const unusedAccepted = accepted.flatMap((entry) => {
     if (findings.some((finding) => accepts(entry, finding))) return [];
     const { file, line, path, rule, field } = entry;

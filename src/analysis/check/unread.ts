@@ -13,13 +13,21 @@ import { identityOf, omissionAt, omittedPath } from "../../kube/read/omissions.j
 import { Problems } from "../../kube/read/problems.js";
 import { groupOf, isCustomGroup } from "../../kube/read/unmodelled.js";
 import { isKustomization } from "../../kube/read/unrendered-sources.js";
-import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { isWorkload, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { type FoundManifests, IGNORED_FOLDERS } from "../../scenario/init/manifests.js";
 
 export const RUNS_TO_COMPLETION = "it runs to completion, so it gets no trials";
 
+export function hasWorkload(objects: FoundManifests["objects"]): boolean {
+  return objects.some((object) => object.kind === "Pod" || isWorkload(object));
+}
+
 /** Returns the readers' omissions, and an entry for every other Service or workload that no reader kept. */
-export function unreadObjects({ documents, objects, omissions }: FoundManifests): Unchecked[] {
+export function unreadObjects({
+  documents,
+  objects,
+  omissions,
+}: Pick<FoundManifests, "documents" | "objects" | "omissions">): Unchecked[] {
   const kept = new Set(objects.map(subjectOf));
   const noted = groupedBy(omissions, ({ subject }) => subject);
   const missing = new Map<string, Unchecked>();
@@ -46,7 +54,8 @@ export function manifestsIn(field: Field): Field[] {
   return items.length === 0 ? [field.manifest()] : items.flatMap(manifestsIn);
 }
 
-const NOT_RENDERED = "it is not rendered, so the manifests that it produces are missing";
+const NOT_RENDERED =
+  "it is not rendered, so the manifests that it produces are missing; check the output of its tool";
 const GENERATOR = /^(?:Chart\.yaml|helmfile\.ya?ml(?:\.gotmpl)?|.+\.jsonnet)$/;
 const ENCRYPTED = /\.(?:ya?ml|json)\.(?:enc|age|gpg|asc)$/;
 const TEMPLATE = /\.(?:j2|jinja2?|tmpl|tpl|gotmpl|template|erb|envsubst|tftpl|in)$/;
@@ -57,9 +66,11 @@ const WORKLOAD_MANIFEST =
 const HIDDEN_DEPTH_MAX = 4;
 
 /** Returns the files and folders below the inputs that may hold workloads, but were not read. */
-export function unreadFiles(inputs: readonly string[], found: FoundManifests, from: FileSource): Unchecked[] {
-  const read = new Set(found.files.map(posix.normalize));
-  const named = new Set([...read, ...found.omissions.map(({ subject }) => posix.normalize(subject))]);
+export function unreadFiles(
+  inputs: readonly string[],
+  found: Pick<FoundManifests, "otherFiles" | "ignoredFolders"> & { isRead(file: string): boolean },
+  from: FileSource,
+): Unchecked[] {
   const files = new Set([...found.otherFiles, ...inputs.flatMap((input) => filesBelow(input, from))]);
   // Seatrial's own output is in results/. Elsewhere, such a folder may hold an application that has that name.
   const folders = found.ignoredFolders.filter(
@@ -70,7 +81,7 @@ export function unreadFiles(inputs: readonly string[], found: FoundManifests, fr
       omittedPath(folder, "it is skipped because of its name; pass it as a path to check it too"),
     ),
     ...[...files].sort().flatMap((file) => {
-      const reason = named.has(posix.normalize(file)) ? undefined : whyUnread(file, from);
+      const reason = found.isRead(posix.normalize(file)) ? undefined : whyUnread(file, from);
       return reason === undefined ? [] : [omittedPath(file, reason)];
     }),
   ];

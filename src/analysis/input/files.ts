@@ -21,6 +21,7 @@ export function userFiles(): FileSource {
     yield* asUtf8(chunksOf(0));
   }
   return {
+    folder: ".",
     list: (folder) => (folder === STDIN ? undefined : from.list(folder)),
     readFile: (path) => {
       if (path !== STDIN) return from.readFile(path);

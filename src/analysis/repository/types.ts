@@ -98,6 +98,8 @@ export interface Release extends Rendered {
   readonly source: Source;
   /** The object that names the source. A source that was found in the folders or in seatrial.yaml has none. */
   readonly deployer?: Deployer;
+  /** The cluster that it is sent to, if that is not the one of the source at the top. */
+  readonly cluster?: string;
 }
 
 export interface Deployer extends Location {

@@ -44,13 +44,13 @@ export function checkAndShow(
   });
 }
 
-const STAGE_LABELS = { trials: "trials", fixes: "trying fixes" } as const;
+const STAGE_LABELS = { environments: "environments", trials: "trials", fixes: "trying fixes" } as const;
 
 function observers(
   { format, diff = false }: Options,
   terminal: Terminal,
 ): Pick<CheckManifestsOptions, "onProgress" | "onEdited"> {
-  terminal.status("check: reading the manifests …");
+  terminal.status("check: reading and rendering the manifests …");
   let current: { readonly stage: string; readonly show: ReturnType<typeof progressLine> } | undefined;
   return {
     onProgress: (stage, finished, total) => {

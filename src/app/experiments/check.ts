@@ -1,15 +1,22 @@
 /** `seatrial check` from the user's paths to its results folder. */
 
 import { annotatedAcceptances } from "../../analysis/check/annotations.js";
-import { type CheckOptions, runCheck } from "../../analysis/check/check.js";
+import type { CheckConfig } from "../../analysis/check/config.js";
+import { checkEnvironments, type EnvironmentsOptions } from "../../analysis/check/environments.js";
 import { diffText } from "../../analysis/check/fixes/diff.js";
 import { isApplied } from "../../analysis/check/fixes/find.js";
-import { readCheckInput } from "../../analysis/check/input.js";
-import { accepts, reviewCheck } from "../../analysis/check/review.js";
+import { mergeEnvironments } from "../../analysis/check/merge-environments.js";
+import { accepts, reviewCheck, unusedEntries } from "../../analysis/check/review.js";
+import type { RepeatedTrials } from "../../analysis/check/types.js";
 import { projectName } from "../../analysis/import/names.js";
 import { BadInput, type Warn } from "../../analysis/input/bad-input.js";
 import { userFiles } from "../../analysis/input/files.js";
 import { type CheckFileOptions, openCheckFiles } from "../../analysis/input/open-check.js";
+import {
+  type OpenOptions,
+  openEnvironments,
+  type SourceOptions,
+} from "../../analysis/input/open-environments.js";
 import { planEdits, writeEdits } from "../../analysis/results/edited-files.js";
 import { makeFolder } from "../../analysis/results/results-folder.js";
 import type { PoolOptions } from "../../analysis/runner/pool.js";
@@ -21,7 +28,8 @@ import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "./check-
 export interface CheckManifestsOptions
   extends CheckFileOptions,
     PoolOptions,
-    Pick<CheckOptions, "onProgress"> {
+    SourceOptions,
+    Pick<EnvironmentsOptions, "onProgress"> {
   /** Where the input is read. Default: the file system and the standard input. */
   readonly from?: FileSource;
   readonly failOn?: FailOn;
@@ -35,7 +43,6 @@ export interface CheckManifestsOptions
   readonly unsafeFixes?: boolean;
   /** Returns the lines that `fix` would change, and writes nothing, not even the results. */
   readonly diff?: boolean;
-  readonly strict?: boolean;
   readonly onWarning?: Warn;
   /** With `fix` or `diff`, called with the files that change, and the findings whose fixes are and are not in them. */
   readonly onEdited?: (
@@ -82,7 +89,9 @@ export async function checkManifests(
   });
   const first = await check(from);
   if (!fix && !diff) return save(first);
-  const { files, problems, preview } = planEdits(first.input.documents, first.edits);
+  if (first.isRendered)
+    throw new BadInput([`${diff ? "--diff" : "--fix"}: expected manifests that need no rendering`]);
+  const { files, problems, preview } = planEdits(first.documents, first.edits);
   const announce = (): void => {
     const patched = first.review.findings.filter((finding) => finding.fix?.patch);
     const withFix = (isWanted: boolean) =>
@@ -122,11 +131,12 @@ export async function checkManifests(
  */
 export async function checkOnce(
   paths: readonly string[],
-  options: CheckManifestsOptions & { readonly out: string; readonly onWarning: Warn },
+  options: CheckManifestsOptions &
+    Pick<OpenOptions, "edited"> & { readonly out: string; readonly onWarning: Warn },
   onRead: () => void,
   onFindings?: (review: CheckReview) => void,
 ) {
-  const { out, failOn, fixes = true, strict = false, workers, workerHeapMiB, signal, onProgress } = options;
+  const { out, failOn, fixes = true, workers, workerHeapMiB, signal, onProgress } = options;
   const warnings = new Set<string>();
   const warn: Warn = (line) => {
     warnings.add(line);
@@ -135,20 +145,61 @@ export async function checkOnce(
   const from = withoutCheckResults(options.from ?? userFiles());
   const { config: written, baseline } = openCheckFiles(paths, options, from, warn);
   const name = written.name ?? projectName(paths, ".");
-  const input = readCheckInput(paths, from, { name, settings: written.settings, strict, warn });
-  const config = { ...written, accepted: [...annotatedAcceptances(input.documents), ...written.accepted] };
-  onRead();
-  const reviewOf = (result: CheckResult): CheckReview =>
-    reviewCheck(result, { config, baseline, failOn, warnings: [...warnings] });
-  const { result, files, edits, fixedTrials } = await runCheck(input, {
-    out,
-    runner: { workers, onWarning: warn, ...(signal && { signal }), ...(workerHeapMiB && { workerHeapMiB }) },
-    fixes,
-    unsafeFixes: options.unsafeFixes,
-    skip: (finding) => config.accepted.some((entry) => accepts(entry, finding)),
-    ...(onProgress && { onProgress }),
-    onFindings: onFindings && ((unfixed) => onFindings(reviewOf(unfixed))),
-  });
-  signal?.throwIfAborted();
-  return { input, files, edits, fixedTrials, review: reviewOf(result) };
+  const opened = await openEnvironments(paths, from, { ...options, name, config: written, warn });
+  try {
+    const annotated = new Map(
+      opened.environments.map((one) => [one.name, annotatedAcceptances(one.input.documents)]),
+    );
+    const configOf = (...names: string[]): CheckConfig => ({
+      ...written,
+      accepted: [...names.flatMap((one) => annotated.get(one) ?? []), ...written.accepted],
+    });
+    onRead();
+    const reviewOf = (results: readonly CheckResult[]): CheckReview => {
+      const parts = opened.environments.flatMap(({ name, sources }, index) => {
+        const result = results[index];
+        return result
+          ? { name, sources, review: reviewCheck(result, { config: configOf(name), baseline, failOn }) }
+          : [];
+      });
+      const { environments, ...merged } = mergeEnvironments(parts);
+      const all = { findings: results.flatMap(({ findings }) => findings), services: merged.services };
+      const unused = unusedEntries(configOf(...annotated.keys()), all);
+      return {
+        ...merged,
+        ...(opened.repository && environments && { environments }),
+        warnings: [...new Set([...warnings, ...unused])],
+      };
+    };
+    const checked = await checkEnvironments(opened.environments, {
+      out,
+      runner: {
+        workers,
+        onWarning: warn,
+        ...(signal && { signal }),
+        ...(workerHeapMiB && { workerHeapMiB }),
+      },
+      fixes,
+      unsafeFixes: options.unsafeFixes,
+      skip: ({ name }, finding) => configOf(name).accepted.some((entry) => accepts(entry, finding)),
+      ...(onProgress && { onProgress }),
+      onFindings: onFindings && ((unfixed) => onFindings(reviewOf([unfixed]))),
+    });
+    signal?.throwIfAborted();
+    const outputs = checked.map(({ output }) => output);
+    return {
+      isRendered: opened.repository !== undefined,
+      documents: checked.flatMap(({ input }) => input.documents),
+      edits: outputs.flatMap(({ edits }) => edits),
+      files: outputs.flatMap(({ files }) => files),
+      fixedTrials: (): RepeatedTrials => {
+        const all = outputs.map((output) => output.fixedTrials());
+        const scenarios = Object.fromEntries(all.flatMap((one) => Object.entries(one.scenarios)));
+        return { scenarios, files: all.flatMap(({ files }) => files) };
+      },
+      review: reviewOf(outputs.map(({ result }) => result)),
+    };
+  } finally {
+    opened.close();
+  }
 }

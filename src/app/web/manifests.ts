@@ -15,7 +15,11 @@ import {
   type Generated,
 } from "./messages.js";
 
-const STAGES = { trials: "Simulating failures, drains and rollouts", fixes: "Trying fixes" };
+const STAGES = {
+  environments: "Checking each environment",
+  trials: "Simulating failures, drains and rollouts",
+  fixes: "Trying fixes",
+};
 
 /** Does what `seatrial check` does. Throws {@link BadInput}. */
 export async function checkManifests(

@@ -72,9 +72,14 @@ export interface Location {
 
 /** One root cause. `trial` and `figures` are those of the trial that did the most harm. */
 export interface Finding extends TrialOutcome, Location {
-  /** `RULE:WORKLOAD`, `RULE:OBJECT` or `RULE:cluster`. It stays the same when lines move or figures change. */
+  /**
+   * `RULE:WORKLOAD`, `RULE:OBJECT` or `RULE:cluster`. It stays the same when lines move or figures change. If
+   * environments have different findings with one id, the later ones end in `@ENVIRONMENT`.
+   */
   readonly id: string;
   readonly severity: Severity;
+  /** The environments that have it, if there are several. The names and figures are those of the worst one. */
+  readonly environments?: readonly string[];
   /** The name of the rule, such as `single-replica`. */
   readonly rule: string;
   /** The workload's main Service, such as `service/shop/cart`. Without one, the workload, `object` or `cluster`. */

@@ -1,5 +1,12 @@
 /** The result of a check after the accepted findings, the baseline and `--fail-on` have been applied to it. */
-import { type CheckResult, type Finding, type Location, SEVERITIES, type Severity } from "./result.js";
+import {
+  type CheckResult,
+  type Finding,
+  type Location,
+  SEVERITIES,
+  type Severity,
+  type Unchecked,
+} from "./result.js";
 
 export const FAIL_ON = [...SEVERITIES, "never"] as const;
 
@@ -46,6 +53,31 @@ export interface BaselineChanges {
   readonly notRechecked: readonly FormerFinding[];
 }
 
+/** A chart, a kustomization or some manifests, and how they were rendered. */
+export interface RenderedSource {
+  readonly kind: "chart" | "kustomization" | "manifests";
+  /** The folder or file, or the name of a remote chart. */
+  readonly path: string;
+  readonly release?: string;
+  readonly namespace?: string;
+  /** The values files. */
+  readonly values?: readonly string[];
+  /** The object of Flux or Argo CD that names it. */
+  readonly deployer?: { readonly kind: string; readonly name: string };
+  /** It is undefined if the files were only read. */
+  readonly program?: string;
+  readonly isRendered: boolean;
+}
+
+/** What was checked together, with as much of its own result as a baseline needs. */
+export interface CheckedEnvironment extends Pick<CheckResult, "name" | "services" | "workloads"> {
+  readonly sources: readonly RenderedSource[];
+  readonly unchecked: readonly Pick<Unchecked, "subject" | "kind">[];
+  /** They include the accepted ones. */
+  readonly findings: readonly (FormerFinding &
+    Pick<Finding, "workloads" | "affected" | "trial" | "figures" | "otherTrials" | "likelihood">)[];
+}
+
 export interface CheckReview extends Omit<CheckResult, "findings"> {
   /** False if a finding fails the check, or if no Service could be checked. Always true if `failOn` is `never`. */
   readonly passed: boolean;
@@ -54,6 +86,8 @@ export interface CheckReview extends Omit<CheckResult, "findings"> {
   readonly findings: readonly ReviewedFinding[];
   readonly accepted: readonly AcceptedFinding[];
   readonly baseline?: BaselineChanges;
+  /** It is undefined if the manifests were read as they are. */
+  readonly environments?: readonly CheckedEnvironment[];
   /** The warnings about the input, such as files that were left out. */
   readonly warnings: readonly string[];
 }

@@ -15,6 +15,8 @@ export interface FileSource {
    * part-way.
    */
   readChunks?(path: string, range?: ByteRange): Iterable<Uint8Array> | undefined;
+  /** The folder on the disk at which relative paths start. Files in memory have none, so no program can read them. */
+  readonly folder?: string;
   /** If set, an object without a namespace is in `default` even in the output of `helm template`. */
   readonly keepsDefaultNamespace?: true;
 }

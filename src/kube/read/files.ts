@@ -33,6 +33,7 @@ export function fileSource(base = "."): FileSource {
     return undefined;
   };
   return {
+    folder: base,
     readFile: (path) => open(path, (name) => decodeText(readFileSync(name))),
     list: (folder) =>
       open(folder === "" ? "." : folder, (name) =>

@@ -2,6 +2,7 @@
 import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
+import { ENVIRONMENTS_TITLE, environmentTexts } from "./environments.js";
 import { type FindingGroup, groupFindings, shortened, subjectsText } from "./groups.js";
 import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.js";
 import {
@@ -56,6 +57,7 @@ export function checkMarkdown(review: CheckReview, details = false): string {
       review.accepted.map(({ title, accepted }) => `${title}. Reason: ${accepted.reason}`),
     ),
     review.findings.some(({ fix }) => fix?.patch) ? HOW_TO_FIX : "",
+    list(ENVIRONMENTS_TITLE, environmentTexts(review, max)),
     list(GAPS_TITLE, uncheckedTexts(gaps, max), 2 * max),
     list(HARMLESS_TITLE, uncheckedTexts(harmless, max)),
     list("Warnings about the input", review.warnings),

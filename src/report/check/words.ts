@@ -104,12 +104,14 @@ function severityCounts(findings: readonly Pick<Finding, "severity">[]): string 
 }
 
 /** Says what was tried. Returns "" if no Service was checked. */
-export function coverageText({ services, trials }: CheckReview): string {
+export function coverageText({ services, trials, environments = [] }: CheckReview): string {
   const tried = TRIAL_KINDS.filter((kind) => trials[kind] > 0).map((kind) =>
     counted(trials[kind], TRIAL_NOUNS[kind]),
   );
   if (services.length === 0 || tried.length === 0) return "";
-  return `Checked ${counted(services.length, "Service")} against ${listText(tried, tried.length)}.`;
+  const checked = environments.filter((one) => one.services.length > 0).length;
+  const where = checked > 1 ? ` in ${checked} environments` : "";
+  return `Checked ${counted(services.length, "Service")}${where} against ${listText(tried, tried.length)}.`;
 }
 
 export interface Fact {
@@ -124,6 +126,7 @@ export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, li
   const named = new Set(why.split(/[.,]?(?: |$)/));
   const facts: readonly (readonly [string, string | false | undefined])[] = [
     ["Worse", baseline?.state === "worse" && `${capitalised(baseline.change)}.`],
+    ["In", finding.environments && `${listText(finding.environments, listMax)}.`],
     ["Why", why],
     ["Chance", likelihoodText(finding)],
     ["Affects", others.some((name) => !named.has(name)) && `${listText(others, listMax)}.`],

@@ -2,6 +2,7 @@
 import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { Severity } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
 import { type FindingGroup, groupFindings, shortened, subjectsText } from "../check/groups.js";
 import {
   GAPS_TITLE,
@@ -173,6 +174,7 @@ function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
     list("Fixed since the baseline:", titles(fixed), "good"),
     list("In the baseline, for Services that are gone or were not checked:", titles(notRechecked)),
     list("Accepted:", shortened(accepted, max)),
+    list(`${ENVIRONMENTS_TITLE}:`, shortened(environmentTexts(review, max), gapsMax)),
     list(`${GAPS_TITLE}:`, shortened(uncheckedTexts(gaps, gapsMax), 2 * gapsMax), "warning"),
     list(`${HARMLESS_TITLE}:`, uncheckedTexts(harmless, max)),
     list("Assumed (seatrial.yaml can change this):", assumed(true)),

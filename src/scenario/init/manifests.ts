@@ -29,8 +29,8 @@ export interface FoundManifests extends Snapshot {
   readonly errors: readonly string[];
   /** The notes about paths that match no file, or that must be rendered first. */
   readonly pathErrors: readonly string[];
-  /** Whether files define an object differently, or a folder must be rendered before it can be read. */
-  readonly hasAlternatives: boolean;
+  /** The rejected files that are valid by themselves, but define an object differently from another file. */
+  readonly conflicting: readonly string[];
   /** The folders that were skipped because of their names, although they have YAML or JSON files. */
   readonly ignoredFolders: readonly string[];
   /** Messages about Helm charts, kustomizations and objects that are not simulated. */
@@ -61,7 +61,7 @@ export function findManifests(
   const documents = new Map<string, readonly YamlDocument[]>();
   const rejected = new Map<string, readonly string[]>();
   const syntaxWarnings: Problem[] = [];
-  let hasConflicts = false;
+  const conflicting: string[] = [];
   const expanded = deployedFiles(inputs, from, notes);
   const paths = expanded.filter((file) => ignoredFolderOf(file, inputs) === undefined);
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({
@@ -72,9 +72,7 @@ export function findManifests(
     errors: [...rejected.values()].flat(),
     pathErrors: errorsOf(notes),
     ignoredFolders: [...new Set(expanded.flatMap((file) => ignoredFolderOf(file, inputs) ?? []))],
-    hasAlternatives:
-      hasConflicts ||
-      notes.list().some(({ file, severity }) => severity === "error" && from.list(file) !== undefined),
+    conflicting,
     notes: [...notes.list(), ...problems.list()].map(formatProblem),
     omissions: [...notes.list(), ...problems.list()].flatMap(({ omissions = [] }) => omissions),
     otherNotes: [...notes.list(), ...problems.list()]
@@ -90,8 +88,9 @@ export function findManifests(
     const read = [...readDocuments(file, from, problems)].filter(isManifest);
     if (read.length > 0) syntaxWarnings.push(...problems.list().filter(failsStrict));
     const snapshot = readWithGroups(read, problems, { sizeLimits, listsOmissions: paths.length === 1 });
-    if (problems.hasErrors && !inputs.includes(file) && isOtherFile(from.readFile(file))) {
-      const reason = "it cannot be parsed, and it has no apiVersion or kind";
+    const reason =
+      problems.hasErrors && !inputs.includes(file) && whyNoManifest(from.readFile(file), problems);
+    if (reason) {
       const omissions = [omittedPath(file, reason)];
       notes.add({ file, path: "", message: `skipped: ${reason}`, severity: "warning", omissions });
     } else if (problems.hasErrors) rejected.set(file, errorsOf(problems));
@@ -108,9 +107,10 @@ export function findManifests(
     });
     const conflicts = problems.list().filter(({ severity }) => severity === "error");
     if (conflicts.length === 0) return found(snapshot, problems);
-    hasConflicts = true;
     for (const problem of conflicts) {
-      if (documents.delete(problem.file)) rejected.set(problem.file, [formatProblem(problem)]);
+      if (!documents.delete(problem.file)) continue;
+      rejected.set(problem.file, [formatProblem(problem)]);
+      conflicting.push(problem.file);
     }
   }
 }
@@ -139,14 +139,24 @@ function errorsOf(problems: Problems): string[] {
 }
 
 /** Repositories also hold templates and the configuration of other tools, which need not be valid YAML. */
-function isOtherFile(text: string | undefined): boolean {
-  return text !== undefined && !text.includes("\0") && !/\b(apiVersion|kind)"?\s*:/i.test(text);
+function whyNoManifest(text: string | undefined, problems: Problems): string | undefined {
+  if (text === undefined || text.includes("\0")) return undefined;
+  if (!/\b(apiVersion|kind)"?\s*:/i.test(text))
+    return "it cannot be parsed, and it has no apiVersion or kind";
+  const lines = text.split("\n");
+  const isTemplate = problems
+    .list()
+    .some(({ severity, line = 0 }) => severity === "error" && PLACEHOLDER.test(lines[line - 1] ?? ""));
+  return isTemplate ? "it is a template of another tool; check the output of that tool" : undefined;
 }
+
+/** Go templates, Jinja, envsubst, ERB and ytt. */
+const PLACEHOLDER = /\{\{.*\}\}|\{%|\$\{\w|<%|#@ /;
 
 const CHECKED_KINDS = /^(Deployment|StatefulSet|DaemonSet|Service|PodDisruptionBudget)$/;
 const CHECKED_API_VERSIONS = /^((apps|policy)\/)?v1$/;
 
-function isManifest({ data, itemOf }: YamlDocument): boolean {
+export function isManifest({ data, itemOf }: YamlDocument): boolean {
   if (itemOf !== undefined) return true;
   if (typeof data !== "object" || data === null) return false;
   const { apiVersion, kind, metadata, spec } = data as Mapping;

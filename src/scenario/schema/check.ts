@@ -3,6 +3,7 @@ import { z } from "zod";
 import { SEVERITIES } from "../../base/check/result.js";
 import { oneOf, optional, withExactlyOneOf } from "../fields.js";
 import { duration, name } from "../scalars.js";
+import { source } from "./check-sources.js";
 import { scenarioSchema } from "./scenario.js";
 import { workload } from "./workload.js";
 
@@ -86,6 +87,10 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
       ),
       spec: optional(
         z.strictObject({
+          sources: optional(
+            z.array(source),
+            "What to render and check, with paths that start at this file. Default: what the check finds in the folders.",
+          ),
           ...CLUSTER_FIELDS,
           objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),
           accepted: optional(
@@ -94,7 +99,7 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
             [],
           ),
         }),
-        "The cluster, the objectives and the accepted findings.",
+        "The sources, the cluster, the objectives and the accepted findings.",
       ),
     })
     .describe("The settings of seatrial check.");

@@ -1,11 +1,13 @@
 /** `seatrial check`: finds what would take a Service down, and fails a pipeline if there is such a weakness. */
 import { type Command, Option } from "commander";
+import type { SourceOptions } from "../../../analysis/input/open-environments.js";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
 import { FAIL_ON, type FailOn } from "../../../base/check/review.js";
 import type { CheckManifestsOptions } from "../../experiments/check.js";
 import type { CheckFormat } from "../../experiments/check-folder.js";
 import {
   addWorkerOptions,
+  collect,
   type OutputOptions,
   openOption,
   poolOf,
@@ -17,9 +19,11 @@ import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  # Check the manifests in a folder, a chart, or a running cluster
-  npx seatrial check k8s/
-  helm template shop charts/shop | npx seatrial check -
+  # Check everything that a repository deploys, or one chart
+  npx seatrial check .
+  npx seatrial check charts/shop -f envs/production.yaml
+
+  # Check a running cluster
   npx seatrial snapshot --out cluster.json
   npx seatrial check cluster.json
 
@@ -36,6 +40,7 @@ const FORMATS: readonly ("text" | CheckFormat)[] = ["text", "json", "sarif", "ju
 export interface Options
   extends WorkerOptions,
     OutputOptions,
+    SourceOptions,
     Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "unsafeFixes" | "diff" | "fixes" | "strict"> {
   readonly failOn: FailOn;
   readonly format: (typeof FORMATS)[number];
@@ -50,11 +55,11 @@ export function addCheckCommand(program: Command, run: Run): void {
     )
     .argument(
       "[path...]",
-      "manifests or a snapshot (files, folders, glob patterns, or - for standard input); default: the current folder",
+      "a repository, charts, kustomizations, manifests or a snapshot (folders, files, glob patterns, or - for standard input); default: the current folder",
     )
     .option(
       "--config <file>",
-      "topology, objectives and accepted findings (default: seatrial.yaml in a checked folder or the current one)",
+      "sources, topology, objectives and accepted findings (default: seatrial.yaml in a checked folder or the current one)",
     )
     .addOption(
       new Option("--fail-on <severity>", "lowest severity that fails the check")
@@ -94,11 +99,24 @@ export function addCheckCommand(program: Command, run: Run): void {
     .option("--quiet", "print no text summary, warnings or progress")
     .option("--out <dir>", "folder for the results (default: results/check)")
     .addOption(openOption());
+  addSourceOptions(command);
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((paths: readonly string[], options: Options) =>
       run((terminal) => start(paths, options.json ? { ...options, format: "json" } : options, terminal)),
     );
+}
+
+function addSourceOptions(command: Command): void {
+  command
+    .optionsGroup("Rendering options:")
+    .option("--environment <name>", "check only this environment (repeatable)", collect)
+    .option("--fetch", "download the charts and dependencies that are not in the repository")
+    .option("-f, --values <file>", "for one chart: a values file, as in Helm (repeatable)", collect)
+    .option("--set <key=value>", "for one chart: values, as in Helm (repeatable)", collect)
+    .option("--set-string <key=value>", "the same, for values that are strings", collect)
+    .option("--release <name>", "for one chart: the name of the release (default: the chart's)")
+    .option("-n, --namespace <name>", "for one chart: its namespace (default: default)");
 }
 
 /** The modules of the check are imported dynamically, so that they load while the worker threads are starting. */

@@ -14,8 +14,8 @@ interface FindingListProps {
 export function FindingList({ findings, selectedId, onSelect }: FindingListProps) {
   const [query, setQuery] = useState("");
   const words = query.toLowerCase().split(/\s+/);
-  const shown = findings.filter(({ severity, rule, title, affected, file }) => {
-    const text = [severity, rule, title, file, ...affected].join(" ").toLowerCase();
+  const shown = findings.filter(({ severity, rule, title, affected, file, environments = [] }) => {
+    const text = [severity, rule, title, file, ...affected, ...environments].join(" ").toLowerCase();
     return words.every((word) => text.includes(word));
   });
   return (
@@ -24,7 +24,7 @@ export function FindingList({ findings, selectedId, onSelect }: FindingListProps
         <input
           type="search"
           aria-label="Filter the findings"
-          placeholder="Filter by Service, rule, severity or file"
+          placeholder="Filter by Service, rule, file or environment"
           value={query}
           onInput={({ currentTarget }) => setQuery(currentTarget.value)}
         />

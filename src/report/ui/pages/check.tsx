@@ -2,6 +2,7 @@
 import "../check/check.css";
 import { useRef, useState } from "preact/hooks";
 import type { CheckReview } from "../../../base/check/review.js";
+import { ENVIRONMENTS_TITLE, environmentTexts } from "../../check/environments.js";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
@@ -70,6 +71,7 @@ export function CheckView({ data, openingId, onSelect, ...actions }: CheckViewPr
       )}
       <ListCard title={GAPS_TITLE} texts={uncheckedTexts(gaps, Number.POSITIVE_INFINITY)} />
       {matrix.rows.length > 0 && <Matrix matrix={matrix} onSelect={select} />}
+      <ListCard title={ENVIRONMENTS_TITLE} texts={environmentTexts(review, Number.POSITIVE_INFINITY)} />
       <OtherLists review={review} />
     </>
   );

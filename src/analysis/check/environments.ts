@@ -1,0 +1,100 @@
+/** Checks each environment of a repository by itself. */
+import { type Finding, TRIAL_KINDS, type TrialKind, type Unchecked } from "../../base/check/result.js";
+import { omittedPath } from "../../kube/read/omissions.js";
+import { BadInput } from "../input/bad-input.js";
+import type { EnvironmentInput } from "../input/open-environments.js";
+import { type CheckOptions, type CheckOutput, runCheck } from "./check.js";
+import type { CheckInput } from "./types.js";
+
+export interface CheckedInput extends EnvironmentInput {
+  readonly output: CheckOutput;
+}
+
+export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProgress" | "known"> {
+  readonly skip: (environment: EnvironmentInput, finding: Finding) => boolean;
+  readonly onProgress?: (stage: "environments" | "trials" | "fixes", finished: number, total: number) => void;
+}
+
+/** With several environments, the files of each are in a folder of its own, and only whole ones count as progress. */
+export async function checkEnvironments(
+  environments: readonly EnvironmentInput[],
+  { skip, onProgress, onFindings, ...options }: EnvironmentsOptions,
+): Promise<CheckedInput[]> {
+  const isOnly = environments.length === 1;
+  // Environments have many workloads in common, and those are simulated once.
+  const shared = {
+    ...options,
+    known: new Map(),
+    ...(isOnly && { onFindings }),
+    ...(isOnly && onProgress && { onProgress }),
+  };
+  const checked: CheckedInput[] = [];
+  const refusals: BadInput[] = [];
+  const folders = new Set<string>();
+  for (const environment of environments) {
+    if (!isOnly) onProgress?.("environments", checked.length, environments.length);
+    const { name, input, hasWorkload } = environment;
+    const folder = isOnly ? "" : folderOf(name, folders);
+    const own = {
+      ...shared,
+      out: `${options.out}${folder && `/${folder}`}`,
+      skip: (one: Finding) => skip(environment, one),
+    };
+    try {
+      const output = hasWorkload ? await runCheck(input, own) : nothingChecked(input, []);
+      checked.push({ ...environment, output: isOnly ? output : inFolder(output, folder) });
+    } catch (error) {
+      if (!(error instanceof BadInput)) throw error;
+      refusals.push(error);
+      const gap = omittedPath(`environment ${name}`, `it cannot be simulated: ${error.lines[0]}`);
+      checked.push({ ...environment, output: nothingChecked(input, [gap]) });
+    }
+  }
+  // An error that every environment has is most likely one of seatrial.yaml.
+  if (refusals[0] && refusals.length === environments.filter(({ hasWorkload }) => hasWorkload).length)
+    throw refusals[0];
+  return checked;
+}
+
+/** File systems differ in the characters that they allow, and some ignore case. */
+function folderOf(name: string, taken: Set<string>): string {
+  const plain = `environments/${name
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .slice(0, 80)}`;
+  const folder = taken.has(plain) ? `${plain}_${taken.size}` : plain;
+  taken.add(folder);
+  return folder;
+}
+
+function inFolder(output: CheckOutput, folder: string): CheckOutput {
+  const moved = (files: CheckOutput["files"]) =>
+    files.map((file) => ({ ...file, path: `${folder}/${file.path}` }));
+  const findings = output.result.findings.map((finding) =>
+    finding.scenario === undefined ? finding : { ...finding, scenario: `${folder}/${finding.scenario}` },
+  );
+  return {
+    ...output,
+    result: { ...output.result, findings },
+    files: moved(output.files),
+    fixedTrials: () => {
+      const { scenarios, files } = output.fixedTrials();
+      const entries = Object.entries(scenarios).map(([id, path]) => [id, `${folder}/${path}`]);
+      return { scenarios: Object.fromEntries(entries), files: moved(files) };
+    },
+  };
+}
+
+function nothingChecked({ name, unread = [] }: CheckInput, gaps: readonly Unchecked[]): CheckOutput {
+  const trials = Object.fromEntries(TRIAL_KINDS.map((kind) => [kind, 0])) as Record<TrialKind, number>;
+  const unchecked = [...gaps, ...unread];
+  return {
+    result: { name, findings: [], services: [], workloads: [], unchecked, trials, runs: 0, assumptions: [] },
+    files: [],
+    edits: [],
+    fields: new Map(),
+    stages: [],
+    without: () => Promise.resolve({ findings: [], kept: new Set() }),
+    fixedTrials: () => ({ scenarios: {}, files: [] }),
+  };
+}

@@ -1,0 +1,73 @@
+/** The repository on the disk, and the programs that render it. The web page replaces this module with a shim. */
+import { existsSync, readFileSync } from "node:fs";
+import { isAbsolute, posix, resolve, sep } from "node:path";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { isKustomization } from "../../kube/read/unrendered-sources.js";
+import { repositoryName } from "./deployers/context.js";
+import { ENVIRONMENTS_FOLDER, environmentOfPath } from "./discovery/names.js";
+import { commonFolder, isInside } from "./discovery/walk.js";
+import { type Checkout, checkoutInMemory } from "./in-memory.js";
+import { createRenderer, type RendererOptions } from "./render/renderer.js";
+import { Disk, remembered } from "./render/repository-files.js";
+
+/** `folders` are the checked folders, and those of the checked files. */
+export function openCheckout(
+  folders: readonly string[],
+  from: FileSource,
+  options: Pick<RendererOptions, "fetch" | "kubernetesVersion" | "signal">,
+): Checkout {
+  const cwd = from.folder;
+  if (cwd === undefined) return checkoutInMemory(from);
+  const common = commonFolder(
+    folders.map((folder) => (folders.some(isAbsolute) ? slashed(resolve(cwd, folder)) : folder)),
+  );
+  const root = gitRootOf(common, cwd) ?? rootWithoutGit(common, cwd, from);
+  return {
+    ...createRenderer({ root, cwd, ...options }),
+    root,
+    from: confined(from, new Disk(root, cwd)),
+    names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
+  };
+}
+
+function slashed(path: string): string {
+  return path.replaceAll(sep, "/");
+}
+
+function gitRootOf(folder: string, cwd: string): string | undefined {
+  if (existsSync(resolve(cwd, folder, ".git"))) return folder;
+  const parent = posix.join(folder, "..");
+  return resolve(cwd, parent) === resolve(cwd, folder) ? undefined : gitRootOf(parent, cwd);
+}
+
+/** An overlay or a chart is rarely a whole repository: it refers to its neighbours. */
+function rootWithoutGit(folder: string, cwd: string, from: FileSource): string {
+  if (!from.list(folder)?.some((name) => name === "Chart.yaml" || isKustomization(name))) return folder;
+  const parent = posix.join(folder, "..");
+  const parentName = posix.basename(slashed(resolve(cwd, parent)));
+  if (!isAbsolute(folder) && isInside(parent, ".") && parent !== ".") return ".";
+  if (ENVIRONMENTS_FOLDER.test(parentName) || parentName === "charts") return posix.join(parent, "..");
+  return environmentOfPath(posix.basename(slashed(resolve(cwd, folder)))) === undefined ? folder : parent;
+}
+
+function remotesOf(root: string): string[] {
+  try {
+    const config = readFileSync(resolve(root, ".git", "config"), "utf8");
+    return Array.from(config.matchAll(/^\s*url\s*=\s*(\S+)/gm), ([, url = ""]) => url);
+  } catch {
+    return []; // It is not a Git checkout, or it is a linked work tree.
+  }
+}
+
+/** Hides what is outside the repository, and the links that lead to a folder above themselves. */
+function confined(from: FileSource, disk: Disk): FileSource {
+  const list = remembered((folder: string) => {
+    const real = disk.locate(folder);
+    if (real === undefined) return undefined;
+    return from.list(folder)?.filter((name) => {
+      const target = name.endsWith("/") ? disk.locate(posix.join(folder, name)) : undefined;
+      return target === undefined || !isInside(slashed(real), slashed(target));
+    });
+  });
+  return { list, readFile: (path) => (disk.locate(path) === undefined ? undefined : from.readFile(path)) };
+}

@@ -1,0 +1,149 @@
+/**
+ * Argo CD's ApplicationSet, with the generators that need nothing but the repository: list, git and matrix
+ * (https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators/).
+ */
+import { posix } from "node:path";
+import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import { Problems } from "../../../kube/read/problems.js";
+import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
+import { filesIn } from "../discovery/walk.js";
+import { deploymentsOf } from "./application.js";
+import { filledIn, NotEvaluated } from "./application-template.js";
+import {
+  type DeployerContext,
+  type DeployerReader,
+  fieldsOf,
+  listAt,
+  mappingAt,
+  mergePatch,
+  OTHER_REPOSITORY,
+  textAt,
+} from "./context.js";
+
+/** A matrix multiplies its generators, so a small file could otherwise ask for millions of Applications. */
+const APPLICATIONS_MAX = 2_000;
+const WAY_OUT = "list its sources in seatrial.yaml";
+
+interface Generation extends DeployerContext {
+  readonly isGoTemplate: boolean;
+}
+
+export const readApplicationSet: DeployerReader = (document, context) => {
+  const spec = mappingAt(document.data, "spec");
+  const generation = { ...context, isGoTemplate: spec.goTemplate === true };
+  // Most patches only switch the synchronisation on or off.
+  if (/\b(?:sources?|destination):/.test(textAt(spec, "templatePatch")))
+    return [
+      { reason: `its templatePatch changes the sources, and a check does not evaluate it; ${WAY_OUT}` },
+    ];
+  const at = { document, path: ["spec", "template"] };
+  return listAt(spec, "generators").flatMap((generator) => {
+    const template = mergePatch(
+      mappingAt(spec, "template"),
+      mappingAt(generator, kindOf(generator), "template"),
+    );
+    const needed = {
+      metadata: fieldsOf(mappingAt(template, "metadata"), ["name"]),
+      spec: fieldsOf(mappingAt(template, "spec"), ["source", "sources", "destination"]),
+    };
+    try {
+      return parametersOf(generator, generation).flatMap((parameters) =>
+        deploymentsOf(filledIn(needed, parameters, generation.isGoTemplate), at, context),
+      );
+    } catch (error) {
+      if (!(error instanceof NotEvaluated)) throw error;
+      return [
+        { reason: error.message === OTHER_REPOSITORY ? error.message : `${error.message}; ${WAY_OUT}` },
+      ];
+    }
+  });
+};
+
+function kindOf(generator: unknown): string {
+  return Object.keys(mappingAt(generator)).find((key) => key !== "selector") ?? "empty";
+}
+
+function parametersOf(generator: unknown, generation: Generation): Mapping[] {
+  const kind = kindOf(generator);
+  const settings = mappingAt(generator, kind);
+  if (valueAt(generator, ["selector"]) !== undefined)
+    throw new NotEvaluated("a check does not evaluate the selector of a generator");
+  if (kind === "git") return gitParameters(settings, generation);
+  if (kind === "matrix") return matrixParameters(listAt(settings, "generators"), generation);
+  if (kind !== "list" || settings.elementsYaml !== undefined)
+    throw new NotEvaluated(`a check cannot evaluate its ${kind} generator`);
+  return listAt(settings, "elements").filter(isMapping);
+}
+
+/** The second generator may use the parameters of the first. */
+function matrixParameters([first, second]: readonly unknown[], generation: Generation): Mapping[] {
+  const combined: Mapping[] = [];
+  for (const outer of parametersOf(first, generation)) {
+    const { values, ...others } = mappingAt(second, kindOf(second));
+    const filled = mappingAt(filledIn(others, outer, generation.isGoTemplate));
+    const inner = parametersOf({ ...mappingAt(second), [kindOf(second)]: { ...filled, values } }, generation);
+    if (combined.push(...inner.map((one) => mergePatch(one, outer))) > APPLICATIONS_MAX)
+      throw new NotEvaluated(`it generates more than ${APPLICATIONS_MAX} Applications`);
+  }
+  return combined;
+}
+
+function gitParameters(settings: Mapping, generation: Generation): Mapping[] {
+  const { from, roots, isGoTemplate } = generation;
+  const byFolder = listAt(settings, "directories").length > 0;
+  const rules = listAt(settings, byFolder ? "directories" : "files").filter(isMapping);
+  const matcher = (isExcluded: boolean) =>
+    loadPicomatch()(
+      rules.flatMap((rule) => ((rule.exclude === true) === isExcluded && textAt(rule, "path")) || []),
+      // The patterns of files are those of `git ls-files`, in which `*` also matches "/".
+      { bash: !byFolder },
+    );
+  const [includes, excludes] = [matcher(false), matcher(true)];
+  for (const root of roots) {
+    const files = filesIn(root, from, true).map((file) => posix.relative(root, file));
+    const paths = (byFolder ? [...new Set(files.flatMap(foldersAbove))] : files).filter((one) =>
+      includes(one),
+    );
+    if (paths.length === 0) continue;
+    return paths
+      .filter((path) => !excludes(path))
+      .flatMap((path) => {
+        const own = pathParameters(byFolder ? path : posix.dirname(path), byFolder ? "" : path, isGoTemplate);
+        const prefix = textAt(settings, "pathParamPrefix");
+        const contents = byFolder ? [{}] : mappingsIn(from.readFile(posix.join(root, path)) ?? "");
+        return contents.map((content) => {
+          const parameters = { ...content, ...(prefix === "" ? own : { [prefix]: own }) };
+          return settings.values === undefined
+            ? parameters
+            : { ...parameters, values: filledIn(settings.values, parameters, isGoTemplate) };
+        });
+      });
+  }
+  throw new NotEvaluated(OTHER_REPOSITORY);
+}
+
+function foldersAbove(file: string): string[] {
+  const steps = file.split("/").slice(0, -1);
+  return steps.map((_, index) => steps.slice(0, index + 1).join("/"));
+}
+
+function mappingsIn(text: string): Mapping[] {
+  return [readManifestYaml(text, "", new Problems())[0]?.data ?? {}].flat().filter(isMapping);
+}
+
+function pathParameters(folder: string, file: string, isGoTemplate: boolean): Mapping {
+  const names = { basename: posix.basename(folder), ...(file !== "" && { filename: posix.basename(file) }) };
+  const entries = Object.entries(names).flatMap(([key, name]): [string, string][] => [
+    [key, name],
+    [`${key}Normalized`, name.toLowerCase().replace(/[^a-z0-9.-]/g, "-")],
+  ]);
+  const segments = folder.split("/");
+  if (isGoTemplate) return { path: { path: folder, segments, ...Object.fromEntries(entries) } };
+  return Object.fromEntries([
+    ["path", folder],
+    ...entries.map(([key, name]) => [`path.${key}`, name]),
+    ...segments.map((segment, index) => [`path[${index}]`, segment]),
+  ]);
+}

@@ -1,0 +1,78 @@
+/** The values of an Application's chart, in Argo CD's order: files, then `valuesObject` or `values`, then parameters. */
+import { posix } from "node:path";
+import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
+import { filesIn } from "../discovery/walk.js";
+import type { ChartSource, Values } from "../types.js";
+import type { ApplicationSource } from "./application.js";
+import {
+  assignmentOf,
+  type DeployerContext,
+  exists,
+  listAt,
+  localPath,
+  mappingAt,
+  type Obstacle,
+  parseValues,
+  textAt,
+} from "./context.js";
+
+const WAY_OUT = "list the chart in seatrial.yaml with the values to use";
+
+export function argoValues(
+  chart: ChartSource["chart"],
+  entry: ApplicationSource,
+  context: DeployerContext,
+): Values[] | Obstacle {
+  const helm = mappingAt(entry.written, "helm");
+  if (listAt(helm, "fileParameters").length > 0)
+    return { reason: `it has fileParameters, which a check does not read; ${WAY_OUT}` };
+  const at = (...path: (string | number)[]) => ({
+    writtenIn: { ...entry.writtenIn, path: [...entry.writtenIn.path, "helm", ...path] },
+  });
+  const files: string[] = [];
+  for (const written of listAt(helm, "valueFiles").map((file) => withVariables(String(file), entry))) {
+    if (written.includes("://")) return { reason: `one of its values files is a URL; ${WAY_OUT}` };
+    const found = valuesFiles(written, chart, context);
+    if (found.length === 0 && helm.ignoreMissingValueFiles !== true && written !== "values.yaml")
+      return { reason: `its values file ${written} is not in this repository; ${WAY_OUT}` };
+    files.push(...found);
+  }
+  const key = helm.valuesObject === undefined && helm.values !== undefined ? "values" : "valuesObject";
+  const data = isMapping(helm[key]) ? helm[key] : parseValues(textAt(helm, key));
+  if (data === undefined) return { reason: "its helm.values is not valid YAML; correct it" };
+  const parameters = listAt(helm, "parameters").map((parameter, index): Values => {
+    const value = withVariables(String(valueAt(parameter, ["value"]) ?? ""), entry);
+    return {
+      type: valueAt(parameter, ["forceString"]) === true ? "set-string" : "set",
+      assignment: assignmentOf(textAt(parameter, "name"), value),
+      ...at("parameters", index, "value"),
+    };
+  });
+  return [
+    ...files.map((file): Values => ({ type: "file", file })),
+    { type: "inline", data, ...at(key) },
+    ...parameters,
+  ];
+}
+
+/** A path starts at the chart. After `/`, or after the `$name/` of another source, it starts at the repository's root. */
+function valuesFiles(written: string, chart: ChartSource["chart"], context: DeployerContext): string[] {
+  const fromRoot = /^(?:\$[\w-]+)?\/(.*)$/.exec(written)?.[1];
+  const steps = (fromRoot ?? written).split("/");
+  const firstWild = steps.findIndex((step) => /[*?[]/.test(step));
+  const fixed = (firstWild < 0 ? steps : steps.slice(0, firstWild)).join("/");
+  const inChart = typeof chart === "string" ? posix.join(chart, fixed) : undefined;
+  const start = fromRoot === undefined ? inChart : localPath(fixed, context);
+  if (start === undefined || !exists(start, context.from)) return [];
+  if (firstWild < 0) return [start];
+  const matches = loadPicomatch()(steps.slice(firstWild).join("/"));
+  return filesIn(start, context.from, true).filter((file) => matches(posix.relative(start, file)));
+}
+
+/** Replaces the variables of Argo CD's build environment whose values are known without a cluster. */
+function withVariables(text: string, { name, namespace }: ApplicationSource): string {
+  return text.replace(/\$\{ARGOCD_APP_NAME(SPACE)?\}|\$ARGOCD_APP_NAME(SPACE)?\b/g, (whole) =>
+    whole.includes("NAMESPACE") ? namespace : name,
+  );
+}

@@ -1,0 +1,147 @@
+/** Argo CD's Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/). */
+import { posix } from "node:path";
+import { isMapping } from "../../../base/units/plain-data.js";
+import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import { isKustomization } from "../../../kube/read/unrendered-sources.js";
+import { filesIn } from "../discovery/walk.js";
+import type { ChartSource, Source, WrittenField } from "../types.js";
+import { argoValues } from "./application-values.js";
+import {
+  type DeployerContext,
+  type DeployerReader,
+  type Deployment,
+  fieldsOf,
+  listAt,
+  localFolder,
+  mappingAt,
+  mergePatch,
+  type Obstacle,
+  OTHER_REPOSITORY,
+  parseValues,
+  textAt,
+} from "./context.js";
+
+const KUSTOMIZE_FIELDS = ["namespace", "namePrefix", "nameSuffix", "patches", "replicas", "components"];
+const SKIPPED_FILE = "+argocd:skip-file-rendering";
+
+export const readApplication: DeployerReader = (document, context) =>
+  deploymentsOf(document.data, { document, path: [] }, context);
+
+/** `at` is where the Application is written, which may be the template of an ApplicationSet. */
+export function deploymentsOf(
+  application: unknown,
+  at: WrittenField,
+  context: DeployerContext,
+): (Deployment | Obstacle)[] {
+  const name = textAt(application, "metadata", "name");
+  const destination = mappingAt(application, "spec", "destination");
+  const namespace = textAt(destination, "namespace") || "default";
+  const several = listAt(application, "spec", "sources");
+  const paths = several.length > 0 ? several.map((_, index) => ["sources", index]) : [["source"]];
+  return paths.flatMap((path, index) => {
+    const written = mappingAt(application, "spec", ...path);
+    // A source with only a `ref` provides values files to the others.
+    if (written.ref !== undefined && written.path === undefined && written.chart === undefined) return [];
+    const writtenIn = { document: at.document, path: [...at.path, "spec", ...path] };
+    const source = sourceOf({ written, writtenIn, name, namespace }, context);
+    if ("reason" in source) return source;
+    const finish = (manifest: Mapping): Mapping => inNamespace(manifest, namespace);
+    return { name: `${name}/${index}`, source, cluster: clusterOf(destination), finish };
+  });
+}
+
+/** One entry of an Application's sources. */
+export interface ApplicationSource {
+  readonly written: Mapping;
+  readonly writtenIn: WrittenField;
+  /** The name of the Application, and the namespace of its destination. */
+  readonly name: string;
+  readonly namespace: string;
+}
+
+function sourceOf(entry: ApplicationSource, context: DeployerContext): Source | Obstacle {
+  const [url, version] = [textAt(entry.written, "repoURL"), textAt(entry.written, "targetRevision")];
+  if (entry.written.chart !== undefined || url.startsWith("oci://")) {
+    const name = textAt(entry.written, "chart");
+    const whole = `${url.includes("://") ? "" : "oci://"}${url.replace(/\/$/, "")}${name && `/${name}`}`;
+    const chart = { repository: whole.replace(/\/[^/]*$/, ""), name: posix.basename(whole) };
+    return chartSource({ ...chart, ...(version !== "" && { version }) }, entry, context);
+  }
+  const folder = localFolder(url, textAt(entry.written, "path"), context);
+  if (folder === undefined) return { reason: OTHER_REPOSITORY };
+  const written = withOverrideFiles(entry, folder, context);
+  if (written.plugin !== undefined) {
+    const reason = "a plugin renders it, and a check runs none; check the plugin's output instead";
+    return { reason, paths: [folder] };
+  }
+  const names = written.directory === undefined ? (context.from.list(folder) ?? []) : [];
+  if (names.includes("Chart.yaml")) return chartSource(folder, { ...entry, written }, context);
+  if (!names.some(isKustomization)) return directorySource(folder, mappingAt(written, "directory"), context);
+  const fields = fieldsOf(mappingAt(written, "kustomize"), KUSTOMIZE_FIELDS);
+  const writtenIn = { ...entry.writtenIn, path: [...entry.writtenIn.path, "kustomize"] };
+  const overrides = { fields: withNumericCounts(fields), writtenIn };
+  return { kind: "kustomization", folder, ...(Object.keys(fields).length > 0 && { overrides }) };
+}
+
+/** Argo CD merges these files of the source's folder into the source. Its image updater writes them. */
+function withOverrideFiles({ written, name }: ApplicationSource, folder: string, { from }: DeployerContext) {
+  return [".argocd-source.yaml", `.argocd-source-${posix.basename(name)}.yaml`]
+    .map((file) => parseValues(from.readFile(posix.join(folder, file)) ?? "") ?? {})
+    .reduce(mergePatch, written);
+}
+
+/** An Application may write a count as a string, but a kustomization may not. */
+function withNumericCounts(fields: Mapping): Mapping {
+  const replicas = listAt(fields, "replicas").map((one) => ({
+    name: textAt(one, "name"),
+    count: Number(textAt(one, "count")),
+  }));
+  return replicas.length === 0 ? fields : { ...fields, replicas };
+}
+
+function chartSource(
+  chart: ChartSource["chart"],
+  entry: ApplicationSource,
+  context: DeployerContext,
+): Source | Obstacle {
+  const values = argoValues(chart, entry, context);
+  if ("reason" in values) return { ...values, paths: typeof chart === "string" ? [chart] : [] };
+  const release = textAt(entry.written, "helm", "releaseName") || entry.name;
+  const namespace = textAt(entry.written, "helm", "namespace") || entry.namespace;
+  return { kind: "chart", chart, release, namespace, values };
+}
+
+function directorySource(folder: string, options: Mapping, { from }: DeployerContext): Source | Obstacle {
+  // In Argo CD's patterns, `*` also matches "/".
+  const matches = (key: string, file: string): boolean =>
+    loadPicomatch()(textAt(options, key), { bash: true, dot: true })(posix.relative(folder, file));
+  const files = filesIn(folder, from, options.recurse === true).filter(
+    (file) =>
+      (textAt(options, "include") === "" || matches("include", file)) &&
+      (textAt(options, "exclude") === "" || !matches("exclude", file)),
+  );
+  if (files.some((file) => file.endsWith(".jsonnet")))
+    return {
+      reason: "it has Jsonnet, which a check does not evaluate; check its output instead",
+      paths: files,
+    };
+  const isManifest = (file: string): boolean =>
+    /\.(?:ya?ml|json)$/.test(file) && from.readFile(file)?.includes(SKIPPED_FILE) !== true;
+  return { kind: "manifests", files: files.filter(isManifest) };
+}
+
+function clusterOf(destination: Mapping): string | undefined {
+  const host = textAt(destination, "server").replace(/^\w+:\/\/(?:[^/]*@)?|(?::443)?\/?$/g, "");
+  const cluster = textAt(destination, "name") || host;
+  return /^(?:|in-cluster|kubernetes\.default\.svc(?:\.cluster\.local)?)$/.test(cluster)
+    ? undefined
+    : cluster;
+}
+
+/** The readers of cluster-scoped kinds ignore the namespace, as the API server does. */
+function inNamespace(manifest: Mapping, namespace: string): Mapping {
+  const { metadata } = manifest;
+  if (!isMapping(metadata) || textAt(metadata, "namespace") !== "") return manifest;
+  return { ...manifest, metadata: { ...metadata, namespace } };
+}

@@ -1,0 +1,126 @@
+/** What the readers of Flux's and Argo CD's objects are given, and what they return. */
+import { posix } from "node:path";
+import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import { Problems } from "../../../kube/read/problems.js";
+import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
+import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
+import type { Source } from "../types.js";
+
+export interface RepositoryLayout {
+  readonly from: FileSource;
+  /** The folders at which the paths of deployers may start: the repository's root, and then the checked folders. */
+  readonly roots: readonly string[];
+  /** The names of the repository, as in the last part of its URLs. */
+  readonly names: readonly string[];
+}
+
+export interface DeployerContext extends RepositoryLayout {
+  /** Finds another object of the same cluster. */
+  find(kind: string, namespace: string, name: string): YamlDocument | undefined;
+  all(kind: string): readonly YamlDocument[];
+}
+
+/** A source that a deployer names. */
+export interface Deployment {
+  /** It tells apart the deployments of one deployer. */
+  readonly name: string;
+  readonly source: Source;
+  /** It is undefined for the cluster that the deployer itself is in. */
+  readonly cluster?: string | undefined;
+  /** What the deployer does to each rendered manifest. */
+  readonly finish?: (manifest: Mapping) => Mapping;
+}
+
+/** A source that cannot be rendered. */
+export interface Obstacle {
+  /** A clause with the reason and the way out. */
+  readonly reason: string;
+  /** The folders and files that it would have read, so that they are not taken for sources of their own. */
+  readonly paths?: readonly string[];
+}
+
+export type DeployerReader = (document: YamlDocument, context: DeployerContext) => (Deployment | Obstacle)[];
+
+export const OTHER_REPOSITORY = "its source is not in this repository; run the check in the one that has it";
+
+/** Returns the folder or file that a path from the repository's root names, if it exists. */
+export function localPath(path: string, { from, roots }: RepositoryLayout): string | undefined {
+  const inside = posix.join(".", path, ".").replace(/\/$/, "");
+  if (inside === ".." || inside.startsWith("../")) return undefined;
+  return roots.map((root) => posix.join(root, inside)).find((one) => exists(one, from));
+}
+
+/**
+ * Returns the folder for a path in the Git repository at `url`. A checkout may be a fork or a mirror, so the URL does
+ * not decide whether it is this repository: the path must exist. Every repository has a root, so for that path the
+ * names must match too.
+ */
+export function localFolder(url: string, path: string, files: RepositoryLayout): string | undefined {
+  const isRoot = posix.join(".", path, ".").replace(/\/$/, "") === ".";
+  return isRoot && !files.names.includes(repositoryName(url)) ? undefined : localPath(path, files);
+}
+
+export function repositoryName(url: string): string {
+  return posix.basename(url.replace(/(?:\.git)?\/*$/, "")).toLowerCase();
+}
+
+export function exists(path: string, from: FileSource): boolean {
+  if (from.list(path) !== undefined) return true;
+  return from.list(posix.dirname(path))?.includes(posix.basename(path)) === true;
+}
+
+export function textAt(data: unknown, ...path: YamlPath): string {
+  const value = valueAt(data, path);
+  return typeof value === "string" || typeof value === "number" ? String(value) : "";
+}
+
+export function listAt(data: unknown, ...path: YamlPath): readonly unknown[] {
+  const value = valueAt(data, path);
+  return Array.isArray(value) ? value : [];
+}
+
+export function mappingAt(data: unknown, ...path: YamlPath): Mapping {
+  const value = valueAt(data, path);
+  return isMapping(value) ? value : {};
+}
+
+export function namespaceOf(data: unknown): string {
+  return textAt(data, "metadata", "namespace") || "default";
+}
+
+/** Returns the members of `data` that have one of the keys and are not empty. */
+export function fieldsOf(data: Mapping, keys: readonly string[]): Mapping {
+  const isSet = (value: unknown): boolean => [value ?? []].flat().length > 0 && value !== "";
+  return Object.fromEntries(keys.flatMap((key) => (isSet(data[key]) ? [[key, data[key]]] : [])));
+}
+
+/** Returns undefined if the text is not YAML with a mapping. */
+export function parseValues(text: string): Mapping | undefined {
+  const problems = new Problems();
+  const data = readManifestYaml(text, "", problems)[0]?.data ?? {};
+  return isMapping(data) && !problems.hasErrors ? data : undefined;
+}
+
+/** JSON Merge Patch (RFC 7386). */
+export function mergePatch(base: Mapping, patch: Mapping): Mapping {
+  const entries = Object.entries({ ...base, ...patch }).flatMap(([key, value]) => {
+    if (patch[key] === null) return [];
+    return [[key, isMapping(patch[key]) ? mergePatch(mappingAt(base, key), patch[key]) : value]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Applies `change` to every string below `data`, other than keys. */
+export function withStrings(data: unknown, change: (text: string) => unknown): unknown {
+  if (typeof data === "string") return change(data);
+  if (Array.isArray(data)) return data.map((item) => withStrings(item, change));
+  if (!isMapping(data)) return data;
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, withStrings(value, change)]));
+}
+
+/** Helm's `--set` splits its argument at commas, except in a list such as `{a,b}`. */
+export function assignmentOf(name: string, value: string): string {
+  return `${name}=${/^\{.*\}$/.test(value) ? value : value.replace(/(?<!\\),/g, "\\,")}`;
+}

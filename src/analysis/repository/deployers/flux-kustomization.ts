@@ -1,0 +1,82 @@
+/** Flux's Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/). */
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import {
+  type DeployerContext,
+  type DeployerReader,
+  fieldsOf,
+  listAt,
+  mappingAt,
+  OTHER_REPOSITORY,
+  textAt,
+  withStrings,
+} from "./context.js";
+import { entriesOf, folderIn, referredTo, remoteClusterOf } from "./flux-sources.js";
+
+const KUSTOMIZE_FIELDS = ["namespace", "namePrefix", "nameSuffix", "patches", "images", "components"];
+const SUBSTITUTE_KEY = "kustomize.toolkit.fluxcd.io/substitute";
+/** `${name}` and its forms with a default. `$${name}` is the escape. Other string functions stay as they are. */
+const VARIABLE = /(\$?)\$\{(\w+)(?:(?::?[=-])([^}]*))?\}/g;
+
+export const readFluxKustomization: DeployerReader = (document, context) => {
+  const { data } = document;
+  const spec = mappingAt(data, "spec");
+  const folder = folderIn(spec.sourceRef, textAt(spec, "path"), data, context);
+  if (folder === undefined) return [{ reason: OTHER_REPOSITORY }];
+  const fields = fieldsOf({ ...spec, namespace: spec.targetNamespace }, KUSTOMIZE_FIELDS);
+  const overrides = { fields, writtenIn: { document, path: ["spec"] } };
+  const variables = variablesOf(data, context);
+  return [
+    {
+      name: "",
+      source: { kind: "kustomization", folder, ...(Object.keys(fields).length > 0 && { overrides }) },
+      cluster: remoteClusterOf(data),
+      finish: (manifest) => substituted(manifest, variables),
+    },
+  ];
+};
+
+interface Variables {
+  readonly values: ReadonlyMap<string, string>;
+  /** False if a ConfigMap or Secret with further variables is missing or encrypted. */
+  readonly isComplete: boolean;
+}
+
+function variablesOf(data: unknown, context: DeployerContext): Variables {
+  const postBuild = mappingAt(data, "spec", "postBuild");
+  const stored = listAt(postBuild, "substituteFrom").map((reference) => {
+    const document = referredTo(reference, data, context);
+    return document && entriesOf(document);
+  });
+  const inline = Object.keys(mappingAt(postBuild, "substitute")).map(
+    (name) => [name, textAt(postBuild, "substitute", name)] as const,
+  );
+  const entries = [...stored.flatMap((one) => [...(one ?? [])]), ...inline];
+  return {
+    values: new Map(entries.map(([name, value]) => [name, value.replaceAll("\n", "")])),
+    isComplete: !stored.includes(undefined),
+  };
+}
+
+/**
+ * Flux replaces an unset variable with its default or with nothing. If the variable may be in a Secret that is not
+ * at hand, it keeps its placeholder, so that a field which needs its value is reported as invalid.
+ */
+function substituted(manifest: Mapping, { values, isComplete }: Variables): Mapping {
+  const isDisabled = ["labels", "annotations"].some(
+    (key) => textAt(manifest, "metadata", key, SUBSTITUTE_KEY) === "disabled",
+  );
+  if (isDisabled || (values.size === 0 && isComplete)) return manifest;
+  return withStrings(manifest, (text) => {
+    const result = text.replace(VARIABLE, (whole, escaped: string, name: string, fallback?: string) =>
+      escaped === "" ? values.get(name) || (fallback ?? (isComplete ? "" : whole)) : whole.slice(1),
+    );
+    return result === text ? text : scalarOf(result);
+  }) as Mapping;
+}
+
+/** Flux substitutes in the YAML text, from which kustomize has removed the quotes, and then parses it again. */
+function scalarOf(text: string): unknown {
+  if (/^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(text)) return Number(text);
+  if (text === "true" || text === "false") return text === "true";
+  return text === "" ? null : (/^"([^"]*)"$/.exec(text)?.[1] ?? text);
+}

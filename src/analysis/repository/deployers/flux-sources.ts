@@ -1,0 +1,79 @@
+/** Resolves what Flux's objects refer to: their sources, and the ConfigMaps and Secrets that hold their settings. */
+import { posix } from "node:path";
+import { isEncryptedDocument } from "../../../kube/read/sops.js";
+import type { YamlDocument } from "../../../kube/read/yaml-document.js";
+import {
+  type DeployerContext,
+  listAt,
+  localFolder,
+  localPath,
+  mappingAt,
+  namespaceOf,
+  textAt,
+} from "./context.js";
+
+/** The GitRepository that `flux bootstrap` creates for the repository itself. */
+const OWN_SOURCE = "flux-system";
+
+/** `reference` has a kind, a name, and perhaps a namespace, which defaults to that of `owner`. */
+export function referredTo(
+  reference: unknown,
+  owner: unknown,
+  context: DeployerContext,
+): YamlDocument | undefined {
+  const namespace = textAt(reference, "namespace") || namespaceOf(owner);
+  return context.find(textAt(reference, "kind"), namespace, textAt(reference, "name"));
+}
+
+/** Returns the folder for a path in the source that `reference` names, if that is this repository. */
+export function folderIn(
+  reference: unknown,
+  path: string,
+  owner: unknown,
+  context: DeployerContext,
+): string | undefined {
+  const name = textAt(reference, "name");
+  if (textAt(reference, "kind") === "ExternalArtifact") return artifactFolder(name, path, context);
+  if (name === OWN_SOURCE) return localPath(path, context);
+  return localFolder(textAt(referredTo(reference, owner, context)?.data, "spec", "url"), path, context);
+}
+
+/** An ArtifactGenerator copies folders, with rules such as `from: "@repo/apps/**"` and `to: "@artifact/"`. */
+function artifactFolder(name: string, path: string, context: DeployerContext): string | undefined {
+  const withoutAlias = (text: string): string => text.replace(/^@[^/]*\/?/, "").replace(/\/?\*\*$/, "");
+  return context
+    .all("ArtifactGenerator")
+    .flatMap(({ data }) => listAt(data, "spec", "artifacts"))
+    .filter((artifact) => textAt(artifact, "name") === name)
+    .flatMap((artifact) => listAt(artifact, "copy"))
+    .flatMap((copy) => {
+      const below = posix.relative(`/${withoutAlias(textAt(copy, "to"))}`, posix.join("/", path));
+      if (below.startsWith("..")) return [];
+      return localPath(posix.join(withoutAlias(textAt(copy, "from")), below), context) ?? [];
+    })
+    .at(-1);
+}
+
+/** Returns the entries of a ConfigMap or Secret, or undefined if it is encrypted. */
+export function entriesOf({ data }: YamlDocument): ReadonlyMap<string, string> | undefined {
+  if (isEncryptedDocument(data)) return undefined;
+  const texts = (key: string, decode: (text: string) => string = String) =>
+    Object.keys(mappingAt(data, key)).map((name) => [name, decode(textAt(data, key, name))] as const);
+  return textAt(data, "kind") === "Secret"
+    ? new Map([...texts("data", fromBase64), ...texts("stringData")])
+    : new Map(texts("data"));
+}
+
+function fromBase64(text: string): string {
+  try {
+    return new TextDecoder().decode(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+  } catch {
+    return ""; // The API server would reject this Secret.
+  }
+}
+
+/** A deployer with a `kubeConfig` applies its manifests to another cluster. */
+export function remoteClusterOf(data: unknown): string | undefined {
+  const config = mappingAt(data, "spec", "kubeConfig");
+  return textAt(config, "secretRef", "name") || textAt(config, "configMapRef", "name") || undefined;
+}

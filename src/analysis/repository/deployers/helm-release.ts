@@ -1,0 +1,141 @@
+/** Flux's HelmRelease (https://fluxcd.io/flux/components/helm/helmreleases/). */
+import { posix } from "node:path";
+import { valueAt } from "../../../base/units/plain-data.js";
+import type { YamlDocument } from "../../../kube/read/yaml-document.js";
+import type { ChartSource, Values } from "../types.js";
+import {
+  type DeployerContext,
+  type DeployerReader,
+  fieldsOf,
+  listAt,
+  localPath,
+  mappingAt,
+  namespaceOf,
+  type Obstacle,
+  OTHER_REPOSITORY,
+  parseValues,
+  textAt,
+} from "./context.js";
+import { entriesOf, folderIn, referredTo, remoteClusterOf } from "./flux-sources.js";
+
+export const readHelmRelease: DeployerReader = (document, context) => {
+  const { data } = document;
+  const found = chartOf(data, context);
+  if ("reason" in found) return [found];
+  const { chart, valuesFiles } = found;
+  const layers = [
+    ...valuesFiles.map((file) => valuesFile(file, chart, context)),
+    ...listAt(data, "spec", "valuesFrom").flatMap((reference) => storedValues(reference, data, context)),
+  ];
+  const obstacle = layers.find((layer) => "reason" in layer);
+  if (obstacle !== undefined) return [{ ...obstacle, paths: typeof chart === "string" ? [chart] : [] }];
+  const path = ["spec", "values"];
+  const own: Values = { type: "inline", data: mappingAt(data, ...path), writtenIn: { document, path } };
+  const target = textAt(data, "spec", "targetNamespace");
+  const name = textAt(data, "metadata", "name");
+  const overrides = listAt(data, "spec", "postRenderers").map((renderer, index) => ({
+    fields: fieldsOf(mappingAt(renderer, "kustomize"), POST_RENDERER_FIELDS),
+    writtenIn: { document, path: ["spec", "postRenderers", index, "kustomize"] },
+  }));
+  const source: ChartSource = {
+    kind: "chart",
+    chart,
+    release: textAt(data, "spec", "releaseName") || (target === "" ? name : `${target}-${name}`),
+    namespace: target || namespaceOf(data),
+    values: [...layers.filter((layer) => "type" in layer), own],
+    ...(overrides.length > 0 && { overrides }),
+  };
+  return [{ name: "", source, cluster: remoteClusterOf(data) }];
+};
+
+const POST_RENDERER_FIELDS = ["patches", "images", "patchesStrategicMerge", "patchesJson6902"];
+
+interface FoundChart extends Pick<ChartSource, "chart"> {
+  readonly valuesFiles: readonly string[];
+}
+
+function chartOf(data: unknown, context: DeployerContext): FoundChart | Obstacle {
+  const reference = valueAt(data, ["spec", "chartRef"]);
+  if (reference === undefined) return chartFromSpec(mappingAt(data, "spec", "chart", "spec"), data, context);
+  const kind = textAt(reference, "kind");
+  if (kind === "ExternalArtifact") return localChart(folderIn(reference, ".", data, context), []);
+  const source = referredTo(reference, data, context)?.data;
+  if (source === undefined) return missingSource(reference);
+  if (kind === "HelmChart") return chartFromSpec(mappingAt(source, "spec"), source, context);
+  const url = textAt(source, "spec", "url");
+  const version = textAt(source, "spec", "ref", "semver") || textAt(source, "spec", "ref", "tag");
+  const chart = { repository: url.replace(/\/[^/]*$/, ""), name: posix.basename(url) };
+  return { chart: { ...chart, ...(version !== "" && { version }) }, valuesFiles: [] };
+}
+
+function chartFromSpec(spec: unknown, owner: unknown, context: DeployerContext): FoundChart | Obstacle {
+  const [name, version] = [textAt(spec, "chart"), textAt(spec, "version")];
+  const reference = mappingAt(spec, "sourceRef");
+  const valuesFiles = listAt(spec, "valuesFiles").map(String);
+  if (reference.kind !== "HelmRepository")
+    return localChart(folderIn(reference, name, owner, context), valuesFiles);
+  const repository = textAt(referredTo(reference, owner, context)?.data, "spec", "url");
+  if (repository === "") return missingSource(reference);
+  return { chart: { repository, name, ...(version !== "" && { version }) }, valuesFiles };
+}
+
+function localChart(chart: string | undefined, valuesFiles: readonly string[]): FoundChart | Obstacle {
+  return chart === undefined ? { reason: OTHER_REPOSITORY } : { chart, valuesFiles };
+}
+
+function missingSource(reference: unknown): Obstacle {
+  const kind = textAt(reference, "kind");
+  return {
+    reason: `its chart is remote, and its ${kind} is not among the checked files; check the whole repository with --fetch`,
+  };
+}
+
+/** The paths of `valuesFiles` start at the root of the source, which for a remote chart is the package. */
+function valuesFile(path: string, chart: ChartSource["chart"], context: DeployerContext): Values | Obstacle {
+  const file = typeof chart === "string" ? localPath(path, context) : undefined;
+  if (file !== undefined) return { type: "file", file };
+  if (path === "values.yaml") return { type: "inline", data: {} };
+  return { reason: `its values file ${path} is not in this repository; list the release in seatrial.yaml` };
+}
+
+function storedValues(reference: unknown, owner: unknown, context: DeployerContext): (Values | Obstacle)[] {
+  const key = textAt(reference, "valuesKey") || "values.yaml";
+  const document = referredTo(reference, owner, context);
+  const entries = document && entriesOf(document);
+  const text = entries?.get(key);
+  if (document !== undefined && text !== undefined) return [valuesIn(document, key, text, reference)];
+  const isEncrypted = document !== undefined && entries === undefined;
+  if (valueAt(reference, ["optional"]) === true && !isEncrypted) return [];
+  const state = isEncrypted
+    ? "is encrypted"
+    : entries
+      ? `has no key ${key}`
+      : "is not among the checked files";
+  return [valuesObstacle(reference, state)];
+}
+
+function valuesIn(document: YamlDocument, key: string, text: string, reference: unknown): Values | Obstacle {
+  // The values of a Secret are not edited, and so never printed.
+  const place =
+    textAt(document.data, "kind") === "Secret" ? {} : { writtenIn: { document, path: ["data", key] } };
+  const target = textAt(reference, "targetPath");
+  if (target === "") {
+    const data = parseValues(text);
+    return data === undefined
+      ? valuesObstacle(reference, "is not valid YAML")
+      : { type: "inline", data, ...place };
+  }
+  const quoted = /^(["'])(.*)\1$/s.exec(text)?.[2];
+  return {
+    type: quoted === undefined ? "set" : "set-string",
+    assignment: `${target}=${quoted ?? text}`,
+    ...place,
+  };
+}
+
+function valuesObstacle(reference: unknown, state: string): Obstacle {
+  const holder = `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
+  return {
+    reason: `it takes values from ${holder}, which ${state}; list the chart in seatrial.yaml with the values to use`,
+  };
+}

@@ -1,0 +1,5 @@
+/** Replaces analysis/repository/checkout.ts in the web page, which can run no programs. */
+import type * as Original from "../../../analysis/repository/checkout.js";
+import { checkoutInMemory } from "../../../analysis/repository/in-memory.js";
+
+export const openCheckout: typeof Original.openCheckout = (_folders, from) => checkoutInMemory(from);

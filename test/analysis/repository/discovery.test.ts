@@ -1,0 +1,152 @@
+import { describe, expect, it } from "vitest";
+import { app, chart, type Files, opened } from "./in-memory.js";
+
+const overlay = (folder: string, text = ""): Files => ({
+  [`${folder}/kustomization.yaml`]: `resources: [../../base]\n${text}`,
+});
+const base = (folder: string, name: string): Files => ({
+  [`${folder}/kustomization.yaml`]: "resources: [app.yaml]\n",
+  [`${folder}/app.yaml`]: app(name),
+});
+
+describe("the search for what a repository deploys", () => {
+  it("takes the overlays of one name as one environment, and leaves out their bases", async () => {
+    const files = ["cart", "web"].map((name) => ({
+      ...base(`${name}/base`, name),
+      ...overlay(`${name}/overlays/eu`),
+      ...overlay(`${name}/overlays/us`),
+    }));
+    expect((await opened(Object.assign({}, ...files))).sources).toEqual({
+      eu: ["cart/overlays/eu", "web/overlays/eu"],
+      us: ["cart/overlays/us", "web/overlays/us"],
+    });
+  });
+
+  it("checks alternatives apart, and names them by their paths", async () => {
+    const files = {
+      ...base("base", "web"),
+      ...overlay("examples/aws"),
+      ...overlay("examples/gke"),
+      ...base("tools", "dns"),
+    };
+    expect((await opened(files)).sources).toEqual({
+      "examples/aws": ["examples/aws"],
+      "examples/gke": ["examples/gke"],
+      repo: ["tools"],
+    });
+  });
+
+  it("does not read a file that is commented out of a kustomization, and says so", async () => {
+    const { objects, reasons } = await opened({
+      "k8s/kustomization.yaml": "resources:\n- app.yaml\n# - old.yaml\n",
+      "k8s/app.yaml": app("web"),
+      "k8s/old.yaml": app("old"),
+    });
+    expect(objects).toMatchObject([{ metadata: { name: "web" } }, { metadata: { name: "web" } }]);
+    expect(reasons).toEqual({ "k8s/old.yaml": "no kustomization lists it" });
+  });
+
+  it("checks folders of plain manifests together, unless they define an object differently", async () => {
+    const together = await opened({
+      "prod/a.yaml": app("web", 2, "prod"),
+      "dev/a.yaml": app("web", 1, "dev"),
+    });
+    expect(together.sources).toEqual({ repo: [] });
+    const apart = await opened({ "prod/a.yaml": app("web", 2), "dev/a.yaml": app("web", 1) });
+    expect(apart.sources).toEqual({ dev: ["dev/a.yaml"], prod: ["prod/a.yaml"] });
+    await expect(opened({ "a.yaml": app("web", 2), "b.yaml": app("web", 1) })).rejects.toThrow(
+      "expected each object once",
+    );
+  });
+
+  it("renders a chart with each values file, and with its defaults unless a file is for production", async () => {
+    const { sources } = await opened({
+      ...chart("charts/web"),
+      "charts/web/values-common.yaml": "replicas: 2",
+      "charts/web/values-production.yaml": "replicas: 3",
+      "charts/web/values-secrets.yaml": "password: x",
+      "charts/web/ci/small-values.yaml": "replicas: 1",
+      ...chart("charts/cart"),
+      "envs/staging/cart/values.yaml": "replicas: 2",
+    });
+    expect(sources).toEqual({
+      "charts/cart": ["charts/cart"],
+      production: ["charts/web charts/web/values-common.yaml charts/web/values-production.yaml"],
+      staging: ["charts/cart envs/staging/cart/values.yaml"],
+    });
+  });
+
+  it("names the program that is missing, a values file without a chart and a template of another tool", async () => {
+    const { reasons, objects } = await opened({
+      ...chart("charts/web"),
+      "envs/production/values.yaml": "controller: { replicas: 2 }",
+      "jsonnet/main.jsonnet": "{}",
+      "k8s/app.yaml": app("status"),
+    });
+    expect(reasons["charts/web"]).toContain("helm");
+    expect(reasons["envs/production/values.yaml"]).toContain("list both in seatrial.yaml");
+    expect(reasons["jsonnet/main.jsonnet"]).toContain("it is not rendered");
+    expect(objects).toHaveLength(2);
+  });
+
+  it("skips a template among plain manifests, but refuses an invalid manifest", async () => {
+    const template = await opened({ "a.yaml": app("web"), "b.yaml": app("cart", "{{ replicas }}") });
+    expect(template.reasons["b.yaml"]).toContain("a template of another tool");
+    await expect(opened({ "a.yaml": app("web"), "b.yaml": app("cart", "two") })).rejects.toThrow("b.yaml:5");
+  });
+
+  it("leaves out only the invalid object of a repository, unless --strict is given", async () => {
+    const files = { ...base("base", "web"), ...overlay("envs/a"), "envs/b/app.yaml": app("web", "two") };
+    expect((await opened(files)).reasons["deployment/shop/web"]).toMatch(
+      /^it is not valid: envs\/b\/app.yaml:5/,
+    );
+    await expect(opened(files, { strict: true })).rejects.toThrow("envs/b/app.yaml:5");
+  });
+
+  it("selects environments by name, and suggests the nearest name", async () => {
+    const files = { ...base("base", "web"), ...overlay("envs/staging"), ...overlay("envs/live") };
+    expect((await opened(files, { environment: ["live"] })).sources).toEqual({ live: ["envs/live"] });
+    await expect(opened(files, { environment: ["stagin"] })).rejects.toThrow('did you mean "staging"');
+  });
+});
+
+describe("sources that the user names", () => {
+  const config = (sources: string) =>
+    `apiVersion: seatrial.dev/v1alpha1\nkind: Check\nspec:\n  sources:\n${sources}`;
+
+  it("replace the search if seatrial.yaml lists them", async () => {
+    const { sources, environments, reasons } = await opened({
+      ...chart("web"),
+      ...chart("old"),
+      ...base("base", "cart"),
+      "big.yaml": "replicas: 3",
+      "seatrial.yaml": config(
+        "  - { chart: web, environment: live, release: www, namespace: shop, values: [big.yaml] }\n" +
+          "  - { kustomization: base, environment: live }\n",
+      ),
+    });
+    expect(sources).toEqual({ live: ["web big.yaml", "base"] });
+    expect(environments[0]?.releases[0]?.source).toMatchObject({ release: "www", namespace: "shop" });
+    expect(reasons.old).toBe("it is not one of the listed sources");
+  });
+
+  it("are all reported with their lines if their paths are wrong", async () => {
+    const files = {
+      ...chart("web"),
+      "seatrial.yaml": config("  - { chart: webb }\n  - { chart: web, values: [none.yaml] }\n"),
+    };
+    await expect(opened(files)).rejects.toThrow(
+      /seatrial.yaml:5:.*Chart.yaml.*\nseatrial.yaml:6:.*none.yaml/,
+    );
+  });
+
+  it("take Helm's options only for one chart", async () => {
+    const files = { ...chart("web"), ...chart("cart"), "big.yaml": "replicas: 3" };
+    const options = { values: ["big.yaml"], set: ["a.b=1"], namespace: "shop" };
+    expect((await opened(files, options, ["web"])).environments[0]?.releases[0]?.source).toMatchObject({
+      namespace: "shop",
+      values: [{ file: "big.yaml" }, { type: "set", assignment: "a.b=1" }],
+    });
+    await expect(opened(files, options)).rejects.toThrow("--values: expected the path of one chart, found 2");
+  });
+});
