@@ -9,8 +9,8 @@ import type { SummaryRow } from "../statistics/summary.js";
 import type { EtcdExperimentResult } from "./etcd-result.js";
 
 /**
- * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured,
- * it uses the metrics that suit the scenario, and those in which the policies differ come first.
+ * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured, a
+ * workload of jobs is ranked by their wait. For any other, the metrics in which the policies differ come first.
  */
 export function policyRankings(
   policies: readonly string[],
@@ -20,7 +20,8 @@ export function policyRankings(
   if (policies.length < 2) return [];
   const contestsOf = (names: readonly MetricRef[]): Contest[] =>
     names.flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
-  const [primary, ...also] = contestsOf(declared);
+  const measured = contestsOf(declared);
+  const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
   if (primary !== undefined) return [...rankAll([primary]), ...rankAll(also)];
   return differingFirst(rankAll(contestsOf(suitableMetrics(summary))));
 }
@@ -35,10 +36,30 @@ export function unmeasuredWarnings(declared: readonly MetricRef[], summary: read
     );
 }
 
+/** Returns nothing unless jobs had to wait, and no Service gets requests. */
+function batchMetrics(summary: readonly SummaryRow[]): MetricRef[] {
+  const has = (name: string, test: (row: SummaryRow) => boolean): boolean =>
+    summary.some((row) => row.metric === name && row.of === "cluster" && test(row));
+  if (has("availability", () => true) || !has("jobWaitMean", isWaiting)) return [];
+  const cost = has("cost", isNonZero) ? ["cost"] : [];
+  return ["jobWaitMean", ...cost, "jobWaitP95", "makespan", "jobSlowdown"].map((metric) => ({
+    metric,
+    of: "cluster",
+  }));
+}
+
+function isNonZero({ mean, censored }: SummaryRow): boolean {
+  return censored > 0 || (mean ?? 0) > 0;
+}
+
+/** A wait of less than a second is only the scheduler's processing time. */
+function isWaiting({ mean, censored }: SummaryRow): boolean {
+  return censored > 0 || (mean ?? 0) >= 1;
+}
+
 /** In order of importance. */
 function suitableMetrics(summary: readonly SummaryRow[]): MetricRef[] {
   const rowsOf = (metric: string): SummaryRow[] => summary.filter((row) => row.metric === metric);
-  const isNonZero = ({ mean, censored }: SummaryRow): boolean => censored > 0 || (mean ?? 0) > 0;
   const length = ({ mean }: SummaryRow): number => mean ?? Number.MAX_VALUE;
   const [slowest] = rowsOf("rto")
     .filter(isNonZero)
@@ -55,7 +76,8 @@ function suitableMetrics(summary: readonly SummaryRow[]): MetricRef[] {
   const used = rowsOf("nodesUsed").map(({ mean }) => mean ?? 0);
   const packing = Math.max(...used) - Math.min(...used) >= 0.5 ? ifNonZero("nodesUsed") : undefined;
   const measured = [...chosen, waiting, packing].filter((row) => row !== undefined);
-  return measured.length > 0 ? measured : [{ metric: "podsPendingAtEnd", of: "cluster" }];
+  const fallback = rowsOf("jobWaitMean").length > 0 ? "jobWaitMean" : "podsPendingAtEnd";
+  return measured.length > 0 ? measured : [{ metric: fallback, of: "cluster" }];
 }
 
 /** Ranks every combination of a variant and a policy by the study's primary metric, and by those in `also`. */

@@ -6,11 +6,11 @@
  * order to report whichever differs, one family covers all of those metrics.
  */
 import type { Metric } from "../../base/metrics/metric-table.js";
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { differenceProbability } from "./sign-flips.js";
-import { CONFIDENCE, type Difference, holmCorrected, pairedDifference } from "./statistics.js";
+import { CONFIDENCE, type Difference, holmCorrected, pairedDifference, pairsNeeded } from "./statistics.js";
 
 export interface Candidate {
   readonly name: string;
@@ -39,16 +39,23 @@ export function rankAll(contests: readonly Contest[], test: PairedTest = "t"): R
       const { candidate, isBaseline, mean, toBaseline: pair } = entry;
       // Between the baseline and the best, the test against the baseline decides, so that both answers agree.
       const deciding = isBaseline ? best?.toBaseline : best?.isBaseline === true ? pair : entry.toBest;
+      const meanAtLeast = reachedMeanOf(candidate);
+      const open = [deciding, pair].find((one) => one !== undefined && !isSignificant(one));
+      const family = open === entry.toBest ? toBest : toBaseline;
+      // The estimate of the runs that are needed holds only for the t-test.
+      const tie = open && entry !== best && test === "t" && tieOf(candidate, open, family.length);
       return {
         name: candidate.name,
         isBaseline,
         runs: candidate.runs.length,
         censored: candidate.runs.filter(({ censored }) => censored).length,
         mean,
+        ...(mean === null && meanAtLeast !== null && { meanAtLeast }),
         worst: candidate.runs.toSorted(worseFirst(better))[0] ?? null,
         difference: pair === undefined ? null : { ...sizeOf(pair), significant: isSignificant(pair) },
         isBehindBest: entry !== best && isSignificant(deciding),
         ...(best && needsMoreNodes(metric, candidate, best.candidate) && { isAlwaysBehind: true }),
+        ...(tie && { tie }),
       };
     });
     const { name, label, unit } = metric;
@@ -63,6 +70,7 @@ export function worstCandidate(metric: Metric, candidates: readonly Candidate[])
 }
 
 interface Pair {
+  readonly candidates: readonly [base: Candidate, other: Candidate];
   readonly difference: Difference;
   readonly pValue: number | null;
 }
@@ -80,7 +88,11 @@ function fieldOf(contest: Contest, test: PairedTest) {
   const [baseline] = contest.candidates;
   const sorted = contest.candidates
     .map((candidate) => ({ candidate, mean: meanOf(candidate) }))
-    .sort((a, b) => bestFirst(better, a.mean, b.mean));
+    .sort(
+      (a, b) =>
+        bestFirst(better, a.mean, b.mean) ||
+        bestFirst(better, reachedMeanOf(a.candidate), reachedMeanOf(b.candidate)),
+    );
   const best = sorted[0]?.candidate;
   const entries = sorted.map(({ candidate, mean }): Entry => {
     const isBaseline = candidate === baseline;
@@ -106,9 +118,24 @@ function bestFirst(better: Ranking["better"], a: number | null, b: number | null
   return better === "lower" ? a - b : b - a;
 }
 
-function meanOf({ runs }: Candidate): number | null {
-  if (runs.length === 0 || runs.some(({ censored }) => censored)) return null;
-  return runs.reduce((sum, { value }) => sum + value, 0) / runs.length;
+function meanOf(candidate: Candidate): number | null {
+  return candidate.runs.some(({ censored }) => censored) ? null : reachedMeanOf(candidate);
+}
+
+/** Counts a censored value with its lower bound. */
+function reachedMeanOf({ runs }: Candidate): number | null {
+  return runs.length === 0 ? null : runs.reduce((sum, { value }) => sum + value, 0) / runs.length;
+}
+
+function tieOf(candidate: Candidate, pair: Pair, comparisons: number): Tie | undefined {
+  const { candidates, difference } = pair;
+  if (difference.n < 2) return undefined;
+  const isIdentical = difference.pValue === null;
+  return {
+    with: candidates[candidates[0] === candidate ? 1 : 0].name,
+    isIdentical,
+    replications: isIdentical ? null : pairsNeeded(difference, comparisons),
+  };
 }
 
 function pairOf(base: Candidate | undefined, other: Candidate, test: PairedTest): Pair | undefined {
@@ -117,12 +144,13 @@ function pairOf(base: Candidate | undefined, other: Candidate, test: PairedTest)
   const before = byReplication(base);
   const difference = pairedDifference(before, byReplication(other));
   if (difference.mean === null) return undefined;
-  if (test === "t" || difference.pValue === null) return { difference, pValue: difference.pValue };
+  const pair = { candidates: [base, other], difference, pValue: difference.pValue } as const;
+  if (test === "t" || difference.pValue === null) return pair;
   const differences = other.runs.flatMap(({ replication, value }) => {
     const paired = before.get(replication);
     return paired === undefined ? [] : [value - paired.value];
   });
-  return { difference, pValue: differenceProbability(differences, difference.pValue) };
+  return { ...pair, pValue: differenceProbability(differences, difference.pValue) };
 }
 
 function significantOf(family: readonly Pair[]): Pair[] {

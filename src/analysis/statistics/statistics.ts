@@ -223,6 +223,28 @@ export function detectableDifference(n: number, halfWidth: number): number | nul
 }
 const POWER = 0.8;
 
+/** An estimate above this number rests on a difference that is too small to tell from none. */
+const PAIRS_MAX = 10_000;
+
+/**
+ * Returns the fewest pairs with which a paired t-test would detect a difference of this size and variance with a
+ * probability (power) of 0.8, by the formula of {@link detectableDifference}. The level is divided by the number of
+ * `comparisons`, as in the first step of Holm's correction. The result is null if more than 10,000 are needed.
+ */
+export function pairsNeeded({ n, mean, ci95High }: Difference, comparisons: number): number | null {
+  if (mean === null || ci95High === null) return null;
+  const spread = ((ci95High - mean) * Math.sqrt(n)) / studentQuantile(n - 1, (1 + CONFIDENCE) / 2);
+  const level = 1 - (1 - CONFIDENCE) / (2 * comparisons);
+  const pairsFor = (quantile: (p: number) => number): number => {
+    const root = ((quantile(level) + quantile(POWER)) * spread) / mean;
+    return root * root;
+  };
+  // The normal distribution gives slightly too few.
+  let pairs = Math.max(n + 1, Math.ceil(pairsFor(normalQuantile)));
+  while (pairs <= PAIRS_MAX && pairs < pairsFor((p) => studentQuantile(pairs - 1, p))) pairs++;
+  return pairs <= PAIRS_MAX ? pairs : null;
+}
+
 /**
  * Cohen's d for two samples of equal size, using the square root of their mean variance (Cohen, 1988, section
  * 2.3). It is null without variance.

@@ -87,3 +87,7 @@ export const JOB_METRICS = {
     show: { details: "always" },
   },
 } satisfies Record<string, MetricDefinition>;
+
+export function isJobMetric(name: string): boolean {
+  return Object.hasOwn(JOB_METRICS, name);
+}

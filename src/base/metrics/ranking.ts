@@ -14,7 +14,7 @@ export interface Ranking extends MetricRef {
   readonly better: "higher" | "lower";
   /** The number of comparisons with the baseline for which the significance was corrected. */
   readonly comparisons: number;
-  /** The best mean comes first. Candidates without a mean come last. */
+  /** The best mean comes first. Candidates without a mean come last, in the order of their lower bounds. */
   readonly rows: readonly RankedRow[];
 }
 
@@ -27,6 +27,8 @@ export interface RankedRow {
   readonly censored: number;
   /** Null if a value is censored or there is none. */
   readonly mean: number | null;
+  /** Set if a value is censored: the mean of the values that the runs had reached. The true mean is higher. */
+  readonly meanAtLeast?: number;
   readonly worst: RunValue | null;
   /** The paired difference from the baseline. It is null for the baseline, and if either has no mean. */
   readonly difference: RankedDifference | null;
@@ -37,6 +39,20 @@ export interface RankedRow {
    * first. That is worth reporting even if the runs are too few for significance.
    */
   readonly isAlwaysBehind?: true;
+  /** Set if two or more runs do not separate this candidate from the first of the ranking, or else from the baseline. */
+  readonly tie?: Tie;
+}
+
+export interface Tie {
+  /** The other candidate. */
+  readonly with: string;
+  /** Whether both have the same value in every run. */
+  readonly isIdentical: boolean;
+  /**
+   * The total number of runs of each that would probably separate them, if the difference and its variance stayed as
+   * they are. It is null if no practical number would.
+   */
+  readonly replications: number | null;
 }
 
 export interface RankedDifference {

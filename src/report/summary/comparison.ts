@@ -1,4 +1,5 @@
 /** Puts a comparison of scheduling policies into sentences. */
+import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
@@ -54,6 +55,7 @@ export function comparisonAnswer(
   const leadsWithRanking = choiceMatters(rankings, areDeclared, services.some(isHarmed));
   if (leadsWithRanking || isolation.length + jobs.length + failedJobs.length > 0) {
     const ranked = rankingSentences(rankings, "policies", areDeclared);
+    ranked.splice(1, 0, ...unstartedSentences(rankings[0], policies));
     const [headline = "", ...others] = leadsWithRanking
       ? [...isolation, ...ranked, ...jobs]
       : [...isolation, ...jobs, ...ranked];
@@ -83,7 +85,7 @@ export function comparisonAnswer(
  * nodes does not count then, nor does one between two policies that are both as good as the baseline.
  */
 function choiceMatters(rankings: readonly Ranking[], areDeclared: boolean, hasHarm: boolean): boolean {
-  if (!hasHarm) return areDeclared || rankings.some(showsDifference);
+  if (!hasHarm) return areDeclared || isJobMetric(rankings[0]?.metric ?? "") || rankings.some(showsDifference);
   const deciding = areDeclared
     ? rankings.slice(0, 1)
     : rankings.filter(({ metric }) => metric !== "nodesUsed");
@@ -101,6 +103,19 @@ function withLeadersMiss(headline: string, leader: string | undefined, { objecti
   // A policy without finished runs might meet them too.
   const only = objectives.some(({ judged }) => judged === false) ? "" : "Only ";
   return `${only}${listText(passing)} ${verb} every objective, although ${headline}`;
+}
+
+/** A mean over jobs is not censored if only a few still wait at the end, but it then favours a policy that starves them. */
+function unstartedSentences(ranking: Ranking | undefined, policies: readonly PolicyHarm[]): string[] {
+  if (ranking === undefined || !["jobWaitMean", "jobWaitP95", "jobSlowdown"].includes(ranking.metric)) return [];
+  const names = policies
+    .filter(({ results }) => results.row(ranking)?.censored === 0)
+    .filter(({ results }) => results.values({ metric: "jobWaitMax", of: ranking.of }).some((run) => run.censored))
+    .map(({ results }) => results.policy);
+  if (names.length === 0) return [];
+  return [
+    `With ${listText(names)}, some jobs still waited at the end, and count only with their wait so far (spec.finishJobs).`,
+  ];
 }
 
 /** A ranking compares means, which hide an outage that occurs in only a few runs of one policy. */

@@ -1,9 +1,11 @@
 /** Puts a ranking into words. A sentence claims a difference only where the runs support it. */
 
+import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
-import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
+import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.js";
 
 /** Whether the runs separate any candidate from the best, or some candidates have a value and others never do. */
 export function showsDifference({ rows }: Ranking): boolean {
@@ -33,6 +35,9 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   const measured = rows.filter(({ mean }) => mean !== null);
   const [best] = measured;
   const unfinished = unfinishedText(ranking);
+  const phrase = phraseOf(ranking);
+  if (best === undefined && unfinished !== "" && ranking.metric in WAIT_CLAUSES)
+    return [`The ${noun} cannot be ranked, because only lower bounds of the ${phrase} are known.`, `${capitalised(unfinished)}.`];
   if (best === undefined) return [`${title}: not measured${unfinished === "" ? "" : `; ${unfinished}`}.`];
   if (rows.length === 1) {
     const [mean, worst] = [meansText([best], unit), closeAmountText(best.worst?.value ?? 0, unit)];
@@ -41,7 +46,7 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   if (measured.some(({ isBehindBest }) => isBehindBest))
     return [
       ...leadSentences(ranking, measured, isFirst),
-      ...(unfinished === "" ? [] : [`${capitalised(unfinished)}.`]),
+      ...(unfinished === "" ? [] : [`${capitalised(unfinished)}${unrankedText(ranking)}.`]),
     ];
   if (measured.some(({ isAlwaysBehind }) => isAlwaysBehind)) {
     const runs = best.runs === 1 ? "in the only run" : `in each of ${best.runs} runs`;
@@ -57,19 +62,50 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   const bestMean = isFirst ? bestMeanSentences(measured, unit) : [];
   if (unfinished !== "")
     return [
-      `The ${lowerCased(title)} is ${range} with ${namesText(measured)}.`,
+      `The ${phrase} is ${range} with ${namesText(measured)}.`,
       ...bestMean,
-      `${capitalised(unfinished)}.`,
+      `${capitalised(unfinished)}${unrankedText(ranking)}.`,
     ];
   if (measured.every(({ runs }) => runs < 2))
-    return [`One run cannot show whether the ${noun} differ in ${lowerCased(title)} (${range}).`];
+    return [`One run cannot show whether the ${noun} differ in ${phrase} (${range}).`];
+  if (measured.slice(1).every(({ tie }) => tie?.isIdentical === true && tie.with === best.name))
+    return [`The ${measured.length} ${noun} give the same ${phrase} in each of ${best.runs} runs (${range}).`];
   // Without the number of runs, a reader would take means that are far apart to be equivalent.
   const opening =
     best.runs <= FEW_RUNS && areFarApart(measured, unit) ? `With only ${best.runs} runs, the` : "The";
   return [
-    `${opening} ${measured.length} ${noun} show no significant difference in ${lowerCased(title)} (${range}).`,
+    `${opening} ${measured.length} ${noun} show no significant difference in ${phrase} (${range}).`,
     ...bestMean,
   ];
+}
+
+/** Names the metric after "the". */
+function phraseOf(ranking: Ranking): string {
+  const metric = METRICS.Scenario.find(ranking.metric);
+  return metric !== undefined && ranking.metric in WAIT_CLAUSES
+    ? metricPhrase(metric, ranking.of)
+    : lowerCased(metricTitle(ranking.label, ranking.of));
+}
+
+/** A censored candidate is last in the table, but it is known to be worse only if its lower bound is. */
+function unrankedText({ rows, better }: Ranking): string {
+  const best = rows[0]?.mean ?? 0;
+  const open = rows.filter(({ meanAtLeast }) => better === "lower" && (meanAtLeast ?? best) < best);
+  return open.length === 0 ? "" : `, so ${namesText(open)} may be better or worse`;
+}
+
+/** Says what it would take to separate the candidates that tie. */
+export function tieSentences({ rows }: Ranking): string[] {
+  const ties = rows.flatMap((row) => (row.tie === undefined ? [] : { ...row.tie, row }));
+  const groups = groupedBy(ties, (tie) => `${tie.isIdentical} ${tie.replications} ${tie.with}`);
+  return [...groups.values()].flatMap((same) =>
+    same.slice(0, 1).map(({ with: other, isIdentical, replications }) => {
+      const names = namesText(same.map(({ row }) => row));
+      if (isIdentical) return `${names} ${same.length === 1 ? "equals" : "equal"} ${other} in every run.`;
+      if (replications === null) return `No practical number of runs would separate ${names} from ${other}.`;
+      return `About ${amountText(Number(replications.toPrecision(2)), "times")} runs would separate ${names} from ${other}.`;
+    }),
+  );
 }
 
 /** Returns the candidate of which the ranking's first sentence says that it alone is the best. */
@@ -110,11 +146,8 @@ function bestMeanSentences(measured: readonly RankedRow[], unit: string): string
 }
 
 /** Contrasts the best candidate with the baseline, or else with the worst, and names those that may be as good. */
-function leadSentences(
-  { label, of, unit, better }: Ranking,
-  measured: readonly RankedRow[],
-  isFirst: boolean,
-): string[] {
+function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst: boolean): string[] {
+  const { label, unit, better } = ranking;
   const tied = measured.filter(({ isBehindBest }) => !isBehindBest);
   const leaders = leadersOf(tied, unit);
   const behind = measured.filter(({ isBehindBest }) => isBehindBest);
@@ -138,7 +171,8 @@ function leadSentences(
   const others = behind.some(({ isBaseline }) => isBaseline)
     ? behind.filter(({ isBaseline }) => isBaseline)
     : behind.slice(-1);
-  const [low, high] = COUNT_UNITS.includes(unit) ? ["fewest", "most"] : ["lowest", "highest"];
+  const least = unit === "s" && ranking.metric in WAIT_CLAUSES ? "shortest" : "lowest";
+  const [low, high] = COUNT_UNITS.includes(unit) ? ["fewest", "most"] : [least, "highest"];
   const lead = `${namesText(leaders)} ${leaders.length === 1 ? "has" : "have"} the ${better === "lower" ? low : high}`;
   const change = (leaders[0]?.mean ?? 0) / (others[0]?.mean ?? 0) - 1;
   // A relative difference does not help for fractions, or if the values are far apart.
@@ -147,7 +181,7 @@ function leadSentences(
       ? `${amountText(Number(Math.abs(change).toPrecision(2)), "share")} ${change < 0 ? "less" : "more"} than ${namesText(others)} (${meansText(others, unit)})`
       : `against ${meansText(others, unit)} with ${namesText(others)}`;
   return [
-    `${lead} ${lowerCased(metricTitle(label, of))}: ${meansText(leaders, unit)}, ${contrast}.`,
+    `${lead} ${phraseOf(ranking)}: ${meansText(leaders, unit)}, ${contrast}.`,
     ...doubt,
   ];
 }
@@ -177,8 +211,22 @@ function unfinishedText({ rows, metric }: Ranking): string {
   return `with ${namesText(unfinished)}, ${UNFINISHED_CLAUSES[metric] ?? "it was not reached"} in ${count}`;
 }
 
+const STILL_WAITING = "the queue did not empty";
+
+/** The metrics that are censored because pods or jobs were left at the end of a run. */
+const WAIT_CLAUSES: Readonly<Record<string, string>> = {
+  jobWaitMean: STILL_WAITING,
+  jobWaitP95: STILL_WAITING,
+  jobSlowdown: STILL_WAITING,
+  admissionWaitMean: STILL_WAITING,
+  schedulingWaitMean: STILL_WAITING,
+  schedulingWaitP99: STILL_WAITING,
+  makespan: "the last job did not finish",
+};
+
 /** What it means that a run ended before a metric could be measured. */
 const UNFINISHED_CLAUSES: Readonly<Record<string, string>> = {
+  ...WAIT_CLAUSES,
   rto: "it did not recover",
   timeToWrite: "writes did not resume",
   writeOutageLongest: "writes did not resume",

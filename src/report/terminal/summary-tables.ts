@@ -1,6 +1,8 @@
 /** The tables of the summary: the Services, the key numbers and the ranking of the policies. */
+import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { counted, type TextTable, tableLines } from "../../base/text-table.js";
+import { tieSentences } from "../summary/ranking-text.js";
 import { isHarmed } from "../summary/services.js";
 import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
 import type { KeyNumber, ServiceRow, Spread, Summary } from "../summary/types.js";
@@ -9,6 +11,7 @@ import { type Line, styledLines } from "./styles.js";
 import { headedLines, wrapped } from "./wrap.js";
 
 const ROWS_MAX = 5;
+const TIES_MAX = 2;
 
 /** Lists the most harmed Services, and counts the others. It is empty if no request failed. */
 export function serviceLines({ services, failures, runs }: Summary, width: number, showAll: boolean): Line[] {
@@ -119,7 +122,7 @@ export function rankingLines(
     rows: rows.map((row) => [
       row.name,
       meanCell(row, first.unit),
-      differenceCell(row, first.unit),
+      differenceCell(row, first),
       row.worst === null
         ? NONE
         : row.worst.censored
@@ -137,11 +140,17 @@ export function rankingLines(
   const lines = headedLines(tableOf(shown), width);
   const more = first.rows.length - rows.length;
   const note = `Means of ${counted(Math.max(...first.rows.map(({ runs }) => runs)), "run")}. ${SIGNIFICANT} differs from ${baseline} at 95 % confidence${first.comparisons > 1 ? `, corrected for ${first.comparisons} comparisons` : ""}`;
+  const isCensored = [first, ...shown].some((ranking) => ranking.rows.some(({ censored }) => censored > 0));
+  const notes = [
+    `${note}.`,
+    ...(isCensored ? ["> is a lower bound: the runs in parentheses ended too early."] : []),
+    ...tieSentences({ ...first, rows }).slice(0, TIES_MAX),
+  ];
   return [
     ...styledLines(lines.slice(0, -rows.length), "dim"),
     ...lines.slice(-rows.length),
     ...styledLines(
-      [...(more > 0 ? [`… and ${more} more in summary.csv`] : []), ...wrapped(note, width)],
+      [...(more > 0 ? [`… and ${more} more in summary.csv`] : []), ...wrapped(notes.join(" "), width)],
       "dim",
     ),
   ];
@@ -153,12 +162,20 @@ function titleOf({ label, of }: Ranking): string {
 
 function meanCell(row: RankedRow | undefined, unit: string): string {
   if (row === undefined || row.runs === 0) return NONE;
-  return row.mean === null ? `${row.censored} of ${row.runs} unfinished` : closeAmountText(row.mean, unit);
+  const text = closeAmountText(row.mean ?? row.meanAtLeast ?? 0, unit);
+  return row.mean === null ? `> ${text} (${row.censored} of ${row.runs})` : text;
 }
 
-function differenceCell({ difference }: RankedRow, unit: string): string {
+/** Papers on batch scheduling give differences relative to the baseline's mean, unless one is a multiple of it. */
+function differenceCell({ difference }: RankedRow, { metric, unit, rows }: Ranking): string {
   if (difference === null) return "";
   const { mean, halfWidth, significant } = difference;
+  const base = rows.find(({ isBaseline }) => isBaseline)?.mean ?? 0;
+  if (isJobMetric(metric) && base > 0 && rows.every((row) => (row.mean ?? 0) < 3 * base)) {
+    const percent = (value: number): string => `${Number(((100 * Math.abs(value)) / base).toPrecision(2))} %`;
+    const sign = mean === 0 ? "" : mean > 0 ? "+" : "−";
+    return `${sign}${percent(mean)}${halfWidth === null ? "" : ` ± ${percent(halfWidth)}`} ${significant ? SIGNIFICANT : " "}`;
+  }
   return differenceText(
     { mean, ci95High: halfWidth === null ? null : mean + halfWidth, significant, censored: 0, n: 0 },
     unit,
