@@ -1,7 +1,7 @@
 /** Assembles the terminal output of an experiment with variants, and shortens it to one screen. */
 import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import type { Headline } from "../summary/types.js";
-import { SCREEN_LINES } from "./screen.js";
+import { fittedLines, SCREEN_LINES, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { variantVerdictLines } from "./variant-verdicts.js";
@@ -32,15 +32,12 @@ export function variantOutputLines(output: VariantOutput, width: number, showAll
   const all = joinedSections([...opening, main, ...further, closing]);
   if (showAll || all.length <= SCREEN_LINES) return all;
   const hint = styledLines(["--details prints all tables."], "dim");
-  const screen = (sections: readonly (readonly Line[])[]): Line[] =>
-    joinedSections([...opening, ...sections, [...closing, ...hint]]);
-  const fits = (sections: readonly (readonly Line[])[]): boolean => screen(sections).length <= SCREEN_LINES;
-  if (!fits([main])) {
-    let rows = SCREEN_LINES;
-    while (rows > ROWS_MIN && !fits([best(rows)])) rows--;
-    return screen([best(rows)]);
-  }
-  const shown = [main];
-  for (const section of further) if (fits([...shown, section])) shown.push(section);
-  return screen(shown);
+  const always = (lines: readonly Line[]): Section => whole(0, lines);
+  const screen = (tables: readonly Section[]): Line[] =>
+    fittedLines([...opening.map(always), ...tables, always([...closing, ...hint])].map((one) => [one]));
+  const withMain = screen([always(main), ...further.map((lines) => whole(1, lines))]);
+  if (withMain.length <= SCREEN_LINES) return withMain;
+  return screen([
+    Array.from({ length: SCREEN_LINES }, (_, rank) => ({ rank, lines: best(ROWS_MIN + rank) })),
+  ]);
 }
