@@ -7,6 +7,7 @@
  * it. Reading a service that has not been built yet fails an assertion.
  */
 import { fail } from "../base/assert.js";
+import type { Micros } from "../base/units/time.js";
 import type { RandomStreams } from "../engine/random.js";
 import { Simulation } from "../engine/simulation.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
@@ -14,6 +15,7 @@ import type { Component } from "./component.js";
 import { ComponentList } from "./component-list.js";
 import { type ClusterCore, Noise } from "./core.js";
 import { EVENT_NAMES, type EventName } from "./events.js";
+import { withTimeToFinish } from "./finish-jobs.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import { applyInitialObjects } from "./store/initial-objects.js";
 import { ClusterStore } from "./store/store.js";
@@ -23,6 +25,9 @@ export abstract class ClusterBase {
   readonly sim: Simulation<EventName>;
   readonly store = new ClusterStore();
   readonly core: ClusterCore;
+  protected readonly model: Model;
+  /** The scenario's horizon. With `finishJobs`, that of `model` is later. */
+  protected readonly horizonUs: Micros;
   protected readonly components = new ComponentList();
   /** Whether components use their unoptimised reference implementations instead of their fast paths. */
   protected readonly isReference: boolean;
@@ -37,13 +42,16 @@ export abstract class ClusterBase {
   };
 
   constructor(
-    protected readonly model: Model,
+    given: Model,
     protected readonly policy: PolicyModel,
     protected readonly registry: ReadonlyMap<string, PluginFactory>,
     streams: RandomStreams,
     protected readonly options: RunOptions,
   ) {
     const { stepsMax } = options;
+    const model = withTimeToFinish(given);
+    this.model = model;
+    this.horizonUs = given.horizonUs;
     this.isReference = options.reference ?? options.literal ?? false;
     this.sim = new Simulation<EventName>(EVENT_NAMES, stepsMax === undefined ? {} : { stepsMax });
     applyInitialObjects(this.store, model);

@@ -27,6 +27,7 @@ import { disruptionBudgets } from "./controllers/pod-disruption-budget.js";
 import { EtcdMembers } from "./etcd/etcd.js";
 import { ExternalEtcd } from "./etcd/external-etcd.js";
 import { Failures } from "./failures/failures.js";
+import { finishJobs } from "./finish-jobs.js";
 import { CoreAdmission } from "./isolation/core-admission.js";
 import { Descheduler } from "./isolation/descheduler.js";
 import { IsolationAudit } from "./isolation/isolation-audit.js";
@@ -228,6 +229,15 @@ export class Cluster extends ClusterBase {
     this.components.start();
   }
 
+  /** Simulates up to the end of the run. */
+  run(): void {
+    this.sim.run(this.horizonUs);
+    if (this.model.finishJobs !== true) return;
+    finishJobs(this.model, this.sim, this.store, () => this.arrivals.isCreating);
+    // The model is this run's own copy, from which all components read the end of the run for their results.
+    Object.assign(this.model, { horizonUs: this.sim.now });
+  }
+
   /**
    * Returns the result tables of the run. Call it once, after the simulation has reached its end time (the
    * horizon).
@@ -242,7 +252,8 @@ export class Cluster extends ClusterBase {
       components.warnings(),
       this.options.pendingReasons,
     );
-    const results = components.appendResults(run, model.horizonUs);
+    const end = model.finishJobs && { endUs: model.horizonUs };
+    const results = components.appendResults({ ...run, ...end }, model.horizonUs);
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

@@ -26,7 +26,7 @@ export function simulate(
   const cluster = runCluster(model, policy, replication, options, registry, onProgress);
   return withInconsistencyWarnings(
     withEtcdWriteLatency(cluster.results(replication), model),
-    model.horizonUs,
+    cluster.sim.now,
   );
 }
 
@@ -56,6 +56,6 @@ export function runCluster(
   }
   cluster.sim.reportProgress(onProgress);
   cluster.start();
-  cluster.sim.run(model.horizonUs);
+  cluster.run();
   return cluster;
 }

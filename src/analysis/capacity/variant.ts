@@ -74,7 +74,9 @@ export function withLoss(
   const noPending =
     (spec.plan?.allowPending ?? []).length > 0 ? [] : [{ metric: "podsPendingAtEnd", atMost: 0 }];
   const objectives = spec.objectives?.length ? spec.objectives : noPending;
-  return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, failures, objectives } };
+  // With time to finish their jobs, any nodes would leave no pod Pending.
+  const end = objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false };
+  return { ...scenario, spec: { ...spec, horizon: `${horizon / 1_000_000}s`, ...end, failures, objectives } };
 }
 
 /**

@@ -56,7 +56,11 @@ export function importOpenb(options: OpenbImportOptions, warn: Warn): ImportedSc
     { path: `trace/${basename(options.nodes, ".gz")}`, text: nodes ?? "" },
     { path: `trace/${basename(options.pods, ".gz")}`, text: pods ?? "" },
   ];
-  const text = `# Question: which scheduling policy fits the most of this trace's pods onto its nodes?
+  const question =
+    options.lifetimes === true
+      ? `how do scheduling policies compare on the pods of ${basename(options.pods)}`
+      : `which scheduling policy fits the most pods of ${basename(options.pods)} onto the nodes`;
+  const text = `# Question: ${question}?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
@@ -64,7 +68,7 @@ metadata:
 spec:
   seed: "1"
   replications: 4
-  horizon: ${formatDuration((Math.floor(last / MINUTE) + 1) * MINUTE)}
+  horizon: ${formatDuration((Math.floor(last / MINUTE) + 1) * MINUTE)}${options.lifetimes === true ? "\n  finishJobs: true" : ""}
 
   controlPlane: { mode: ideal }
 

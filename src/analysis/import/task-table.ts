@@ -29,6 +29,8 @@ export interface TaskSelection {
 export class TaskTable {
   count = 0;
   pods = 0;
+  /** The number of tasks whose pods do not fit on an empty machine. */
+  oversizedCount = 0;
   #lastSeconds = 0;
   readonly #folder: string;
   readonly #file: number;
@@ -71,6 +73,7 @@ export class TaskTable {
     this.pods += task.pods;
     this.#lastSeconds = Math.max(this.#lastSeconds, atSeconds);
     const { cpuMilli, memoryMib } = this.#machine;
+    if (task.cpuMilli > cpuMilli || task.memoryMib > memoryMib) this.oversizedCount += 1;
     this.#demand.cpu.add((task.cpuMilli * task.pods) / cpuMilli, atSeconds, task.seconds);
     this.#demand.memory.add((task.memoryMib * task.pods) / memoryMib, atSeconds, task.seconds);
     this.#write(taskLine({ ...task, atSeconds }));

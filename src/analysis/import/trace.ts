@@ -93,6 +93,11 @@ export async function importTrace(
     for (const [note, count] of rows.notes) observer.warn(`warning: ${note} (${counted(count, "row")})`);
     if (table.count === 0)
       throw new BadInput([`${files.join(" ")}: expected at least one task, but none was found or selected`]);
+    if (table.oversizedCount > 0) {
+      observer.warn(
+        `warning: the pods of ${counted(table.oversizedCount, "task")} are larger than a node, so they never start and all waits are censored; raise --cpu or --memory`,
+      );
+    }
     table.keep();
   } finally {
     table.close();
@@ -161,7 +166,9 @@ metadata:
 spec:
   seed: "1"
   replications: 8
+  # The last task arrives before the horizon. Each run then continues until the tasks have finished.
   horizon: ${formatDuration(horizon)}
+  finishJobs: true
 
   controlPlane: { mode: ideal }
 

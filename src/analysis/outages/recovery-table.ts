@@ -197,9 +197,9 @@ function dataLosses(
   );
 }
 
-function timeWithoutQuorum({ conditions = [], replication }: OutageRun, horizonUs: Micros): Measured {
+function timeWithoutQuorum({ conditions = [], replication, endUs }: OutageRun, horizonUs: Micros): Measured {
   const rows = conditions.filter(isWithoutQuorum);
-  const us = rows.reduce((sum, { fromUs, untilUs }) => sum + (untilUs ?? horizonUs) - fromUs, 0);
+  const us = rows.reduce((sum, { fromUs, untilUs }) => sum + (untilUs ?? endUs ?? horizonUs) - fromUs, 0);
   return { value: us / SECOND, censored: rows.some(({ untilUs }) => untilUs === null), replication };
 }
 

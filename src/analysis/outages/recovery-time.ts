@@ -11,6 +11,7 @@ export type OutageRun = Pick<
   Replication,
   | "policy"
   | "replication"
+  | "endUs"
   | "metrics"
   | "failures"
   | "unfelt"
@@ -62,7 +63,12 @@ export function recoveryTimeOf(run: OutageRun, service: string, horizonUs: Micro
   const atUs = firstFailureUs(run);
   const isByFailure = run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
   if (last !== undefined && last.fromUs >= atUs && isByFailure && times.every(({ censored }) => !censored))
-    return { replication, value: (horizonUs - last.fromUs) / SECOND, censored: true, end: "none" };
+    return {
+      replication,
+      value: ((run.endUs ?? horizonUs) - last.fromUs) / SECOND,
+      censored: true,
+      end: "none",
+    };
   return times.sort(slowerFirst)[0] ?? { replication, value: 0, censored: false, end: "automatic" };
 }
 

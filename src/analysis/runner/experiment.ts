@@ -50,7 +50,9 @@ export interface ExperimentHeader {
   /** The planned number of replications for each policy. */
   readonly replications: number;
   readonly warmUpUs: number;
+  /** With `finishJobs`, this is the end of the longest run. */
   readonly horizonUs: number;
+  readonly finishJobs?: true;
 }
 
 /** The results of one scenario. `Run` is the type of the data that is kept for each completed run. */
@@ -144,7 +146,7 @@ export function resultOf<Run extends CompactRun>(
       : [],
   );
   const { rows, comparison } = summarise(policies, replications);
-  const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
+  const { name, seed, kubernetesVersion, warmUpUs, horizonUs, finishJobs } = scenario.model;
   return {
     header: {
       name,
@@ -153,7 +155,8 @@ export function resultOf<Run extends CompactRun>(
       policies,
       replications: scenario.replications,
       warmUpUs,
-      horizonUs,
+      horizonUs: replications.reduce((latest, { endUs = 0 }) => Math.max(latest, endUs), horizonUs),
+      ...(finishJobs && { finishJobs }),
     },
     outcomes,
     replications,

@@ -98,7 +98,7 @@ class PolicyRun {
       placements.push({ pod: keyOf(pod), node: this.#nameOf(node), atUs: cluster.sim.now });
     };
     cluster.start();
-    cluster.sim.run(this.#model.horizonUs);
+    cluster.run();
     return placements;
   }
 
@@ -113,7 +113,8 @@ class PolicyRun {
       if (keyOf(pod) === wanted) seen = diagnose();
     };
     cluster.start();
-    cluster.sim.run(untilUs ?? this.#model.horizonUs);
+    if (untilUs === undefined) cluster.run();
+    else cluster.sim.run(untilUs);
     const nodes: NodeScore[] = [];
     const refused: Record<string, string> = {};
     for (const answer of seen?.nodes ?? []) {

@@ -41,6 +41,8 @@ export interface Model {
   readonly warmUpUs: Micros;
   /** The end of the run, measured from time 0, so it includes the warm-up. */
   readonly horizonUs: Micros;
+  /** Set if only the arrivals end at the horizon, and the run continues until its jobs have finished. */
+  readonly finishJobs?: true;
   readonly topology: Topology;
   /** The nodes that are not Ready in a snapshot. They are down for the whole run. */
   readonly downNodes?: readonly number[];

@@ -29,7 +29,10 @@ export interface JobOutcome extends Wait {
 }
 
 /** Returns the outcomes of the jobs that were created after the warm-up. */
-export function jobOutcomes({ arrivals, warmUpUs, horizonUs }: Model, store: ClusterStore): JobOutcome[] {
+export function jobOutcomes(
+  { arrivals, warmUpUs, horizonUs, finishJobs }: Model,
+  store: ClusterStore,
+): JobOutcome[] {
   // An arriving pod that would outlast the run has no run time, but it is a job like the others in its stream.
   const batchStreams = new Set(
     arrivals
@@ -45,7 +48,8 @@ export function jobOutcomes({ arrivals, warmUpUs, horizonUs }: Model, store: Clu
   }
   for (const job of store.jobs) outcomes.push(jobOutcome(job, podsByJob[job.id] ?? [], horizonUs));
   // A job that ended at time 0 had already finished in the snapshot from which the run starts.
-  return outcomes.filter(({ createdUs, untilUs }) => createdUs >= warmUpUs && untilUs > 0);
+  const measured = outcomes.filter(({ createdUs, untilUs }) => createdUs >= warmUpUs && untilUs > 0);
+  return finishJobs ? measured.map((job) => (job.isCensored ? { ...job, isStarved: true } : job)) : measured;
 }
 
 export function jobMetrics(jobs: readonly JobOutcome[]): Measurement[] {

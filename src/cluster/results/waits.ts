@@ -21,6 +21,8 @@ export interface Wait {
   readonly waitUs: Micros;
   /** Set if the wait did not end with a start, so that `waitUs` is a lower bound. */
   readonly isCensored: boolean;
+  /** Set if the wait would probably never end. It then censors every statistic that it is part of. */
+  readonly isStarved?: boolean;
 }
 
 /** Returns the waits of each of the model's `waitSubjects` that has any, in the order of that list. */
@@ -57,6 +59,7 @@ export function sortedSeconds(waits: readonly Wait[]): Float64Array {
 }
 
 export function censoredFractionOf(waits: readonly Wait[]): number {
+  if (waits.some(({ isStarved }) => isStarved)) return 1;
   return waits.filter(({ isCensored }) => isCensored).length / waits.length;
 }
 

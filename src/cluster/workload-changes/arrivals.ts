@@ -35,6 +35,7 @@ export class Arrivals {
   readonly #sources: readonly Source[];
   readonly #manifests = new Map<ArrivalClass, Job>();
   readonly #kueue: KueueJobs;
+  #uncreatedCount = 0;
 
   constructor(core: ClusterCore) {
     this.#core = core;
@@ -55,6 +56,11 @@ export class Arrivals {
     for (let source = 0; source < this.#sources.length; source++) this.#schedule(source, 0);
   }
 
+  /** Whether something has arrived that the API server has not accepted yet. */
+  get isCreating(): boolean {
+    return this.#uncreatedCount > 0;
+  }
+
   readonly handlers = {
     arrival: (source: number, detail: number) => this.#arrive(source, detail),
   };
@@ -68,9 +74,15 @@ export class Arrivals {
   #arrive(source: number, detail: number): void {
     const { sim } = this.#core;
     const index = Math.floor(detail / 2);
-    if (detail % 2 !== RETRY_BIT) this.#schedule(source, index + 1);
+    if (detail % 2 !== RETRY_BIT) {
+      this.#schedule(source, index + 1);
+      this.#uncreatedCount++;
+    }
     this.#client.submit(this.#creationOf(source, index), (outcome) => {
-      if (outcome === "ok" || outcome === "conflict") return;
+      if (outcome === "ok" || outcome === "conflict") {
+        this.#uncreatedCount--;
+        return;
+      }
       const wait = outcome === "forbidden" ? REFUSED_RETRY_US : RETRY_US;
       sim.after(wait, sim.kinds.arrival, source, 2 * index + RETRY_BIT);
     });

@@ -27,7 +27,7 @@ export function entryAt({ starts }: Line, interval: number): number {
 
 /** Returns the lowest, median and highest value of several runs in each interval. */
 export function bandOf(runs: readonly ArrayLike<number>[]): NonNullable<RunGroup["band"]> {
-  const length = runs[0]?.length ?? 0;
+  const length = runs.reduce((longest, run) => Math.max(longest, run.length), 0);
   const [min, median, max] = [new Float64Array(length), new Float64Array(length), new Float64Array(length)];
   const sorted = new Float64Array(runs.length);
   const last = runs.length - 1;

@@ -96,7 +96,7 @@ function scopeText({ header }: CompactResult): string {
   const { name, seed, policies, warmUpUs, horizonUs } = header;
   const policyText = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
   const version = header.kubernetesVersion === undefined ? "" : `, Kubernetes ${header.kubernetesVersion}`;
-  const measured = durationText(horizonUs - warmUpUs);
+  const measured = `${header.finishJobs ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
   return `${name}: ${policyText}, ${counted(header.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"${version}`;
 }

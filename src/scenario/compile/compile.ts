@@ -346,6 +346,7 @@ function compileModel(
     seed: overrides.seed ?? String(spec.seed ?? SCENARIO_DEFAULTS.seed),
     warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? SCENARIO_DEFAULTS.warmUp), horizonUs),
     horizonUs,
+    ...(spec.finishJobs === true && { finishJobs: true }),
     ...isolated,
     ...compilePlacement(workload.placement ?? [], loaded, topology, context),
     ...compileDownNodes(nodes, topology, controlPlane.mode, context),
@@ -361,7 +362,7 @@ function compileModel(
     failures: compileFailures(spec.failures ?? [], cluster, place, problems),
     actors: compileActors(spec.actors ?? [], cluster, place, problems),
     metrics: {
-      ...compileMetrics(spec.metrics ?? {}, spec.endWithTraces ? fittingIntervalUs(horizonUs) : undefined),
+      ...compileMetrics(spec.metrics ?? {}, fittingIntervalUs(spec, horizonUs, traces.arrivals)),
       ...(measuresLatency(spec) ? { latency: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "etcdWriteLatency") ? { etcdWriteLatency: true } : {}),
     },

@@ -39,15 +39,14 @@ export function horizonWithTraces(
  * infinite if a pod never finishes.
  */
 function traceEndUs(traces: readonly ArrivalModel[]): Micros {
-  const endUs = traces.reduce((latest, trace) => Math.max(latest, endOf(trace)), 0);
+  const endUs = traces.reduce((latest, trace) => Math.max(latest, endOf(trace, Number.POSITIVE_INFINITY)), 0);
   return (Math.floor(endUs / MINUTE) + 1) * MINUTE;
 }
 
-function endOf({ process: arrival, classes, order }: ArrivalModel): Micros {
-  if (arrival.kind !== "times") return Number.POSITIVE_INFINITY;
-  const lifetimesUs = classes.map((one) =>
-    one.durationUs ? mean(one.durationUs) : Number.POSITIVE_INFINITY,
-  );
+/** `endlessUs` is the lifetime with which a pod counts that never finishes. */
+function endOf({ process: arrival, classes, order }: ArrivalModel, endlessUs: Micros): Micros {
+  if (arrival.kind !== "times") return endlessUs;
+  const lifetimesUs = classes.map((one) => (one.durationUs ? mean(one.durationUs) : endlessUs));
   const latest = (timesUs: readonly Micros[]): Micros => timesUs.reduce((a, b) => Math.max(a, b), 0);
   // In a random order, the longest pod can be the last to arrive.
   return order === "sequence"
@@ -58,7 +57,16 @@ function endOf({ process: arrival, classes, order }: ArrivalModel): Micros {
 const SERIES_ROWS_MAX = 300;
 const INTERVALS_US = [10 * SECOND, MINUTE, 10 * MINUTE, HOUR, 6 * HOUR];
 
-/** Returns the shortest round interval that gives a run of this length at most a few hundred rows, or else a day. */
-export function fittingIntervalUs(horizonUs: Micros): Micros {
-  return INTERVALS_US.find((intervalUs) => horizonUs / intervalUs <= SERIES_ROWS_MAX) ?? DAY;
+/**
+ * If the length of a run depends on its workload, returns the shortest round interval that gives it at most a few
+ * hundred rows, or else a day.
+ */
+export function fittingIntervalUs(
+  { endWithTraces, finishJobs }: ScenarioSpec,
+  horizonUs: Micros,
+  traces: readonly ArrivalModel[],
+): Micros | undefined {
+  if (endWithTraces !== true && finishJobs !== true) return undefined;
+  const endUs = Math.max(horizonUs, ...(finishJobs ? traces.map((trace) => endOf(trace, 0)) : []));
+  return INTERVALS_US.find((intervalUs) => endUs / intervalUs <= SERIES_ROWS_MAX) ?? DAY;
 }

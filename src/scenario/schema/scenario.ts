@@ -250,6 +250,11 @@ const spec = z.strictObject({
     "Shortens the horizon to the time at which the last pod of `workload.traces` would finish if no pod had to wait. The default of `metrics.seriesInterval` then grows with the run, up to `1d`. `--horizon` overrides this field.",
     false,
   ),
+  finishJobs: optional(
+    flag,
+    "Continues each run after the horizon, without further arrivals, until its jobs (Jobs, and bare pods with a run time) have finished. The run also ends if none of the remaining jobs has run for 15 minutes, and their waits are then censored. The default of `metrics.seriesInterval` grows with the run, up to `1d`.",
+    false,
+  ),
   topology: optional(
     topology,
     "The sites, centres, racks and nodes, and the network links between the centres.",

@@ -110,3 +110,38 @@ describe("node metrics", () => {
     expect(rows[0]?.demand).toMatchObject({ cpuCores: 1, otherRequests: "example.com/gpu=1" });
   });
 });
+
+describe("finishJobs", () => {
+  const FINISH = { horizon: "1m", finishJobs: true };
+  const many = (count: number) => Array.from({ length: count }, (_, index) => job(`team-${index}`));
+  const withPod = (cpu: string, annotations: object) => ({
+    template: { metadata: { annotations }, spec: podSpec({ cpu }) },
+  });
+
+  it("continues through a queue of any length, and ends within seconds of the last job", () => {
+    const run = runOf(many(12), 1, FINISH);
+    const makespan = metricOf(run, "makespan");
+    expect(makespan.censored).toBeUndefined();
+    expect(makespan.value).toBe(metricOf(runOf(many(12), 1, { horizon: "3h" }), "makespan").value);
+    expect((run.endUs ?? 0) / 1e6 - makespan.value).toBeLessThan(3);
+    expect(metricOf(run, "utilisation", "resource/cpu").value).toBeGreaterThan(0.99);
+  });
+
+  it("gives up on a job that can never start, and censors the mean although it is only one of many", () => {
+    const run = runOf(
+      [...many(12), job("large", withPod("5", { "seatrial.dev/duration": "1m" }))],
+      12,
+      FINISH,
+    );
+    expect((run.endUs ?? 0) / 60e6).toBeCloseTo(10 + 15, 0);
+    for (const metric of ["jobWaitMean", "jobWaitP95", "jobSlowdown", "makespan"])
+      expect(metricOf(run, metric).censored, metric).toBe(true);
+  });
+
+  it("does not wait for a job that never ends", () => {
+    const run = runOf([job("a"), job("endless", withPod("1", {}))], 2, FINISH);
+    expect((run.endUs ?? 0) / 60e6).toBeCloseTo(10, 0);
+    expect(metricOf(run, "jobWaitMean").censored).toBeUndefined();
+    expect(metricOf(run, "makespan").censored).toBe(true);
+  });
+});

@@ -144,7 +144,7 @@ async function convertTrace(
   terminal.out(tasksFile);
   terminal.out(scenarioFile);
   terminal.out(
-    `${counted(tasks, "task")}, ${counted(pods, "pod")}; next: npx seatrial run ${quoted(scenarioFile)}`,
+    `${counted(tasks, "task")}, ${counted(pods, "pod")}; next: npx seatrial compare ${quoted(scenarioFile)}`,
   );
   return EXIT.success;
 }

@@ -1,0 +1,53 @@
+/**
+ * Implements `spec.finishJobs`. How long the jobs take depends on the policy and on the random numbers, so no horizon
+ * suits all runs: an early one censors the waits, and a late one dilutes time averages with idle time. Each run therefore
+ * continues after the last arrival for as long as its jobs make progress.
+ */
+import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import type { Simulation } from "../engine/simulation.js";
+import type { EventName } from "./events.js";
+import type { Model } from "./model/model.js";
+import { jobOutcomes } from "./results/jobs.js";
+import type { ClusterStore } from "./store/store.js";
+
+/**
+ * The jobs that are left count as stuck if none has run for this long. It covers the scheduler's retry of
+ * unschedulable pods (5 minutes) and the usual time to provision a node.
+ */
+const STUCK_US = 15 * MINUTE;
+/** These limits keep the time series in memory, and the clock within exact integers. */
+const EXTRA_ROWS_MAX = 100_000;
+const EXTRA_US_MAX = 100 * 365 * DAY;
+
+/** Returns the model for the components of a run. Its horizon is the latest time at which the run can end. */
+export function withTimeToFinish(model: Model): Model {
+  if (model.finishJobs !== true) return model;
+  const extraUs = Math.min(EXTRA_ROWS_MAX * model.metrics.seriesIntervalUs, EXTRA_US_MAX);
+  return { ...model, horizonUs: model.horizonUs + extraUs };
+}
+
+/** Continues the run until no job is left that could finish. `isCreating` tells whether a creation is being retried. */
+export function finishJobs(
+  model: Model,
+  sim: Simulation<EventName>,
+  store: ClusterStore,
+  isCreating: () => boolean,
+): void {
+  const hasWork = (): boolean =>
+    isCreating() ||
+    jobOutcomes({ ...model, warmUpUs: 0 }, store).some(
+      ({ state, runTimeUs }) => state === "waiting" || (state === "running" && Number.isFinite(runTimeUs)),
+    );
+  let busyUntilUs: Micros = sim.now;
+  while (sim.now < model.horizonUs) {
+    for (const { boundUs, endedUs, durationUs } of store.pods) {
+      if (boundUs < 0 || !Number.isFinite(durationUs)) continue;
+      busyUntilUs = Math.max(busyUntilUs, endedUs < 0 ? boundUs + durationUs : endedUs);
+    }
+    const idleUs = sim.now - busyUntilUs;
+    if (idleUs >= STUCK_US || (idleUs >= 0 && !hasWork())) return;
+    // A pod ends a little later than its run time says, because it has to start first.
+    const stepUs = idleUs < 0 ? -idleUs : Math.max(SECOND, Math.floor(idleUs / 4));
+    sim.run(Math.min(sim.now + stepUs, busyUntilUs + STUCK_US, model.horizonUs));
+  }
+}
