@@ -349,7 +349,7 @@ describe("the summary of a comparison", () => {
   it("ranks by the declared metric, even if the policies differ only in another", () => {
     const declaredMetrics = [{ metric: "availability", of: "cluster" }];
     expect(compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { declaredMetrics }).verdict.text).toBe(
-      "The 2 policies show no significant difference in success rate (99.9 %).",
+      "The 2 policies give the same success rate in each of 4 runs (99.9 %).",
     );
   });
 

@@ -22,6 +22,7 @@ import { refuseOtherKind } from "./file-kind.js";
 import { recorded, userFiles } from "./files.js";
 import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
+import { checkPrimary, withPrimary } from "./primary.js";
 import { scenarioFile } from "./shipped.js";
 
 /** A scenario that was opened with a command's options. */
@@ -139,7 +140,10 @@ export function compileOpened(
   const own = scenario.spec.policies ?? ["default"];
   const added = policies.flatMap(({ written }) => (written === undefined ? [] : [written]));
   // Added policies go last, so that the indices in messages about the scenario's own policies stay correct.
-  const withAdded = { ...parsed, scenario: withPolicies(scenario, [...own, ...added]) };
+  const withAdded = {
+    ...parsed,
+    scenario: withPrimary(withPolicies(scenario, [...own, ...added]), options.primary),
+  };
   const overrides = { ...overridesOf(options), editManifests };
   const { compiled, ...rest } = compile(
     withAdded,
@@ -148,6 +152,7 @@ export function compileOpened(
   );
   for (const problem of rest.problems.list()) problems.add(problem);
   for (const { pool } of nodePoolCounts) checkPool(parsed, pool, "--nodes", problems);
+  if (options.primary !== undefined) checkPrimary(options.primary, scenario, compiled, problems);
   if (compiled === undefined) return undefined;
   checkTimes(compiled, problems);
   const chosen = policies.flatMap(

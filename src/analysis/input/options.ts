@@ -1,4 +1,5 @@
 /** Settings that replace those of an input file. The names are those of the command-line flags. */
+import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { Micros } from "../../base/units/time.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
@@ -13,6 +14,8 @@ export interface ScenarioOptions {
   readonly replications?: number;
   readonly horizon?: Micros;
   readonly warmUp?: Micros;
+  /** The metric that answers the question. The scenario's own `primary` then counts as the first of `also`. */
+  readonly primary?: MetricRef;
   /** The folder that holds the trace files. */
   readonly traces?: string;
   /**
@@ -40,6 +43,11 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly events?: number;
   /** Also simulates the remedies for the diagnosed causes. It needs a scenario with failures, and one policy. */
   readonly tryFixes?: boolean;
+  /**
+   * Adds replications until each difference in the primary metric is clear, or its confidence interval has a
+   * half-width of at most this fraction of the baseline's mean.
+   */
+  readonly until?: number;
   /** Runs only this variant of a study. */
   readonly variant?: number;
   /**

@@ -16,7 +16,7 @@ import type { recorded } from "./files.js";
 import type { OpenedScenario } from "./open-scenario.js";
 import type { ExperimentInputOptions } from "./options.js";
 
-export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes">;
+export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes" | "until">;
 
 /**
  * Returns the `inputs` section of manifest.json for a compiled scenario. The input files are read again to
@@ -90,7 +90,7 @@ export function replicationCommand({ command, overrides }: ExperimentInputs, rep
     optionWords(options)
       .map((word) => ` ${quoted(word)}`)
       .join("");
-  const { replications: _count, ...withoutCount } = overrides as Overrides;
+  const { replications: _count, until: _until, ...withoutCount } = overrides as Overrides;
   const others = "each-failure" in overrides ? (overrides as Overrides) : withoutCount;
   const start = command.slice(0, command.length - optionsText(overrides as Overrides).length);
   return start + optionsText({ ...others, replication: String(replication) });
@@ -128,10 +128,10 @@ function optionWords(overrides: Overrides): string[] {
 /** Maps the name of each flag that was given to its value as text. */
 function overridesOf(
   { options, variantOf }: OpenedScenario,
-  { nodes = [], replication, events }: RunSelection,
+  { nodes = [], replication, events, until }: RunSelection,
   relativePath: (path: string) => string,
 ): Overrides {
-  const { seed, replications, horizon, warmUp, traces } = options;
+  const { seed, replications, horizon, warmUp, traces, primary } = options;
   return givenOf([
     ["variant", variantOf?.variant.toString()],
     ["each-failure", options.eachFailure || undefined],
@@ -148,6 +148,8 @@ function overridesOf(
     ],
     ["kubernetes-version", options.kubernetesVersion],
     ["events", events?.toString()],
+    ["primary", primary && `${primary.metric}:${primary.of}`],
+    ["until", until?.toString()],
   ]);
 }
 

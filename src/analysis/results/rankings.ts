@@ -1,9 +1,11 @@
 /** Chooses the metrics by which each kind of experiment is ranked, and ranks its policies or variants. */
+
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { labelsOf, type StudyPlan } from "../experiments/study-plan.js";
-import { type Candidate, type Contest, rankAll, worstCandidate } from "../statistics/ranking.js";
+import { type Candidate, type Contest, isSettled, rankAll, worstCandidate } from "../statistics/ranking.js";
 import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
 import type { SummaryRow } from "../statistics/summary.js";
 import type { EtcdExperimentResult } from "./etcd-result.js";
@@ -23,7 +25,20 @@ export function policyRankings(
   const measured = contestsOf(declared);
   const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
   if (primary !== undefined) return [...rankAll([primary]), ...rankAll(also)];
-  return differingFirst(rankAll(contestsOf(suitableMetrics(summary))));
+  return differingFirst(rankAll(contestsOf(suitableMetrics(policies, summary))));
+}
+
+/** Whether the first of {@link policyRankings} needs no further runs. */
+export function isRankingSettled(
+  policies: readonly string[],
+  summary: readonly SummaryRow[],
+  declared: readonly MetricRef[],
+  precision: number,
+): boolean {
+  return policyRankings(policies, summary, declared)
+    .slice(0, 1)
+    .flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary))
+    .every((contest) => isSettled(contest, precision));
 }
 
 /** Warns of each declared metric that no run produced, which is usually due to a misspelled subject. */
@@ -40,7 +55,8 @@ export function unmeasuredWarnings(declared: readonly MetricRef[], summary: read
 function batchMetrics(summary: readonly SummaryRow[]): MetricRef[] {
   const has = (name: string, test: (row: SummaryRow) => boolean): boolean =>
     summary.some((row) => row.metric === name && row.of === "cluster" && test(row));
-  if (has("availability", () => true) || !has("jobWaitMean", isWaiting)) return [];
+  if (has("availability", () => true) || !has("jobWaitMean", (row) => row.censored > 0 || isWaiting(row)))
+    return [];
   const cost = has("cost", isNonZero) ? ["cost"] : [];
   return ["jobWaitMean", ...cost, "jobWaitP95", "makespan", "jobSlowdown"].map((metric) => ({
     metric,
@@ -53,12 +69,33 @@ function isNonZero({ mean, censored }: SummaryRow): boolean {
 }
 
 /** A wait of less than a second is only the scheduler's processing time. */
-function isWaiting({ mean, censored }: SummaryRow): boolean {
-  return censored > 0 || (mean ?? 0) >= 1;
+function isWaiting({ mean }: SummaryRow): boolean {
+  return (mean ?? 0) >= 1;
+}
+
+const WAITING_WORKLOADS_MAX = 3;
+
+/**
+ * Returns the wait of jobs, or else that of the workloads whose pods wait longest, among those that every policy has.
+ * The cluster's mean is the last choice, because it includes placeholder pods, whose purpose is to wait.
+ */
+function waitMetrics(policies: readonly string[], summary: readonly SummaryRow[]): MetricRef[] {
+  const jobs = summary.find((row) => isOf({ metric: "jobWaitMean", of: "cluster" }, row) && isWaiting(row));
+  if (jobs !== undefined) return [jobs];
+  const rows = summary.filter(({ metric }) => metric === "schedulingWaitMean");
+  const workloads = rows.filter(
+    ({ of }) => !["cluster", "priority", "queue"].includes(parseSubject(of).kind),
+  );
+  const total = (own: readonly SummaryRow[]): number => own.reduce((sum, { mean }) => sum + (mean ?? 0), 0);
+  return [...groupedBy(workloads.length > 0 ? workloads : rows, ({ of }) => of).values()]
+    .filter((own) => own.length === policies.length && own.some(isWaiting))
+    .sort((a, b) => total(b) - total(a))
+    .slice(0, WAITING_WORKLOADS_MAX)
+    .flatMap((own) => own.slice(0, 1));
 }
 
 /** In order of importance. */
-function suitableMetrics(summary: readonly SummaryRow[]): MetricRef[] {
+function suitableMetrics(policies: readonly string[], summary: readonly SummaryRow[]): MetricRef[] {
   const rowsOf = (metric: string): SummaryRow[] => summary.filter((row) => row.metric === metric);
   const length = ({ mean }: SummaryRow): number => mean ?? Number.MAX_VALUE;
   const [slowest] = rowsOf("rto")
@@ -67,15 +104,12 @@ function suitableMetrics(summary: readonly SummaryRow[]): MetricRef[] {
   const gpu = rowsOf("utilisationAtEnd").find((row) => /gpu/i.test(row.of) && isNonZero(row));
   const ifNonZero = (metric: string): SummaryRow | undefined => rowsOf(metric).find(isNonZero);
   const availability = rowsOf("availability").find(({ of }) => of === "cluster");
-  const chosen = [availability, slowest, gpu, ifNonZero("cost"), ifNonZero("podsPendingAtEnd")];
-  // A shorter wait is only the scheduler's processing time.
-  const waiting = [...rowsOf("jobWaitMean"), ...rowsOf("schedulingWaitMean")].find(
-    ({ of, mean }) => of === "cluster" && (mean ?? 0) >= 1,
-  );
+  const waits = waitMetrics(policies, summary);
+  const chosen = [availability, slowest, gpu, ...waits, ifNonZero("cost"), ifNonZero("podsPendingAtEnd")];
   // Policies that fill the same nodes still differ by the milliseconds until each node gets its first pod.
   const used = rowsOf("nodesUsed").map(({ mean }) => mean ?? 0);
   const packing = Math.max(...used) - Math.min(...used) >= 0.5 ? ifNonZero("nodesUsed") : undefined;
-  const measured = [...chosen, waiting, packing].filter((row) => row !== undefined);
+  const measured = [...chosen, packing].filter((row) => row !== undefined);
   const fallback = rowsOf("jobWaitMean").length > 0 ? "jobWaitMean" : "podsPendingAtEnd";
   return measured.length > 0 ? measured : [{ metric: fallback, of: "cluster" }];
 }
@@ -198,7 +232,13 @@ function contestOf(
 }
 
 function differingFirst(rankings: readonly Ranking[]): Ranking[] {
-  const differs = ({ rows }: Ranking): number =>
-    rows.some(({ isBehindBest }) => isBehindBest) ? 2 : Number(rows.some((row) => row.isAlwaysBehind));
+  const differs = ({ metric, rows }: Ranking): number => {
+    // A wait that doubles is the answer even if the runs are too few to confirm it.
+    const best = rows[0]?.mean ?? 0;
+    const doubles = metric === "schedulingWaitMean" && rows.some(({ mean }) => (mean ?? 0) >= 2 * best + 1);
+    return doubles || rows.some((row) => row.isBehindBest)
+      ? 2
+      : Number(rows.some((row) => row.isAlwaysBehind));
+  };
   return rankings.toSorted((a, b) => differs(b) - differs(a));
 }

@@ -43,7 +43,7 @@ export function rankAll(contests: readonly Contest[], test: PairedTest = "t"): R
       const open = [deciding, pair].find((one) => one !== undefined && !isSignificant(one));
       const family = open === entry.toBest ? toBest : toBaseline;
       // The estimate of the runs that are needed holds only for the t-test.
-      const tie = open && entry !== best && test === "t" && tieOf(candidate, open, family.length);
+      const tie = open && entry !== best && test === "t" && tieOf(metric, candidate, open, family.length);
       return {
         name: candidate.name,
         isBaseline,
@@ -61,6 +61,27 @@ export function rankAll(contests: readonly Contest[], test: PairedTest = "t"): R
     const { name, label, unit } = metric;
     return { metric: name, of, label, unit, better, comparisons: toBaseline.length, rows };
   });
+}
+
+/**
+ * To stop as soon as a difference is significant would find one in far more than 5 % of the comparisons of equal
+ * candidates. At this stricter level, the final test can keep its usual one (the Haybittle-Peto boundary).
+ */
+const EARLY_LEVEL = 0.001;
+
+/**
+ * Whether no further runs are needed: each difference that the ranking tests is beyond doubt, or its confidence interval
+ * has a half-width of at most `precision` times the baseline's mean. More runs cannot settle a censored value.
+ */
+export function isSettled(contest: Contest, precision: number): boolean {
+  const { entries } = fieldOf(contest, "t");
+  const pairs = entries.flatMap(({ toBaseline, toBest }) => [toBaseline ?? [], toBest ?? []].flat());
+  const base = entries.find(({ isBaseline }) => isBaseline)?.mean ?? entries[0]?.mean ?? 0;
+  return pairs.every(
+    (pair) =>
+      (pair.pValue ?? 0) * pairs.length < EARLY_LEVEL ||
+      (sizeOf(pair).halfWidth ?? 0) <= precision * Math.abs(base),
+  );
 }
 
 /** Returns the candidate with the worst mean. A candidate with a censored value is worse than any other. */
@@ -127,13 +148,19 @@ function reachedMeanOf({ runs }: Candidate): number | null {
   return runs.length === 0 ? null : runs.reduce((sum, { value }) => sum + value, 0) / runs.length;
 }
 
-function tieOf(candidate: Candidate, pair: Pair, comparisons: number): Tie | undefined {
+const NEGLIGIBLE = 0.01;
+
+function tieOf({ unit }: Metric, candidate: Candidate, pair: Pair, comparisons: number): Tie | undefined {
   const { candidates, difference } = pair;
   if (difference.n < 2) return undefined;
   const isIdentical = difference.pValue === null;
+  const other = candidates[candidates[0] === candidate ? 1 : 0];
+  const largest = Math.max(Math.abs(difference.ci95Low ?? 0), Math.abs(difference.ci95High ?? 0));
   return {
-    with: candidates[candidates[0] === candidate ? 1 : 0].name,
+    with: other.name,
     isIdentical,
+    // Success rates of 99 % and 99.9 % are far apart.
+    isNegligible: unit !== "share" && largest <= NEGLIGIBLE * Math.abs(meanOf(other) ?? 0),
     replications: isIdentical ? null : pairsNeeded(difference, comparisons),
   };
 }

@@ -4,6 +4,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { ExperimentInputOptions, ScenarioOptions } from "../../analysis/input/options.js";
 import type { PoolOptions } from "../../analysis/runner/pool.js";
 import { parseShard, type Shard } from "../../analysis/runner/runs.js";
+import type { MetricRef } from "../../base/metrics/ranking.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../../base/units/time.js";
 import {
   KUBERNETES_VERSION_EXPECTED,
@@ -112,6 +113,11 @@ export function addRunOptions(command: Command): Command {
       "also print all metrics by policy, their differences, the recovery stages and a timeline",
     )
     .option(
+      "--primary <metric[:of]>",
+      "the metric to answer with and rank by, e.g. makespan or jobWaitMean:namespace/team-a",
+      metricRef,
+    )
+    .option(
       "--each-failure",
       "in place of the file's failures, lose each node, rack, centre, site and link, and isolate each centre; --replications counts the runs of each",
     )
@@ -155,6 +161,19 @@ export function positiveDuration(text: string): Micros {
   const span = duration(text);
   if (span === 0) throw new InvalidArgumentError("Expected a duration above 0.");
   return span;
+}
+
+export function parseFraction(text: string): number {
+  const found = /^([0-9]+(?:\.[0-9]+)?)(%?)$/.exec(text);
+  const fraction = found === null ? 0 : Number(found[1]) / (found[2] === "%" ? 100 : 1);
+  if (fraction > 0 && fraction <= 10) return fraction;
+  throw new InvalidArgumentError('Expected a percentage above 0, such as "4%".');
+}
+
+function metricRef(text: string): MetricRef {
+  const [, metric, of = "cluster"] = /^([^:]+)(?::([^*]+))?$/.exec(text) ?? [];
+  if (metric === undefined) throw new InvalidArgumentError("Expected METRIC or METRIC:SUBJECT, without *.");
+  return { metric, of };
 }
 
 function shard(text: string): Shard {

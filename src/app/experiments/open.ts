@@ -52,13 +52,22 @@ export async function openFile(
       `expected a file of kind Scenario, got ${kind}`,
     );
   if (kind === "EtcdStudy") {
-    const unsupported = ["policy", "nodes", "events", "warmUp", "traces", "check"] as const;
+    const unsupported = [
+      "policy",
+      "primary",
+      "until",
+      "nodes",
+      "events",
+      "warmUp",
+      "traces",
+      "check",
+    ] as const;
     refuseOptions(options, unsupported, "expected a Scenario or Study, got an EtcdStudy");
     return (await import("./etcd.js")).openEtcdExperiment(file, options);
   }
   if (kind === "Study" && options.variant === undefined) {
     const expected = "applies only to a scenario, or to one variant of a study (--variant)";
-    refuseOptions(options, ["policy", "nodes", "replication", "events"], expected);
+    refuseOptions(options, ["policy", "primary", "until", "nodes", "replication", "events"], expected);
     return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
   }
   if (kind !== "Study") refuseOptions(options, ["variant"], `expected a file of kind Study, got "${file}"`);
@@ -73,8 +82,9 @@ export async function openComparison(
   const files = layoutFiles(names, userFiles());
   const [file] = files;
   if (file === undefined) throw new BadInput(["expected at least one file"]);
-  if (files.length > 1) return (await import("./layouts.js")).openLayoutsExperiment(files, options);
-  return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
+  if (files.length === 1) return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
+  refuseOptions(options, ["primary", "until"], `expected one scenario, got ${files.length} layouts`);
+  return (await import("./layouts.js")).openLayoutsExperiment(files, options);
 }
 
 function refuseOptions(

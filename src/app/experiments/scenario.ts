@@ -5,6 +5,7 @@
 
 import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
 import { checkSeriesMemory } from "../../analysis/experiments/size-limits.js";
+import { unsettledWarnings, untilSettled } from "../../analysis/experiments/until-settled.js";
 import type { Improvements } from "../../analysis/improvements/types.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import {
@@ -18,6 +19,7 @@ import {
 import { openVariant } from "../../analysis/input/open-study.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
 import { stopOnPolicyErrors } from "../../analysis/input/policy-trial.js";
+import { checkMeasured } from "../../analysis/input/primary.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
 import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
 import { type ExperimentInputs, writeResult } from "../../analysis/results/csv.js";
@@ -76,12 +78,14 @@ interface Setup {
   /** Older shards lack it. */
   readonly settingLines?: ObjectLines | undefined;
   readonly improvements?: Improvements;
+  readonly until?: number;
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate(
     {
-      scenario,
+      scenario: planned,
+      until,
       question,
       objectives,
       inputs,
@@ -94,6 +98,9 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     },
     outcomes,
   ) {
+    // `--until` can add replications.
+    const replications = Math.max(planned.replications, outcomes.length / planned.policies.length);
+    const scenario = { ...planned, replications };
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
       repeatCommand(repeat, run, nodes),
     );
@@ -127,6 +134,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         ...new Set([
           ...runWarnings,
           ...constantWarnings(result.comparison),
+          ...(until === undefined ? [] : unsettledWarnings(scenario, result, until)),
           ...unmeasuredWarnings(scenario.declaredMetrics ?? [], result.summary),
         ]),
       ],
@@ -183,7 +191,7 @@ export async function openScenarioExperiment(
   defaultPolicies: "first" | "all",
   expectRuns?: ExpectRuns,
 ): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
-  const { variant, replication, nodes = [] } = options;
+  const { variant, replication, nodes = [], until, primary } = options;
   const opened =
     variant === undefined
       ? await openScenario(file, options, defaultPolicies)
@@ -204,6 +212,11 @@ export async function openScenarioExperiment(
   const ownPolicies = isDefaultChoice ? (opened.parsed.scenario.spec.policies?.length ?? 0) : 0;
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
   if (options.tryFixes === true) checkTryFixes(file, scenario, options);
+  const plan = scenarioPlan(withPlayback(scenario), runs, (run, { policyIndex }) => {
+    if (primary !== undefined && policyIndex === 0 && run.replication === 0)
+      checkMeasured(primary, run.metrics);
+    return renderRun(run);
+  });
   const experiment: Experiment<ScenarioDetails, Setup, RenderedRun> = {
     kind: SCENARIO,
     head: { seatrial: VERSION, kind: "Scenario", ...identity, inputs },
@@ -217,8 +230,9 @@ export async function openScenarioExperiment(
       nodes,
       settingLines,
       skippedPolicies: Math.max(0, ownPolicies - opened.policies.length),
+      ...(until !== undefined && { until }),
     },
-    plan: scenarioPlan(withPlayback(scenario), runs, renderRun),
+    plan: until === undefined ? plan : untilSettled(plan, scenario, until),
     source: {
       command: "compare",
       entryFiles: [opened.parsed.file],

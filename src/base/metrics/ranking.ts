@@ -48,6 +48,8 @@ export interface Tie {
   readonly with: string;
   /** Whether both have the same value in every run. */
   readonly isIdentical: boolean;
+  /** Whether the confidence interval of the difference lies within 1 % of the other's mean. It is false for fractions. */
+  readonly isNegligible: boolean;
   /**
    * The total number of runs of each that would probably separate them, if the difference and its variance stayed as
    * they are. It is null if no practical number would.

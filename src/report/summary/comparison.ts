@@ -85,7 +85,8 @@ export function comparisonAnswer(
  * nodes does not count then, nor does one between two policies that are both as good as the baseline.
  */
 function choiceMatters(rankings: readonly Ranking[], areDeclared: boolean, hasHarm: boolean): boolean {
-  if (!hasHarm) return areDeclared || isJobMetric(rankings[0]?.metric ?? "") || rankings.some(showsDifference);
+  if (!hasHarm)
+    return areDeclared || isJobMetric(rankings[0]?.metric ?? "") || rankings.some(showsDifference);
   const deciding = areDeclared
     ? rankings.slice(0, 1)
     : rankings.filter(({ metric }) => metric !== "nodesUsed");
@@ -107,10 +108,13 @@ function withLeadersMiss(headline: string, leader: string | undefined, { objecti
 
 /** A mean over jobs is not censored if only a few still wait at the end, but it then favours a policy that starves them. */
 function unstartedSentences(ranking: Ranking | undefined, policies: readonly PolicyHarm[]): string[] {
-  if (ranking === undefined || !["jobWaitMean", "jobWaitP95", "jobSlowdown"].includes(ranking.metric)) return [];
+  if (ranking === undefined || !["jobWaitMean", "jobWaitP95", "jobSlowdown"].includes(ranking.metric))
+    return [];
   const names = policies
     .filter(({ results }) => results.row(ranking)?.censored === 0)
-    .filter(({ results }) => results.values({ metric: "jobWaitMax", of: ranking.of }).some((run) => run.censored))
+    .filter(({ results }) =>
+      results.values({ metric: "jobWaitMax", of: ranking.of }).some((run) => run.censored),
+    )
     .map(({ results }) => results.policy);
   if (names.length === 0) return [];
   return [

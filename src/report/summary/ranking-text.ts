@@ -2,7 +2,7 @@
 
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.js";
@@ -37,7 +37,10 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   const unfinished = unfinishedText(ranking);
   const phrase = phraseOf(ranking);
   if (best === undefined && unfinished !== "" && ranking.metric in WAIT_CLAUSES)
-    return [`The ${noun} cannot be ranked, because only lower bounds of the ${phrase} are known.`, `${capitalised(unfinished)}.`];
+    return [
+      `The ${noun} cannot be ranked, because only lower bounds of the ${phrase} are known.`,
+      `${capitalised(unfinished)}.`,
+    ];
   if (best === undefined) return [`${title}: not measured${unfinished === "" ? "" : `; ${unfinished}`}.`];
   if (rows.length === 1) {
     const [mean, worst] = [meansText([best], unit), closeAmountText(best.worst?.value ?? 0, unit)];
@@ -69,7 +72,9 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   if (measured.every(({ runs }) => runs < 2))
     return [`One run cannot show whether the ${noun} differ in ${phrase} (${range}).`];
   if (measured.slice(1).every(({ tie }) => tie?.isIdentical === true && tie.with === best.name))
-    return [`The ${measured.length} ${noun} give the same ${phrase} in each of ${best.runs} runs (${range}).`];
+    return [
+      `The ${measured.length} ${noun} give the same ${phrase} in each of ${best.runs} runs (${range}).`,
+    ];
   // Without the number of runs, a reader would take means that are far apart to be equivalent.
   const opening =
     best.runs <= FEW_RUNS && areFarApart(measured, unit) ? `With only ${best.runs} runs, the` : "The";
@@ -96,16 +101,27 @@ function unrankedText({ rows, better }: Ranking): string {
 
 /** Says what it would take to separate the candidates that tie. */
 export function tieSentences({ rows }: Ranking): string[] {
-  const ties = rows.flatMap((row) => (row.tie === undefined ? [] : { ...row.tie, row }));
-  const groups = groupedBy(ties, (tie) => `${tie.isIdentical} ${tie.replications} ${tie.with}`);
-  return [...groups.values()].flatMap((same) =>
-    same.slice(0, 1).map(({ with: other, isIdentical, replications }) => {
-      const names = namesText(same.map(({ row }) => row));
-      if (isIdentical) return `${names} ${same.length === 1 ? "equals" : "equal"} ${other} in every run.`;
-      if (replications === null) return `No practical number of runs would separate ${names} from ${other}.`;
-      return `About ${amountText(Number(replications.toPrecision(2)), "times")} runs would separate ${names} from ${other}.`;
-    }),
+  const ties = rows.flatMap((row) => (row.tie === undefined ? [] : { row, tie: row.tie }));
+  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie)).values()].flatMap((same) =>
+    same.slice(0, 1).map(({ tie }) =>
+      tieSentence(
+        same.map(({ row }) => row),
+        tie,
+      ),
+    ),
   );
+}
+
+function tieSentence(
+  rows: readonly RankedRow[],
+  { with: other, isIdentical, isNegligible, replications }: Tie,
+): string {
+  const names = namesText(rows);
+  const subject = `${names} ${rows.length === 1 ? "is" : "are"}`;
+  if (isIdentical) return `${subject} equal to ${other} in every run.`;
+  if (isNegligible) return `${subject} within 1 % of ${other}.`;
+  if (replications === null) return `No practical number of runs would separate ${names} from ${other}.`;
+  return `About ${amountText(Number(replications.toPrecision(2)), "times")} runs would separate ${names} from ${other}.`;
 }
 
 /** Returns the candidate of which the ranking's first sentence says that it alone is the best. */
@@ -180,10 +196,7 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
     leaders.length === 1 && unit !== "share" && Math.abs(change) < 0.9
       ? `${amountText(Number(Math.abs(change).toPrecision(2)), "share")} ${change < 0 ? "less" : "more"} than ${namesText(others)} (${meansText(others, unit)})`
       : `against ${meansText(others, unit)} with ${namesText(others)}`;
-  return [
-    `${lead} ${phraseOf(ranking)}: ${meansText(leaders, unit)}, ${contrast}.`,
-    ...doubt,
-  ];
+  return [`${lead} ${phraseOf(ranking)}: ${meansText(leaders, unit)}, ${contrast}.`, ...doubt];
 }
 
 function namesText(rows: readonly RankedRow[]): string {

@@ -117,17 +117,21 @@ export function rankingLines(
   if (first === undefined) return [];
   const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
   const rows = first.rows.slice(0, rowsMax);
+  // For jobs, the p95 of the wait and the makespan say more.
+  const hasWorst = !isJobMetric(first.metric) || others.length === 0;
   const tableOf = (more: readonly Ranking[]): TextTable => ({
-    header: [title, titleOf(first), `vs ${baseline}`, "worst run", ...more.map(titleOf)],
+    header: [
+      title,
+      titleOf(first),
+      `vs ${baseline}`,
+      ...(hasWorst ? ["worst run"] : []),
+      ...more.map(titleOf),
+    ],
     rows: rows.map((row) => [
       row.name,
       meanCell(row, first.unit),
       differenceCell(row, first),
-      row.worst === null
-        ? NONE
-        : row.worst.censored
-          ? runValueText(row.worst, first.unit)
-          : closeAmountText(row.worst.value, first.unit),
+      ...(hasWorst ? [worstCell(row, first.unit)] : []),
       ...more.map(({ rows: own, unit }) => {
         const cell = own.find(({ name }) => name === row.name);
         return `${meanCell(cell, unit)} ${cell?.difference?.significant === true ? SIGNIFICANT : " "}`;
@@ -166,14 +170,22 @@ function meanCell(row: RankedRow | undefined, unit: string): string {
   return row.mean === null ? `> ${text} (${row.censored} of ${row.runs})` : text;
 }
 
+function worstCell({ worst }: RankedRow, unit: string): string {
+  if (worst === null) return NONE;
+  return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
+}
+
 /** Papers on batch scheduling give differences relative to the baseline's mean, unless one is a multiple of it. */
 function differenceCell({ difference }: RankedRow, { metric, unit, rows }: Ranking): string {
   if (difference === null) return "";
   const { mean, halfWidth, significant } = difference;
   const base = rows.find(({ isBaseline }) => isBaseline)?.mean ?? 0;
   if (isJobMetric(metric) && base > 0 && rows.every((row) => (row.mean ?? 0) < 3 * base)) {
-    const percent = (value: number): string => `${Number(((100 * Math.abs(value)) / base).toPrecision(2))} %`;
-    const sign = mean === 0 ? "" : mean > 0 ? "+" : "−";
+    const percent = (value: number): string => {
+      const size = (100 * Math.abs(value)) / base;
+      return `${Number(size.toFixed(size < 10 ? 1 : 0))} %`;
+    };
+    const sign = percent(mean) === percent(0) ? "" : mean > 0 ? "+" : "−";
     return `${sign}${percent(mean)}${halfWidth === null ? "" : ` ± ${percent(halfWidth)}`} ${significant ? SIGNIFICANT : " "}`;
   }
   return differenceText(

@@ -5,6 +5,7 @@
 
 import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
+import type { MetricRef } from "../../base/metrics/ranking.js";
 import { parseSubject, withNamespace } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
@@ -138,16 +139,27 @@ export function checkObjectives(
       const message = "expected a node pool with a price, because the cost is otherwise always 0";
       addProblem(place, ["objectives", index, "metric"], { message }, problems);
     }
-    const subjects = METRICS.Scenario.find(metric)?.subjects;
-    if (of === "cluster" || of === "*" || subjects === undefined) continue;
-    const [known, what] = subjects.includes("data")
-      ? dataSubjects(subjects, model)
-      : subjectsOf(of, scenario, model, policies);
-    const pattern = namePattern(of);
+    const unknown = unknownSubject({ metric, of }, scenario, model, policies);
     // If a manifest could not be read, no subjects are known, and that error has already been reported.
-    if (known.some((name) => pattern.test(name)) || (known.length === 0 && problems.hasErrors)) continue;
-    addUnknown(place, ["objectives", index, "of"], { what, value: of, known }, problems);
+    if (unknown === undefined || (unknown.known.length === 0 && problems.hasErrors)) continue;
+    addUnknown(place, ["objectives", index, "of"], unknown, problems);
   }
+}
+
+/** If the scenario lacks the subject, returns those of its kind that it has, and a description of them. */
+export function unknownSubject(
+  { metric, of }: MetricRef,
+  scenario: Scenario,
+  model: Model,
+  policies: readonly PolicyModel[],
+): { readonly what: string; readonly value: string; readonly known: readonly string[] } | undefined {
+  const subjects = METRICS.Scenario.find(metric)?.subjects;
+  if (of === "cluster" || of === "*" || subjects === undefined) return undefined;
+  const [known, what] = subjects.includes("data")
+    ? dataSubjects(subjects, model)
+    : subjectsOf(of, scenario, model, policies);
+  const pattern = namePattern(of);
+  return known.some((name) => pattern.test(name)) ? undefined : { what, value: of, known };
 }
 
 /**

@@ -2,9 +2,9 @@
  * `seatrial compare` runs several scheduling policies with the same pod arrivals and failures. Given several
  * scenarios, it instead compares their cluster layouts under each failure.
  */
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
-import { addRunOptions, collect, poolOf, type RunOptions, wholeNumber } from "../options.js";
+import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
@@ -18,6 +18,9 @@ Examples:
 
   # Compare your own policy file with a KubeSchedulerConfiguration
   npx seatrial compare scenario.yaml --policy ./mine.ts --policy ./kube.yaml
+
+  # Rank by the makespan, and add replications until that is settled
+  npx seatrial compare scenario.yaml --primary makespan --until 5%
 
   # Find the first pod that two policies place differently
   npx seatrial compare scenario.yaml --policy default --policy BestFit \\
@@ -52,6 +55,14 @@ export function addCompareCommand(program: Command, run: Run): void {
       collect,
     );
   addRunOptions(command)
+    .addOption(
+      new Option(
+        "--until <percent>",
+        "add replications, up to 200, until each difference is clear or known to within this part of the baseline's mean, e.g. 5%",
+      )
+        .argParser(parseFraction)
+        .conflicts(["shard", "replication", "eachFailure", "firstDifference"]),
+    )
     .option(
       "--objectives",
       "with layouts: evaluate each scenario's objectives under each failure, and exit with 1 if one is missed",

@@ -26,7 +26,14 @@ import { EXIT } from "../exit.js";
 import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";
 import { openReport } from "../open-page.js";
-import { addStudyOptions, openOption, poolOf, type StudyOptions, wholeNumber } from "../options.js";
+import {
+  addStudyOptions,
+  openOption,
+  parseFraction,
+  poolOf,
+  type StudyOptions,
+  wholeNumber,
+} from "../options.js";
 import type { Run } from "../program.js";
 import { progressLine } from "../progress.js";
 import type { Terminal } from "../terminal.js";
@@ -157,13 +164,6 @@ function parseWholeNumber(text: string): number {
 }
 
 /** Parses `4%` or `0.04`. */
-function parseFraction(text: string): number {
-  const found = /^([0-9]+(?:\.[0-9]+)?)(%?)$/.exec(text);
-  const fraction = found === null ? 0 : Number(found[1]) / (found[2] === "%" ? 100 : 1);
-  if (fraction > 0 && fraction <= 10) return fraction;
-  throw new InvalidArgumentError('Expected a percentage above 0, such as "4%".');
-}
-
 function parseUtilisation(text: string): number {
   const fraction = parseFraction(text);
   if (fraction <= 1) return fraction;

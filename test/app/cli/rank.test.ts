@@ -1,0 +1,108 @@
+/** Tests how `compare` ranks an imported trace: to the end of its jobs, with `--primary` and with `--until`. */
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** Each job is its submit time, its run time and its processors. */
+const JOBS = [
+  [0, 300, 4],
+  [10, 120, 2],
+  [20, 600, 3],
+  [30, 90, 1],
+  [40, 400, 4],
+  [50, 240, 2],
+];
+
+beforeAll(async () => {
+  const lines = JOBS.map(([at, run, cpus], id) => `${id} ${at} 0 ${run} ${cpus} -1 -1 ${cpus} -1 -1 1\n`);
+  workspace.write("jobs.swf", lines.join(""));
+  await workspace.inFolder("import", "swf", "jobs.swf", "--cpu", "4", "--nodes", "2", "--out", "trace");
+});
+
+const compare = (...args: string[]) =>
+  workspace.inFolder("compare", "trace", "--policy", "default", "--policy", "EasyBackfill", ...args);
+const quickly = (...args: string[]) => compare("--replications", "2", "--workers", "0", ...args);
+
+describe("a comparison on an imported trace", () => {
+  it("runs until the jobs have finished, is ranked by their wait, and names the file", async () => {
+    const { answer, summary } = JSON.parse((await quickly("--json")).stdout);
+    expect(answer.rankings[0]).toMatchObject({ metric: "jobWaitMean", of: "cluster" });
+    expect(answer.verdict.headline).toContain("mean Job waiting time");
+    expect(answer.question).toContain("jobs.swf");
+    expect(summary.filter(({ censored }: { censored: number }) => censored > 0)).toEqual([]);
+  });
+
+  it("warns at the import of tasks that fit no node", async () => {
+    workspace.write("large.swf", "1 0 0 60 1 -1 -1 1 -1 4194304 1\n");
+    const { stderr } = await workspace.inFolder(
+      "import",
+      "swf",
+      "large.swf",
+      "--memory",
+      "1Gi",
+      "--out",
+      "big",
+    );
+    expect(stderr).toContain("the pods of 1 task are larger than a node");
+  });
+});
+
+describe("--primary", () => {
+  it("decides the headline, the report and the command that repeats the comparison", async () => {
+    const { stdout } = await quickly("--primary", "makespan", "--out", "span");
+    const [headline = ""] = stdout.split("\n");
+    expect(headline).toContain("makespan");
+    expect(workspace.read("span/report.html")).toContain(headline);
+    expect(JSON.parse(workspace.read("span/manifest.json")).inputs.command).toContain("--primary makespan");
+  });
+
+  it.each([
+    ["makspan", 'got "makspan"; did you mean "makespan"?'],
+    ["makespan:namespace/a", "expected makespan of one of cluster"],
+    ["utilisation:resource/cpus", 'did you mean "resource/cpu"?'],
+    ["fairness", "expected a metric that the first run measured"],
+  ])("refuses %s", async (metric, message) => {
+    const { code, stderr } = await quickly("--primary", metric);
+    expect(stderr).toContain(message);
+    expect(code).toBe(2);
+  });
+});
+
+describe("--until", () => {
+  const PRECISION = "20%";
+
+  it("adds replications, and gives the files of that number on any number of workers", async () => {
+    await quickly("--until", PRECISION, "--out", "until");
+    const { replications } = JSON.parse(workspace.read("until/manifest.json"));
+    expect(replications).toBe(20);
+    const policies = ["--policy", "default", "--policy", "EasyBackfill", "--replications", "2"];
+    await workspace.seatrial(
+      "compare",
+      "trace",
+      ...policies,
+      "--until",
+      PRECISION,
+      "--workers",
+      "2",
+      "--out",
+      "two",
+    );
+    expect(workspace.texts("two")).toEqual(workspace.texts("until"));
+    await compare("--replications", String(replications), "--workers", "0", "--out", "fixed");
+    expect(workspace.read("fixed/summary.csv")).toBe(workspace.read("until/summary.csv"));
+  });
+
+  it("needs two policies", async () => {
+    const { code, stderr } = await workspace.inFolder(
+      "compare",
+      "trace",
+      "--policy",
+      "default",
+      "--until",
+      "5%",
+    );
+    expect([code, stderr]).toEqual([2, "--until: expected at least two policies to compare, got 1\n"]);
+  });
+});
