@@ -1,5 +1,5 @@
 /** Writes the fixes of a check into the user's own files. */
-import { closeSync, ftruncateSync, openSync, readFileSync, statSync, writeSync } from "node:fs";
+import { closeSync, ftruncateSync, openSync, readFileSync, rmSync, statSync, writeSync } from "node:fs";
 import { decodeText } from "../../base/units/text.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { withTexts } from "../../kube/read/texts.js";
@@ -49,7 +49,7 @@ export function writeEdits(files: readonly EditedFile[]): string[] {
   try {
     const problems = files.flatMap((file) =>
       failureOf(file, () => {
-        const descriptor = openSync(file.path, "r+");
+        const descriptor = openSync(file.path, file.isNew ? "wx+" : "r+");
         opened.push({ file, descriptor });
         return readFileSync(descriptor).equals(file.original)
           ? []
@@ -67,6 +67,7 @@ export function writeEdits(files: readonly EditedFile[]): string[] {
       .filter(
         ({ file, descriptor }) => failureOf(file, () => overwrite(descriptor, file.original)).length > 0,
       );
+    for (const { file } of opened) if (file.isNew) rmSync(file.path, { force: true });
     return [
       ...problems,
       ...damaged.map(({ file }) => `${file.path}: its former content could not be restored`),

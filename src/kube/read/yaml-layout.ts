@@ -17,12 +17,17 @@ export function blockLines(value: unknown, layout: Layout): string[] {
       blockLines(item, layout).map((line, index) => `${index === 0 ? "-" : " "} ${line}`),
     );
   }
-  return Object.entries(value).flatMap(([key, member]) =>
-    isFilledCollection(member)
-      ? [`${flowText(key)}:`, ...nestedLines(member, layout)]
-      : [`${flowText(key)}: ${flowText(member)}`],
-  );
+  return Object.entries(value).flatMap(([key, member]) => {
+    if (isFilledCollection(member)) return [`${flowText(key)}:`, ...nestedLines(member, layout)];
+    if (typeof member !== "string" || !LITERAL_BLOCK.test(member))
+      return [`${flowText(key)}: ${flowText(member)}`];
+    const lines = member.split("\n").slice(0, -1);
+    return [`${flowText(key)}: |`, ...lines.map((line) => " ".repeat(layout.mappingIndent) + line)];
+  });
 }
+
+/** Lines that a literal block holds without further indicators, such as those of an inline patch. */
+const LITERAL_BLOCK = /^(?! )(?: *[!-~][ -~]*\n)+$/;
 
 /** Returns the lines of a mapping or list, indented as the value of a key. */
 export function nestedLines(value: unknown, layout: Layout): string[] {

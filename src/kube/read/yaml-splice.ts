@@ -13,6 +13,7 @@ import {
   isSeq,
   type Node,
   type Pair,
+  type Scalar,
   visit,
   type YAMLMap,
   type YAMLSeq,
@@ -182,6 +183,7 @@ class Splicer {
 
   #replace(node: Node, value: unknown, blockKey: Node | undefined): void {
     const [start, end] = [this.#startOf(node), this.#endOf(node)];
+    if (isScalar(node) && node.type === "BLOCK_LITERAL" && this.#replaceLiteral(node, value)) return;
     const text = isScalar(node) && typeof value === "string" ? quotedLike(node.type, value) : flowText(value);
     const keepsPlace = start < end && !isBlockCollection(node) && !isFilledCollection(value);
     if (blockKey === undefined || keepsPlace) {
@@ -195,6 +197,20 @@ class Splicer {
       const column = this.#columnOf(this.#startOf(blockKey));
       this.#insertLines(this.#lineEnd(valueEnd), column, nestedLines(value, this.#layout));
     }
+  }
+
+  /** Keeps the header and the indentation of a literal block, if they fit the new text. */
+  #replaceLiteral(node: Scalar, value: unknown): boolean {
+    const start = this.#lineEnd(this.#startOf(node) + 1);
+    const old = String(node.value);
+    const endingOf = (text: string): string => text.slice(text.trimEnd().length);
+    if (typeof value !== "string" || ![old, value].every((text) => /^\n*\S/.test(text))) return false;
+    if (endingOf(old) !== endingOf(value)) return false;
+    const body = this.#text.slice(start, this.#endOf(node)).trimEnd();
+    const indent = /^ *(?=\S)/m.exec(body)?.[0] ?? "";
+    const lines = value.trimEnd().split("\n");
+    this.#splice(start, start + body.length, lines.map((line) => line && indent + line).join(this.#newline));
+    return true;
   }
 
   /** A new scalar reads best above the long values of its mapping, as `replicas` does above `template`. */

@@ -12,19 +12,24 @@ import type { EditedFile } from "./in-place.js";
 
 /** Anything between white space, quotes and the punctuation of YAML. */
 const WORD = /[^\s"'{}[\],:]+/g;
-/** The dash of a list item, and the line between two documents. */
-const MARKERS = ["-", "---"];
+/** The dash of a list item, the line between two documents, and the start of a literal block. */
+const MARKERS = ["-", "---", "|"];
 
 export function diffText(files: readonly EditedFile[]): string {
   return files.flatMap(diffLines).join("\n");
 }
 
-function diffLines({ path, original, bytes }: EditedFile): string[] {
+function diffLines({ path, original, bytes, isNew, shown = [] }: EditedFile): string[] {
   const [before, after] = [decodeText(original), decodeText(bytes)];
-  const allowed = new Set([...MARKERS, ...simulatedWords(before), ...simulatedWords(after)]);
+  const allowed = new Set([
+    ...MARKERS,
+    ...wordsOf(shown),
+    ...simulatedWords(before),
+    ...simulatedWords(after),
+  ]);
   const { hunks } = structuredPatch(path, path, before, after, "", "", { context: 0 });
   return [
-    `--- ${path}`,
+    `--- ${isNew ? "/dev/null" : path}`,
     `+++ ${path}`,
     ...hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => [
       `@@ -${rangeText(oldStart, oldLines)} +${rangeText(newStart, newLines)} @@`,

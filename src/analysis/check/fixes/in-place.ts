@@ -16,6 +16,10 @@ export interface EditedFile {
   /** The content that was checked, and the new one. */
   readonly original: Uint8Array;
   readonly bytes: Uint8Array;
+  /** Set if the file does not exist yet. */
+  readonly isNew?: true;
+  /** Data whose words a diff may show, besides those of the simulated fields. */
+  readonly shown?: unknown;
 }
 
 export interface InPlaceResult {
@@ -53,7 +57,7 @@ export function editInPlace(
 }
 
 /** Returns the edited file, or the reasons why it cannot be edited. */
-function editFile(
+export function editFile(
   file: string,
   bytes: Uint8Array | undefined,
   changed: readonly EditedDocument[],

@@ -10,7 +10,7 @@ import type { Evaluate, Evaluation } from "./rounds.js";
 import { changesOf, isClearlyLower, type Solution, seriousRegressions } from "./search.js";
 import type { Stage } from "./stages.js";
 
-/** For each change that cannot be written, why not and where to make it instead, in full sentences. */
+/** For each change that cannot be written, why not and where to make it instead, in full sentences if known. */
 export type Obstacles = ReadonlyMap<Change, string>;
 
 export interface WritableFixes {
@@ -57,7 +57,7 @@ export async function writableFixes(
     earlier.push(...keptChanges());
     for (const { finding, solution, changes } of solved) {
       const left = changes.filter((change) => !kept.has(change));
-      const reasons = [...new Set(left.flatMap((change) => obstacles.get(change) ?? []))].join(" ");
+      const reasons = [...new Set(left.flatMap((change) => obstacles.get(change) || []))].join(" ");
       if (left.length === changes.length) {
         if (finding.fix) fixes.set(finding.id, { ...finding.fix, obstacle: reasons || NEEDS_OTHERS });
         continue;

@@ -72,7 +72,7 @@ export function derivedFrom(original: YamlDocument, data: unknown): YamlDocument
 }
 
 /** A patch can reorder a list, so an item with a name is looked up by it. */
-function originalPath(path: YamlPath, changed: unknown, original: unknown): YamlPath {
+export function originalPath(path: YamlPath, changed: unknown, original: unknown): YamlPath {
   const [step, ...rest] = path;
   if (step === undefined) return [];
   const value = valueAt(changed, [step]);

@@ -1,0 +1,181 @@
+/** Moves the findings and fixes of rendered objects to the values, overlays and bases that people edit. */
+import type { Finding } from "../../../base/check/result.js";
+import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import type { CheckOutput } from "../../check/check.js";
+import { type Edit, editedObject, keyOfManifest, type ObjectField } from "../../check/fixes/edits.js";
+import type { EditedFile } from "../../check/fixes/in-place.js";
+import type { Change } from "../../check/fixes/remedies/candidates.js";
+import { changesOf } from "../../check/fixes/search.js";
+import { objectsOf } from "../render/documents.js";
+import { Disk, remembered } from "../render/repository-files.js";
+import type { EditedTexts, Environment, Release, Repository } from "../types.js";
+import { differingPaths } from "./data.js";
+import { type Need, type Origin, type Place, together } from "./origins.js";
+import { type Placement, place, type Wish, writesOf } from "./placement.js";
+import { SourceFiles } from "./source-files.js";
+import { trace } from "./trace.js";
+import { lineageOf, type Verify, verifier } from "./verify.js";
+
+export interface SourceOptions {
+  /** Nothing outside this folder is read or edited. Relative paths start at `cwd`. */
+  readonly root: string;
+  readonly cwd?: string | undefined;
+  /** The paths that were checked. A shared file outside them is not edited, because its readers are unknown. */
+  readonly paths: readonly string[];
+  readonly unsafeFixes?: boolean | undefined;
+}
+
+export interface FixedSources {
+  readonly findings: ReadonlyMap<Environment, readonly Finding[]>;
+  /** What `--fix` writes, and the same for a render. */
+  readonly files: readonly EditedFile[];
+  readonly texts: EditedTexts;
+}
+
+type Checked = ReadonlyMap<Environment, Pick<CheckOutput, "result" | "fields" | "stages" | "without">>;
+
+export async function fixAtSource(
+  repository: Repository,
+  checked: Checked,
+  options: SourceOptions,
+): Promise<FixedSources> {
+  const files = new SourceFiles(
+    new Disk(options.root, options.cwd ?? "."),
+    options.paths.length === 0 ? ["."] : options.paths,
+  );
+  const releases = [...new Set(repository.environments.flatMap((one) => one.releases.flatMap(lineageOf)))];
+  const owners = new Map(
+    releases.flatMap((release) => release.documents.map((one) => [one, release] as const)),
+  );
+  const readersOf = remembered((file: string) => releases.filter((one) => one.files.has(file)).length);
+  const plans = [...checked].map(([environment, output]) => ({
+    environment,
+    output,
+    ...needsOf(environment, output),
+  }));
+  const origins = await trace(
+    plans.flatMap(({ ofFindings, ofChanges }) => [
+      ...ofFindings.values(),
+      ...ofChanges.flatMap(({ needs }) => needs),
+    ]),
+    { files, render: repository.render, releaseOf: (document) => owners.get(document), readersOf },
+  );
+  const wishes = plans.flatMap(({ ofChanges }) =>
+    ofChanges.map(({ needs, ...wish }) => ({
+      ...wish,
+      origin: together(needs.map((need) => origins.get(need))),
+    })),
+  );
+  const { safe, all, writable } = await settle(wishes, checked, files, verifier(repository));
+  const places = new Map(
+    all.accepted.flatMap(({ route, wishes }) => wishes.map(({ change }) => [change, route.places])),
+  );
+  const findings = plans.map(({ environment, output, ofFindings }) => {
+    const moved = (writable.get(environment) ?? []).map((finding) => {
+      const need = ofFindings.get(finding.id);
+      const solution = output.stages
+        .find(({ solutions }) => solutions.has(finding.id))
+        ?.solutions.get(finding.id);
+      const edited = (solution ? changesOf(solution) : []).flatMap((change) => places.get(change) ?? []);
+      return relocated(finding, need, need && origins.get(need), edited);
+    });
+    return [environment, moved] as const;
+  });
+  const chosen = options.unsafeFixes === true ? all : safe;
+  const edited = files.edit(writesOf(chosen.accepted));
+  return { findings: new Map(findings), files: edited.files, texts: edited.texts };
+}
+
+/** Returns the fields behind the findings, and those that each change edits. */
+function needsOf(environment: Environment, { fields, stages }: Pick<CheckOutput, "fields" | "stages">) {
+  const owners = new Map<string, Pick<Need, "document"> & { release: Release }>();
+  for (const release of environment.releases)
+    for (const document of release.documents.flatMap(objectsOf))
+      if (isMapping(document.data)) owners.set(keyOfManifest(document.data), { release, document });
+  const needOf = ({ object, path }: ObjectField, value?: unknown): Need[] => {
+    const owner = owners.get(object);
+    return owner === undefined ? [] : [{ ...owner, path, value }];
+  };
+  const ofFindings = new Map(
+    [...fields].flatMap(([id, field]) =>
+      (field && field.path[0] !== "metadata" ? needOf(field) : []).map((need) => [id, need] as const),
+    ),
+  );
+  // A chart may have a value for each member of a mapping, and none for the whole.
+  const needsOfEdit = (edit: Edit): Need[] => {
+    if (edit.op === "create")
+      return needOf({ object: edit.beside, path: [] }, edit.manifest).map((need) => ({
+        ...need,
+        isNewObject: true,
+      }));
+    const value = edit.op === "set" ? edit.value : undefined;
+    const old = valueAt(owners.get(edit.object)?.document.data, edit.path);
+    const paths = Array.isArray(value) ? [] : differingPaths(old, value);
+    return (paths.length === 0 ? [[]] : paths).flatMap((path) =>
+      needOf({ object: edit.object, path: [...edit.path, ...path] }, valueAt(value, path)),
+    );
+  };
+  const ofChanges = stages.flatMap(({ applicability, fixed }) =>
+    fixed.changes.map((change) => {
+      const expected = change.edits.flatMap((edit) => {
+        const release = owners.get(editedObject(edit))?.release;
+        return release === undefined ? [] : [{ environment, release, edit }];
+      });
+      return { environment, change, applicability, expected, needs: change.edits.flatMap(needsOfEdit) };
+    }),
+  );
+  return { ofFindings, ofChanges };
+}
+
+/** Places the changes, and simulates those that have a place. One that does not help by itself is taken back. */
+async function settle(
+  wishes: readonly (Wish & { readonly applicability: "safe" | "unsafe" })[],
+  checked: Checked,
+  files: SourceFiles,
+  verify: Verify,
+) {
+  const obstacles = new Map<Change, string>();
+  for (;;) {
+    const open = wishes.filter(({ change }) => !obstacles.has(change));
+    const placed = (applicability: string, earlier: Placement): Promise<Placement> =>
+      place(
+        open.filter((wish) => wish.applicability === applicability),
+        earlier,
+        files,
+        verify,
+      );
+    const safe = await placed("safe", { accepted: [], obstacles: new Map() });
+    const all = await placed("unsafe", safe);
+    for (const [{ change }, obstacle] of all.obstacles) obstacles.set(change, obstacle);
+    const writable = new Map<Environment, readonly Finding[]>();
+    const count = obstacles.size;
+    for (const [environment, output] of checked) {
+      const { findings, kept } = await output.without(obstacles);
+      writable.set(environment, findings);
+      for (const { change, environment: own } of open)
+        if (own === environment && !kept.has(change) && !obstacles.has(change)) obstacles.set(change, "");
+    }
+    if (obstacles.size === count) return { safe, all, writable };
+  }
+}
+
+function relocated(
+  finding: Finding,
+  need: Need | undefined,
+  origin: Origin | undefined,
+  places: readonly Place[],
+): Finding {
+  const { fix } = finding;
+  const [first] = places;
+  const template = need?.release?.source.kind === "chart" ? need.document.file : finding.template;
+  return {
+    ...finding,
+    ...(template !== undefined && { template }),
+    ...(origin?.value !== undefined && { value: origin.value }),
+    ...origin?.place,
+    ...(fix && first && { fix: { ...fix, file: first.file, line: first.line, places } }),
+    ...(fix &&
+      !first &&
+      origin?.place && { fix: { ...fix, file: origin.place.file, line: origin.place.line } }),
+  };
+}

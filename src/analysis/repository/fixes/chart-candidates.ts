@@ -1,0 +1,128 @@
+/** Chooses the values of a chart that are worth a marker. A wrong guess costs nothing but its marker. */
+import { isDeepEqual, isMapping, valueAt } from "../../../base/units/plain-data.js";
+import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import type { Assignment, ProbedChart } from "./chart-probes.js";
+import { dataIn, deepValue, entriesBelow, identityOf, isEmpty, isScalar } from "./data.js";
+import type { Need } from "./origins.js";
+
+export interface Candidate {
+  readonly path: YamlPath;
+  readonly shape: "scalar" | "mapping" | "list";
+  /** The values that must change with it, such as a switch. */
+  readonly companions?: readonly Assignment[];
+}
+
+/** The fields that charts copy from their values, and what such values are called. */
+const FIELDS: readonly { field: RegExp; shape: Candidate["shape"]; names: RegExp }[] = [
+  { field: /^(?:replicas|instances)$/, shape: "scalar", names: /replica(?:s|Count)$|^instances$/i },
+  { field: /^topologySpreadConstraints$/, shape: "list", names: /spread/i },
+  { field: /^tolerations$/, shape: "list", names: /tolerations$/i },
+  { field: /affinity$/i, shape: "mapping", names: /affinity$/i },
+  { field: /^nodeSelector$/, shape: "mapping", names: /nodeSelector$/i },
+  { field: /^(?:lifecycle|preStop)$/, shape: "mapping", names: /lifecycle|preStop/i },
+  { field: /^(?:strategy|rollingUpdate)$/, shape: "mapping", names: /strategy$|^rollingUpdate$/i },
+  { field: /^readinessProbe$/, shape: "mapping", names: /readiness/i },
+  { field: /^terminationGracePeriodSeconds$/, shape: "scalar", names: /gracePeriod/i },
+  { field: /^max(?:Surge|Unavailable)$/, shape: "scalar", names: /max(?:Surge|Unavailable)$/i },
+  { field: /^priorityClassName$/, shape: "scalar", names: /priorityClassName$/i },
+  { field: /^values(?:Object)?$/, shape: "mapping", names: /values(?:Object)?$/i },
+];
+const BUDGET_NAMES = /^pdb$|disruptionBudget$/i;
+/** A mapping with one of these keys probably holds the settings of a workload. */
+const WORKLOAD_KEYS = /^(?:image|resources|replicas|replicaCount|nodeSelector|tolerations|affinity)$/;
+
+/** Returns the existing values that have the name of a needed field, or the content that it has now. */
+export function knownCandidates({ values }: ProbedChart, needs: readonly Need[]): Candidate[] {
+  const entries = entriesBelow(values);
+  const named = fieldsOf(needs).flatMap(({ shape, names }) =>
+    entries.flatMap(({ path, value }) =>
+      names.test(String(path.at(-1))) && fits(value, shape) ? [{ path, shape }] : [],
+    ),
+  );
+  const scalars = new Set(
+    needs
+      .map(({ document, path }) => deepValue(document.data, path))
+      .filter(isScalar)
+      .map(String),
+  );
+  const parents = [...new Set(needs.flatMap(({ document, path }) => parentsOf(document.data, path)))];
+  const equal = entries.flatMap(({ path, value }): Candidate[] => {
+    if (isScalar(value)) return scalars.has(String(value)) ? [{ path, shape: "scalar" }] : [];
+    const isCopied = isMapping(value) && !isEmpty(value) && parents.some((parent) => isPartOf(value, parent));
+    return isCopied ? [{ path, shape: "mapping" }] : [];
+  });
+  return distinct([...named, ...equal]);
+}
+
+/** Returns the values that the templates may read although nothing sets them. */
+export function guessedCandidates(chart: ProbedChart, needs: readonly Need[]): Candidate[] {
+  return distinct(
+    fieldsOf(needs).flatMap(({ shape, names, keys }) =>
+      unsetPaths(chart, needs, names, keys).map((path) => ({ path, shape })),
+    ),
+  );
+}
+
+/** Returns `maxUnavailable` in each section for a PodDisruptionBudget, with the switch that enables the section. */
+export function budgetCandidates(chart: ProbedChart, needs: readonly Need[]): Candidate[] {
+  const existing = entriesBelow(chart.values)
+    .filter(({ path, value }) => BUDGET_NAMES.test(String(path.at(-1))) && fits(value, "mapping"))
+    .map(({ path }) => path);
+  return distinct(
+    [...existing, ...unsetPaths(chart, needs, BUDGET_NAMES, [])].map((section) => {
+      const at = (key: string): unknown => valueAt(chart.values, [...section, key]);
+      const switches = ["enabled", "create"].filter((key) => at(key) === false);
+      const companions = [
+        ...switches.map((key) => ({ path: [...section, key], value: true })),
+        ...(at("minAvailable") ? [{ path: [...section, "minAvailable"], value: undefined }] : []),
+      ];
+      return { path: [...section, "maxUnavailable"], shape: "scalar", companions };
+    }),
+  );
+}
+
+function fieldsOf(needs: readonly Need[]) {
+  const steps = [...new Set(needs.flatMap(({ path }) => path.map(String)))];
+  return FIELDS.map((one) => ({ ...one, keys: steps.filter((step) => one.field.test(step)) })).filter(
+    ({ keys }) => keys.length > 0,
+  );
+}
+
+/** `usual` has the names to try even if no template shows them, as those of a downloaded chart do not. */
+function unsetPaths(chart: ProbedChart, needs: readonly Need[], names: RegExp, usual: readonly string[]) {
+  const text = [...new Set(needs.map(({ document }) => chart.templatesOf(document)))].join("\n");
+  const isNamed = (name = ""): boolean => names.test(name);
+  const mentioned = new Set(Array.from(text.matchAll(/\.(\w+)/g), ([, name = ""]) => name).filter(isNamed));
+  if (text === "") for (const name of usual) mentioned.add(name);
+  if (text === "" && usual.includes("replicas")) mentioned.add("replicaCount");
+  const sections = entriesBelow(chart.values)
+    .filter(({ value }) => isMapping(value) && Object.keys(value).some((key) => WORKLOAD_KEYS.test(key)))
+    .map(({ path }) => path);
+  const written = Array.from(text.matchAll(/\.Values\.([\w.]+)/g), ([, path = ""]) => path.split("."));
+  return [
+    ...written.filter((path) => isNamed(path.at(-1))),
+    ...[[], ...sections].flatMap((section) => [...mentioned].map((name) => [...section, name])),
+  ].filter((path) => valueAt(chart.values, path) === undefined);
+}
+
+function parentsOf(data: unknown, path: YamlPath): unknown[] {
+  return path
+    .map((_, depth) => deepValue(data, path.slice(0, depth)))
+    .map((value) => (typeof value === "string" ? dataIn(value) : value))
+    .filter(isMapping);
+}
+
+function fits(value: unknown, shape: Candidate["shape"]): boolean {
+  if (isEmpty(value) || value === "") return true;
+  if (shape === "scalar") return isScalar(value) && typeof value !== "boolean";
+  return shape === "list" ? Array.isArray(value) : isMapping(value);
+}
+
+function isPartOf(part: unknown, whole: unknown): boolean {
+  if (!isMapping(part) || !isMapping(whole)) return isDeepEqual(part, whole);
+  return Object.keys(part).every((key) => isPartOf(part[key], whole[key]));
+}
+
+function distinct(candidates: readonly Candidate[]): Candidate[] {
+  return [...new Map(candidates.map((one) => [identityOf(one.path), one])).values()];
+}

@@ -1,0 +1,124 @@
+/** Traces fields of a chart's output to its values, and those to the layers that set them. */
+import { valueAt } from "../../../base/units/plain-data.js";
+import { formatPath } from "../../../kube/read/field.js";
+import { textAt } from "../render/documents.js";
+import type { ChartSource, Release } from "../types.js";
+import { type Assignment, findValues } from "./chart-probes.js";
+import { type Layer, layersOf, openChart } from "./chart-values.js";
+import { deepValue, entriesBelow, isEmpty, isScalar } from "./data.js";
+import { type Need, type Origin, type Place, together } from "./origins.js";
+import type { TraceContext } from "./trace.js";
+
+/** An origin that may depend on those of fields in deployers, which are traced for all releases at once. */
+export type Pending = (upward: ReadonlyMap<Need, Origin>) => Origin;
+
+/** Adds the fields of deployers that the result depends on to `upward`. */
+export async function traceChart(
+  release: Release,
+  source: ChartSource,
+  needs: readonly Need[],
+  context: TraceContext,
+  upward: Need[],
+): Promise<[Need, Pending][]> {
+  const chart = await openChart(release, source, context.files, context.render);
+  const found = await findValues(chart, needs);
+  const layers = layersOf(source, context.files);
+  return needs.map((need) => {
+    const assignments = found.get(need);
+    if (assignments === undefined) return [need, () => ({ routes: [], obstacle: noValueText(need) })];
+    const parts = assignments.map((one) => traceValue(one, layers, context, upward));
+    return [need, (known) => together(parts.map((part) => part(known)))];
+  });
+}
+
+function noValueText({ document, path, value, isNewObject }: Need): string {
+  if (isNewObject)
+    return `No value of the chart adds this ${textAt(value, "kind")}. Add it beside ${document.file}.`;
+  const missing = path.find((_, depth) => deepValue(document.data, path.slice(0, depth + 1)) === undefined);
+  const { line } = document.positionOf(path);
+  return `No value of the chart sets ${missing ?? path.at(-1)}. Change the template ${document.file}:${line}.`;
+}
+
+function traceValue(
+  assignment: Assignment,
+  layers: readonly Layer[],
+  context: TraceContext,
+  upward: Need[],
+): Pending {
+  const { path, value } = assignment;
+  // A layer replaces a list as a whole, so only the last one with the list can change an item.
+  const listDepth = path.findIndex((step) => typeof step === "number");
+  const has = ({ data }: Layer): boolean =>
+    valueAt(data, listDepth < 0 ? path : path.slice(0, listDepth)) !== undefined;
+  const decider = layers.findLast(has);
+  const above = listDepth >= 0 ? [] : layers.slice(decider ? layers.lastIndexOf(decider) + 1 : 0).reverse();
+  const own = above.filter((layer) => !("assignment" in layer) && !layer.isDefault);
+  const isInUse = ({ type, data }: Layer): boolean => type === "file" || !isEmpty(data);
+  // The chart's values.yaml also has readers that the check does not know, such as the users of a published chart.
+  const isShared = (layer: Layer): boolean =>
+    layer.type === "file" &&
+    (layer.isDefault === true
+      ? !context.files.isChecked(layer.file) || (own.some(isInUse) && context.readersOf(layer.file) < 2)
+      : !context.files.isChecked(layer.file) && own.some(isInUse));
+  const first = decider ?? (own.some(isInUse) ? undefined : layers.find(({ isDefault }) => isDefault));
+  const order = [
+    ...(first === undefined || (isShared(first) && own.length > 0) ? [] : [first]),
+    ...own.filter(isInUse),
+    ...own.filter((layer) => !isInUse(layer)),
+  ];
+  const inLayer = (layer: Layer): Pending => {
+    // Null removes what a lower layer or a dependency sets.
+    const isOnlySetter = layer === decider && layers.filter(has).length === 1;
+    return traceLayer(layer, { path, value: value ?? (isOnlySetter ? undefined : null) }, context, upward);
+  };
+  const pending = new Map(
+    [...new Set([...(decider ? [decider] : []), ...order])].map((one) => [one, inLayer(one)]),
+  );
+  const named = (place: Place): Place => ({ ...place, value: place.value ?? formatPath(path) });
+  return (known) => {
+    const origins = order.flatMap((layer) => pending.get(layer)?.(known) ?? []);
+    const place = (decider && pending.get(decider)?.(known).place) ?? origins.find((one) => one.place)?.place;
+    return {
+      place: place && named(place),
+      value: `${decider && "assignment" in decider ? `--${decider.type} ` : ""}${formatPath(path)}`,
+      routes: origins.flatMap(({ routes }) =>
+        routes.map((one) => ({ ...one, places: one.places.map(named) })),
+      ),
+      obstacle:
+        origins.find(({ obstacle }) => obstacle)?.obstacle ??
+        `Set ${formatPath(path)} in the values of the release, which has no values file that can be edited.`,
+    };
+  };
+}
+
+function traceLayer(
+  layer: Layer,
+  { path, value }: Assignment,
+  context: TraceContext,
+  upward: Need[],
+): Pending {
+  if (layer.type === "file")
+    return () => context.files.originOf({ op: "set", file: layer.file, document: 0, path, value });
+  const name = formatPath(path);
+  const { document, path: start = [] } = layer.writtenIn ?? {};
+  if (document === undefined) {
+    const holder =
+      layer.type === "inline" ? "A source that is not edited, such as a Secret," : `--${layer.type}`;
+    return () => ({ routes: [], obstacle: `${holder} decides ${name}. Change it there.` });
+  }
+  const holder = { release: context.releaseOf(document), document };
+  const isWhole = String(deepValue(document.data, start)).startsWith(`${name}=`);
+  const need: Need =
+    layer.type === "inline"
+      ? { ...holder, path: [...start, ...path], value }
+      : { ...holder, path: start, value: `${isWhole ? `${name}=` : ""}${value}` };
+  upward.push(need);
+  const canWrite =
+    layer.type === "inline" ||
+    (isScalar(value) && entriesBelow(layer.data).filter((one) => isScalar(one.value)).length === 1);
+  return (known) => {
+    const { place, routes = [], obstacle } = known.get(need) ?? {};
+    if (!canWrite) return { place, routes: [], obstacle: `A parameter decides ${name}. Change it there.` };
+    return { place, routes, obstacle: obstacle && `The value is ${name}. ${obstacle}` };
+  };
+}

@@ -1,0 +1,87 @@
+/** Compares a release that was rendered from edited files with what was simulated. */
+import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import type { LabelSelector, Labels } from "../../../kube/api/metadata.js";
+import { compileLabelSelector } from "../../../kube/api/selectors.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
+import { applyEdits, type Edit, WrittenObjects } from "../../check/fixes/edits.js";
+import { listOf, textAt } from "../render/documents.js";
+import type { Render, Source } from "../types.js";
+import { differingPaths, startsWith } from "./data.js";
+
+/** The path is empty if only one side has the object. */
+export interface Difference {
+  readonly kind: string;
+  readonly name: string;
+  readonly path: YamlPath;
+}
+
+/** `neighbours` has all documents of the environment, for the pods that a new PodDisruptionBudget selects. */
+export function differences(
+  original: readonly YamlDocument[],
+  edits: readonly Edit[],
+  actual: readonly YamlDocument[],
+  neighbours: readonly YamlDocument[],
+): Difference[] {
+  const known = new WrittenObjects(original);
+  const byMeaning = (documents: readonly YamlDocument[]): Map<string, Mapping> =>
+    new Map(
+      new WrittenObjects(documents).all().map(({ key, manifest }) => {
+        if (manifest.kind !== "PodDisruptionBudget" || known.get(key) !== undefined) return [key, manifest];
+        // A chart gives its own budget another name, other labels and maybe another selector.
+        const selected = neighbours.flatMap(({ data }, index) => (selects(manifest, data) ? [index] : []));
+        return [`budget for ${selected.join()}`, manifest];
+      }),
+    );
+  const [expected, found] = [byMeaning(applyEdits(original, edits)), byMeaning(actual)];
+  return [...new Map([...found, ...expected])].flatMap(([key, manifest]) => {
+    const isNewBudget = manifest.kind === "PodDisruptionBudget" && known.get(key) === undefined;
+    return differingPaths(expected.get(key), found.get(key))
+      .filter((path) => !isNewBudget || !(path[0] === "metadata" || path[1] === "selector"))
+      .map((path) => ({ ...nameOf(manifest), path }));
+  });
+}
+
+export function nameOf(manifest: unknown): Omit<Difference, "path"> {
+  return { kind: textAt(manifest, "kind"), name: textAt(manifest, "metadata", "name") };
+}
+
+/** Whether a PodDisruptionBudget selects the pods of a workload. */
+export function selects(budget: unknown, workload: unknown): boolean {
+  const selector = valueAt(budget, ["spec", "selector"]);
+  const labels = valueAt(workload, ["spec", "template", "metadata", "labels"]);
+  const [own, other] = [budget, workload].map((one) => textAt(one, "metadata", "namespace") || "default");
+  if (!isMapping(selector) || !isMapping(labels) || own !== other) return false;
+  const matchExpressions = listOf(selector.matchExpressions).map((one) => ({
+    values: [],
+    ...(one as Mapping),
+  }));
+  const complete = { matchLabels: selector.matchLabels ?? {}, matchExpressions } as unknown as LabelSelector;
+  return compileLabelSelector(complete)(labels as Labels);
+}
+
+/** Finds an object in another render of its source, in which a deployer has not yet set the namespace. */
+export function counterpartOf({ data }: YamlDocument, documents: readonly YamlDocument[]) {
+  const has = (other: YamlDocument, ...path: string[]): boolean =>
+    textAt(other.data, ...path) === textAt(data, ...path);
+  const namesakes = documents.filter((other) => has(other, "kind") && has(other, "metadata", "name"));
+  return namesakes.find((other) => has(other, "metadata", "namespace")) ?? namesakes[0];
+}
+
+/** Returns a test for what differs between any two renders of a source, such as a random password and its checksum. */
+export async function noiseOf(source: Source, render: Render): Promise<(difference: Difference) => boolean> {
+  if (source.kind === "manifests") return () => false;
+  // The renderer would answer the same source from its cache, so this adds something without an effect.
+  const again: Source =
+    source.kind === "chart"
+      ? { ...source, values: [...source.values, { type: "inline", data: {} }] }
+      : { ...source, overrides: { fields: { resources: [], ...source.overrides?.fields } } };
+  const [first, second] = await Promise.all([render(source), render(again)]);
+  const noise = second.failure === undefined ? differences(first.documents, [], second.documents, []) : [];
+  return ({ kind, name, path }) =>
+    noise.some(
+      (one) =>
+        one.kind === kind &&
+        (one.path.length === 0 ? path.length === 0 : one.name === name && startsWith(path, one.path)),
+    );
+}

@@ -1,0 +1,93 @@
+/** Renders the whole repository from edited files, and lists what is not as simulated. */
+import { groupedBy } from "../../../base/units/lists.js";
+import { isDeepEqual } from "../../../base/units/plain-data.js";
+import type { Edit } from "../../check/fixes/edits.js";
+import { remembered } from "../render/repository-files.js";
+import type { EditedTexts, Environment, Release, Repository, Source } from "../types.js";
+import { startsWith } from "./data.js";
+import { type Difference, differences, nameOf, noiseOf } from "./differences.js";
+
+export interface ExpectedEdit {
+  readonly environment: Environment;
+  readonly release: Release;
+  readonly edit: Edit;
+}
+
+export interface Mismatch {
+  readonly environment: Environment;
+  readonly release: Release;
+  /** It is undefined if the release is affected but cannot be rendered. */
+  readonly difference?: Difference;
+}
+
+export type Verify = (texts: EditedTexts, expected: readonly ExpectedEdit[]) => Promise<Mismatch[]>;
+
+export function verifier(repository: Repository): Verify {
+  const noise = remembered(({ source }: Release) => noiseOf(source, repository.render));
+  const documentsOf = remembered(({ releases }: Environment) =>
+    releases.flatMap(({ documents }) => documents),
+  );
+  const originals = repository.environments.flatMap(({ releases }) => releases.flatMap(lineageOf));
+  return async (texts, expected) => {
+    const rendered = await repository.renderEdited(texts);
+    const children = groupedBy(
+      new Set([...originals, ...rendered.values()]),
+      ({ deployer }) => deployer?.parent.id,
+    );
+    const edits = groupedBy(expected, ({ release }) => release);
+    const check = async (environment: Environment, release: Release): Promise<Mismatch[]> => {
+      const after = rendered.get(release.id);
+      if (after === undefined || after.failure !== undefined) {
+        const isUntouched =
+          after !== undefined &&
+          release.failure !== undefined &&
+          ![...texts.keys()].some((file) => release.files.has(file)) &&
+          isDeepEqual(inputsOf(release.source), inputsOf(after.source));
+        return isUntouched ? [] : [{ environment, release }];
+      }
+      const own = (edits.get(release) ?? []).flatMap((one) =>
+        one.environment === environment ? one.edit : [],
+      );
+      const passedOn = (children.get(release.id) ?? []).flatMap(passedOnTo);
+      const found = differences(release.documents, own, after.documents, documentsOf(environment)).filter(
+        ({ kind, name, path }) =>
+          !passedOn.some((one) => one.kind === kind && one.name === name && startsWith(path, one.path)),
+      );
+      const isNoise = found.length === 0 ? undefined : await noise(release);
+      return found
+        .filter((one) => !isNoise?.(one))
+        .map((difference) => ({ environment, release, difference }));
+    };
+    const all = repository.environments.flatMap((environment) =>
+      [...new Set(environment.releases.flatMap(lineageOf))].map((release) => check(environment, release)),
+    );
+    return (await Promise.all(all)).flat();
+  };
+}
+
+/** Returns the release and those that deploy it. */
+export function lineageOf(release: Release): Release[] {
+  return [release, ...(release.deployer === undefined ? [] : lineageOf(release.deployer.parent))];
+}
+
+function inputsOf(source: Source): unknown {
+  if (source.kind !== "chart") return source.kind === "kustomization" && source.overrides?.fields;
+  return source.values.map((one) => ({ ...one, writtenIn: undefined }));
+}
+
+/** Returns the fields that hold the inputs of a release. A change to them is judged by its effect on that release. */
+function passedOnTo({ source, deployer }: Release): Difference[] {
+  const inputs =
+    source.kind === "chart" ? source.values : source.kind === "kustomization" ? [source.overrides] : [];
+  const written = inputs.flatMap((one) =>
+    one !== undefined && "writtenIn" in one ? (one.writtenIn ?? []) : [],
+  );
+  return [
+    // A generated ConfigMap gets another name with other data.
+    { ...nameOf(deployer?.document.data), path: ["spec", "valuesFrom"] },
+    ...written.map(({ document, path }) => ({
+      ...nameOf(document.data),
+      path: path[0] === "data" ? [] : path,
+    })),
+  ];
+}
