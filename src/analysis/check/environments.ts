@@ -70,12 +70,17 @@ function folderOf(name: string, taken: Set<string>): string {
 function inFolder(output: CheckOutput, folder: string): CheckOutput {
   const moved = (files: CheckOutput["files"]) =>
     files.map((file) => ({ ...file, path: `${folder}/${file.path}` }));
-  const findings = output.result.findings.map((finding) =>
-    finding.scenario === undefined ? finding : { ...finding, scenario: `${folder}/${finding.scenario}` },
-  );
+  const placed = (findings: readonly Finding[]) =>
+    findings.map((finding) =>
+      finding.scenario === undefined ? finding : { ...finding, scenario: `${folder}/${finding.scenario}` },
+    );
   return {
     ...output,
-    result: { ...output.result, findings },
+    result: { ...output.result, findings: placed(output.result.findings) },
+    without: async (obstacles) => {
+      const { findings, kept } = await output.without(obstacles);
+      return { findings: placed(findings), kept };
+    },
     files: moved(output.files),
     fixedTrials: () => {
       const { scenarios, files } = output.fixedTrials();

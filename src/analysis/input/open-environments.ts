@@ -15,6 +15,7 @@ import { openCheckout } from "../repository/checkout.js";
 import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
 import { isInside } from "../repository/discovery/walk.js";
 import { sourceFolder } from "../repository/environments.js";
+import type { Checked, FixedSources } from "../repository/fixes/at-source.js";
 import { type ChartOptions, chartOfOptions } from "../repository/given-sources.js";
 import { plainRenderer } from "../repository/render/plain.js";
 import { type RenderedRepository, renderRepository } from "../repository/repository.js";
@@ -50,6 +51,8 @@ export interface OpenedEnvironments {
   readonly environments: readonly EnvironmentInput[];
   /** It is undefined if the manifests were read as they are. There is then one environment, without releases. */
   readonly repository?: RenderedRepository;
+  /** Moves the findings and fixes of a repository on the disk to their sources. */
+  fixAtSource?(checked: Checked, unsafeFixes: boolean): Promise<FixedSources> | undefined;
   /** Removes the temporary files of the repository's renders. */
   close(): void;
 }
@@ -101,7 +104,13 @@ export async function openEnvironments(
     options.signal?.throwIfAborted();
     const others =
       given.length > 0 ? repository.unused : unreadIn(repository, scanned, inputs, checkout.from);
-    return { environments: inputsOf(repository, others, paths, options), repository, close: checkout.close };
+    return {
+      environments: inputsOf(repository, others, paths, options),
+      repository,
+      fixAtSource: (checked, unsafeFixes) =>
+        checkout.fixAtSource?.(repository, checked, inputs.map(normalised), unsafeFixes),
+      close: checkout.close,
+    };
   } catch (error) {
     checkout.close();
     throw error;

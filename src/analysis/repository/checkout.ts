@@ -6,6 +6,8 @@ import { isKustomization } from "../../kube/read/unrendered-sources.js";
 import { repositoryName } from "./deployers/context.js";
 import { ENVIRONMENTS_FOLDER, environmentOfPath } from "./discovery/names.js";
 import { commonFolder, isInside } from "./discovery/walk.js";
+import { fixAtSource } from "./fixes/at-source.js";
+import { SourceFiles } from "./fixes/source-files.js";
 import { type Checkout, checkoutInMemory } from "./in-memory.js";
 import { createRenderer, type RendererOptions } from "./render/renderer.js";
 import { Disk, remembered } from "./render/repository-files.js";
@@ -22,10 +24,13 @@ export function openCheckout(
     folders.map((folder) => (folders.some(isAbsolute) ? slashed(resolve(cwd, folder)) : folder)),
   );
   const root = gitRootOf(common, cwd) ?? rootWithoutGit(common, cwd, from);
+  const disk = new Disk(root, cwd);
   return {
     ...createRenderer({ root, cwd, ...options }),
     root,
-    from: confined(from, new Disk(root, cwd)),
+    from: confined(from, disk),
+    fixAtSource: (repository, checked, paths, unsafeFixes) =>
+      fixAtSource(repository, checked, new SourceFiles(disk, paths), unsafeFixes),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
 }

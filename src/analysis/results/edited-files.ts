@@ -2,7 +2,7 @@
 import { closeSync, ftruncateSync, openSync, readFileSync, rmSync, statSync, writeSync } from "node:fs";
 import { decodeText } from "../../base/units/text.js";
 import type { FileSource } from "../../kube/read/file-source.js";
-import { withTexts } from "../../kube/read/texts.js";
+import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { Edit } from "../check/fixes/edits.js";
 import { type EditedFile, editInPlace, type InPlaceResult } from "../check/fixes/in-place.js";
@@ -32,11 +32,17 @@ export function planEdits(documents: readonly YamlDocument[], edits: readonly Ed
     const text = texts.get(first);
     return text === undefined ? [] : [{ path, text }];
   });
-  return {
-    files,
-    problems,
-    preview: (from) => ({ ...from, ...withTexts(from, "", overlay), list: from.list }),
-  };
+  return { files, problems, preview: previewOf(overlay) };
+}
+
+/** For the files of a repository, whose edits have been verified by rendering them. */
+export function plannedFiles(files: readonly EditedFile[]): PlannedEdits {
+  const overlay = files.map(({ path, bytes }) => ({ path, text: decodeText(bytes) }));
+  return { files, problems: [], preview: previewOf(overlay) };
+}
+
+function previewOf(overlay: readonly TextFile[]): PlannedEdits["preview"] {
+  return (from) => ({ ...from, ...withTexts(from, "", overlay), list: from.list });
 }
 
 /**

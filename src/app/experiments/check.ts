@@ -17,7 +17,8 @@ import {
   openEnvironments,
   type SourceOptions,
 } from "../../analysis/input/open-environments.js";
-import { planEdits, writeEdits } from "../../analysis/results/edited-files.js";
+import type { EditedTexts } from "../../analysis/repository/types.js";
+import { planEdits, plannedFiles, writeEdits } from "../../analysis/results/edited-files.js";
 import { makeFolder } from "../../analysis/results/results-folder.js";
 import type { PoolOptions } from "../../analysis/runner/pool.js";
 import type { CheckResult, Finding } from "../../base/check/result.js";
@@ -76,8 +77,8 @@ export async function checkManifests(
     if (!reported.has(line)) options.onWarning?.(line);
     reported.add(line);
   };
-  const check = async (source: FileSource) => {
-    const own = { ...options, from: source, out, onWarning: warnOnce };
+  const check = async (source: FileSource, edited?: EditedTexts) => {
+    const own = { ...options, from: source, edited, out, onWarning: warnOnce };
     const checked = await checkOnce(paths, own, () => (diff ? undefined : makeFolder(out)));
     for (const line of checked.review.warnings) warnOnce(line);
     return checked;
@@ -89,9 +90,10 @@ export async function checkManifests(
   });
   const first = await check(from);
   if (!fix && !diff) return save(first);
-  if (first.isRendered)
-    throw new BadInput([`${diff ? "--diff" : "--fix"}: expected manifests that need no rendering`]);
-  const { files, problems, preview } = planEdits(first.documents, first.edits);
+  const { sources } = first;
+  const { files, problems, preview } = sources
+    ? plannedFiles(sources.files)
+    : planEdits(first.documents, first.edits);
   const announce = (): void => {
     const patched = first.review.findings.filter((finding) => finding.fix?.patch);
     const withFix = (isWanted: boolean) =>
@@ -109,7 +111,7 @@ export async function checkManifests(
     return { review: first.review, folder: out, files: [], writeErrors: problems, diff: diffText(files) };
   }
   // The user's files are written last, so that nothing can fail after they have changed.
-  const saved = save(files.length === 0 ? first : await check(preview(from)));
+  const saved = save(files.length === 0 ? first : await check(preview(from), sources?.texts));
   const errors = [...saved.writeErrors, ...problems];
   if (errors.length === 0) errors.push(...writeEdits(files));
   if (errors.length === 0) {
@@ -185,10 +187,16 @@ export async function checkOnce(
       ...(onProgress && { onProgress }),
       onFindings: onFindings && ((unfixed) => onFindings(reviewOf([unfixed]))),
     });
+    const byName = new Map(checked.map(({ name, output }) => [name, output]));
+    const sources = await opened.fixAtSource?.(byName, options.unsafeFixes === true);
     signal?.throwIfAborted();
     const outputs = checked.map(({ output }) => output);
+    const results = checked.map(({ name, output: { result } }) => ({
+      ...result,
+      findings: sources?.findings.get(name) ?? result.findings,
+    }));
     return {
-      isRendered: opened.repository !== undefined,
+      sources,
       documents: checked.flatMap(({ input }) => input.documents),
       edits: outputs.flatMap(({ edits }) => edits),
       files: outputs.flatMap(({ files }) => files),
@@ -197,7 +205,7 @@ export async function checkOnce(
         const scenarios = Object.fromEntries(all.flatMap((one) => Object.entries(one.scenarios)));
         return { scenarios, files: all.flatMap(({ files }) => files) };
       },
-      review: reviewOf(outputs.map(({ result }) => result)),
+      review: reviewOf(results),
     };
   } finally {
     opened.close();

@@ -7,52 +7,41 @@ import type { EditedFile } from "../../check/fixes/in-place.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
 import { changesOf } from "../../check/fixes/search.js";
 import { objectsOf } from "../render/documents.js";
-import { Disk, remembered } from "../render/repository-files.js";
+import { remembered } from "../render/repository-files.js";
 import type { EditedTexts, Environment, Release, Repository } from "../types.js";
 import { differingPaths } from "./data.js";
 import { type Need, type Origin, type Place, together } from "./origins.js";
 import { type Placement, place, type Wish, writesOf } from "./placement.js";
-import { SourceFiles } from "./source-files.js";
+import type { SourceFiles } from "./source-files.js";
 import { trace } from "./trace.js";
 import { lineageOf, type Verify, verifier } from "./verify.js";
 
-export interface SourceOptions {
-  /** Nothing outside this folder is read or edited. Relative paths start at `cwd`. */
-  readonly root: string;
-  readonly cwd?: string | undefined;
-  /** The paths that were checked. A shared file outside them is not edited, because its readers are unknown. */
-  readonly paths: readonly string[];
-  readonly unsafeFixes?: boolean | undefined;
-}
-
 export interface FixedSources {
-  readonly findings: ReadonlyMap<Environment, readonly Finding[]>;
+  /** For each environment's name. */
+  readonly findings: ReadonlyMap<string, readonly Finding[]>;
   /** What `--fix` writes, and the same for a render. */
   readonly files: readonly EditedFile[];
   readonly texts: EditedTexts;
 }
 
-type Checked = ReadonlyMap<Environment, Pick<CheckOutput, "result" | "fields" | "stages" | "without">>;
+/** The output of the check for each environment's name. An environment that was not checked must not change. */
+export type Checked = ReadonlyMap<string, Pick<CheckOutput, "fields" | "stages" | "without">>;
 
 export async function fixAtSource(
   repository: Repository,
   checked: Checked,
-  options: SourceOptions,
+  files: SourceFiles,
+  unsafeFixes: boolean,
 ): Promise<FixedSources> {
-  const files = new SourceFiles(
-    new Disk(options.root, options.cwd ?? "."),
-    options.paths.length === 0 ? ["."] : options.paths,
-  );
   const releases = [...new Set(repository.environments.flatMap((one) => one.releases.flatMap(lineageOf)))];
   const owners = new Map(
     releases.flatMap((release) => release.documents.map((one) => [one, release] as const)),
   );
   const readersOf = remembered((file: string) => releases.filter((one) => one.files.has(file)).length);
-  const plans = [...checked].map(([environment, output]) => ({
-    environment,
-    output,
-    ...needsOf(environment, output),
-  }));
+  const plans = repository.environments.flatMap((environment) => {
+    const output = checked.get(environment.name);
+    return output === undefined ? [] : [{ environment, output, ...needsOf(environment, output) }];
+  });
   const origins = await trace(
     plans.flatMap(({ ofFindings, ofChanges }) => [
       ...ofFindings.values(),
@@ -71,7 +60,7 @@ export async function fixAtSource(
     all.accepted.flatMap(({ route, wishes }) => wishes.map(({ change }) => [change, route.places])),
   );
   const findings = plans.map(({ environment, output, ofFindings }) => {
-    const moved = (writable.get(environment) ?? []).map((finding) => {
+    const moved = (writable.get(environment.name) ?? []).map((finding) => {
       const need = ofFindings.get(finding.id);
       const solution = output.stages
         .find(({ solutions }) => solutions.has(finding.id))
@@ -79,9 +68,9 @@ export async function fixAtSource(
       const edited = (solution ? changesOf(solution) : []).flatMap((change) => places.get(change) ?? []);
       return relocated(finding, need, need && origins.get(need), edited);
     });
-    return [environment, moved] as const;
+    return [environment.name, moved] as const;
   });
-  const chosen = options.unsafeFixes === true ? all : safe;
+  const chosen = unsafeFixes ? all : safe;
   const edited = files.edit(writesOf(chosen.accepted));
   return { findings: new Map(findings), files: edited.files, texts: edited.texts };
 }
@@ -147,13 +136,14 @@ async function settle(
     const safe = await placed("safe", { accepted: [], obstacles: new Map() });
     const all = await placed("unsafe", safe);
     for (const [{ change }, obstacle] of all.obstacles) obstacles.set(change, obstacle);
-    const writable = new Map<Environment, readonly Finding[]>();
+    const writable = new Map<string, readonly Finding[]>();
     const count = obstacles.size;
-    for (const [environment, output] of checked) {
+    for (const [name, output] of checked) {
       const { findings, kept } = await output.without(obstacles);
-      writable.set(environment, findings);
-      for (const { change, environment: own } of open)
-        if (own === environment && !kept.has(change) && !obstacles.has(change)) obstacles.set(change, "");
+      writable.set(name, findings);
+      for (const { change, environment } of open)
+        if (environment.name === name && !kept.has(change) && !obstacles.has(change))
+          obstacles.set(change, "");
     }
     if (obstacles.size === count) return { safe, all, writable };
   }
