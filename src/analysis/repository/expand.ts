@@ -1,6 +1,5 @@
 /** Renders a source, and then every source that its deployers name. */
 import type { Unchecked } from "../../base/check/result.js";
-import { isMapping } from "../../base/units/plain-data.js";
 import { Field } from "../../kube/read/field.js";
 import { omissionAt } from "../../kube/read/omissions.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -121,20 +120,16 @@ function readDeployer(
 
 async function childOf(
   { document, parent }: Waiting,
-  { name: part, source, cluster = parent.cluster, finish = (manifest) => manifest }: Deployment,
+  { name: part, source, cluster = parent.cluster, finish = (one) => one }: Deployment,
   render: (source: Source) => Promise<Rendered>,
 ): Promise<Release> {
   const kind = textAt(document.data, "kind");
   const name = `${namespaceOf(document.data)}/${textAt(document.data, "metadata", "name")}`;
   const rendered = await render(source);
-  const documents = rendered.documents.map((one) => {
-    const data = isMapping(one.data) ? finish(one.data) : one.data;
-    return data === one.data ? one : { ...one, data };
-  });
   const { file } = document;
   return {
     ...rendered,
-    documents,
+    documents: rendered.documents.map(finish),
     id: `${parent.id} > ${kind} ${name} ${part}`.trimEnd(),
     source,
     deployer: { kind, name, document, parent, file, line: document.positionOf(["kind"]).line },

@@ -41,6 +41,7 @@ const HARMLESS: Readonly<Record<string, string>> = {
   "keda.sh": "TriggerAuthentication ClusterTriggerAuthentication",
   "argoproj.io": "AnalysisTemplate ClusterAnalysisTemplate AppProject",
   "source.toolkit.fluxcd.io": "*",
+  "source.extensions.fluxcd.io": "*",
   "notification.toolkit.fluxcd.io": "*",
   "image.toolkit.fluxcd.io": "*",
   "externaldns.k8s.io": "*",

@@ -1,16 +1,17 @@
 /** Argo CD's Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/). */
 import { posix } from "node:path";
-import { isMapping } from "../../../base/units/plain-data.js";
 import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { filesIn } from "../discovery/walk.js";
+import { inNamespace } from "../render/documents.js";
 import type { ChartSource, Source, WrittenField } from "../types.js";
 import { argoValues } from "./application-values.js";
 import {
   type DeployerContext,
   type DeployerReader,
   type Deployment,
+  definitionOf,
   fieldsOf,
   listAt,
   localFolder,
@@ -46,7 +47,8 @@ export function deploymentsOf(
     const writtenIn = { document: at.document, path: [...at.path, "spec", ...path] };
     const source = sourceOf({ written, writtenIn, name, namespace }, context);
     if ("reason" in source) return source;
-    const finish = (manifest: Mapping): Mapping => inNamespace(manifest, namespace);
+    const finish: Deployment["finish"] = (one) =>
+      textAt(one.data, "metadata", "namespace") === "" ? inNamespace(one, namespace) : one;
     return { name: `${name}/${index}`, source, cluster: clusterOf(destination), finish };
   });
 }
@@ -106,7 +108,7 @@ function chartSource(
   context: DeployerContext,
 ): Source | Obstacle {
   const values = argoValues(chart, entry, context);
-  if ("reason" in values) return { ...values, paths: typeof chart === "string" ? [chart] : [] };
+  if ("reason" in values) return { ...values, paths: definitionOf(chart) };
   const release = textAt(entry.written, "helm", "releaseName") || entry.name;
   const namespace = textAt(entry.written, "helm", "namespace") || entry.namespace;
   return { kind: "chart", chart, release, namespace, values };
@@ -137,11 +139,4 @@ function clusterOf(destination: Mapping): string | undefined {
   return /^(?:|in-cluster|kubernetes\.default\.svc(?:\.cluster\.local)?)$/.test(cluster)
     ? undefined
     : cluster;
-}
-
-/** The readers of cluster-scoped kinds ignore the namespace, as the API server does. */
-function inNamespace(manifest: Mapping, namespace: string): Mapping {
-  const { metadata } = manifest;
-  if (!isMapping(metadata) || textAt(metadata, "namespace") !== "") return manifest;
-  return { ...manifest, metadata: { ...metadata, namespace } };
 }

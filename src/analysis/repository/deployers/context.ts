@@ -6,7 +6,7 @@ import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { Problems } from "../../../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
-import type { Source } from "../types.js";
+import type { ChartSource, Source } from "../types.js";
 
 export interface RepositoryLayout {
   readonly from: FileSource;
@@ -30,7 +30,7 @@ export interface Deployment {
   /** It is undefined for the cluster that the deployer itself is in. */
   readonly cluster?: string | undefined;
   /** What the deployer does to each rendered manifest. */
-  readonly finish?: (manifest: Mapping) => Mapping;
+  readonly finish?: (document: YamlDocument) => YamlDocument;
 }
 
 /** A source that cannot be rendered. */
@@ -60,6 +60,11 @@ export function localPath(path: string, { from, roots }: RepositoryLayout): stri
 export function localFolder(url: string, path: string, files: RepositoryLayout): string | undefined {
   const isRoot = posix.join(".", path, ".").replace(/\/$/, "") === ".";
   return isRoot && !files.names.includes(repositoryName(url)) ? undefined : localPath(path, files);
+}
+
+/** The Chart.yaml of a chart in the repository. A remote chart has none. */
+export function definitionOf(chart: ChartSource["chart"]): string[] {
+  return typeof chart === "string" ? [posix.join(chart, "Chart.yaml")] : [];
 }
 
 export function repositoryName(url: string): string {

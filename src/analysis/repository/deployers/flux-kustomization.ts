@@ -1,5 +1,4 @@
 /** Flux's Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/). */
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import {
   type DeployerContext,
   type DeployerReader,
@@ -30,7 +29,7 @@ export const readFluxKustomization: DeployerReader = (document, context) => {
       name: "",
       source: { kind: "kustomization", folder, ...(Object.keys(fields).length > 0 && { overrides }) },
       cluster: remoteClusterOf(data),
-      finish: (manifest) => substituted(manifest, variables),
+      finish: (one) => ({ ...one, data: substituted(one.data, variables) }),
     },
   ];
 };
@@ -61,7 +60,7 @@ function variablesOf(data: unknown, context: DeployerContext): Variables {
  * Flux replaces an unset variable with its default or with nothing. If the variable may be in a Secret that is not
  * at hand, it keeps its placeholder, so that a field which needs its value is reported as invalid.
  */
-function substituted(manifest: Mapping, { values, isComplete }: Variables): Mapping {
+function substituted(manifest: unknown, { values, isComplete }: Variables): unknown {
   const isDisabled = ["labels", "annotations"].some(
     (key) => textAt(manifest, "metadata", key, SUBSTITUTE_KEY) === "disabled",
   );
@@ -71,7 +70,7 @@ function substituted(manifest: Mapping, { values, isComplete }: Variables): Mapp
       escaped === "" ? values.get(name) || (fallback ?? (isComplete ? "" : whole)) : whole.slice(1),
     );
     return result === text ? text : scalarOf(result);
-  }) as Mapping;
+  });
 }
 
 /** Flux substitutes in the YAML text, from which kustomize has removed the quotes, and then parses it again. */

@@ -6,6 +6,7 @@ import type { ChartSource, Values } from "../types.js";
 import {
   type DeployerContext,
   type DeployerReader,
+  definitionOf,
   fieldsOf,
   listAt,
   localPath,
@@ -28,7 +29,7 @@ export const readHelmRelease: DeployerReader = (document, context) => {
     ...listAt(data, "spec", "valuesFrom").flatMap((reference) => storedValues(reference, data, context)),
   ];
   const obstacle = layers.find((layer) => "reason" in layer);
-  if (obstacle !== undefined) return [{ ...obstacle, paths: typeof chart === "string" ? [chart] : [] }];
+  if (obstacle !== undefined) return [{ ...obstacle, paths: definitionOf(chart) }];
   const path = ["spec", "values"];
   const own: Values = { type: "inline", data: mappingAt(data, ...path), writtenIn: { document, path } };
   const target = textAt(data, "spec", "targetNamespace");

@@ -6,6 +6,7 @@
 import { posix } from "node:path";
 import { groupedBy } from "../../../base/units/lists.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
+import { definitionOf } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import type { Tree } from "../expand.js";
 import type { Source } from "../types.js";
@@ -21,6 +22,11 @@ interface Candidate {
   readonly rank: number;
 }
 
+interface Expanded extends Candidate {
+  readonly tree: Tree;
+  readonly reach: Reach;
+}
+
 const RANKS = { deploys: 0, helmReleases: 100, others: 101, charts: 102 } as const;
 
 export async function discover(
@@ -29,8 +35,8 @@ export async function discover(
   expand: (source: Source) => Promise<Tree>,
 ): Promise<Tree[]> {
   const byRank = groupedBy(candidatesOf(scanned, from), ({ rank }) => rank);
-  const found: (Candidate & { readonly tree: Tree; readonly reach: Reach })[] = [];
-  const isReached = (file: string, among = found): boolean => among.some(({ reach }) => reach(file));
+  let found: Expanded[] = [];
+  const isReached = (file: string): boolean => found.some(({ reach }) => reach(file));
   for (const rank of [...byRank.keys()].sort((a, b) => a - b)) {
     const batch = (byRank.get(rank) ?? []).flatMap((candidate) => {
       const { source, marks } = candidate;
@@ -42,15 +48,19 @@ export async function discover(
       const tree = await expand(candidate.source);
       return { ...candidate, tree, reach: reachOf(tree, candidate.source) };
     });
-    found.push(...(await Promise.all(expanded)));
+    found = withoutReached([...found, ...(await Promise.all(expanded))]);
   }
-  // A candidate may also be reached by one that was rendered after it. Of two that reach each other, the larger stays.
-  const kept = new Set(found);
-  for (const one of found.toSorted((a, b) => a.tree.releases.length - b.tree.releases.length)) {
+  return found.map(({ tree }) => tree);
+}
+
+/** A candidate may also be reached by one that was rendered after it. Of two that reach each other, the larger stays. */
+function withoutReached(all: readonly Expanded[]): Expanded[] {
+  const kept = new Set(all);
+  for (const one of all.toSorted((a, b) => a.tree.releases.length - b.tree.releases.length)) {
     const others = [...kept].filter((other) => other !== one);
-    if (one.marks.every((file) => isReached(file, others))) kept.delete(one);
+    if (one.marks.every((file) => others.some(({ reach }) => reach(file)))) kept.delete(one);
   }
-  return [...kept].map(({ tree }) => tree);
+  return [...kept];
 }
 
 type Reach = (file: string) => boolean;
@@ -69,8 +79,11 @@ function reachOf({ releases: [root, ...children], blocked }: Tree, source: Sourc
 /** The renderer may have stopped before it listed the files, as when a program is missing. */
 export function filesOfRelease({ files, source }: Tree["releases"][number]): string[] {
   if (source.kind !== "chart") return [...files];
-  const chart = typeof source.chart === "string" ? [posix.join(source.chart, "Chart.yaml")] : [];
-  return [...files, ...chart, ...source.values.flatMap((one) => (one.type === "file" ? [one.file] : []))];
+  return [
+    ...files,
+    ...definitionOf(source.chart),
+    ...source.values.flatMap((one) => (one.type === "file" ? [one.file] : [])),
+  ];
 }
 
 function candidatesOf(scanned: Scan, from: FileSource): Candidate[] {

@@ -26,7 +26,7 @@ async function pull(
   const subject = `the chart ${name} is in ${url}`;
   if (!/^(?:https?|oci):\/\//.test(repository) || !/^\w[\w./-]*$/.test(name))
     throw new RenderFailure(`${subject}, which Seatrial cannot download from; copy it into the repository`);
-  if (!isAllowed) throw new RenderFailure(`${subject}; pass --fetch to download it`);
+  if (!isAllowed) throw new RenderFailure("the chart is not in the repository; pass --fetch to download it");
   const chart = repository.startsWith("oci:")
     ? ["--", `${repository.replace(/\/+$/, "")}/${name}`]
     : [`--repo=${repository}`, "--", name];
