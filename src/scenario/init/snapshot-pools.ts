@@ -29,7 +29,7 @@ import { combined } from "./part.js";
 import { controlPlaneFlagsPart } from "./parts/control-plane-flags.js";
 import { placeholdersPart } from "./parts/placeholders.js";
 import { timingsPart } from "./parts/timings.js";
-import { manifestFiles } from "./snapshot.js";
+import { MANIFESTS_FOLDER, manifestFiles } from "./snapshot.js";
 import { withDeviceTemplates } from "./snapshot-devices.js";
 import { staticPodManifests } from "./static-pods.js";
 
@@ -60,8 +60,8 @@ export function pooledCluster(
 ): { readonly spec: ScenarioSpec; readonly files: readonly TextFile[] } {
   const snapshot = withDeviceTemplates(given);
   const nodes = snapshot.objects.filter((object) => object.kind === "Node");
-  const { surging, ...withSurge } = withSurgePods(withoutStaticPods(snapshot));
-  const unbound = withPodsUnbound(withSurge);
+  const { surging, ...wanted } = withAllPodsWanted(withoutStaticPods(snapshot));
+  const unbound = withPodsUnbound(wanted);
   const groups = reducedSnapshot(unbound).filter(({ name }) => name !== "nodes");
   const placeholders = placeholdersPart({ ...facts, objects: unbound.objects }).spec?.workload;
   const storage = (placeholders?.objects ?? []).flatMap(({ kind, metadata }) =>
@@ -71,9 +71,12 @@ export function pooledCluster(
     warn(
       `warning: the snapshot has no ${storage.join(", no ")}; the plan uses placeholders for them (to get the real ones, run kubectl get storageclasses,pv,pvc)`,
     );
+  const files = manifestFiles([...groups, ...staticPodManifests(snapshot)]);
+  // The folder may still hold the files of an earlier snapshot, so each file is named.
+  const paths = files.map(({ path }) => manifests + path.slice(MANIFESTS_FOLDER.length)).sort();
   const surge = {
     field: "plan",
-    text: `the extra pods that ${listText(surging)} had in the snapshot, as in a rollout, count as replicas`,
+    text: `the extra pods that ${listText(surging)} had in the snapshot, as in a rollout, count as replicas, up to any autoscaler's maximum`,
   };
   const rules = [...(spec.applications?.rules ?? []), ...rulesForReducedCopy(facts)];
   return {
@@ -83,9 +86,9 @@ export function pooledCluster(
       ...(surging.length > 0 && { assumptions: [...(spec.assumptions ?? []), surge] }),
       controlPlane: withoutNodes(spec.controlPlane ?? {}),
       topology: { ...spec.topology, sites: regionsOf(nodes, selectedLabels(snapshot.objects)) },
-      workload: { ...workload, manifests: [manifests], ...placeholders },
+      workload: { ...workload, manifests: paths, ...placeholders },
     },
-    files: manifestFiles([...groups, ...staticPodManifests(snapshot)]),
+    files,
   };
 }
 
@@ -128,8 +131,8 @@ function withPodsUnbound({ objects, raw }: Snapshot): Snapshot {
   return { objects: objects.map(pending), raw: unbound };
 }
 
-/** Raises the replicas of each workload that has more pods than that, and returns the names of those workloads. */
-function withSurgePods({ objects, raw }: Snapshot): Snapshot & { readonly surging: readonly string[] } {
+/** Makes each workload create as many pods as it has. `surging` names those that have more than their replicas. */
+function withAllPodsWanted({ objects, raw }: Snapshot): Snapshot & { readonly surging: readonly string[] } {
   const { added, adopt } = missingControllers(objects);
   const controllerAbove = topControllers([...objects, ...added]);
   const active = objects.filter(
@@ -140,10 +143,12 @@ function withSurgePods({ objects, raw }: Snapshot): Snapshot & { readonly surgin
   const raised = raw.map((written, index) => {
     const object = objects[index];
     const replicas = (object && pods.get(object)?.length) ?? 0;
-    if (!object || !isScalable(object) || replicas <= object.replicas || !isMapping(written.spec))
-      return written;
+    if (!object || !isScalable(object) || replicas === 0 || !isMapping(written.spec)) return written;
+    // A paused Deployment without its ReplicaSet would create no pods.
+    const { paused, ...spec } = written.spec;
+    if (replicas <= object.replicas) return { ...written, spec };
     surging.push(`${object.metadata.namespace}/${object.metadata.name}`);
-    return { ...written, spec: { ...written.spec, replicas } };
+    return { ...written, spec: { ...spec, replicas } };
   });
   return { objects, raw: raised, surging };
 }

@@ -124,6 +124,23 @@ describe("a plan of a snapshot", () => {
     expect((await planOf(workspace, [...items, workload("Deployment", "web", 2, app(1000))])).nodes).toBe(2);
   });
 
+  it("counts the pods of a paused Deployment", async () => {
+    const web = workload("Deployment", "web", 2, app(1500));
+    const pods = ["m", "n"].map((name) =>
+      pod(`web-1-${name}`, name, app(1500), ownerOf("ReplicaSet", "web-1")),
+    );
+    const paused = { ...web, spec: { ...web.spec, paused: true } };
+    expect((await planOf(workspace, [node("m"), node("n"), paused, ...pods])).nodes).toBe(2);
+  });
+
+  it("ignores what an earlier plan left in its folder", async () => {
+    const options = { out: join(workspace.folder, "same") };
+    await planOf(workspace, [node("n"), workload("StatefulSet", "db", 3, app(1500))], options);
+    expect(
+      (await planOf(workspace, [node("n"), workload("Deployment", "web", 1, app(10))], options)).nodes,
+    ).toBe(1);
+  });
+
   it("keeps the limit on a node's volumes", async () => {
     const storage = { apiVersion: "storage.k8s.io/v1", metadata: { name: "n" } };
     const drivers = [{ name: "disk.example.com", nodeID: "n", allocatable: { count: 2 } }];
