@@ -25,6 +25,7 @@ const ALL = [
   "request-path",
   "queues",
   "check",
+  "plan",
   "page",
 ];
 /** Arguments that individual benches read themselves. */

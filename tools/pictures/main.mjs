@@ -6,7 +6,7 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
-/** Each picture shows the report that its last command writes, down to the timeline. */
+/** Each picture shows the report that its last command writes, down to the timeline. A plan has none. */
 const PICTURES = {
   "report.png": [["run", "production-centre-lost"]],
   "tutorial.png": [
@@ -14,6 +14,8 @@ const PICTURES = {
     ["run", "tutorial/scenario.yaml"],
   ],
 };
+
+const PLAN_FLAGS = "--survive anyZone --growth 4% --months 12 --start 2027-01 --lead-time 6w --currency USD";
 
 /** The picture of the web page shows the main example after the user has powered off a second centre. */
 const WEB_PAGE_ADDRESS =
@@ -39,6 +41,10 @@ try {
     await page.waitForSelector(".screen-timeline svg");
     await save(page, file);
   }
+  seatrial(["plan", join(root, "docs/examples/budget.yaml"), ...PLAN_FLAGS.split(" "), "--out", "plan"]);
+  await page.goto(pathToFileURL(join(folder, "plan/report.html")).href);
+  await page.waitForSelector(".chart svg");
+  await save(page, "plan.png", ".chart-cards >> nth=-1");
   await page.goto(pathToFileURL(join(root, "dist/seatrial.html")).href + WEB_PAGE_ADDRESS);
   await page.waitForSelector(".screen-timeline svg", { timeout: 600_000 });
   await save(page, "web-page.png");
@@ -47,8 +53,8 @@ try {
   rmSync(folder, { recursive: true });
 }
 
-async function save(page, file) {
-  const { y, height } = await page.locator(".screen").boundingBox();
+async function save(page, file, selector = ".screen") {
+  const { y, height } = await page.locator(selector).boundingBox();
   const clip = { x: 0, y: 0, width: 1440, height: Math.ceil(y + height) + 10 };
   await page.screenshot({ path: join(root, "docs/images", file), fullPage: true, clip });
   console.log(`docs/images/${file}`);

@@ -12,7 +12,10 @@ import { workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.
 import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import { type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { makeFolder } from "../results/results-folder.js";
-import { LossSimulator, type Proof } from "./loss-simulator.js";
+import { LossSimulator, type Proof, type SimulatorInput } from "./loss-simulator.js";
+import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
+import { projectionOf } from "./months/projection.js";
+import { Timeline } from "./months/timeline.js";
 import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { FitResult, PlanCluster } from "./plan-cluster.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
@@ -52,6 +55,8 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   readonly name: string;
   readonly policy: string;
   readonly survive: readonly Survival[];
+  /** The load that the plan is for, as a multiple of today's, if it is not today's. */
+  readonly load?: number | "hpaMax" | undefined;
   readonly drained?: number;
   /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
   readonly blockedDrains?: readonly string[];
@@ -68,6 +73,9 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   readonly atHpaMax?: Alternative;
   /** The nodes that the requests need, if the plan is for measured use. */
   readonly byRequests?: Alternative;
+  readonly growth?: GrowthAnswer;
+  /** The plan of each month, if months were asked for. The other fields describe today's load, by placement only. */
+  readonly byMonth?: MonthlyPlan;
   readonly assumptions: readonly string[];
   /** What will need capacity, but is not counted. It is absent if there is nothing. */
   readonly uncounted?: readonly string[];
@@ -96,6 +104,7 @@ export async function planMultiPool(
   const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
   const setup = await setUpPlan(opened);
+  const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line));
   const folder = resultsFolder(options, name, "-plan");
   makeFolder(folder);
   for (const line of setup.warnings) execution.onWarning?.(line);
@@ -110,29 +119,32 @@ export async function planMultiPool(
     return !isStopped();
   };
   const planner = new Planner(setup.cluster, { ...setup.task, proceed: () => proceed() });
+  const timeline = projection && new Timeline(planner, setup.model, projection);
+  const isMonthly = projection?.months !== undefined;
   const now = planner.answer({});
   const first = await planner.search(1, { proceed });
   if (isStopped() && first.counts === null) throw new PlanStopped(folder);
   const hasSizes = !isStopped() && (options.sizes === true || options.types !== undefined);
   const sizes = hasSizes ? { sizes: await sizesOf(planner, setup.pools, options.types !== undefined) } : {};
-  const alone = isStopped() ? {} : planner.alone();
+  const alone = isStopped() || isMonthly ? {} : planner.alone();
   const { search, ...verification } = await verified(
     planner.improved(first),
     planner,
     setup,
-    folder,
-    execution,
+    isMonthly ? undefined : simulatorInput(setup, folder, execution),
   );
   const details = isStopped()
     ? {}
     : {
-        ...(await alternativesOf(planner, search, setup)),
+        ...(isMonthly ? {} : await alternativesOf(planner, search, setup)),
         ...(await answerQuestions(planner, search, options)),
+        ...(timeline && (await overTime(timeline, search, setup, simulatorInput(setup, folder, execution)))),
       };
   const report: MultiPoolReport = {
     name,
     policy: setup.policy,
     survive: setup.cluster.survive,
+    load: options.hpaMax === true ? "hpaMax" : options.load,
     ...(options.drained === undefined ? {} : { drained: options.drained }),
     ...((options.drained ?? 0) > 0 &&
       search.counts !== null && {
@@ -153,7 +165,7 @@ export async function planMultiPool(
   };
   return {
     kind: "multiPool",
-    isFeasible: search.counts !== null,
+    isFeasible: report.byMonth ? report.byMonth.obstacle === undefined : search.counts !== null,
     folder,
     report,
     trials: planner.trials(),
@@ -161,26 +173,47 @@ export async function planMultiPool(
   };
 }
 
+type SimulatorSetup = Omit<SimulatorInput, "mustRun">;
+
+/** Returns undefined if the plan is not simulated. An ideal control plane does not notice a loss. */
+function simulatorInput(
+  { opened, model, sizing, cluster }: PlanSetup,
+  folder: string,
+  execution: PlanExecution,
+): SimulatorSetup | undefined {
+  const isIdeal = opened.parsed.scenario.spec.controlPlane?.mode === "ideal";
+  if (opened.options.simulate === false || (isIdeal && cluster.survive.length > 0)) return undefined;
+  return { opened, model, sizing, folder, execution };
+}
+
+async function overTime(
+  timeline: Timeline,
+  { counts }: SearchResult,
+  setup: PlanSetup,
+  input: SimulatorSetup | undefined,
+): Promise<Pick<MultiPoolReport, "growth" | "byMonth">> {
+  const { months } = timeline.projection;
+  if (months === undefined) return { growth: growthAnswer(timeline, counts, setup) };
+  try {
+    return { byMonth: await planMonths(timeline, months, setup, input) };
+  } catch (error) {
+    if (error instanceof PlanStopped && input !== undefined && isAborted(input.execution)) return {};
+    throw error;
+  }
+}
+
 async function verified(
   search: SearchResult,
   planner: Planner,
-  { opened, model, sizing, pools }: PlanSetup,
-  folder: string,
-  execution: PlanExecution,
+  { pools }: PlanSetup,
+  input: SimulatorSetup | undefined,
 ): Promise<Verification & { readonly search: SearchResult }> {
   const unverified = { search, proofs: [], simulated: false, settled: true };
-  const isIdeal = opened.parsed.scenario.spec.controlPlane?.mode === "ideal";
-  if (opened.options.simulate === false || (isIdeal && planner.cluster.survive.length > 0)) return unverified;
+  if (input === undefined) return unverified;
+  const { execution } = input;
   if (search.counts === null || planner.cluster.nodes(search.counts).length === 0 || isAborted(execution))
     return unverified;
-  const simulator = new LossSimulator({
-    opened,
-    model,
-    sizing,
-    mustRun: planner.workloads,
-    folder,
-    execution,
-  });
+  const simulator = new LossSimulator({ ...input, mustRun: planner.workloads });
   try {
     const { counts, ...proof } = await prove(search.counts, search, planner, simulator);
     if (proof.hopeless !== undefined)

@@ -34,6 +34,12 @@ export async function findPlan(
 const ALL_POOLS_OPTIONS = [
   "survive",
   "growth",
+  "growthOf",
+  "forecast",
+  "months",
+  "start",
+  "leadTime",
+  "scaleFixed",
   "fit",
   "sizes",
   "drained",

@@ -23,6 +23,16 @@ export interface PlanOptions extends ScenarioOptions {
   readonly simulate?: boolean;
   /** The monthly growth of the workloads, as a fraction (0.04 means 4 %). */
   readonly growth?: number;
+  /** The monthly growth by namespace or `namespace/name`. The most specific rate applies to a workload. */
+  readonly growthOf?: Readonly<Record<string, number>>;
+  /** The path of a CSV file with the load of today and of each later month. */
+  readonly forecast?: string;
+  /** The number of months for which to plan the nodes. Default with `forecast`: all of its months. */
+  readonly months?: number;
+  /** The calendar month of month 1, such as `2027-01`. */
+  readonly start?: string;
+  /** The time from ordering a node to its arrival, such as `45d`, `6w` or `2mo`. */
+  readonly leadTime?: string;
   /** Workloads for which to count how many more pods fit. */
   readonly fit?: readonly string[];
   readonly sizes?: boolean;
@@ -36,6 +46,8 @@ export interface PlanOptions extends ScenarioOptions {
   readonly hpaMax?: boolean;
   /** The load as a multiple of today's. Workloads with a HorizontalPodAutoscaler scale with it, within their range. */
   readonly load?: number;
+  /** If true, `load` also scales the workloads without a HorizontalPodAutoscaler. */
+  readonly scaleFixed?: boolean;
   /** The largest fraction of the allocatable CPU and memory that pods may request, also after a loss. */
   readonly utilisation?: number;
   /** The paths of files with the pods' measured use, which then replaces their CPU and memory requests. */

@@ -3,7 +3,7 @@
 import { smallestBetween } from "../../base/units/bisect.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { constraintOf } from "../diagnosis/constraints.js";
-import { obstacleOf } from "./demand.js";
+import { type Demand, obstacleOf } from "./demand.js";
 import type { FitResult, PlanCluster } from "./plan-cluster.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
 import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
@@ -32,7 +32,8 @@ export interface PlanTask {
   readonly utilisation?: number | undefined;
   /** If true, every zone that has nodes now keeps at least one. */
   readonly keepsZones?: boolean;
-  readonly proceed?: SearchTask["proceed"];
+  /** Called before each check. If it returns false, the search ends. */
+  readonly proceed?: () => Promise<boolean>;
 }
 
 /** The scheduling result if one pool has one node fewer than the plan recommends. */
@@ -90,6 +91,10 @@ export class Planner {
       Number.isFinite(pool.max) ? pool : { ...pool, max: this.#ampleCount(index, requirements) },
     );
     this.space = { pools, ratios: task.ratios, requirements };
+  }
+
+  get demand(): Demand {
+    return this.#bounds.demand;
   }
 
   get isLarge(): boolean {

@@ -32,7 +32,7 @@ const [SHRINK_WORK_MAX, SHRINK_SIMULATIONS_MAX] = [700, 60];
 
 export async function prove(
   answer: Counts,
-  search: SearchResult,
+  search: Pick<SearchResult, "proven">,
   planner: Planner,
   simulator: LossSimulator,
 ): Promise<ProofResult> {

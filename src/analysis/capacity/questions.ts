@@ -1,11 +1,10 @@
 /**
- * Answers the optional questions of a capacity plan: how long the nodes last as workloads grow, how many more
- * pods fit, and what extra replicas and placement constraints cost.
+ * Answers the optional questions of a capacity plan: how many more pods fit, and what
+ * extra replicas and placement constraints cost.
  */
 
 import { BadInput, unknownName } from "../input/bad-input.js";
 import { headroomFor, nextPods } from "../snapshot/headroom.js";
-import { type Growth, monthsLeft } from "./growth.js";
 import { Planner } from "./plan.js";
 import type { PlanCluster } from "./plan-cluster.js";
 import type { PlanOptions } from "./plan-options.js";
@@ -15,11 +14,6 @@ import type { SearchResult } from "./search/search.js";
 import type { Counts } from "./search/space.js";
 
 export interface PlanAnswers {
-  /**
-   * How many months of workload growth the current nodes can absorb. `alive` is the same projection without
-   * any node, rack, centre or site failure.
-   */
-  readonly growth?: Growth & { readonly rate: number; readonly alive: Growth };
   readonly headroom?: readonly {
     readonly workload: string;
     readonly more: readonly { readonly lost: string | undefined; readonly more: number }[];
@@ -33,28 +27,19 @@ export interface PlanAnswers {
 }
 
 /**
- * Answers the questions that the options ask for. Growth and headroom are computed for the scenario's current
+ * Answers the questions that the options ask for. Headroom is computed for the scenario's current
  * node counts. The costs of replicas and of placement constraints are based on the cheapest node counts.
  */
 export async function answerQuestions(
   planner: Planner,
   cheapest: SearchResult,
-  { growth, fit, replica, withoutRules: rules }: PlanOptions,
+  { fit, replica, withoutRules: rules }: PlanOptions,
 ): Promise<PlanAnswers> {
   const { cluster, task } = planner;
   return {
-    ...(growth === undefined ? {} : { growth: growthOf(cluster, task.now, growth) }),
     ...(fit === undefined ? {} : { headroom: headroomOf(cluster, task.now, fit) }),
     ...(replica === undefined ? {} : { replicas: await replicasOf(planner, cheapest, replica) }),
     ...(rules === undefined ? {} : { rules: await rulesOf(planner, cheapest, rules) }),
-  };
-}
-
-function growthOf(planCluster: PlanCluster, now: Counts, rate: number): NonNullable<PlanAnswers["growth"]> {
-  return {
-    rate,
-    ...monthsLeft(planCluster, now, rate),
-    alive: monthsLeft(planCluster.with({ survive: [] }), now, rate),
   };
 }
 

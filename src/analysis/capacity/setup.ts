@@ -54,13 +54,23 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
   const sizingOptions = {
     hpaMax: options.hpaMax,
     load: options.load,
+    scaleFixed: options.scaleFixed,
     usage: options.usage && loadUsage(options.usage),
   };
   const sizing = sizingOf(model.objects, policy.profiles, sizingOptions);
-  if (sizing.autoscaled.length === 0 && (options.hpaMax ?? options.load) !== undefined) {
-    const flag = options.load === undefined ? "--hpa-max" : "--load";
+  if (options.scaleFixed === true && options.load === undefined)
+    throw new BadInput(["--scale-fixed: expected --load too"]);
+  if (
+    sizing.autoscaled.length === 0 &&
+    !options.scaleFixed &&
+    (options.hpaMax ?? options.load) !== undefined
+  ) {
+    const [flag, hint] =
+      options.load === undefined
+        ? ["--hpa-max", ""]
+        : ["--load", "; add --scale-fixed to scale fixed replicas"];
     throw new BadInput([
-      `${flag}: expected a workload with a HorizontalPodAutoscaler, but ${given.file} has none`,
+      `${flag}: expected a workload with a HorizontalPodAutoscaler, but ${given.file} has none${hint}`,
     ]);
   }
   const cluster = new PlanCluster(sizing.applyTo(model), {
@@ -101,7 +111,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
  * Drops the objectives that `seatrial init` derived from a trial run, because they describe the nodes of that run
  * and not what the user needs. If the replicas are given, the HorizontalPodAutoscalers must not change them.
  */
-function forSimulation(scenario: Scenario, { hpaMax, load }: PlanOptions): Scenario {
+function forSimulation(scenario: Scenario, { hpaMax, load, months, forecast }: PlanOptions): Scenario {
   const { spec } = scenario;
   const isDerived = spec.assumptions?.some(({ field }) => field === "objectives") === true;
   const horizontal = { ...spec.autoscaling?.horizontal, enabled: false };
@@ -112,7 +122,9 @@ function forSimulation(scenario: Scenario, { hpaMax, load }: PlanOptions): Scena
       ...(isDerived
         ? { objectives: [], assumptions: spec.assumptions?.filter(({ field }) => field === "plan") ?? [] }
         : {}),
-      ...((hpaMax ?? load) === undefined ? {} : { autoscaling: { ...spec.autoscaling, horizontal } }),
+      ...((hpaMax ?? load ?? months ?? forecast) === undefined
+        ? {}
+        : { autoscaling: { ...spec.autoscaling, horizontal } }),
     },
   };
 }

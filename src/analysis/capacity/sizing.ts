@@ -12,10 +12,12 @@ import { keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, isWorkload, podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { measuredSpecs } from "./measured-use.js";
+import { SYSTEM_NAMESPACE, scaleWorkloads } from "./scaling.js";
 
 export interface SizingOptions {
   readonly hpaMax?: boolean | undefined;
   readonly load?: number | undefined;
+  readonly scaleFixed?: boolean | undefined;
   readonly usage?: readonly PodUsage[] | undefined;
 }
 
@@ -56,13 +58,27 @@ export function sizingOf(
     return replicas !== undefined && isScalable(changed) ? { ...changed, replicas } : changed;
   };
   const isPinned = autoscaled.size > 0 && (options.hpaMax === true || options.load !== undefined);
-  const isChanged = isPinned || measured !== undefined || foreign.size > 0;
+  const fixedLoad = options.scaleFixed === true ? options.load : undefined;
+  const applyTo = (model: Model): Model => ({
+    ...model,
+    objects: scaleWorkloads({ ...model, objects: model.objects.map(resize) }, ({ metadata }, scaling) =>
+      scaling === "autoscaled" || metadata.namespace === SYSTEM_NAMESPACE ? 1 : (fixedLoad ?? 1),
+    ),
+  });
+  const isChanged = isPinned || fixedLoad !== undefined || measured !== undefined || foreign.size > 0;
   const unmeasured = measured?.unmeasured ?? [];
   const examples = unmeasured.slice(0, 3).join(", ") + (unmeasured.length > 3 ? ", ..." : "");
   return {
     isChanged,
     autoscaled: [...autoscaled.values()],
     assumptions: [
+      ...(options.load === undefined
+        ? []
+        : fixedLoad === undefined
+          ? ["only autoscaled workloads follow the load (--scale-fixed)"]
+          : [
+              `stateful workloads follow the load with larger pods, and ${SYSTEM_NAMESPACE} keeps its fixed replicas`,
+            ]),
       ...[...foreign].map(
         (name) => `pods of the scheduler ${name} are placed by the rules of ${schedulerName}`,
       ),
@@ -75,7 +91,7 @@ export function sizingOf(
         ? []
         : [`${counted(unmeasured.length, "workload")} without measurements sized by requests (${examples})`]),
     ],
-    applyTo: (model) => (isChanged ? { ...model, objects: model.objects.map(resize) } : model),
+    applyTo: (model) => (isChanged ? applyTo(model) : model),
   };
 }
 

@@ -1,10 +1,11 @@
-/** Plans a cluster's capacity, and writes `plan.json` and the report. */
+/** Plans a cluster's capacity, and writes `plan.json`, the report and, for several months, `plan.csv`. */
 import { type CapacityPlan, findPlan } from "../../analysis/capacity/plan-capacity.js";
 import type { PlanExecution, PlanOptions } from "../../analysis/capacity/plan-options.js";
 import { writeFiles } from "../../analysis/input/files.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
 import { planReport } from "../../report/data/plan.js";
+import { monthsCsv } from "../../report/data/plan-months.js";
 import { reportFile } from "./report-page.js";
 
 /** Calls {@link findPlan}, and writes the result into the plan's folder. */
@@ -18,6 +19,9 @@ export async function planCapacity(
   writeFiles(plan.folder, [
     { path: "plan.json", text: `${planJson(plan)}\n` },
     { path: page, text: [...chunks].join("") },
+    ...(plan.kind === "multiPool" && plan.report.byMonth !== undefined
+      ? [{ path: "plan.csv", text: monthsCsv(plan, plan.report.byMonth) }]
+      : []),
   ]);
   return plan;
 }

@@ -7,7 +7,7 @@ import { assert } from "../../base/assert.js";
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.js";
-import { closestOf, type Problems } from "./problems.js";
+import { closestOf, Problems } from "./problems.js";
 import { lineAndColumn } from "./yaml-parts.js";
 
 /** One row of a table. Reading an invalid cell reports an error, sets `ok` to false and returns 0 or "". */
@@ -53,6 +53,11 @@ export class CsvRow {
     return [...this.#table.columns.keys()];
   }
 
+  /** The header's cells as they are written, and its line. */
+  get header(): Pick<Header, "names" | "line"> {
+    return this.#table;
+  }
+
   /** Returns the text of the cell, or "" if the column is missing or the cell is empty. */
   optionalText(column: string): string {
     const { columns } = this.#table;
@@ -81,9 +86,12 @@ export class CsvRow {
     return 0;
   }
 
-  /** Reads a non-negative number, with a decimal point or comma and with or without thousands separators. */
-  amount(column: string): number {
-    const amount = parseAmount(this.optionalText(column), this.#table);
+  /**
+   * Reads a non-negative number, with a decimal point or comma and with or without thousands separators. `unit`
+   * matches a symbol that the cell may have besides.
+   */
+  amount(column: string, unit: RegExp | "" = ""): number {
+    const amount = parseAmount(this.optionalText(column).replace(unit, ""), this.#table);
     if (typeof amount === "number") return amount;
     this.problem(column, amount);
     return 0;
@@ -117,6 +125,8 @@ const PLACEHOLDER = /^(?:-|<na>|na|n\/a|#n\/a|nan|null|none|\\n)$/i;
 
 interface Header {
   readonly separator: string;
+  readonly names: readonly string[];
+  readonly line: number;
   /** Maps each normalised column name to its index. */
   readonly columns: ReadonlyMap<string, number>;
   /** The number of columns, ignoring trailing columns that have no name. */
@@ -133,6 +143,16 @@ export function readCsv(
   problems: Problems,
 ): CsvRow[] {
   return [...csvRows(text, file, required, problems)];
+}
+
+/** The header is within this many characters of the start. */
+export const HEAD_LENGTH = 20_000;
+
+/** Returns the first of a column's accepted names that the header has, or else the first name. */
+export function firstColumnOf(text: string, names: readonly string[]): string {
+  const head = text.slice(0, HEAD_LENGTH);
+  const isPresent = (name: string): boolean => readCsv(head, "", [name], new Problems()).length > 0;
+  return names.find(isPresent) ?? names[0] ?? "";
 }
 
 /**
@@ -219,7 +239,13 @@ function findHeader(lines: readonly string[], required: readonly string[]): Head
     let count = 0;
     for (const record of recordsOf(lines, separator)) {
       const width = record.cells.findLastIndex((cell) => cell !== "") + 1;
-      const header = { separator, columns: columnsOf(record.cells), width };
+      const header = {
+        separator,
+        names: record.cells,
+        line: record.line,
+        columns: columnsOf(record.cells),
+        width,
+      };
       const missing = required.filter((name) => !header.columns.has(normaliseName(name)));
       if (best === undefined || missing.length < best.missing.length) best = { header, record, missing };
       if (missing.length === 0) return best;

@@ -1,7 +1,7 @@
 /** Reads the user's CSV file of hourly machine prices. */
 import { CURRENCY_IN_TEXT, commonCurrency } from "../machines/currencies.js";
 import type { CapacityType, Price, PriceList } from "../machines/prices.js";
-import { type CsvRow, readCsv } from "./csv.js";
+import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
 import { Problems } from "./problems.js";
 
 /** The accepted column names. The first of each list is the documented one. */
@@ -10,9 +10,9 @@ const PRICE_COLUMNS = ["price", "hourly_price", "price_per_hour", "hourly", "on_
 
 /** Reads the columns `type` and `price`, and optionally `spot` (the spot price), `currency`, and `zone` or `region`. */
 export function readPrices(text: string, file: string, problems: Problems): PriceList {
-  const typeColumn = columnOf(text, TYPE_COLUMNS);
+  const typeColumn = firstColumnOf(text, TYPE_COLUMNS);
   const columns = readCsv(text.slice(0, HEAD_LENGTH), "", [typeColumn], new Problems())[0]?.columns ?? [];
-  const priceColumn = amountColumn(columns, PRICE_COLUMNS) ?? columnOf(text, PRICE_COLUMNS);
+  const priceColumn = amountColumn(columns, PRICE_COLUMNS) ?? firstColumnOf(text, PRICE_COLUMNS);
   const spotColumn = amountColumn(columns, ["spot"]) ?? "spot";
   const before = problems.errorCount;
   const rows = readCsv(text, file, [typeColumn, priceColumn], problems);
@@ -48,7 +48,6 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
 
 const UNAVAILABLE = /^(?:|-|n\/?a|unavailable)$/i;
 
-const HEAD_LENGTH = 20_000;
 const CURRENCIES = new RegExp(CURRENCY_IN_TEXT, "gi");
 
 /** The header may add a currency to the name, as in `price (EUR)`, `price_usd` or `Price in €/hour`. */
@@ -63,12 +62,6 @@ function amountColumn(columns: readonly string[], names: readonly string[]): str
 function currenciesOf(row: CsvRow, column: string): string[] {
   const named = `${column} ${row.optionalText(column)}`.match(CURRENCIES) ?? [];
   return [...named, row.optionalText("currency")].map((name) => name.toUpperCase());
-}
-
-function columnOf(text: string, names: readonly string[]): string {
-  const head = text.slice(0, HEAD_LENGTH);
-  const isPresent = (name: string): boolean => readCsv(head, "", [name], new Problems()).length > 0;
-  return names.find(isPresent) ?? names[0] ?? "";
 }
 
 /** Accepts a currency and the word "hourly", as price comparison sites export them. */

@@ -60,6 +60,8 @@ export interface ResponseChartData extends Chart, Quantity {
   /** If it is given, a point's `x` is an index into it. Otherwise `x` is a whole number on a linear axis. */
   readonly categories?: readonly string[] | undefined;
   readonly lines: readonly ResponseLine[];
+  /** If true, each value holds for the whole width of its category, and the lines have no dots. */
+  readonly hasSteps?: boolean;
   /** Further values that the axis covers, so that several charts of one metric have the same scale. */
   readonly covers?: readonly number[];
   readonly limit?: Limit | undefined;

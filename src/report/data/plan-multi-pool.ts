@@ -6,6 +6,7 @@ import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacit
 import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
+import { assumptionsOf } from "../plan/growth.js";
 import { type Money, moneyOf } from "../plan/money.js";
 import { againstToday, costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";
 import { questionBlocks } from "../plan/questions.js";
@@ -33,7 +34,7 @@ export function multiPoolParts(plan: MultiPoolPlan): PlanParts {
       headline: sentences[0] ?? "",
       detail: [...sentences.slice(1), ...doubts].join(" "),
       numbers: numbersOf(plan, money),
-      assumptions: report.assumptions,
+      assumptions: assumptionsOf(report),
     },
     charts: [...trialChart(plan, money), ...alternativeChart(report, money)],
     blocks: [

@@ -2,6 +2,7 @@
 import type { CapacityPlan } from "../../analysis/capacity/plan-capacity.js";
 import type { PlanBlock } from "../plan/questions.js";
 import type { AnyChart } from "./chart-types.js";
+import { monthsParts } from "./plan-months.js";
 import { multiPoolParts } from "./plan-multi-pool.js";
 import { singlePoolParts } from "./plan-single-pool.js";
 import type { ReportBase } from "./report.js";
@@ -16,8 +17,7 @@ export interface PlanReport extends ReportBase {
 export type PlanParts = Pick<PlanReport, "verdict" | "charts" | "blocks">;
 
 export function planReport(plan: CapacityPlan): PlanReport {
-  const { verdict, charts, blocks } =
-    plan.kind === "singlePool" ? singlePoolParts(plan) : multiPoolParts(plan);
+  const { verdict, charts, blocks } = partsOf(plan);
   const { name, policy = "default" } = plan.report;
   const method = `Pods were scheduled with policy ${policy}, as in Kubernetes ${plan.kubernetesVersion}.`;
   return {
@@ -29,4 +29,9 @@ export function planReport(plan: CapacityPlan): PlanReport {
     blocks: blocks.filter(({ notes }) => notes.length > 0),
     method,
   };
+}
+
+function partsOf(plan: CapacityPlan): PlanParts {
+  if (plan.kind === "singlePool") return singlePoolParts(plan);
+  return plan.report.byMonth === undefined ? multiPoolParts(plan) : monthsParts(plan, plan.report.byMonth);
 }

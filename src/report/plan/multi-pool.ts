@@ -13,6 +13,7 @@ import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { Note } from "../data/report.js";
+import { growthText, lastingText } from "./growth.js";
 import { type Money, moneyOf } from "./money.js";
 import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
 
@@ -71,11 +72,8 @@ function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: 
   const { plan, survive, settled, stopped, drained = 0 } = report;
   const pools = report.pools.filter(({ isControlPlane }) => isControlPlane !== true);
   const total = nodesIn(pools, counts);
-  const groups = [...groupedBy(pools, ({ group }) => group).values()].filter(
-    (group) => nodesIn(group, counts) > 0,
-  );
-  const parts = groups.map((group) => groupText(group, counts, terms));
-  const nodes = parts.length === 0 || parts.length > 3 ? counted(total, "node") : parts.join(" and ");
+  const groups = groupsInUse(report, counts);
+  const nodes = nodesText(report, counts, terms);
   const s = total === 1 ? "s" : "";
   const also = drained === 0 ? "" : ` with ${counted(drained, "node")} drained`;
   const claim =
@@ -89,11 +87,47 @@ function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: 
   const limit =
     fewer === undefined || total === 1 ? [] : [`With ${where}, ${shortfallText(fewer.answer, terms)}.`];
   return [
-    `${prefix}${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`,
+    ...currentGrowthLines(report),
+    `${prefix}${loadText(report)}, ${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`,
     ...limit,
+    ...plannedGrowthLines(report),
     ...blockedDrainLines(report),
     ...uncountedLines(report),
   ];
+}
+
+function loadText({ load }: MultiPoolReport): string {
+  return load === undefined
+    ? "For today's load"
+    : load === "hpaMax"
+      ? "At the HPA maximum"
+      : `At ${percent(load)} of today's load`;
+}
+
+function currentGrowthLines({ growth }: MultiPoolReport): string[] {
+  if (growth === undefined) return [];
+  if (growth.isShortNow === true)
+    return ["The current nodes have no room for growth: they are not enough today."];
+  return [`${growthText(growth.projection)}, the current nodes last ${lastingText(growth)}.`];
+}
+
+function plannedGrowthLines({ growth }: MultiPoolReport): string[] {
+  if (growth?.planned === undefined) return [];
+  const { planned } = growth;
+  const lasting = planned.months === 0 ? "are too few in month 1" : `last ${lastingText(planned)}`;
+  return [`The nodes for today's load ${lasting}; --months 12 plans for the growth.`];
+}
+
+/** Names up to three kinds of node, and otherwise only counts the nodes. */
+export function nodesText(report: MultiPoolReport, counts: Counts, terms: Terms): string {
+  const groups = groupsInUse(report, counts);
+  if (groups.length === 0 || groups.length > 3) return counted(nodesIn(groups.flat(), counts), "node");
+  return groups.map((group) => groupText(group, counts, terms)).join(" and ");
+}
+
+function groupsInUse({ pools }: MultiPoolReport, counts: Counts): PlanPool[][] {
+  const workers = pools.filter(({ isControlPlane }) => isControlPlane !== true);
+  return [...groupedBy(workers, ({ group }) => group).values()].filter((group) => nodesIn(group, counts) > 0);
 }
 
 /** For example `15 x m6i.2xlarge (5 per zone)`. */
@@ -165,7 +199,7 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
   };
 }
 
-function blockedDrainLines({ blockedDrains: [first, ...others] = [] }: MultiPoolReport): string[] {
+export function blockedDrainLines({ blockedDrains: [first, ...others] = [] }: MultiPoolReport): string[] {
   if (first === undefined) return [];
   const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
   return [`However, kubectl drain would never finish on some nodes, whatever their number: ${first}${more}.`];

@@ -1,11 +1,12 @@
 /** The answers to the optional questions of `seatrial plan`. */
-import type { Growth } from "../../analysis/capacity/growth.js";
+import type { GrowthAnswer } from "../../analysis/capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { ReplicaPrice } from "../../analysis/capacity/replicas.js";
 import type { SizeAnswer } from "../../analysis/capacity/sizes.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import type { Note } from "../data/report.js";
+import { lastingText } from "./growth.js";
 import type { Money } from "./money.js";
 import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
 
@@ -28,17 +29,14 @@ export function questionBlocks(report: MultiPoolReport, money: Money, terms: Ter
   ].filter((block) => block.notes.length > 0);
 }
 
-function growthLines(
-  { rate, months, limited, after, alive, isShortNow }: NonNullable<MultiPoolReport["growth"]>,
-  terms: Terms,
-): string[] {
-  if (isShortNow === true) return ["The current nodes have no room for growth: they are not enough today."];
-  const percent = `${rounded(rate * 100)}%`;
-  const last = (growth: Growth): string =>
-    `${growth.limited ? "more than " : ""}${counted(growth.months, "month")}`;
+/** The headline says how long the current nodes last. */
+function growthLines({ months, after, alive, isShortNow }: GrowthAnswer, terms: Terms): string[] {
+  if (isShortNow === true) return [];
   return [
-    `At ${percent} growth per month, the current nodes last ${last({ months, limited, after })}, or ${last(alive)} if nothing fails.`,
-    ...(after === undefined ? [] : [`  In month ${months + 1}, ${shortfallText(after, terms)}.`]),
+    ...(after === undefined
+      ? []
+      : [`On the current nodes in month ${months + 1}, ${shortfallText(after, terms)}.`]),
+    ...(alive.months > months ? [`If nothing fails, they last ${lastingText(alive)}.`] : []),
   ];
 }
 

@@ -1,12 +1,15 @@
 /** The terminal output of `seatrial plan`. */
 import type { Evaluation } from "../../analysis/capacity/bisection.js";
+import type { MonthlyPlan } from "../../analysis/capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
-import { counted } from "../../base/text-table.js";
+import { counted, tableLines } from "../../base/text-table.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { Note } from "../data/report.js";
+import { assumptionsOf } from "../plan/growth.js";
 import { moneyOf } from "../plan/money.js";
+import { monthsAnswer } from "../plan/months.js";
 import { multiPoolAnswer } from "../plan/multi-pool.js";
 import { questionBlocks } from "../plan/questions.js";
 import { singlePoolAnswer } from "../plan/single-pool.js";
@@ -16,17 +19,48 @@ import { headedBlocks, wrapped } from "./wrap.js";
 const WIDTH = 80;
 
 export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
-  const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
-  const { assumptions } = report;
+  const assumptions = assumptionsOf(report);
   return blocksText([
+    ...(report.byMonth === undefined
+      ? todayBlocks(report, terms)
+      : monthsBlocks(report, report.byMonth, terms)),
+    ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
+    notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
+  ]);
+}
+
+function todayBlocks(report: MultiPoolReport, terms: Terms): (readonly Note[])[] {
+  const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
+  return [
     notesOf(pools === undefined ? sentences : [sentences.join(" ")]),
     [{ text: "", table: pools }],
     notesOf(context),
     notesOf(certainty),
     proofs,
-    ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
-    notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
-  ]);
+  ];
+}
+
+/** Of a longer table of changes, the first rows and the last month are shown. */
+const CHANGES_MAX = 8;
+
+function monthsBlocks(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): (readonly Note[])[] {
+  const { sentences, changes, notes } = monthsAnswer(report, plan, terms);
+  const { header, rows } = changes;
+  const last = Math.max(
+    rows.findLastIndex(([from]) => from !== ""),
+    CHANGES_MAX,
+  );
+  const end = Math.max(1, CHANGES_MAX - 1 - (rows.length - last));
+  const shown = last >= rows.length ? rows : [...rows.slice(0, end), ["..."], ...rows.slice(last)];
+  const full = { ...changes, rows: shown, gap: 2 };
+  const narrow = {
+    ...full,
+    header: header.slice(0, -1),
+    rows: shown.map((row) => row.slice(0, header.length - 1)),
+    endsWithText: false,
+  };
+  const table = tableLines(full).every(({ length }) => length <= WIDTH) ? full : narrow;
+  return [notesOf([sentences.join(" ")]), [{ text: "", table }], notes];
 }
 
 /** `hint` is a sentence that follows the result. */

@@ -59,7 +59,7 @@ export function headedBlocks(table: TextTable, width: number): string[] {
   const keeping = (keep: (column: number) => boolean): TextTable => {
     const pick = (row: readonly string[]): string[] =>
       row.filter((_, column) => column < labelColumns || keep(column));
-    return { header: pick(header), rows: rows.map(pick), labelColumns };
+    return { ...table, header: pick(header), rows: rows.map(pick), labelColumns };
   };
   for (let end = header.length; ; end--) {
     const lines = headedLines(

@@ -93,9 +93,9 @@ describe("a drain in a plan", () => {
       };
       return textOf(spec, { drained: 1 });
     };
-    expect(await countWith([])).toMatch(/^2 x p run/);
+    expect(await countWith([])).toMatch(/^For today's load, 2 x p run/);
     expect(await countWith([budget({ maxUnavailable: 1 })])).toMatch(
-      /^3 x p run .* With 2, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
+      /^For today's load, 3 x p run .* With 2, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
     );
   });
 

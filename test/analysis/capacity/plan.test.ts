@@ -3,13 +3,16 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { monthsLeft, scaleWorkloads } from "../../../src/analysis/capacity/growth.js";
+import { projectionOf } from "../../../src/analysis/capacity/months/projection.js";
+import { Timeline } from "../../../src/analysis/capacity/months/timeline.js";
 import { Planner } from "../../../src/analysis/capacity/plan.js";
 import { PlanCluster } from "../../../src/analysis/capacity/plan-cluster.js";
 import { priceOfReplica } from "../../../src/analysis/capacity/replicas.js";
+import { scaleWorkloads } from "../../../src/analysis/capacity/scaling.js";
 import { cheapest } from "../../../src/analysis/capacity/search/search.js";
 import type { Survival } from "../../../src/analysis/capacity/survivals.js";
 import { constraintsOf } from "../../../src/analysis/diagnosis/constraints.js";
+import { present } from "../../../src/base/assert.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -156,10 +159,17 @@ describe("the search", () => {
 describe("growth", () => {
   it("adds pods at a compound monthly rate until one is unschedulable", () => {
     const model = modelOf(["4"], [{ replicas: 2, cpu: "1", spread: false }]);
-    expect(scaleWorkloads(model.objects, 1.5)[0]).toMatchObject({ replicas: 3 });
-    const planCluster = planClusterOf(model, []);
+    expect(scaleWorkloads(model, () => 1.5)[0]).toMatchObject({ replicas: 3 });
+    const planner = new Planner(planClusterOf(model, []), { pools: [], ratios: [], now: {} });
+    const projection = present(
+      projectionOf({ growth: 0.25 }, model.objects, () => {}),
+      "a rate is given",
+    );
     // Two replicas that grow by 25 % a month are 2 × 1.25^n after n months, which rounds to 3, 3, 4 and 5.
     // The node holds four pods, so it is sufficient for three months.
-    expect(monthsLeft(planCluster, {}, 0.25)).toMatchObject({ months: 3, after: { left: [{}] } });
+    expect(new Timeline(planner, model, projection).monthsLeft({})).toMatchObject({
+      months: 3,
+      after: { left: [{}] },
+    });
   });
 });

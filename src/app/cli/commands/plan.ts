@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { estimateAllPools } from "../../../analysis/capacity/estimate.js";
+import { MONTHS_MAX } from "../../../analysis/capacity/months/projection.js";
 import type { CapacityPlan } from "../../../analysis/capacity/plan-capacity.js";
 import {
   type PlanExecution,
@@ -58,6 +59,10 @@ Examples:
   npx seatrial plan cluster.yaml --survive anyZone --hpa-max \\
     --types 'm6i.*' 'c6i.*' --prices prices.csv
 
+  # Plan the nodes and their cost for each month of 2027
+  npx seatrial plan scenario.yaml --survive anyZone --growth 4% \\
+    --months 12 --start 2027-01 --lead-time 6w
+
   # Estimate growth and headroom from placement only
   npx seatrial plan scenario.yaml --survive anyZone --growth 4% \\
     --fit shop/web --no-simulate`;
@@ -105,6 +110,7 @@ export function addPlanCommand(program: Command, run: Run): void {
         .argParser(parseFraction)
         .conflicts("hpaMax"),
     )
+    .option("--scale-fixed", "with --load: also scale the workloads without a HorizontalPodAutoscaler")
     .option(
       "--utilisation <percent>",
       "keep CPU and memory requests below this part of allocatable, also after a loss, e.g. 80%",
@@ -116,9 +122,28 @@ export function addPlanCommand(program: Command, run: Run): void {
     )
     .option(
       "--growth <percent>",
-      "show how many months the current nodes last at this monthly growth, e.g. 4%",
-      parseFraction,
+      "the monthly growth of the workloads, e.g. 4%; without --months, show how long the current nodes last",
+      parseGrowth,
     )
+    .option(
+      "--growth-of <name=percent...>",
+      "the monthly growth of a namespace or workload, e.g. shop=6% shop/search=0%",
+      parseGrowthOf,
+    )
+    .option(
+      "--forecast <file>",
+      "a CSV file with the load of today and of each later month; implies --months",
+    )
+    .addOption(
+      wholeNumber(
+        "--months <n>",
+        "plan the nodes and their cost for each of the next n months",
+        1,
+        MONTHS_MAX,
+      ),
+    )
+    .option("--start <month>", "with --months: the first month, e.g. 2027-01 (default: months are numbered)")
+    .option("--lead-time <time>", "with --months: the time until ordered nodes arrive, e.g. 45d, 6w or 2mo")
     .option("--fit <workload...>", "show how many more pods of a workload fit, now and after each loss")
     .option(
       "--sizes",
@@ -163,7 +188,20 @@ function parseWholeNumber(text: string): number {
   throw new InvalidArgumentError("Expected a whole number.");
 }
 
-/** Parses `4%` or `0.04`. */
+function parseGrowth(text: string): number {
+  if (text.includes("=")) throw new InvalidArgumentError("For a namespace or workload, use --growth-of.");
+  return parseFraction(text);
+}
+
+/** The rate of a name may be 0 or negative. */
+function parseGrowthOf(text: string, before: Readonly<Record<string, number>> = {}): Record<string, number> {
+  const [, name, percent] = /^([^=]+)=(0|[-+]?[0-9]+(?:\.[0-9]+)?(?=%))%?$/.exec(text) ?? [];
+  if (name === undefined || Number(percent) <= -100)
+    throw new InvalidArgumentError('Expected a name and a percentage above -100%, such as "shop/web=6%".');
+  if (Object.hasOwn(before, name)) throw new InvalidArgumentError(`Expected one rate for ${name}.`);
+  return { ...before, [name]: Number(percent) / 100 };
+}
+
 function parseUtilisation(text: string): number {
   const fraction = parseFraction(text);
   if (fraction <= 1) return fraction;
@@ -188,7 +226,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
       if (flags.json === true) terminal.out(planJson(found));
       else if (!isSilent)
         terminal.out(
-          `${await planText(found)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}`,
+          `${await planText(found)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}${found.kind === "multiPool" && found.report.byMonth ? " (each month: plan.csv)" : ""}`,
         );
       await openReport(flags, join(found.folder, REPORT_FILE), terminal);
       return exitCode() ?? (found.isFeasible ? EXIT.success : EXIT.missed);

@@ -14,6 +14,9 @@ const DODGE = 12;
 /** The room that the value of a point needs beside it. */
 const VALUE_WIDTH = 75;
 
+/** The label of a narrow step is wider than the step. */
+const LABEL_OVERHANG = 14;
+
 export function ResponseChart({ data }: { readonly data: ResponseChartData }) {
   return (
     <ChartFrame chart={data} table={responseTable(data)}>
@@ -23,7 +26,7 @@ export function ResponseChart({ data }: { readonly data: ResponseChartData }) {
 }
 
 function Drawing({ data, width }: { readonly data: ResponseChartData; readonly width: number }) {
-  const { lines, limit, unit, categories, xTitle, states } = data;
+  const { lines, limit, unit, categories, xTitle, states, hasSteps } = data;
   const points = lines.flatMap((line) => line.points);
   const names =
     lines.length > 1 ? lines.map(({ name }, index) => ({ text: name, series: index % SERIES_COLOURS })) : [];
@@ -52,8 +55,9 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
   ];
   const bottom = top + PLOT_HEIGHT;
   const y = scaleOf(axis, bottom, top);
-  const across = acrossAxis(data, left, width);
+  const across = acrossAxis(data, left, hasSteps ? width - LABEL_OVERHANG : width);
   const showsValues =
+    !hasSteps &&
     lines.length === 1 &&
     across.step >= VALUE_WIDTH &&
     new Set(points.map(({ x }) => x)).size === points.length;
@@ -86,11 +90,14 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
         {fittedText(xTitle, width - left, 12)}
       </text>
       {lines.map((line, index) => {
-        const dodge = Math.min(DODGE, across.step / (lines.length + 1)) * (index - (lines.length - 1) / 2);
+        const dodge =
+          Math.min(hasSteps ? 0 : DODGE, across.step / (lines.length + 1)) * (index - (lines.length - 1) / 2);
         const x = (point: ResponsePoint): number => across.x(point.x) + dodge;
         return (
           <g key={line.name} data-series={index % SERIES_COLOURS}>
-            {line.isJoined && <path class="chart-line" d={linePath(line.points, x, y)} />}
+            {line.isJoined && (
+              <path class="chart-line" d={linePath(line.points, x, y, hasSteps ? across.step : 0)} />
+            )}
             {line.points.map((point, at) => {
               const { estimate, health, label, details = [] } = point;
               const middle = y(estimate.mean ?? estimate.runs[0]?.value ?? axis.max);
@@ -116,7 +123,8 @@ function Drawing({ data, width }: { readonly data: ResponseChartData; readonly w
                   {health ? (
                     <HealthDot health={health} x={x(point)} y={middle} />
                   ) : (
-                    estimate.mean !== null && <circle class="chart-mean" cx={x(point)} cy={middle} r={5.5} />
+                    estimate.mean !== null &&
+                    !hasSteps && <circle class="chart-mean" cx={x(point)} cy={middle} r={5.5} />
                   )}
                   {showsValues && (
                     <text
@@ -179,7 +187,7 @@ function PointLabel({ text, x, y, marks, isAbove }: PointLabelProps) {
 }
 
 /** The horizontal axis. `step` is the distance between neighbouring values in pixels. */
-function acrossAxis({ categories, lines }: ResponseChartData, left: number, right: number) {
+function acrossAxis({ categories, lines, hasSteps }: ResponseChartData, left: number, right: number) {
   const values =
     categories?.map((_, index) => index) ?? lines.flatMap(({ points }) => points.map(({ x }) => x));
   const [low, high] = [Math.min(...values), Math.max(...values)];
@@ -192,23 +200,24 @@ function acrossAxis({ categories, lines }: ResponseChartData, left: number, righ
     );
     return { x, step, ticks: ticks.map((at) => ({ at, text: String(at) })) };
   }
-  const every = Math.ceil(44 / step);
+  const every = Math.ceil((hasSteps ? widestText(categories, 13) + 12 : 44) / step);
   const ticks = categories.map((text, at) => ({ at, text: fittedText(text, every * step - 6) }));
   return { x, step, ticks: ticks.filter(({ at }) => at % every === 0) };
 }
 
-/** The line has a gap at each point without a mean. */
+/** The line has a gap at each point without a mean. It is level for `stepWidth` pixels around each point. */
 function linePath(
   points: readonly ResponsePoint[],
   x: (point: ResponsePoint) => number,
   y: (value: number) => number,
+  stepWidth: number,
 ): string {
   return points
     .map((point, index) => {
       const { mean } = point.estimate;
       return mean === null
         ? ""
-        : `${points[index - 1]?.estimate.mean == null ? "M" : "L"}${x(point)},${y(mean)}`;
+        : `${points[index - 1]?.estimate.mean == null ? "M" : "L"}${x(point) - stepWidth / 2},${y(mean)}${stepWidth > 0 ? `h${stepWidth}` : ""}`;
     })
     .join("");
 }

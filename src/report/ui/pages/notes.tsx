@@ -42,13 +42,13 @@ export function Notes({ notes }: { readonly notes: readonly Note[] }) {
   );
 }
 
-function NoteTable({ header, rows, labelColumns = 1 }: TextTable) {
+function NoteTable({ header, rows, labelColumns = 1, endsWithText }: TextTable) {
   const columns = header.map((title, index) => ({
     // The terminal's headers are in capitals.
     title: /^[A-Z /]+$/.test(title)
       ? capitalised(title.toLowerCase())
       : title.replace(/(?<=\d[dhm]?) (?=[\d%])/g, "\u00a0"),
-    numeric: index >= labelColumns,
+    numeric: index >= labelColumns && !(endsWithText && index === header.length - 1),
     cell: (row: readonly string[]) => row[index],
   }));
   return <DataTable label={header.join(", ")} columns={columns} rows={rows} />;

@@ -1,0 +1,41 @@
+/** Says which growth a plan assumes, and which workloads it does not apply to. */
+import type { ProjectionReport } from "../../analysis/capacity/months/exceptions.js";
+import type { Growth } from "../../analysis/capacity/months/timeline.js";
+import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
+import { counted } from "../../base/text-table.js";
+import { listText } from "../../base/words.js";
+import { rounded } from "./words.js";
+
+/** The start of a sentence, such as `At 4% growth per month`. */
+export function growthText({ rate, rateOf, hasForecast }: ProjectionReport): string {
+  if (hasForecast) return "With the forecast";
+  const percent = (fraction: number): string => `${rounded(fraction * 100)}%`;
+  const named = Object.entries(rateOf).map(([name, own]) => `${percent(own)} for ${name}`);
+  if (rate === undefined) return `At a monthly growth of ${listText(named)}`;
+  return `At ${percent(rate)} growth per month${named.length === 0 ? "" : ` (${listText(named)})`}`;
+}
+
+export function lastingText({ months, limited }: Pick<Growth, "months" | "limited">): string {
+  return `${limited ? "more than " : ""}${counted(months, "month")}`;
+}
+
+/** The plan's assumptions, with those about growth first. plan.json has the complete lists of workloads. */
+export function assumptionsOf({ growth, byMonth, assumptions }: MultiPoolReport): string[] {
+  const projection = (byMonth ?? growth)?.projection;
+  return [...(projection === undefined ? [] : growthAssumptions(projection)), ...assumptions];
+}
+
+function growthAssumptions({ exceptions }: ProjectionReport): string[] {
+  const { larger, withoutGrowth, roundedAway, unmanaged, aboveMaxReplicas, quotas, hasArrivals } = exceptions;
+  const about = (names: readonly string[], text: (list: string) => string): string[] =>
+    names.length === 0 ? [] : [text(listText(names, 2))];
+  return [
+    ...about(aboveMaxReplicas, (list) => `maxReplicas is raised for ${list}`),
+    ...about(quotas, (list) => `the ResourceQuota ${list} is raised`),
+    ...about(larger, (list) => `larger pods, not more, for ${list} (stateful)`),
+    ...about(withoutGrowth, (list) => `no growth for ${list} (--growth-of)`),
+    ...about(roundedAway, (list) => `no further replica of ${list} (under half a pod of growth)`),
+    ...about(unmanaged, (list) => `no growth for ${list} (no known controller)`),
+    ...(hasArrivals ? ["CronJobs and arrivals do not grow, and only the simulation includes them"] : []),
+  ];
+}
