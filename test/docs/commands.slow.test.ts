@@ -3,9 +3,15 @@
  * quoted output, run `npx vitest run test/docs/commands.slow.test.ts -u`.
  */
 import { describe, it } from "vitest";
+import { isOnPath } from "../real-api-server.js";
 import { expectPageToMatchCommands } from "./page-runner.js";
 import { GUIDES } from "./pages.js";
 
 describe("the commands in the manual", () => {
-  it.each(GUIDES)("run and print the quoted output: %s", { timeout: 300_000 }, expectPageToMatchCommands);
+  const canRender = isOnPath("helm") && isOnPath("kustomize");
+  for (const page of GUIDES) {
+    const title = `run and print the quoted output: ${page}`;
+    const skip = page.endsWith("check-a-repository.md") && !canRender;
+    it(title, { timeout: 300_000, skip }, () => expectPageToMatchCommands(page));
+  }
 });

@@ -82,7 +82,10 @@ function unusedFiles({ unlisted, values }: Scan, isUsed: (file: string) => boole
   const entries = (files: readonly string[], reason: string): Unchecked[] =>
     files.flatMap((file) => (isUsed(file) ? [] : [omittedPath(file, reason)]));
   return [
-    ...entries(unlisted, "no kustomization lists it").map((entry) => ({ ...entry, affectsVerdict: false })),
+    ...entries(unlisted, "no kustomization lists it; pass it as a path to check it too").map((entry) => ({
+      ...entry,
+      affectsVerdict: false,
+    })),
     ...entries(values, "it is not known which chart has these values; list both in seatrial.yaml"),
   ];
 }

@@ -212,8 +212,10 @@ export function noteUnmodelledFields(
   if (kind === "HTTPRoute") for (const rule of itemsOf(spec.at("rules"))) note(rule, HTTP_ROUTE_RULE_FIELDS);
   if (kind !== "Ingress") return;
   const annotations = field.in("metadata", "annotations");
-  const conditions = Object.keys(annotations.value ?? {})
-    .filter((key) => key.startsWith(ALB_CONDITIONS))
-    .map((key) => ({ path: [key], matters: isSet, effect: "its rules match by their host and path alone" }));
-  note(annotations, [...INGRESS_ANNOTATIONS, ...conditions]);
+  note(annotations, INGRESS_ANNOTATIONS);
+  // The text leaves out the backend's name, so that all Ingresses share one message.
+  const text = `${ALB_CONDITIONS}* is not simulated: its rules match by their host and path alone`;
+  for (const key of Object.keys(annotations.value ?? {}))
+    if (key.startsWith(ALB_CONDITIONS) && isSet(annotations.at(key).value))
+      ignored.note(annotations.at(key), text);
 }

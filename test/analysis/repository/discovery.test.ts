@@ -43,7 +43,7 @@ describe("the search for what a repository deploys", () => {
       "k8s/old.yaml": app("old"),
     });
     expect(objects).toMatchObject([{ metadata: { name: "web" } }, { metadata: { name: "web" } }]);
-    expect(reasons).toEqual({ "k8s/old.yaml": "no kustomization lists it" });
+    expect(reasons).toEqual({ "k8s/old.yaml": expect.stringContaining("no kustomization lists it") });
   });
 
   it("checks folders of plain manifests together, unless they define an object differently", async () => {

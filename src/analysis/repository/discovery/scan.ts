@@ -24,7 +24,7 @@ export interface Scan {
   readonly kustomizations: readonly FoundFolder[];
   /** The manifests that belong to neither. */
   readonly manifests: readonly string[];
-  /** The manifests beside a kustomization that does not list them. */
+  /** The manifests below a kustomization, or beside its files, that none lists. */
   readonly unlisted: readonly string[];
   /** The values files outside the charts. */
   readonly values: readonly string[];
@@ -53,7 +53,8 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
     (file) => isKustomization(posix.basename(file)) && !/(?:^|\/)templates\//.test(chartOf(file) ? file : ""),
   );
   const { tops, named } = includesOf(kustomizations, from);
-  const kustomized = new Set([...kustomizations, ...named].map(posix.dirname));
+  const kustomized = new Set(kustomizations.map(posix.dirname));
+  const besideNamed = new Set(all.filter((file) => named.has(file)).map(posix.dirname));
   const others = (byChart.get(undefined) ?? []).filter(
     (file) => !named.has(file) && !isKustomization(posix.basename(file)),
   );
@@ -65,7 +66,9 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
   const manifests = others.filter(
     (file) => given.includes(file) || (!values.includes(file) && isManifest(file, from)),
   );
-  const isUnlisted = (file: string): boolean => kustomized.has(posix.dirname(file));
+  const isUnlisted = (file: string): boolean =>
+    !given.includes(file) &&
+    (besideNamed.has(posix.dirname(file)) || foldersAbove(file).some((one) => kustomized.has(one)));
   const charts = [...byChart].flatMap(([folder, files]) => (folder === undefined ? [] : [{ folder, files }]));
   const hasDeployers = (): boolean =>
     manifests.map(textOf).some((text) => deployersIn(text) !== undefined && !/^\s+uid: /m.test(text));

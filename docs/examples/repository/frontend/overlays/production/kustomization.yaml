@@ -1,0 +1,3 @@
+resources: [../../base]
+replicas:
+  - { name: frontend, count: 3 }
