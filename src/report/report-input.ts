@@ -47,6 +47,7 @@ export interface ReportInput {
     Replication,
     | "policy"
     | "replication"
+    | "facts"
     | "failures"
     | "unfelt"
     | "conditions"

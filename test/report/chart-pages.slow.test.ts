@@ -46,7 +46,30 @@ spec:
   replications: 3
 `;
 
+/** Small and large Jobs compete for three nodes. */
+const BATCH = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: batch }
+spec:
+  replications: 3
+  horizon: 30m
+  controlPlane: { mode: ideal }
+  primary: { metric: jobWaitMean }
+  topology: { sites: [{ name: m, centres: [{ name: a, nodePools: [${POOL}] }] }] }
+  workload:
+    arrivals:
+      - { name: small, job: small.yaml, process: { poisson: 2/min }, duration: 2m }
+      - { name: large, job: large.yaml, process: { poisson: 20/h }, duration: 4m }
+  policies: [default, BestFit]
+`;
+
+function job(cpu: number): string {
+  const containers = `[{ name: c, image: i, resources: { requests: { cpu: ${cpu} } } }]`;
+  return `{ apiVersion: batch/v1, kind: Job, metadata: { name: task }, spec: { template: { spec: { restartPolicy: Never, containers: ${containers} } } } }`;
+}
+
 const COMMANDS = {
+  batch: "compare batch.yaml",
   compare: "compare scenario.yaml --policy default --policy BestFit",
   study: "run study.yaml",
   pool: "plan scenario.yaml --pool a/w --min 2 --max 4 --replications 2",
@@ -61,6 +84,9 @@ beforeAll(async () => {
   workspace.write("web.yaml", deployment(6, "1"));
   workspace.write("scenario.yaml", scenario("shop", ["a"], NODE_LOST));
   workspace.write("study.yaml", STUDY);
+  workspace.write("batch.yaml", BATCH);
+  workspace.write("small.yaml", job(1));
+  workspace.write("large.yaml", job(4));
   workspace.write("one.yaml", scenario("one", ["a"], CENTRE_LOST));
   workspace.write("three.yaml", scenario("three", ["a", "b", "c"], CENTRE_LOST));
   for (const [out, command] of Object.entries(COMMANDS)) {
@@ -130,6 +156,22 @@ describe("the numbers in a report", () => {
       ["default", "default"],
       ["BestFit", "BestFit"],
     ]);
+  });
+
+  it("of the distribution of waits are those of pods.csv", () => {
+    const { groups } = chartOf(reportOf("batch", "compare").leading?.overview ?? [], "distribution");
+    const large = groups.find(({ name }) => name === "Jobs of arrival stream large");
+    expect(large?.curves.map(({ name }) => name)).toEqual(["default", "BestFit"]);
+    for (const { name, count, censored, steps } of large?.curves ?? []) {
+      const pods = rowsOf("batch/pods.csv", { policy: name, workload: "arrival/large" });
+      const bound = pods.filter(({ node }) => node !== "");
+      const waits = bound.map((pod) => Number(pod.scheduledSeconds) - Number(pod.createdSeconds));
+      expect([count, censored]).toEqual([pods.length, pods.length - bound.length]);
+      expect(steps.length).toBeGreaterThan(1);
+      expect(steps.map(({ started }) => started)).toEqual(
+        steps.map(({ seconds }) => waits.filter((wait) => wait <= seconds).length),
+      );
+    }
   });
 
   it("of a study are those of tornado.csv and summary.csv", () => {
@@ -253,6 +295,20 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     expect(await timeline.textContent()).toMatch(/default, run \d.*BestFit, median/);
     await page.getByRole("combobox", { name: "Map" }).selectOption({ index: 1 });
     await timeline.getByText("default, median").waitFor();
+    expect(await accessibilityProblems(page)).toEqual([]);
+  });
+
+  it("a comparison of jobs opens with the ranking, the waits and the trade-off, above the map", async () => {
+    const page = await open(fileOf("batch"));
+    const regionOf = (name: string) => page.getByRole("region", { name, exact: true });
+    const map = await regionOf("Topology").boundingBox();
+    for (const name of ["Job waiting time (mean)", "Distribution of waits", "Trade-off"]) {
+      const box = await regionOf(name).boundingBox();
+      expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(Math.min(900, map?.y ?? 0));
+    }
+    const waits = regionOf("Distribution of waits");
+    await waits.getByRole("combobox").selectOption({ label: "Jobs of arrival stream large" });
+    await waits.getByRole("img", { name: /^Jobs of arrival stream large/ }).waitFor();
     expect(await accessibilityProblems(page)).toEqual([]);
   });
 

@@ -1,11 +1,14 @@
 /** Tests what a comparison says first if requests failed, and how its page is divided. */
 import { describe, expect, it } from "vitest";
-import { measurement } from "../../src/base/metrics/metric-table.js";
+import { policyRankings } from "../../src/analysis/results/rankings.js";
+import { summarise } from "../../src/analysis/statistics/summary.js";
+import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
 import type { RankedRow, Ranking } from "../../src/base/metrics/ranking.js";
 import { MINUTE } from "../../src/base/units/time.js";
 import { compareReportOf } from "../../src/report/data/compare.js";
 import { jobMatrix } from "../../src/report/data/compare-jobs.js";
 import { splitText } from "../../src/report/data/compare-screen.js";
+import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
 import { withPolicy } from "../../src/report/summary/prose.js";
 import { rankingSentences } from "../../src/report/summary/ranking-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
@@ -89,6 +92,45 @@ describe("a comparison in which a policy has no finished run", () => {
     const runs = input.runs.map((run) => ({ ...run, series, seed: "1", digest: "", steps: 0 }));
     const parts = { input, summary: summaryOf(input), runs, warnings: [], files: [], command: () => "" };
     expect(compareReportOf(parts).verdict.label).toBe("1 OF 3 FAIL");
+  });
+});
+
+describe("the trade-off of a comparison", () => {
+  /** Each metric has its mean under the policies a and b. The first metric is the primary one. */
+  function axesOf(means: Partial<Record<MetricName, readonly [number, number]>>): string[] {
+    const entries = Object.entries(means) as [MetricName, readonly number[]][];
+    const runs = ["a", "b"].flatMap((policy, index) =>
+      [0.999, 1, 1.001].map((noise, replication) => {
+        const metrics = entries.map(([name, values]) =>
+          measurement(name, "cluster", noise * (values[index] ?? 0)),
+        );
+        return { policy, replication, metrics };
+      }),
+    );
+    const { rows } = summarise(["a", "b"], runs);
+    const names = entries.map(([metric]) => ({ metric, of: "cluster" }));
+    const sources = policyRankings(["a", "b"], rows, names).map((ranking) => ({
+      ranking,
+      rowOf: (name: string) =>
+        rows.find(({ policy, metric }) => policy === name && metric === ranking.metric),
+    }));
+    return tradeOffChart(sources, ["a", "b"]).flatMap((chart) =>
+      chart.type === "tradeOff" ? [chart.y.title, chart.x.title, chart.note] : [],
+    );
+  }
+
+  it("is between the two topics that differ most, and the primary metric stands for its topic", () => {
+    expect(
+      axesOf({ jobWaitMean: [40, 20], jobWaitP95: [400, 100], makespan: [100, 95], cost: [8, 10] }),
+    ).toEqual(["Job waiting time (mean)", "Node cost", expect.stringMatching(/^No policy leads in both/)]);
+  });
+
+  it("says so if one policy is best in both metrics", () => {
+    expect(axesOf({ jobWaitMean: [40, 20], cost: [10, 8] })[2]).toMatch(/^b leads or ties in both/);
+  });
+
+  it("is left out if the policies differ only in metrics of one topic", () => {
+    expect(axesOf({ jobWaitMean: [40, 20], jobSlowdown: [3, 2], cost: [10, 10] })).toEqual([]);
   });
 });
 

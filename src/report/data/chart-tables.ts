@@ -2,11 +2,13 @@
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type {
   DifferenceData,
+  DistributionGroup,
   Estimate,
   HeatMapData,
   RankedChartData,
   ResponseChartData,
   TornadoChartData,
+  TradeOffChartData,
 } from "./chart-types.js";
 import type { CsvCell } from "./csv.js";
 
@@ -39,6 +41,29 @@ export function responseTable({ xTitle, unit, categories, lines, states }: Respo
         ...estimateCells(estimate),
         (health && states?.[health]) ?? null,
         details.join("; "),
+      ]),
+    ),
+  ];
+}
+
+export function distributionTable({ curves }: DistributionGroup): ChartTable {
+  return [
+    ["policy", "waitAtMostSeconds", "started", "notStarted", "total"],
+    ...curves.flatMap(({ name, steps, censored, count }) =>
+      steps.map(({ seconds, started }) => [name, seconds, started, censored, count]),
+    ),
+  ];
+}
+
+export function tradeOffTable(data: TradeOffChartData): ChartTable {
+  return [
+    ["policy", "metric", "unit", ...ESTIMATE_COLUMNS],
+    ...data.points.flatMap((point) =>
+      (["x", "y"] as const).map((key) => [
+        point.name,
+        data[key].title,
+        data[key].unit,
+        ...estimateCells(point[key]),
       ]),
     ),
   ];

@@ -49,6 +49,8 @@ export interface RankedChartData extends Chart, Quantity {
 export interface RankedChartRow {
   readonly name: string;
   readonly estimate: Estimate;
+  /** A lower bound of the mean, if a run is censored. */
+  readonly meanAtLeast?: number | undefined;
   readonly difference?: RankedDifference | null;
   /** Draws the row in the accent colour. In a ranking, it marks the rows before the first that is shown to be behind. */
   readonly isLeading: boolean;
@@ -152,10 +154,46 @@ export interface DifferenceRow extends Quantity {
   readonly outcomeText: string;
 }
 
+/** How long pods or jobs waited. The reader chooses one of the groups. */
+export interface DistributionChartData extends Chart {
+  readonly groups: readonly DistributionGroup[];
+}
+
+export interface DistributionGroup {
+  readonly name: string;
+  /** What waited, such as "job". */
+  readonly noun: string;
+  readonly curves: readonly DistributionCurve[];
+}
+
+export interface DistributionCurve {
+  readonly name: string;
+  /** The number of waits, including the `censored` ones, which did not end with a start. */
+  readonly count: number;
+  readonly censored: number;
+  /** How many had started after each wait, in ascending order. The first step is at one second. */
+  readonly steps: readonly { readonly seconds: number; readonly started: number }[];
+}
+
+/** Candidates by two metrics. */
+export interface TradeOffChartData extends Chart {
+  readonly x: TradeOffAxis;
+  readonly y: TradeOffAxis;
+  readonly points: readonly { readonly name: string; readonly x: Estimate; readonly y: Estimate }[];
+}
+
+export interface TradeOffAxis extends Quantity {
+  readonly title: string;
+  /** Such as "lower is better", or "". */
+  readonly hint: string;
+}
+
 /** Any chart, for the pages that are mostly a list of charts. */
 export type AnyChart =
   | ({ readonly type: "ranked" } & RankedChartData)
   | ({ readonly type: "response" } & ResponseChartData)
+  | ({ readonly type: "distribution" } & DistributionChartData)
+  | ({ readonly type: "tradeOff" } & TradeOffChartData)
   | ({ readonly type: "tornado" } & TornadoChartData)
   | ({ readonly type: "heatMap" } & HeatMapData)
   | ({ readonly type: "difference" } & DifferenceData);

@@ -15,6 +15,8 @@ import type { AnyChart } from "./chart-types.js";
 import { jobMatrix } from "./compare-jobs.js";
 import { isolationMatrix, isolationNumber, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
 import { BASELINE_LENGTH_MAX, DETAIL_LENGTH_MAX, splitCharts, splitText } from "./compare-screen.js";
+import { tradeOffChart } from "./compare-trade-off.js";
+import { waitChart } from "./compare-waits.js";
 import { differenceOf, furtherRankings } from "./difference.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
 import { bestNumbers, type RankingSource, rankingChart, rankingNumbers, varies } from "./ranking-chart.js";
@@ -29,7 +31,9 @@ export interface CompareReport extends ReportBase {
   readonly recovery: RecoveryData | null;
   /** The harm under the baseline and its cause, if the verdict is about the ranking. Otherwise "". */
   readonly baseline: string;
-  /** The charts beside the topology. They answer the scenario's question. */
+  /** The charts between the verdict and the topology. They are null if the page opens with its recovery table. */
+  readonly leading: Readonly<Record<"rankings" | "overview", readonly AnyChart[]>> | null;
+  /** The charts beside the topology. */
   readonly panelCharts: readonly AnyChart[];
   /** The sentences for which the first screen has no room. */
   readonly findings: readonly string[];
@@ -69,15 +73,23 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const outcome = withPolicy(summary.policy, summary.baseline);
   const harm = outcome !== "" && summary.services.some(isHarmed) ? statedSentences(summary.facts) : [];
   const baseline = withPolicy(summary.policy, splitText(harm, BASELINE_LENGTH_MAX).shown);
+  const main = [
+    ...isolationMatrix(policies, ranked),
+    ...mainCharts(
+      ranked,
+      ranked === input ? policies : policies.map(({ name }) => policySummary(ranked, name)),
+      summary,
+    ).map(named),
+  ];
+  const sources = [...rankings, ...varying].map((ranking) => sourceOf(ranked, ranking));
+  const overview = [...waitChart(ranked), ...tradeOffChart(sources, input.policies)].map(named);
+  const recovery = recoveryOf(input);
+  const leading = recovery === null ? splitCharts(main, 0) : { panel: [], rest: main };
+  const furtherCharts = varying
+    .sort((a, b) => Number(showsDifference(b)) - Number(showsDifference(a)))
+    .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));
   const { panel, rest: otherCharts } = splitCharts(
-    [
-      ...isolationMatrix(policies, ranked),
-      ...mainCharts(
-        ranked,
-        ranked === input ? policies : policies.map(({ name }) => policySummary(ranked, name)),
-        summary,
-      ).map(named),
-    ],
+    leading.rest.length > 0 ? leading.rest : furtherCharts.splice(0, 1),
     baseline === "" ? 0 : 3,
   );
   const { verdict, rest } = compareVerdict(parts, ranked, policies, reports[0]?.report);
@@ -85,7 +97,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     kind: "compare",
     name: input.name,
     verdict,
-    recovery: recoveryOf(input),
+    recovery,
     text: [
       rest,
       outcome,
@@ -93,16 +105,16 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
       ...summary.objectives.map(({ text }) => `Objective ${text}`),
     ],
     baseline,
+    leading: recovery === null ? { rankings: leading.panel, overview } : null,
     panelCharts: panel,
     findings: [rest, outcome].filter((text) => text !== ""),
     charts: [
       ...differenceCharts(ranked, further).map(named),
       ...otherCharts,
+      ...(recovery === null ? [] : overview),
       ...objectiveMatrix(candidates, "policy", areObjectivesAssumed(input)),
     ],
-    furtherCharts: varying
-      .sort((a, b) => Number(showsDifference(b)) - Number(showsDifference(a)))
-      .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy"))),
+    furtherCharts,
     policies: reports,
     warnings: [...new Set([...parts.warnings, ...runs.flatMap((run) => run.warnings)])],
     method: methodOf(parts, constant),

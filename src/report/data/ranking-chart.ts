@@ -2,7 +2,7 @@
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { MetricSummary } from "../report-input.js";
-import { showsDifference } from "../summary/ranking-text.js";
+import { showsDifference, tieSentences } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
 import { differenceParts, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
 import type { AnyChart, Estimate, Limit, Quantity } from "./chart-types.js";
@@ -21,6 +21,7 @@ export interface RankingSource {
 }
 
 const ROWS_MAX = 16;
+const TIES_MAX = 2;
 
 /** `rowTitle` says what is ranked, such as "policy". Of many candidates, the best ones and the baseline are shown. */
 export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource, rowTitle: string): AnyChart {
@@ -34,6 +35,7 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
     isRated ? `${ranking.better === "lower" ? "Lower" : "Higher"} is better.` : "The highest comes first.",
     runs > 1 ? `Mean, 95 % interval and ${runs} runs.` : "One run each.",
     ...(rows.some(isBehind) ? ["Blue: best or tied."] : []),
+    ...tieSentences(ranking).slice(0, TIES_MAX),
     ...(rows.some(({ censored }) => censored > 0)
       ? ["Red rings: the run ended before the value was reached."]
       : []),
@@ -51,6 +53,7 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
     rows: shown.map((row, rank) => ({
       name: row.name,
       estimate: estimateOf(rowOf(row.name)),
+      meanAtLeast: row.meanAtLeast,
       difference: row.difference,
       isLeading: row.mean !== null && !shown.slice(0, rank + 1).some(isBehind),
     })),

@@ -1,10 +1,12 @@
 import type { ComponentChildren, JSX } from "preact";
 import type { AnyChart } from "../../data/chart-types.js";
 import { Difference } from "./difference.js";
+import { DistributionChart } from "./distribution.js";
 import { HeatMap } from "./heat-map.js";
 import { RankedChart } from "./ranked.js";
 import { ResponseChart } from "./response.js";
 import { TornadoChart } from "./tornado.js";
+import { TradeOffChart } from "./trade-off.js";
 
 interface ChartGridProps {
   readonly charts: readonly AnyChart[];
@@ -30,6 +32,10 @@ function Chart({ chart }: { readonly chart: AnyChart }): JSX.Element {
       return <RankedChart data={chart} />;
     case "response":
       return <ResponseChart data={chart} />;
+    case "distribution":
+      return <DistributionChart data={chart} />;
+    case "tradeOff":
+      return <TradeOffChart data={chart} />;
     case "tornado":
       return <TornadoChart data={chart} />;
     case "heatMap":

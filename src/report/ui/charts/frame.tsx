@@ -15,6 +15,8 @@ import { svgFileText } from "./svg-file.js";
 interface ChartFrameProps {
   readonly chart: Chart;
   readonly table: ChartTable;
+  /** Shown above the drawing. */
+  readonly controls?: ComponentChildren;
   /** Draws one `svg` element for the available width in pixels. */
   readonly children: (width: number) => ComponentChildren;
 }
@@ -27,7 +29,7 @@ interface Hover {
   readonly lines: readonly string[];
 }
 
-export function ChartFrame({ chart: { title, note }, table, children }: ChartFrameProps) {
+export function ChartFrame({ chart: { title, note }, table, controls, children }: ChartFrameProps) {
   const [ref, { width }] = useSize();
   const [hover, setHover] = useState<Hover>();
   const [showsTable, setShowsTable] = useState(false);
@@ -51,6 +53,7 @@ export function ChartFrame({ chart: { title, note }, table, children }: ChartFra
   );
   return (
     <Card title={title} note={note} actions={actions} class="chart-card">
+      {controls}
       <div
         class="chart"
         ref={ref}

@@ -5,7 +5,7 @@ import type { Estimate, Outcome, Quantity } from "../../data/chart-types.js";
 import type { Health } from "../../data/report.js";
 import { HEALTH_PATHS } from "../common/badge.js";
 import { tip } from "./frame.js";
-import { textWidth } from "./text.js";
+import { fittedText, textWidth } from "./text.js";
 
 export const OUTCOME_HEALTH: Readonly<Record<Outcome, Health>> = {
   better: "ok",
@@ -14,6 +14,44 @@ export const OUTCOME_HEALTH: Readonly<Record<Outcome, Health>> = {
   same: "unknown",
   unclear: "unknown",
 };
+
+export const SERIES_COLOURS = 8;
+
+type Ticks = readonly (readonly [position: number, text: string])[];
+
+interface GridProps {
+  readonly box: Readonly<Record<"left" | "right" | "top" | "bottom", number>>;
+  readonly across: Ticks;
+  readonly up: Ticks;
+  /** The title of the horizontal axis. */
+  readonly title: string;
+}
+
+export function Grid({ box: { left, right, top, bottom }, across, up, title }: GridProps) {
+  return (
+    <>
+      {up.map(([y, text]) => (
+        <g key={y}>
+          <line class="chart-grid" x1={left} x2={right} y1={y} y2={y} />
+          <text class="chart-small chart-end" x={left - 8} y={y}>
+            {text}
+          </text>
+        </g>
+      ))}
+      {across.map(([x, text]) => (
+        <g key={x}>
+          <line class="chart-grid" x1={x} x2={x} y1={top} y2={bottom} />
+          <text class="chart-small chart-middle" x={x} y={bottom + 14}>
+            {text}
+          </text>
+        </g>
+      ))}
+      <text class="chart-small chart-middle" x={(left + right) / 2} y={bottom + 32}>
+        {fittedText(title, right - left + 16, 12)}
+      </text>
+    </>
+  );
+}
 
 interface EstimateMarksProps {
   readonly name: string;

@@ -5,6 +5,7 @@ import {
   differenceText,
   estimateLines,
   meanText,
+  quantityText,
   significanceText,
   spreadNote,
   tickText,
@@ -158,9 +159,12 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
 const NO_TEXTS = { value: "", valueNote: "", change: "", changeNote: "" };
 type RowTexts = typeof NO_TEXTS;
 
-function textsOf({ name, estimate, difference }: RankedChartRow, data: RankedChartData): RowTexts {
+function textsOf(
+  { name, estimate, meanAtLeast, difference }: RankedChartRow,
+  data: RankedChartData,
+): RowTexts {
   return {
-    value: meanText(estimate, data),
+    value: meanAtLeast === undefined ? meanText(estimate, data) : `> ${quantityText(meanAtLeast, data)}`,
     valueNote: spreadNote(estimate, data),
     change: difference ? differenceText(difference, data) : name === data.baseline ? "baseline" : "",
     changeNote: difference ? significanceText(difference) : "",

@@ -4,11 +4,10 @@ import { responseTable } from "../../data/chart-tables.js";
 import { estimateLines, meanText, tickText } from "../../data/chart-text.js";
 import type { Limit, ResponseChartData, ResponsePoint } from "../../data/chart-types.js";
 import { ChartFrame, tip } from "./frame.js";
-import { EstimateMarks, HealthDot, legendOf, stateEntries } from "./marks.js";
+import { EstimateMarks, HealthDot, legendOf, SERIES_COLOURS, stateEntries } from "./marks.js";
 import { fittedText, widestText } from "./text.js";
 
 const PLOT_HEIGHT = 190;
-const SERIES_COLOURS = 8;
 /** The distance between the points of different lines at the same x. */
 const DODGE = 12;
 /** The room that the value of a point needs beside it. */

@@ -48,6 +48,7 @@ function AllPolicies({
     recovery,
     policies,
     baseline,
+    leading,
     panelCharts,
     findings,
     charts,
@@ -64,7 +65,17 @@ function AllPolicies({
     );
     return worst && (() => setRun(worst));
   };
-  const opening = <Opening {...{ verdict, recovery, replayOf }} />;
+  const opening = (
+    <>
+      <Opening {...{ verdict, recovery, replayOf }} />
+      {leading && (
+        <div class="compare-leading">
+          <ChartGrid charts={leading.rankings} />
+          <ChartGrid charts={leading.overview} />
+        </div>
+      )}
+    </>
+  );
   const comparison = (
     <div class="compare-panel">
       {baseline && (
@@ -73,6 +84,7 @@ function AllPolicies({
         </p>
       )}
       <ChartGrid charts={panelCharts} />
+      {panelCharts.length === 0 && <p class="muted">Select something on the map to inspect it.</p>}
     </div>
   );
   const actions = (
