@@ -220,3 +220,45 @@ describe("the matrix of Jobs", () => {
     expect(matrix?.type === "heatMap" && matrix.rows[0]?.name).toBe("Job migrate-20260110");
   });
 });
+
+describe("a comparison without a primary metric", () => {
+  /** Each policy has the same metrics in each of three runs. */
+  function verdictOf(metricsByPolicy: Readonly<Record<string, Run["metrics"]>>) {
+    const runs = Object.entries(metricsByPolicy).flatMap(([policy, metrics]) =>
+      [0, 1, 2].map((replication) => runOf(replication, [], { policy, metrics })),
+    );
+    return summaryOf(inputOf(runs)).verdict;
+  }
+  const jobs = (seconds: number, pending = 0) => [
+    measurement("podsPendingAtEnd", "cluster", pending),
+    measurement("jobWaitMean", "cluster", seconds),
+    measurement("jobWaitMax", "cluster", 2 * seconds, pending > 0),
+  ];
+
+  it("ranks jobs by their wait, and says if that of a few is incomplete", () => {
+    expect(verdictOf({ default: jobs(42), eager: jobs(32, 1) }).sentences.slice(0, 2)).toEqual([
+      "eager has the shortest mean Job waiting time: 32s, 24 % less than default (42s).",
+      "With eager, some jobs still waited at the end, and count only with their wait so far (spec.finishJobs).",
+    ]);
+  });
+
+  it("says why it ranks jobs by something else", () => {
+    const using = (nodes: number) => [...jobs(0.01), measurement("nodesUsed", "cluster", nodes)];
+    expect(verdictOf({ default: using(4), packed: using(3) }).sentences).toEqual([
+      "packed has the fewest nodes in use: 3, 25 % less than default (4).",
+      "Jobs waited less than 1s on average with every policy.",
+    ]);
+  });
+
+  it("gives the wait of the application, and not that of its placeholder pods", () => {
+    const wait = (of: string, seconds: number) => measurement("schedulingWaitMean", of, seconds);
+    const web = "deployment/shop/web";
+    const { headline } = verdictOf({
+      headroom: [wait("cluster", 61), wait(web, 2), wait("deployment/spare/pause", 120)],
+      none: [wait("cluster", 120), wait(web, 120)],
+    });
+    expect(headline).toBe(
+      "headroom has the shortest mean scheduling wait of shop/web: 2s, against 2m with none.",
+    );
+  });
+});

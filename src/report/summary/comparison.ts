@@ -56,6 +56,7 @@ export function comparisonAnswer(
   if (leadsWithRanking || isolation.length + jobs.length + failedJobs.length > 0) {
     const ranked = rankingSentences(rankings, "policies", areDeclared);
     ranked.splice(1, 0, ...unstartedSentences(rankings[0], policies));
+    if (!areDeclared) ranked.push(...noWaitSentences(policies));
     const [headline = "", ...others] = leadsWithRanking
       ? [...isolation, ...ranked, ...jobs]
       : [...isolation, ...jobs, ...ranked];
@@ -120,6 +121,14 @@ function unstartedSentences(ranking: Ranking | undefined, policies: readonly Pol
   return [
     `With ${listText(names)}, some jobs still waited at the end, and count only with their wait so far (spec.finishJobs).`,
   ];
+}
+
+/** Explains why a workload of jobs is not ranked by their wait. */
+function noWaitSentences(policies: readonly PolicyHarm[]): string[] {
+  const means = policies.map(
+    ({ results }) => results.row({ metric: "jobWaitMean", of: "cluster" })?.mean ?? 1,
+  );
+  return means.every((mean) => mean < 1) ? ["Jobs waited less than 1s on average with every policy."] : [];
 }
 
 /** A ranking compares means, which hide an outage that occurs in only a few runs of one policy. */
