@@ -77,8 +77,8 @@ function inFolder(output: CheckOutput, folder: string): CheckOutput {
   return {
     ...output,
     result: { ...output.result, findings: placed(output.result.findings) },
-    without: async (obstacles) => {
-      const { findings, kept } = await output.without(obstacles);
+    without: async (obstacles, revised) => {
+      const { findings, kept } = await output.without(obstacles, revised);
       return { findings: placed(findings), kept };
     },
     files: moved(output.files),

@@ -55,7 +55,7 @@ export function writeEdits(files: readonly EditedFile[]): string[] {
   try {
     const problems = files.flatMap((file) =>
       failureOf(file, () => {
-        const descriptor = openSync(file.path, file.isNew ? "wx+" : "r+");
+        const descriptor = openSync(file.realPath ?? file.path, file.isNew ? "wx+" : "r+");
         opened.push({ file, descriptor });
         return readFileSync(descriptor).equals(file.original)
           ? []
@@ -73,7 +73,7 @@ export function writeEdits(files: readonly EditedFile[]): string[] {
       .filter(
         ({ file, descriptor }) => failureOf(file, () => overwrite(descriptor, file.original)).length > 0,
       );
-    for (const { file } of opened) if (file.isNew) rmSync(file.path, { force: true });
+    for (const { file } of opened) if (file.isNew) rmSync(file.realPath ?? file.path, { force: true });
     return [
       ...problems,
       ...damaged.map(({ file }) => `${file.path}: its former content could not be restored`),

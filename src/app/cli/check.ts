@@ -1,5 +1,5 @@
 /** Runs a check, shows its progress, prints its result and chooses the exit code. */
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { userFiles } from "../../analysis/input/files.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { checkLines } from "../../report/terminal/check.js";
@@ -73,7 +73,8 @@ async function show(execution: CheckExecution, options: Options, terminal: Termi
     if (diff !== "") terminal.out(diff);
   } else if (format !== "text") terminal.out(formatCheck(execution, format, details).trimEnd());
   else if (quiet !== true) {
-    const patches = files.some((file) => file.startsWith("fixes/")) ? join(folder, "fixes/") : undefined;
+    const [first, other] = files.filter((file) => file.endsWith("fixes/README.md"));
+    const patches = first && join(folder, other ? "environments/*/fixes" : dirname(first), "/");
     terminal.styled(checkLines(review, { width: terminal.width, details, report, patches }));
   }
   for (const line of writeErrors) terminal.err(line);

@@ -6,7 +6,7 @@ import type { Assess, Assessment, CheckInput } from "../types.js";
 import { describeFailure, describeFix, describeSpareNodes, generatedText } from "./describe.js";
 import { type Edit, editedObject, type WrittenObjects } from "./edits.js";
 import { kustomizeFiles } from "./kustomize.js";
-import { type Obstacles, type WritableFixes, writableFixes } from "./partial.js";
+import { type Obstacles, type Revisions, type WritableFixes, writableFixes } from "./partial.js";
 import type { Change } from "./remedies/candidates.js";
 import { editsOf, evaluator } from "./rounds.js";
 import { noFailure } from "./search.js";
@@ -34,7 +34,7 @@ export interface FoundFixes {
   /** The changes of all fixes, the safe ones first. */
   readonly stages: readonly Stage[];
   /** Returns the fixes that remain if some of those changes cannot be written. */
-  without(obstacles: Obstacles): Promise<WritableFixes>;
+  without(obstacles: Obstacles, revised?: Revisions): Promise<WritableFixes>;
   /** The assessment of the input with all fixes, safe or not. */
   readonly fixed: Assessment;
 }
@@ -94,7 +94,8 @@ export async function findFixes(
     { changes: written.changes(withheld, edits), summaries: summariesIf(false) },
     options.out,
   );
-  const without = (obstacles: Obstacles) => writableFixes(findings, stages, evaluate, obstacles);
+  const without = (obstacles: Obstacles, revised?: Revisions) =>
+    writableFixes(findings, stages, evaluate, obstacles, revised);
   const writable = await without(generatedFiles(fixed.changes, written));
   const chosen = stages.flatMap((stage) => (isApplied(stage, options) ? stage.fixed.changes : []));
   return {

@@ -16,6 +16,8 @@ export interface EditedFile {
   /** The content that was checked, and the new one. */
   readonly original: Uint8Array;
   readonly bytes: Uint8Array;
+  /** The absolute path without links, if it has been confined to a repository. */
+  readonly realPath?: string | undefined;
   /** Set if the file does not exist yet. */
   readonly isNew?: true;
   /** Data whose words a diff may show, besides those of the simulated fields. */

@@ -82,9 +82,9 @@ The next check overwrites this folder, so copy what you keep.
 
 ${patches}${withheld.changes.length === 0 ? "" : unsafe}
 
-## Plain YAML files
+## Your own files
 
-Run the same check with \`--fix\`. It edits your files and keeps their comments and layout. \`--diff\` shows the changes first.
+Run the same check with \`--fix\`. It edits your manifests, values files and overlays, and keeps their comments and layout. \`--diff\` shows the changes first.
 
 ## kustomize
 

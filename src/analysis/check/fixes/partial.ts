@@ -7,11 +7,14 @@ import { worsening } from "../baseline.js";
 import { describeFix, summaryOf } from "./describe.js";
 import type { Change } from "./remedies/candidates.js";
 import type { Evaluate, Evaluation } from "./rounds.js";
-import { changesOf, isClearlyLower, type Solution, seriousRegressions } from "./search.js";
+import { changesOf, isClearlyLower, seriousRegressions } from "./search.js";
 import type { Stage } from "./stages.js";
 
 /** For each change that cannot be written, why not and where to make it instead, in full sentences if known. */
 export type Obstacles = ReadonlyMap<Change, string>;
+
+/** For a change that is written in another form, that form. */
+export type Revisions = ReadonlyMap<Change, Change>;
 
 export interface WritableFixes {
   /** A fix has only its writable changes. If none of them helps, it stays whole, and has an `obstacle`. */
@@ -27,10 +30,13 @@ export async function writableFixes(
   stages: readonly Stage[],
   evaluate: Evaluate,
   obstacles: Obstacles,
+  revised: Revisions = new Map(),
 ): Promise<WritableFixes> {
   const all = stages.flatMap(({ fixed }) => fixed.changes);
   const kept = new Set(all.filter((change) => !obstacles.has(change)));
-  if (kept.size === all.length) return { findings, kept };
+  const written = (changes: readonly Change[]): Change[] =>
+    changes.flatMap((change) => (kept.has(change) ? (revised.get(change) ?? change) : []));
+  if (all.every((change) => written([change])[0] === change)) return { findings, kept };
   const fixes = new Map<string, Fix>();
   const earlier: Change[] = [];
   for (const stage of stages) {
@@ -43,7 +49,7 @@ export async function writableFixes(
     let after: Evaluation;
     for (;;) {
       const count = kept.size;
-      after = await evaluate([...earlier, ...keptChanges()]);
+      after = await evaluate([...earlier, ...written(stage.fixed.changes)]);
       const remaining = new Map(after.findings.map((one) => [one.id, one]));
       const helpful = new Set(
         solved.flatMap(({ finding, changes }) =>
@@ -54,7 +60,7 @@ export async function writableFixes(
       for (const change of harmful(keptChanges(), original, after, stage)) kept.delete(change);
       if (kept.size === count) break;
     }
-    earlier.push(...keptChanges());
+    earlier.push(...written(stage.fixed.changes));
     for (const { finding, solution, changes } of solved) {
       const left = changes.filter((change) => !kept.has(change));
       const reasons = [...new Set(left.flatMap((change) => obstacles.get(change) || []))].join(" ");
@@ -62,13 +68,20 @@ export async function writableFixes(
         if (finding.fix) fixes.set(finding.id, { ...finding.fix, obstacle: reasons || NEEDS_OTHERS });
         continue;
       }
-      const part = left.length === 0 ? solution : keptPart(solution, kept, after);
-      const fix = describeFix(finding, part, { ...stage, fixed: after });
-      const remains = seriousRegressions(original, after.findings)
-        .filter(({ workloads }) => left.some(({ workload }) => workloads.includes(workload)))
-        .map(({ title }) => `Without it, ${title}.`);
-      const note = [`The whole fix also has "${summaryOf(left, finding)}".`, ...remains.slice(0, 1), reasons];
-      fixes.set(finding.id, left.length === 0 ? fix : { ...fix, omitted: note.join(" ").trim() });
+      const part = {
+        ...solution,
+        before: { ...solution.before, changes: written(solution.before.changes) },
+        after: { ...(left.length === 0 ? solution.after : after), changes: written(solution.after.changes) },
+      };
+      const omitted = `The whole fix also has "${summaryOf(left, finding)}". ${reasons}`.trim();
+      const fix = {
+        ...describeFix(finding, part, { ...stage, fixed: after }),
+        ...(left.length > 0 && { omitted }),
+      };
+      const remainder = seriousRegressions(original, after.findings).find(
+        ({ workloads, trial }) => workloads[0] === finding.workloads[0] && trial.kind === finding.trial.kind,
+      );
+      fixes.set(finding.id, withRemainder(fix, remainder));
     }
   }
   const withFix = (finding: Finding): Finding => {
@@ -78,12 +91,12 @@ export async function writableFixes(
   return { findings: findings.map(withFix), kept };
 }
 
-function keptPart({ before, after }: Solution, kept: ReadonlySet<Change>, fixed: Evaluation): Solution {
-  const isKept = (change: Change): boolean => kept.has(change);
-  return {
-    before: { ...before, changes: before.changes.filter(isKept) },
-    after: { ...fixed, changes: after.changes.filter(isKept) },
-  };
+/** The result of a fix is that of the worst placement, which by itself would hide the gain. */
+function withRemainder(fix: Fix, remainder: Finding | undefined): Fix {
+  if (remainder?.likelihood === undefined) return fix;
+  const { placements, of } = remainder.likelihood;
+  const when = placements === 0 ? "a rare placement" : `${placements} of ${of} sampled placements`;
+  return { ...fix, resolves: false, result: `only in ${when}, ${fix.result}` };
 }
 
 /** Returns the changes that cause a finding, unless it is a milder form of one that they remove. */

@@ -1,20 +1,18 @@
 /** Moves the findings and fixes of rendered objects to the values, overlays and bases that people edit. */
 import type { Finding } from "../../../base/check/result.js";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
 import type { CheckOutput } from "../../check/check.js";
-import { type Edit, editedObject, keyOfManifest, type ObjectField } from "../../check/fixes/edits.js";
 import type { EditedFile } from "../../check/fixes/in-place.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
 import { changesOf } from "../../check/fixes/search.js";
-import { objectsOf } from "../render/documents.js";
 import { remembered } from "../render/repository-files.js";
-import type { EditedTexts, Environment, Release, Repository } from "../types.js";
-import { differingPaths } from "./data.js";
+import type { EditedTexts, Environment, Repository } from "../types.js";
+import { outcomesOf } from "./added-budgets.js";
 import { type Need, type Origin, type Place, together } from "./origins.js";
 import { type Placement, place, type Wish, writesOf } from "./placement.js";
 import type { SourceFiles } from "./source-files.js";
 import { trace } from "./trace.js";
 import { lineageOf, type Verify, verifier } from "./verify.js";
+import { RenderedObjects } from "./wishes.js";
 
 export interface FixedSources {
   /** For each environment's name. */
@@ -40,31 +38,32 @@ export async function fixAtSource(
   const readersOf = remembered((file: string) => releases.filter((one) => one.files.has(file)).length);
   const plans = repository.environments.flatMap((environment) => {
     const output = checked.get(environment.name);
-    return output === undefined ? [] : [{ environment, output, ...needsOf(environment, output) }];
+    return output === undefined ? [] : [planOf(environment, output)];
   });
+  const changes = plans.flatMap((plan) => plan.changes);
   const origins = await trace(
-    plans.flatMap(({ ofFindings, ofChanges }) => [
-      ...ofFindings.values(),
-      ...ofChanges.flatMap(({ needs }) => needs),
-    ]),
+    [
+      ...plans.flatMap(({ blamed }) => [...blamed.values()]),
+      ...changes.flatMap(({ variants }) => variants.flatMap(({ needs }) => needs)),
+    ],
     { files, render: repository.render, releaseOf: (document) => owners.get(document), readersOf },
   );
-  const wishes = plans.flatMap(({ ofChanges }) =>
-    ofChanges.map(({ needs, ...wish }) => ({
+  const wishes = changes.flatMap(({ variants, ...wish }) => {
+    const traced = variants.map(({ needs, ...variant }) => ({
       ...wish,
+      ...variant,
       origin: together(needs.map((need) => origins.get(need))),
-    })),
-  );
+    }));
+    return traced.find(({ origin }) => origin.routes.length > 0) ?? traced.slice(0, 1);
+  });
   const { safe, all, writable } = await settle(wishes, checked, files, verifier(repository));
   const places = new Map(
     all.accepted.flatMap(({ route, wishes }) => wishes.map(({ change }) => [change, route.places])),
   );
-  const findings = plans.map(({ environment, output, ofFindings }) => {
+  const findings = plans.map(({ environment, stages, blamed }) => {
     const moved = (writable.get(environment.name) ?? []).map((finding) => {
-      const need = ofFindings.get(finding.id);
-      const solution = output.stages
-        .find(({ solutions }) => solutions.has(finding.id))
-        ?.solutions.get(finding.id);
+      const need = blamed.get(finding.id);
+      const solution = stages.find(({ solutions }) => solutions.has(finding.id))?.solutions.get(finding.id);
       const edited = (solution ? changesOf(solution) : []).flatMap((change) => places.get(change) ?? []);
       return relocated(finding, need, need && origins.get(need), edited);
     });
@@ -75,45 +74,22 @@ export async function fixAtSource(
   return { findings: new Map(findings), files: edited.files, texts: edited.texts };
 }
 
-/** Returns the fields behind the findings, and those that each change edits. */
-function needsOf(environment: Environment, { fields, stages }: Pick<CheckOutput, "fields" | "stages">) {
-  const owners = new Map<string, Pick<Need, "document"> & { release: Release }>();
-  for (const release of environment.releases)
-    for (const document of release.documents.flatMap(objectsOf))
-      if (isMapping(document.data)) owners.set(keyOfManifest(document.data), { release, document });
-  const needOf = ({ object, path }: ObjectField, value?: unknown): Need[] => {
-    const owner = owners.get(object);
-    return owner === undefined ? [] : [{ ...owner, path, value }];
-  };
-  const ofFindings = new Map(
-    [...fields].flatMap(([id, field]) =>
-      (field && field.path[0] !== "metadata" ? needOf(field) : []).map((need) => [id, need] as const),
-    ),
+/** Returns the field behind each finding, and the forms of each change. */
+function planOf(environment: Environment, { fields, stages }: Pick<CheckOutput, "fields" | "stages">) {
+  const objects = new RenderedObjects(environment);
+  // A finding without a setting points to the name of its object.
+  const blamed = [...fields].flatMap(([id, field]) =>
+    (field && field.path[0] !== "metadata" ? objects.needOf(field) : []).map((need) => [id, need] as const),
   );
-  // A chart may have a value for each member of a mapping, and none for the whole.
-  const needsOfEdit = (edit: Edit): Need[] => {
-    if (edit.op === "create")
-      return needOf({ object: edit.beside, path: [] }, edit.manifest).map((need) => ({
-        ...need,
-        isNewObject: true,
-      }));
-    const value = edit.op === "set" ? edit.value : undefined;
-    const old = valueAt(owners.get(edit.object)?.document.data, edit.path);
-    const paths = Array.isArray(value) ? [] : differingPaths(old, value);
-    return (paths.length === 0 ? [[]] : paths).flatMap((path) =>
-      needOf({ object: edit.object, path: [...edit.path, ...path] }, valueAt(value, path)),
-    );
-  };
-  const ofChanges = stages.flatMap(({ applicability, fixed }) =>
-    fixed.changes.map((change) => {
-      const expected = change.edits.flatMap((edit) => {
-        const release = owners.get(editedObject(edit))?.release;
-        return release === undefined ? [] : [{ environment, release, edit }];
-      });
-      return { environment, change, applicability, expected, needs: change.edits.flatMap(needsOfEdit) };
-    }),
+  const changes = stages.flatMap(({ applicability, fixed }) =>
+    fixed.changes.map((change) => ({
+      environment,
+      change,
+      applicability,
+      variants: objects.variantsOf(change),
+    })),
   );
-  return { ofFindings, ofChanges };
+  return { environment, stages, blamed: new Map(blamed), changes };
 }
 
 /** Places the changes, and simulates those that have a place. One that does not help by itself is taken back. */
@@ -137,9 +113,10 @@ async function settle(
     const all = await placed("unsafe", safe);
     for (const [{ change }, obstacle] of all.obstacles) obstacles.set(change, obstacle);
     const writable = new Map<string, readonly Finding[]>();
+    const revised = new Map(outcomesOf(all.accepted).map(({ wish, simulated }) => [wish.change, simulated]));
     const count = obstacles.size;
     for (const [name, output] of checked) {
-      const { findings, kept } = await output.without(obstacles);
+      const { findings, kept } = await output.without(obstacles, revised);
       writable.set(name, findings);
       for (const { change, environment } of open)
         if (environment.name === name && !kept.has(change) && !obstacles.has(change))

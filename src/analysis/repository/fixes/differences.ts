@@ -14,6 +14,8 @@ export interface Difference {
   readonly kind: string;
   readonly name: string;
   readonly path: YamlPath;
+  /** The object, if it was not expected. */
+  readonly added?: Mapping;
 }
 
 /** `neighbours` has all documents of the environment, for the pods that a new PodDisruptionBudget selects. */
@@ -38,11 +40,11 @@ export function differences(
     const isNewBudget = manifest.kind === "PodDisruptionBudget" && known.get(key) === undefined;
     return differingPaths(expected.get(key), found.get(key))
       .filter((path) => !isNewBudget || !(path[0] === "metadata" || path[1] === "selector"))
-      .map((path) => ({ ...nameOf(manifest), path }));
+      .map((path) => ({ ...nameOf(manifest), path, ...(!expected.has(key) && { added: manifest }) }));
   });
 }
 
-export function nameOf(manifest: unknown): Omit<Difference, "path"> {
+export function nameOf(manifest: unknown): Pick<Difference, "kind" | "name"> {
   return { kind: textAt(manifest, "kind"), name: textAt(manifest, "metadata", "name") };
 }
 

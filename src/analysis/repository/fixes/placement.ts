@@ -9,16 +9,17 @@ import { groupedBy } from "../../../base/units/lists.js";
 import { formatPath } from "../../../kube/read/field.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
 import type { Environment, Release } from "../types.js";
+import { adoptBudget, outcomesOf } from "./added-budgets.js";
 import { identityOf, startsWith } from "./data.js";
 import type { Origin, Route, Write } from "./origins.js";
 import type { SourceFiles } from "./source-files.js";
 import { type ExpectedEdit, lineageOf, type Mismatch, type Verify } from "./verify.js";
+import type { Variant } from "./wishes.js";
 
 /** A change in one environment. */
-export interface Wish {
+export interface Wish extends Omit<Variant, "needs"> {
   readonly environment: Environment;
   readonly change: Change;
-  readonly expected: readonly ExpectedEdit[];
   readonly origin: Origin;
 }
 
@@ -26,6 +27,8 @@ export interface Wish {
 export interface Trial {
   readonly route: Route;
   readonly wishes: readonly Wish[];
+  /** The PodDisruptionBudgets that the writes turn out to add. */
+  readonly budgets: Map<Wish, ExpectedEdit>;
 }
 
 export interface Placement {
@@ -88,7 +91,7 @@ function nextBatch(open: ReadonlyMap<Wish, readonly Route[]>, suspected: Readonl
     // A trial that waits also keeps the later changes of its workloads waiting, since they build on it.
     for (const one of [...workloads, ...releases]) taken.add(one);
     for (const release of isAlone ? releases : []) reserved.add(release);
-    return mustWait || route === undefined ? [] : [{ route, wishes }];
+    return mustWait || route === undefined ? [] : [{ route, wishes, budgets: new Map() }];
   });
 }
 
@@ -113,8 +116,9 @@ async function rejections(
       rejected.set(trial, { obstacle, isCertain: true });
   }
   if (rejected.size > 0) return rejected;
-  const expected = all.flatMap(({ wishes }) => wishes.flatMap((wish) => wish.expected));
+  const expected = outcomesOf(all).flatMap((one) => one.expected);
   for (const mismatch of await verify(texts, expected)) {
+    if (adoptBudget(mismatch, batch)) continue;
     const { suspects, isCertain } = suspectsOf(mismatch, batch);
     for (const trial of suspects)
       if (rejected.get(trial)?.isCertain !== true)
@@ -150,6 +154,7 @@ function mismatchText({ environment, release, difference }: Mismatch, { route, w
   if (difference === undefined)
     return `${subject} affects ${release.deployer?.name ?? "a release"}${where}, which then cannot be rendered.`;
   const { kind, name, path } = difference;
+  if (difference.added) return `${subject} also adds ${kind} ${name}${where}, which was not simulated.`;
   const field = path.length === 0 ? "" : `${formatPath(path)} of `;
   return `${subject} does not give the simulated result: ${field}${kind} ${name} differs${where}.`;
 }

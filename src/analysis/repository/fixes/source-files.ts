@@ -108,7 +108,12 @@ export class SourceFiles {
       const result = known?.key === key ? known.result : this.#editFile(file, own);
       this.#edited.set(file, { key, result });
       if (Array.isArray(result)) problems.set(file, `${result[0]}.`);
-      else files.push({ ...result, shown: own.map((write) => this.#shownBy(write)) });
+      else
+        files.push({
+          ...result,
+          realPath: this.#disk.locate(file),
+          shown: own.map((write) => this.#shownBy(write)),
+        });
     }
     return { files, problems, texts: new Map(files.map(({ path, bytes }) => [path, decodeText(bytes)])) };
   }

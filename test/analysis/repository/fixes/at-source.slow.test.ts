@@ -1,0 +1,206 @@
+import { existsSync, readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { type CheckManifestsOptions, checkManifests } from "../../../../src/app/experiments/check.js";
+import { fileSource } from "../../../../src/kube/read/files.js";
+import { isOnPath } from "../../../real-api-server.js";
+import { type Files, repository } from "../render/support.js";
+
+const HOOK = "lifecycle: {preStop: {sleep: {seconds: 15}}}";
+
+/** Every test has the same workload, so that each finding needs the same two changes: replicas and a spread. */
+function application(replicas: string, pod = "", more = ""): string {
+  return `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  replicas: ${replicas}
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+        - {name: main, image: example/web, readinessProbe: {tcpSocket: {port: 80}}, ${HOOK}}
+${pod}---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {selector: {app: web}, ports: [{port: 80}]}
+${more}`;
+}
+
+function copied(field: string, value: string): string {
+  return `      {{- with .Values.${value} }}\n      ${field}: {{ toJson . }}\n      {{- end }}\n`;
+}
+
+const SPREAD = copied("topologySpreadConstraints", "topologySpreadConstraints");
+const RANDOM = "---\napiVersion: v1\nkind: Secret\nmetadata: {name: web}\ndata: {key: {{ randAlpha 16 }}}\n";
+const BUDGET = `{{- if gt (int .Values.size) 1 }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: own}
+spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}
+{{- end }}
+`;
+
+function chart(template: string, values = "retries: 1\nsize: 1 # for now\n"): Files {
+  return {
+    "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+    "chart/values.yaml": values,
+    "chart/templates/app.yaml": template,
+  };
+}
+
+function checker(files: Files) {
+  const root = repository({ ".git/config": "", ...files });
+  const from = { ...fileSource(root), folder: root };
+  return {
+    root,
+    read: (file: string) => readFileSync(join(root, file), "utf8"),
+    check: (options: CheckManifestsOptions = {}, paths = ["."]) =>
+      checkManifests(paths, { from, out: join(root, "../out"), workers: 0, ...options }),
+  };
+}
+
+describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
+  it("edits the values that the template reads, whatever their names, in spite of random secrets", async () => {
+    const { check, read } = checker(chart(application("{{ .Values.size }}", SPREAD, RANDOM)));
+    expect((await check({ fixes: false })).review.findings).toMatchObject([
+      { file: "chart/values.yaml", line: 2, value: "size", template: "chart/templates/app.yaml" },
+    ]);
+    expect((await check({ fix: true })).review.findings).toEqual([]);
+    expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
+  });
+
+  it("simulates the budget that comes with a second replica, and spreads with affinity", async () => {
+    const template = application("{{ .Values.size }}", copied("affinity", "affinity"), BUDGET);
+    const { review, diff } = await checker(chart(template, "{size: 1, password: hunter2}\n")).check({
+      diff: true,
+    });
+    expect(review.findings[0]?.fix).toMatchObject({
+      summary:
+        "replicas 1 -> 2, with the chart's PodDisruptionBudget, spread over zones and nodes (podAntiAffinity)",
+      resolves: true,
+    });
+    expect(diff).toContain("+{size: 2, ***: ***, affinity: {podAntiAffinity:");
+  });
+
+  it("offers the half that has a value with its own result, and names the template for the rest", async () => {
+    const { review } = await checker(chart(application("{{ .Values.size }}"))).check();
+    expect(review.findings[0]?.fix).toMatchObject({
+      summary: "replicas 1 -> 2",
+      resolves: false,
+      result: expect.stringMatching(/^only in \d+ of 100 sampled placements, it is down/),
+      omitted: expect.stringContaining("chart/templates/app.yaml:10"),
+    });
+  });
+
+  it("edits nothing if the value has another effect, even though the spread has a value", async () => {
+    const template = application("{{ .Values.size }}", `${SPREAD}      hostname: of-{{ .Values.size }}\n`);
+    const { review, diff } = await checker(chart(template)).check({ diff: true });
+    expect(diff).toBe("");
+    expect(review.findings[0]?.fix?.obstacle).toContain(
+      "spec.template.spec.hostname of Deployment web differs",
+    );
+  });
+
+  it("follows the values of an Application into the chart that generates it", async () => {
+    const { check, read } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
+      "apps/values.yaml": "apps:\n  - name: web\n    own:\n      size: 1\n",
+      "apps/templates/app.yaml": `{{- range .Values.apps }}\n${argo("{{- toYaml .own | nindent 8 }}")}{{- end }}\n`,
+    });
+    expect((await check({ fix: true })).review.findings).toEqual([]);
+    expect(read("apps/values.yaml")).toContain("own:\n      size: 2\n      topologySpreadConstraints:\n");
+    expect(read("chart/values.yaml")).toContain("size: 1");
+  });
+
+  it("keeps the comments in the values of an Application", async () => {
+    const { check, read } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "app.yaml": argo("# small\n\n        size: 1"),
+    });
+    const { review } = await check({ fixes: false });
+    expect(review.findings).toMatchObject([{ file: "app.yaml", line: 14 }]);
+    await check({ fix: true });
+    expect(read("app.yaml")).toContain(
+      "values: |\n        # small\n\n        size: 2\n        topologySpread",
+    );
+  });
+
+  it("does not write through a link that leaves the repository", async () => {
+    const { "chart/values.yaml": values = "", ...files } = chart(
+      application("{{ .Values.size | default 1 }}", SPREAD),
+    );
+    const { check, read, root } = checker({ ...files, "../values.yaml": values });
+    symlinkSync(join(root, "../values.yaml"), join(root, "chart/values.yaml"));
+    const { review } = await check({ fix: true });
+    expect(review.findings[0]?.fix?.obstacle).toContain("no values file that can be edited");
+    expect(read("../values.yaml")).toBe(values);
+  });
+});
+
+function argo(values: string): string {
+  return `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web, namespace: argocd}
+spec:
+  destination: {server: "https://kubernetes.default.svc", namespace: shop}
+  source:
+    repoURL: https://git.example/repo
+    path: chart
+    helm:
+      releaseName: web
+      values: |
+        ${values}
+`;
+}
+
+describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overlays", () => {
+  const overlays = (staging: string): Files => ({
+    "base/kustomization.yaml": "resources: [app.yaml]\n",
+    "base/app.yaml": application("1"),
+    "overlays/production/kustomization.yaml": "namePrefix: live-\nresources:\n- ../../base\n",
+    "overlays/staging/kustomization.yaml": `resources:\n- ../../base\n${staging}`,
+  });
+
+  it("edits the base if every environment needs the same change", async () => {
+    const files = overlays("");
+    const { check, read } = checker(files);
+    expect((await check({ fix: true })).review.findings).toEqual([]);
+    expect(read("base/app.yaml")).toContain("replicas: 2");
+    expect(read("overlays/staging/kustomization.yaml")).toBe(files["overlays/staging/kustomization.yaml"]);
+  });
+
+  it.each([
+    ["another environment does not need it", "replicas: [{name: web, count: 0}]\n", ["."], undefined],
+    ["another environment is not checked", "", ["."], ["production"]],
+    ["the base is outside the checked paths", "", ["overlays/production"], undefined],
+  ])("patches the overlay if %s", async (_, staging, paths, environment) => {
+    const { check, read } = checker(overlays(staging));
+    const { review } = await check({ fix: true, ...(environment && { environment }) }, paths);
+    expect(review.findings).toEqual([]);
+    expect(read("base/app.yaml")).not.toContain("topologySpreadConstraints");
+    expect(read("overlays/production/kustomization.yaml")).toContain("  patch: |\n    apiVersion: apps/v1\n");
+  });
+
+  it("points to the patch that wins, and leaves a generated base as it is", async () => {
+    const patch = (name: string): string =>
+      `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n# ${name}\nspec:\n  replicas: 1\n`;
+    const files = {
+      "kustomization.yaml": "resources: [app.yaml]\npatches:\n- path: a.yaml\n- path: b.yaml\n",
+      "app.yaml": `# Generated. DO NOT EDIT.\n${application("1")}`,
+      "a.yaml": patch("a"),
+      "b.yaml": patch("b"),
+    };
+    const { check, read, root } = checker(files);
+    expect((await check({ fixes: false })).review.findings).toMatchObject([{ file: "b.yaml", line: 6 }]);
+    expect((await check({ fix: true })).review.findings).toEqual([]);
+    expect(read("app.yaml")).toBe(files["app.yaml"]);
+    expect(read("b.yaml")).toContain("replicas: 2\n  template:\n");
+    expect(existsSync(join(root, "../out/report.html"))).toBe(true);
+  });
+});
