@@ -59,7 +59,7 @@ function checker(files: Files) {
   return {
     root,
     read: (file: string) => readFileSync(join(root, file), "utf8"),
-    check: (options: CheckManifestsOptions = {}, paths = ["."]) =>
+    check: (options: Omit<CheckManifestsOptions, "workers"> = {}, paths = ["."]) =>
       checkManifests(paths, { from, out: join(root, "../out"), workers: 0, ...options }),
   };
 }
