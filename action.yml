@@ -9,6 +9,11 @@ inputs:
   fail-on:
     description: The lowest severity that fails the step (critical, warning, info or never).
     default: critical
+  base:
+    description: >-
+      A branch, tag or commit that is checked too. Only findings that are new or worse then fail the step. auto means
+      the target of a pull request or merge queue, unless baseline is set. none turns the comparison off.
+    default: auto
   baseline:
     description: The findings.json of an earlier check. Only findings that are new or worse then fail the step.
   config:
@@ -19,6 +24,9 @@ inputs:
   fixes:
     description: Whether to search for fixes.
     default: "true"
+  fetch:
+    description: Whether to download remote charts and the dependencies of charts.
+    default: "false"
   strict:
     description: Whether an object or field that is not simulated is an error.
     default: "false"
@@ -65,10 +73,12 @@ runs:
       env:
         SEATRIAL_INPUT_PATHS: ${{ inputs.paths }}
         SEATRIAL_INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        SEATRIAL_INPUT_BASE: ${{ inputs.base }}
         SEATRIAL_INPUT_BASELINE: ${{ inputs.baseline }}
         SEATRIAL_INPUT_CONFIG: ${{ inputs.config }}
         SEATRIAL_INPUT_OUT: ${{ inputs.out }}
         SEATRIAL_INPUT_FIXES: ${{ inputs.fixes }}
+        SEATRIAL_INPUT_FETCH: ${{ inputs.fetch }}
         SEATRIAL_INPUT_STRICT: ${{ inputs.strict }}
         SEATRIAL_INPUT_SUMMARY: ${{ inputs.summary }}
         SEATRIAL_INPUT_UPLOAD_SARIF: ${{ inputs.upload-sarif }}

@@ -2,8 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { commit, git, weakApplication } from "../app/cli/git-repository.js";
 import { ROOT, Workspace } from "../app/cli/harness.js";
 import { configText } from "../report/check/results.js";
 
@@ -19,13 +21,15 @@ const ACTION = parse(readFileSync(join(ROOT, "action.yml"), "utf8")) as Action;
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-function runAction(inputs: Record<string, string>) {
+function runAction(inputs: Record<string, string>, event: Record<string, string> = {}) {
   const file = (name: string): string => join(workspace.folder, workspace.write(name, ""));
   const runner = {
     GITHUB_ACTION_PATH: ROOT,
     GITHUB_OUTPUT: file("output"),
     GITHUB_STEP_SUMMARY: file("summary"),
     RUNNER_TEMP: workspace.folder,
+    GITHUB_EVENT_NAME: "push",
+    ...event,
   };
   const expand = (text: string): string =>
     text.replace(
@@ -75,6 +79,28 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
     expect(results[0].locations[0].physicalLocation.artifactLocation.uri).toBe(
       `${encodeURIComponent(folder)}/cart.yaml`,
     );
+  });
+
+  it("compares a pull request with its target, which it fetches into a shallow clone", () => {
+    const origin = join(workspace.folder, "origin");
+    workspace.write("origin/cart.yaml", weakApplication("cart"));
+    git(origin, "init", "--initial-branch=main");
+    const sha = commit(origin);
+    git(origin, "checkout", "-b", "change");
+    commit(origin);
+    git(origin, "checkout", "main");
+    git(origin, "merge", "--no-ff", "--no-edit", "change");
+    git(workspace.folder, "clone", "--depth=1", pathToFileURL(origin).href, "clone");
+    const event = {
+      GITHUB_EVENT_NAME: "pull_request",
+      GITHUB_EVENT_PATH: workspace.write("event.json", JSON.stringify({ pull_request: { base: { sha } } })),
+      GITHUB_SHA: git(origin, "rev-parse", "HEAD"),
+    };
+    const { codes, log, summary } = runAction({ paths: "clone", fixes: "false" }, event);
+    expect(codes, log).toEqual([0, 0]);
+    expect(summary).toContain(`The baseline is commit ${sha.slice(0, 8)}`);
+    const outside = runAction({ paths: "missing" }, event).log;
+    expect(outside).toContain("::warning::Seatrial does not compare with the target branch");
   });
 
   it.each([

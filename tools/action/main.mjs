@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { targetCommit } from "./target-commit.mjs";
 
 const MAIN = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));
 const BAD_INPUT = 2;
@@ -12,7 +13,7 @@ const INTERNAL_ERROR = 3;
 process.exitCode = main();
 
 function main() {
-  const invalid = ["fixes", "strict", "summary", "upload-sarif"].filter(
+  const invalid = ["fixes", "fetch", "strict", "summary", "upload-sarif"].filter(
     (name) => !/^(true|false)$/i.test(input(name)),
   );
   for (const name of invalid)
@@ -39,18 +40,22 @@ function main() {
 }
 
 function check(out) {
+  const paths = input("paths")
+    .split("\n")
+    .map((path) => path.trim())
+    .filter((path) => path !== "");
+  const base = baseOf(paths);
   const args = [
     ...["fail-on", "baseline", "config"].flatMap((name) =>
       input(name) === "" ? [] : [`--${name}=${input(name)}`],
     ),
+    ...(base === undefined ? [] : [`--base=${base}`]),
     `--out=${out}`,
+    ...(isOn("fetch") ? ["--fetch"] : []),
     ...(isOn("fixes") ? [] : ["--no-fixes"]),
     ...(isOn("strict") ? ["--strict"] : []),
     "--",
-    ...input("paths")
-      .split("\n")
-      .map((path) => path.trim())
-      .filter((path) => path !== ""),
+    ...paths,
   ];
   // The output quotes the user's files, and the runner would obey a line that looks like a workflow command.
   const token = randomUUID();
@@ -58,6 +63,12 @@ function check(out) {
   const { status } = spawnSync(process.execPath, [MAIN, "check", ...args], { stdio: ["ignore", 1, 1] });
   console.log(`::${token}::`);
   return status ?? INTERNAL_ERROR;
+}
+
+function baseOf(paths) {
+  const base = input("base") || "auto";
+  if (base === "auto") return input("baseline") === "" ? targetCommit(paths) : undefined;
+  return base === "none" ? undefined : base;
 }
 
 /** Code scanning ignores SARIF's suppressions, so it would show the accepted findings as open alerts. */

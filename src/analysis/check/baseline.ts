@@ -40,7 +40,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
   const before = new Map(baseline.findings.map((finding) => [finding.id, finding]));
   const current = new Map(result.findings.map((finding) => [finding.id, finding]));
   const wasChecked = new Set(baseline.services);
-  const gone = new Set(baseline.findings.filter(({ id }) => !current.has(id)));
+  const gone = new Set(baseline.findings.filter(({ id, isBorrowed }) => !current.has(id) && !isBorrowed));
   // A trial is blamed on one cause only, so a finding that is gone or less severe can uncover another one.
   const receded = baseline.findings.filter((old) => {
     const now = current.get(old.id);
@@ -83,6 +83,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
     states,
     changes: {
       file: baseline.file,
+      ...(baseline.commit !== undefined && { commit: baseline.commit }),
       lost,
       fixed: former([...gone].filter(isRechecked)),
       notRechecked: former([...gone].filter((finding) => !isRechecked(finding))),

@@ -4,11 +4,11 @@
  */
 
 import type { CheckResult, Unchecked } from "../../base/check/result.js";
-import type { LostSubject } from "../../base/check/review.js";
+import type { CheckReview, LostSubject } from "../../base/check/review.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { nameText } from "../../base/words.js";
-import type { Baseline } from "../../scenario/check/baseline.js";
+import type { Baseline, BaselineEnvironment } from "../../scenario/check/baseline.js";
 
 export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubject[] {
   const checked = new Set([...result.services, ...result.workloads]);
@@ -29,6 +29,32 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
     if (gap === undefined) return [];
     const name = gap.kind === undefined ? gap.subject : `${gap.kind} ${nameText(gap.subject)}`;
     return [lossAt(gap, subject, `it is no longer in the input, and ${name} is not checked: ${gap.reason}`)];
+  });
+}
+
+/**
+ * Returns the sources that are rendered less often than in the baseline, and named as not checked more often. They are
+ * counted over all environments, because the name of an environment can depend on what is rendered.
+ */
+export function brokenSources(review: CheckReview, baseline: Baseline): LostSubject[] {
+  return review.unchecked.flatMap((gap) => {
+    if (gap.type !== "source" || !gap.affectsVerdict) return [];
+    const isSource = ({ deployer, path }: BaselineEnvironment["sources"][number]): boolean =>
+      deployer
+        ? gap.subject === `${deployer.kind.toLowerCase()}/${deployer.name}`
+        : gap.kind === undefined && gap.file === path;
+    const countsIn = ({ environments = [] }: Pick<Baseline, "environments">) => ({
+      rendered: environments.flatMap(({ sources }) =>
+        sources.filter((one) => one.isRendered && isSource(one)),
+      ).length,
+      gaps: environments.flatMap(({ unchecked }) =>
+        unchecked.filter(({ subject }) => subject === gap.subject),
+      ).length,
+    });
+    const [before, now] = [countsIn(baseline), countsIn(review)];
+    return now.rendered < before.rendered && now.gaps > before.gaps
+      ? [lossAt(gap, gap.subject, gap.reason)]
+      : [];
   });
 }
 

@@ -2,12 +2,15 @@
 import { fail } from "../../base/assert.js";
 import { type CheckResult, type Finding, SEVERITIES, TRIAL_KINDS } from "../../base/check/result.js";
 import type {
+  AcceptedFinding,
   CheckedEnvironment,
   CheckReview,
+  FormerFinding,
   RenderedSource,
   ReviewedFinding,
 } from "../../base/check/review.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
 import { compareHarm } from "./findings.js";
 
 export interface EnvironmentReview {
@@ -29,7 +32,9 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
   const findings = shared(parts, ({ findings }) => findings, ids);
   const services = sortTexts(all((review) => review.services));
   const baseline = reviews.find((review) => review.baseline !== undefined)?.baseline;
-  const lost = all((review) => review.baseline?.lost ?? []);
+  const lost = parts.flatMap(({ name, review }) =>
+    (review.baseline?.lost ?? []).map((one) => ({ ...one, reason: `in ${name}, ${one.reason}` })),
+  );
   const hasFailures = findings.some(({ fails }) => fails) || lost.length > 0;
   const total = (count: (review: CheckReview) => number) => reviews.reduce((sum, one) => sum + count(one), 0);
   return {
@@ -41,14 +46,8 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
       baseline: {
         ...baseline,
         lost,
-        fixed: all(
-          (review) => review.baseline?.fixed ?? [],
-          ({ id }) => id,
-        ),
-        notRechecked: all(
-          (review) => review.baseline?.notRechecked ?? [],
-          ({ id }) => id,
-        ),
+        fixed: former(parts, "fixed"),
+        notRechecked: former(parts, "notRechecked"),
       },
     }),
     services,
@@ -69,12 +68,26 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
   };
 }
 
+/** The title names the environments, because others may still have the finding. */
+function former(parts: readonly EnvironmentReview[], list: "fixed" | "notRechecked"): FormerFinding[] {
+  const entries = parts.flatMap(({ name, review }) =>
+    (review.baseline?.[list] ?? []).map((finding) => ({ name, finding })),
+  );
+  return [...groupedBy(entries, ({ finding }) => finding.id).values()].flatMap((alike) =>
+    alike.slice(0, 1).map(({ finding }) => ({
+      ...finding,
+      title: `${finding.title} (in ${listText(alike.map(({ name }) => name))})`,
+    })),
+  );
+}
+
 function summaryOf({ name, sources, review }: EnvironmentReview): CheckedEnvironment {
   const findings = [...review.findings, ...review.accepted].map((finding) => {
     const { id, severity, subject, title, workloads, affected, trial, figures, otherTrials, likelihood } =
       finding;
     const outcome = { trial, figures, otherTrials, ...(likelihood && { likelihood }) };
-    return { id, severity, subject, title, workloads, affected, ...outcome };
+    const accepted = "accepted" in finding && { accepted: finding.accepted };
+    return { id, severity, subject, title, workloads, affected, ...outcome, ...accepted };
   });
   const unchecked = review.unchecked.map(({ subject, kind }) => ({ subject, ...(kind && { kind }) }));
   return { name, sources, services: review.services, workloads: review.workloads, unchecked, findings };
@@ -85,7 +98,9 @@ function summaryOf({ name, sources, review }: EnvironmentReview): CheckedEnviron
  * count only where that line decides several findings of one environment, as a value of a common chart does. The most
  * harmful one stands for the others. `ids` collects the ids that are taken.
  */
-function shared<One extends Finding & Partial<Pick<ReviewedFinding, "baseline">>>(
+function shared<
+  One extends Finding & Partial<Pick<ReviewedFinding, "baseline"> & Pick<AcceptedFinding, "accepted">>,
+>(
   parts: readonly EnvironmentReview[],
   findingsOf: (review: CheckReview) => readonly One[],
   ids: Set<string>,
@@ -93,7 +108,7 @@ function shared<One extends Finding & Partial<Pick<ReviewedFinding, "baseline">>
   const entries = parts.flatMap(({ name, review }) =>
     findingsOf(review).map((finding, index, { length }) => ({ name, finding, rank: index / length })),
   );
-  const byCause = groupedBy(entries, ({ finding: { rule, severity, file, line, fix, baseline } }) =>
+  const byCause = groupedBy(entries, ({ finding: { rule, severity, file, line, fix, baseline, accepted } }) =>
     JSON.stringify([
       rule,
       severity,
@@ -104,6 +119,7 @@ function shared<One extends Finding & Partial<Pick<ReviewedFinding, "baseline">>
       fix?.summary,
       fix?.applicability,
       baseline?.state,
+      accepted,
     ]),
   );
   const groups = [...byCause.values()].flatMap((alike) =>
@@ -117,12 +133,18 @@ function shared<One extends Finding & Partial<Pick<ReviewedFinding, "baseline">>
       alike
         .toSorted((a, b) => compareHarm(a.finding, b.finding))
         .slice(0, 1)
-        .map((worst) => ({ ...worst, environments: alike.map(({ name }) => name) })),
+        .map((worst) => ({ ...worst, alike })),
     )
     .sort((a, b) => severityOf(a) - severityOf(b) || a.rank - b.rank)
-    .map(({ name, finding, environments }) => {
+    .map(({ name, finding, alike }) => {
       const id = ids.has(finding.id) ? `${finding.id}@${name}` : finding.id;
       ids.add(id);
-      return { ...finding, id, environments };
+      const environments = alike.map((one) => one.name);
+      return {
+        ...finding,
+        id,
+        environments,
+        environmentIds: alike.map((one) => `${one.finding.id}@${one.name}`),
+      };
     });
 }

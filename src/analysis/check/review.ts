@@ -26,10 +26,13 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
   const comparison = baseline && compareWithBaseline(result, baseline);
   const findings: ReviewedFinding[] = [];
   const accepted: AcceptedFinding[] = [];
+  const acceptedBefore = new Set(baseline?.findings.flatMap((one) => (one.accepted ? one.id : [])));
   for (const finding of result.findings) {
     const entry = config.accepted.find((pattern) => accepts(pattern, finding));
     if (entry !== undefined) {
-      accepted.push({ ...finding, accepted: { reason: entry.reason, file: entry.file, line: entry.line } });
+      const { reason, file, line } = entry;
+      const isNew = baseline?.commit !== undefined && !acceptedBefore.has(finding.id);
+      accepted.push({ ...finding, accepted: { reason, file, line, ...(isNew && { isNew }) } });
       continue;
     }
     const state = comparison?.states.get(finding.id);
@@ -73,8 +76,14 @@ export function unusedEntries(
   { accepted, settings }: CheckConfig,
   { findings, services }: Pick<CheckResult, "findings" | "services">,
 ): string[] {
+  // An annotation of a base or a chart has a copy in each environment, and one that needs it is enough.
+  const originOf = ({ file, line, path, reason }: AcceptedPattern): string =>
+    `${file}:${line} ${path} ${reason}`;
+  const used = new Set(
+    accepted.filter((entry) => findings.some((finding) => accepts(entry, finding))).map(originOf),
+  );
   const unusedAccepted = accepted.flatMap((entry) => {
-    if (findings.some((finding) => accepts(entry, finding))) return [];
+    if (used.has(originOf(entry))) return [];
     const { file, line, path, rule, field } = entry;
     const [pattern = ""] = entry.patterns;
     if (field === "object") {

@@ -1,6 +1,6 @@
 /** Reads the files that the user names, including the standard input, and writes files other than results. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
 import { chunksOf, type FileSource, fileSource } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
@@ -11,9 +11,9 @@ export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
 
 const STDIN = "-";
 
-/** Reads from the file system, and from the standard input for the path `-`. */
-export function userFiles(): FileSource {
-  const from = withCompressedManifests(fileSource());
+/** Reads from the file system, and from the standard input for the path `-`. Relative paths start at `base`. */
+export function userFiles(base = "."): FileSource {
+  const from = withCompressedManifests(base);
   let text: string | undefined;
   let isConsumed = false;
   function* chunksOfStdin(): Generator<Uint8Array, void, undefined> {
@@ -21,7 +21,7 @@ export function userFiles(): FileSource {
     yield* asUtf8(chunksOf(0));
   }
   return {
-    folder: ".",
+    folder: base,
     list: (folder) => (folder === STDIN ? undefined : from.list(folder)),
     readFile: (path) => {
       if (path !== STDIN) return from.readFile(path);
@@ -39,9 +39,10 @@ export function userFiles(): FileSource {
 /** Snapshots are large, so they are often passed around compressed. */
 const COMPRESSED_MANIFEST = /\.(?:yaml|yml|json)\.gz$/;
 
-function withCompressedManifests(from: FileSource): FileSource {
+function withCompressedManifests(base: string): FileSource {
+  const from = fileSource(base);
   const textOf = (path: string): string | undefined =>
-    COMPRESSED_MANIFEST.test(path) ? decompressedText(path) : undefined;
+    COMPRESSED_MANIFEST.test(path) ? decompressedText(isAbsolute(path) ? path : join(base, path)) : undefined;
   return {
     list: (folder) => from.list(folder),
     readFile: (path) => textOf(path) ?? from.readFile(path),

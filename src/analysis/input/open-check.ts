@@ -7,7 +7,7 @@ import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../check/config.js
 import { stopOrWarn, type Warn } from "./bad-input.js";
 import { declaredKind } from "./file-kind.js";
 
-const CONFIG_NAMES = ["seatrial.yaml", "seatrial.yml"];
+export const CONFIG_NAMES = ["seatrial.yaml", "seatrial.yml"];
 
 export interface CheckFileOptions {
   /** The file of kind Check. Default: seatrial.yaml in a checked folder, or else in the current folder. */

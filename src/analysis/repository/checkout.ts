@@ -55,7 +55,7 @@ function rootWithoutGit(folder: string, cwd: string, from: FileSource): string {
   return environmentOfPath(posix.basename(slashed(resolve(cwd, folder)))) === undefined ? folder : parent;
 }
 
-function remotesOf(root: string): string[] {
+export function remotesOf(root: string): string[] {
   try {
     const config = readFileSync(resolve(root, ".git", "config"), "utf8");
     return Array.from(config.matchAll(/^\s*url\s*=\s*(\S+)/gm), ([, url = ""]) => url);

@@ -7,6 +7,7 @@ import { editedLines } from "../../report/terminal/fixes.js";
 import { plainText } from "../../report/terminal/styles.js";
 import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.js";
 import { formatCheck } from "../experiments/check-folder.js";
+import { baseCommit } from "./base-commit.js";
 import type { Options } from "./commands/check.js";
 import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
@@ -21,6 +22,8 @@ export function checkAndShow(
   terminal: Terminal,
 ): Promise<number> {
   const from = userFiles();
+  const onWarning = warningsTo(terminal, options);
+  const openBase = options.base === undefined ? undefined : baseCommit(options.base, paths, onWarning);
   // Waiting for the standard input blocks the thread, so it must come before the handler of Ctrl-C is installed.
   if (paths.includes("-") && options.fix !== true && options.diff !== true) from.readFile("-");
   return interruptible(async ({ signal, exitCode }) => {
@@ -30,7 +33,8 @@ export function checkAndShow(
         ...poolOf(options),
         from,
         signal,
-        onWarning: warningsTo(terminal, options),
+        onWarning,
+        openBase,
         ...(options.quiet !== true && observers(options, terminal)),
       });
       terminal.status("");

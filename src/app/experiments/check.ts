@@ -2,6 +2,11 @@
 
 import { annotatedAcceptances } from "../../analysis/check/annotations.js";
 import type { CheckConfig } from "../../analysis/check/config.js";
+import {
+  baselineFor,
+  newlyRendered,
+  withFormerEnvironments,
+} from "../../analysis/check/environment-baselines.js";
 import { checkEnvironments, type EnvironmentsOptions } from "../../analysis/check/environments.js";
 import { diffText } from "../../analysis/check/fixes/diff.js";
 import { isApplied } from "../../analysis/check/fixes/find.js";
@@ -24,6 +29,7 @@ import type { PoolOptions } from "../../analysis/runner/pool.js";
 import type { CheckResult, Finding } from "../../base/check/result.js";
 import type { CheckReview, FailOn } from "../../base/check/review.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { checkBase, type OpenBase } from "./check-base.js";
 import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "./check-folder.js";
 
 export interface CheckManifestsOptions
@@ -33,6 +39,8 @@ export interface CheckManifestsOptions
     Pick<EnvironmentsOptions, "onProgress"> {
   /** Where the input is read. Default: the file system and the standard input. */
   readonly from?: FileSource;
+  /** Provides the commit of `--base`, whose findings are then the baseline. */
+  readonly openBase?: OpenBase | undefined;
   readonly failOn?: FailOn;
   /** The results folder. Default: results/check. */
   readonly out?: string;
@@ -134,7 +142,11 @@ export async function checkManifests(
 export async function checkOnce(
   paths: readonly string[],
   options: CheckManifestsOptions &
-    Pick<OpenOptions, "edited"> & { readonly out: string; readonly onWarning: Warn },
+    Pick<OpenOptions, "edited"> & {
+      readonly out: string;
+      readonly onWarning: Warn;
+      readonly isBase?: boolean;
+    },
   onRead: () => void,
   onFindings?: (review: CheckReview) => void,
 ) {
@@ -145,7 +157,7 @@ export async function checkOnce(
     options.onWarning(line);
   };
   const from = withoutCheckResults(options.from ?? userFiles());
-  const { config: written, baseline } = openCheckFiles(paths, options, from, warn);
+  const { config: written, baseline: stored } = openCheckFiles(paths, options, from, warn);
   const name = written.name ?? projectName(paths, ".");
   const opened = await openEnvironments(paths, from, { ...options, name, config: written, warn });
   try {
@@ -157,16 +169,29 @@ export async function checkOnce(
       accepted: [...names.flatMap((one) => annotated.get(one) ?? []), ...written.accepted],
     });
     onRead();
+    const baseline =
+      (await options.openBase?.((base) => checkBase(base, paths, options, reviewQuietly, warn))) ?? stored;
+    const names = [...annotated.keys()];
+    for (const path of baseline ? newlyRendered(opened.environments, baseline) : [])
+      warn(`${path}: warning: it was not rendered in the baseline, so its findings may count as new`);
     const reviewOf = (results: readonly CheckResult[]): CheckReview => {
       const parts = opened.environments.flatMap(({ name, sources }, index) => {
         const result = results[index];
-        return result
-          ? { name, sources, review: reviewCheck(result, { config: configOf(name), baseline, failOn }) }
-          : [];
+        if (result === undefined) return [];
+        const own = baseline && baselineFor(baseline, name, result, names);
+        return {
+          name,
+          sources,
+          review: reviewCheck(result, { config: configOf(name), baseline: own, failOn }),
+        };
       });
-      const { environments, ...merged } = mergeEnvironments(parts);
+      const { environments, ...merged } = withFormerEnvironments(
+        mergeEnvironments(parts),
+        baseline,
+        !options.environment?.length,
+      );
       const all = { findings: results.flatMap(({ findings }) => findings), services: merged.services };
-      const unused = unusedEntries(configOf(...annotated.keys()), all);
+      const unused = unusedEntries(configOf(...names), all);
       return {
         ...merged,
         ...(opened.repository && environments && { environments }),
@@ -188,7 +213,10 @@ export async function checkOnce(
       onFindings: onFindings && ((unfixed) => onFindings(reviewOf([unfixed]))),
     });
     const byName = new Map(checked.map(({ name, output }) => [name, output]));
-    const sources = await opened.fixAtSource?.(byName, options.unsafeFixes === true);
+    // A baseline needs no lines, and tracing them takes further renders.
+    const sources = options.isBase
+      ? undefined
+      : await opened.fixAtSource?.(byName, options.unsafeFixes === true);
     signal?.throwIfAborted();
     const outputs = checked.map(({ output }) => output);
     const results = checked.map(({ name, output: { result } }) => ({
@@ -210,4 +238,9 @@ export async function checkOnce(
   } finally {
     opened.close();
   }
+}
+
+async function reviewQuietly(paths: readonly string[], options: CheckManifestsOptions): Promise<CheckReview> {
+  const own = { ...options, edited: undefined, isBase: true, out: "", onWarning: () => {} };
+  return (await checkOnce(paths, own, () => {})).review;
 }

@@ -80,6 +80,8 @@ export interface Finding extends TrialOutcome, Location {
   readonly severity: Severity;
   /** The environments that have it, if there are several. The names and figures are those of the worst one. */
   readonly environments?: readonly string[];
+  /** `ID@ENVIRONMENT` for each of them. Unlike `id`, these stay the same when another environment changes. */
+  readonly environmentIds?: readonly string[];
   /** The name of the rule, such as `single-replica`. */
   readonly rule: string;
   /** The workload's main Service, such as `service/shop/cart`. Without one, the workload, `object` or `cluster`. */

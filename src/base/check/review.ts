@@ -28,6 +28,8 @@ export type BaselineState =
 /** An entry of `spec.accepted` in seatrial.yaml, or an annotation that accepts a finding. */
 export interface Acceptance extends Location {
   readonly reason: string;
+  /** Set with `--base` if that commit does not accept the finding, so that a reviewer sees what a change waives. */
+  readonly isNew?: true;
 }
 
 export interface AcceptedFinding extends Finding {
@@ -45,7 +47,10 @@ export interface LostSubject extends Partial<Location> {
 }
 
 export interface BaselineChanges {
+  /** The argument of `--baseline` or `--base`. */
   readonly file: string;
+  /** With `--base`, the commit that was checked. It is empty before the first commit. */
+  readonly commit?: string;
   /** Each of these fails the check, unless `failOn` is `never`. */
   readonly lost: readonly LostSubject[];
   readonly fixed: readonly FormerFinding[];
@@ -75,7 +80,8 @@ export interface CheckedEnvironment extends Pick<CheckResult, "name" | "services
   readonly unchecked: readonly Pick<Unchecked, "subject" | "kind">[];
   /** They include the accepted ones. */
   readonly findings: readonly (FormerFinding &
-    Pick<Finding, "workloads" | "affected" | "trial" | "figures" | "otherTrials" | "likelihood">)[];
+    Pick<Finding, "workloads" | "affected" | "trial" | "figures" | "otherTrials" | "likelihood"> &
+    Partial<Pick<AcceptedFinding, "accepted">>)[];
 }
 
 export interface CheckReview extends Omit<CheckResult, "findings"> {

@@ -6,6 +6,7 @@ import { ENVIRONMENTS_TITLE, environmentTexts } from "./environments.js";
 import { type FindingGroup, groupFindings, shortened, subjectsText } from "./groups.js";
 import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.js";
 import {
+  acceptedTexts,
   assumptionTexts,
   checkVerdict,
   coverageText,
@@ -14,6 +15,7 @@ import {
   isChanged,
   locationText,
   lostTexts,
+  NEWLY_ACCEPTED_TITLE,
   ruleText,
 } from "./words.js";
 
@@ -36,6 +38,7 @@ export function checkMarkdown(review: CheckReview, details = false): string {
     `## Seatrial check of ${escaped(review.name)}: ${label}`,
     `**${escaped(headline)}** ${escaped(coverageText(review))}`.trimEnd(),
     list(LOST_TITLE, lostTexts(lost)),
+    list(NEWLY_ACCEPTED_TITLE, acceptedTexts(review, "new"), 5 * max),
     ...withinLength(
       main.map((group) => groupBlock(group, max)),
       details ? max : FINDINGS_LENGTH_MAX,
@@ -52,10 +55,7 @@ export function checkMarkdown(review: CheckReview, details = false): string {
       "In the baseline, for Services that are gone or were not checked",
       notRechecked.map(({ title }) => title),
     ),
-    list(
-      "Accepted",
-      review.accepted.map(({ title, accepted }) => `${title}. Reason: ${accepted.reason}`),
-    ),
+    list("Accepted", acceptedTexts(review, "others")),
     review.findings.some(({ fix }) => fix?.patch) ? HOW_TO_FIX : "",
     list(ENVIRONMENTS_TITLE, environmentTexts(review, max)),
     list(GAPS_TITLE, uncheckedTexts(gaps, max), 2 * max),

@@ -13,7 +13,7 @@ const BASELINE_STATES = { new: "new", worse: "updated", known: "unchanged" } as 
 const LIST_MAX = 10;
 
 const LOST_DESCRIPTION =
-  "The baseline checked this Service or workload. It has since lost its pods or its coverage.";
+  "The baseline checked this Service, workload or source. It has since lost its pods or its coverage.";
 const LOST_RULE = {
   id: "lost-coverage",
   name: "LostCoverage",
@@ -59,7 +59,9 @@ export function checkSarif(review: CheckReview, version: string, pathOf: PathOf)
           ...lost.map((one) =>
             lostResult(one, { file: one.file ?? baseline?.file ?? "-", line: one.line ?? 1 }, pathOf),
           ),
-          ...[...findings, ...accepted].map((finding) => resultOf(finding, pathOf)),
+          ...[...findings, ...accepted].flatMap((finding) =>
+            (finding.environmentIds ?? [finding.id]).map((id) => resultOf({ ...finding, id }, pathOf)),
+          ),
         ],
       },
     ],

@@ -27,6 +27,8 @@ const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
   info: "info finding",
 };
 
+const COMMIT_LENGTH = 8;
+
 export interface CheckVerdict {
   readonly status: Status;
   readonly label: string;
@@ -47,10 +49,12 @@ export function checkVerdict(review: CheckReview): CheckVerdict {
     const headline = `${sentences.filter((text) => text !== "").join(". ")}.`;
     return { status: passed ? "warn" : "fail", label: "NOT CHECKED", headline };
   }
-  const isClean = lost.length === 0 && gaps.length === 0 && !findings.some(isSerious);
+  const waived = review.accepted.filter(({ accepted }) => accepted.isNew);
+  const isClean = lost.length === 0 && gaps.length === 0 && ![...findings, ...waived].some(isSerious);
   const status = !passed ? "fail" : isClean ? "pass" : "warn";
   const answer = review.baseline === undefined ? findingsAnswer(review) : baselineAnswer(review, lost);
-  const headline = `${answer}${gaps.length === 0 ? "" : `; ${gapsText(gaps)}`}.`;
+  const waiver = waived.length === 0 ? "" : `, apart from ${severityCounts(waived)} that the change accepts`;
+  const headline = `${answer}${waiver}${gaps.length === 0 ? "" : `; ${gapsText(gaps)}`}.`;
   return { status, label: status.toUpperCase(), headline };
 }
 
@@ -103,15 +107,30 @@ function severityCounts(findings: readonly Pick<Finding, "severity">[]): string 
   );
 }
 
-/** Says what was tried. Returns "" if no Service was checked. */
-export function coverageText({ services, trials, environments = [] }: CheckReview): string {
+/** Says what was tried, and with which commit it was compared. Returns "" if no Service was checked. */
+export function coverageText({ services, trials, baseline, environments = [] }: CheckReview): string {
   const tried = TRIAL_KINDS.filter((kind) => trials[kind] > 0).map((kind) =>
     counted(trials[kind], TRIAL_NOUNS[kind]),
   );
   if (services.length === 0 || tried.length === 0) return "";
   const checked = environments.filter((one) => one.services.length > 0).length;
   const where = checked > 1 ? ` in ${checked} environments` : "";
-  return `Checked ${counted(services.length, "Service")}${where} against ${listText(tried, tried.length)}.`;
+  const base = baseline?.commit
+    ? ` The baseline is commit ${baseline.commit.slice(0, COMMIT_LENGTH)}, the merge base with ${baseline.file}.`
+    : "";
+  return `Checked ${counted(services.length, "Service")}${where} against ${listText(tried, tried.length)}.${base}`;
+}
+
+export const NEWLY_ACCEPTED_TITLE = "Accepted by this change";
+
+/** Describes the findings that the change accepts, or the other accepted ones. */
+export function acceptedTexts({ accepted }: CheckReview, which: "new" | "others"): string[] {
+  return accepted
+    .filter((one) => (one.accepted.isNew ? "new" : "others") === which)
+    .map(({ title, environments, accepted }) => {
+      const where = environments === undefined ? "" : ` (in ${listText(environments)})`;
+      return `${title}${where}. Reason: ${accepted.reason} (${locationText(accepted)})`;
+    });
 }
 
 export interface Fact {

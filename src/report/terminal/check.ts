@@ -12,6 +12,7 @@ import {
   uncheckedTexts,
 } from "../check/unchecked.js";
 import {
+  acceptedTexts,
   assumptionTexts,
   checkVerdict,
   coverageText,
@@ -21,6 +22,7 @@ import {
   isChanged,
   locationText,
   lostTexts,
+  NEWLY_ACCEPTED_TITLE,
   ruleText,
 } from "../check/words.js";
 import type { Status } from "../summary/types.js";
@@ -86,6 +88,7 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
       layout.width,
       "bad",
     ),
+    listLines(`${NEWLY_ACCEPTED_TITLE}:`, acceptedTexts(review, "new"), layout.width, "warning"),
     ...main.map((group) => groupLines(group, similarMax, layout)),
     briefLines(brief, review.baseline !== undefined, layout),
     ...otherSections(review, layout),
@@ -162,9 +165,6 @@ function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
       findings.map(({ title }) => title),
       max,
     );
-  const accepted = review.accepted.map(
-    ({ title, accepted }) => `${title}. Reason: ${accepted.reason} (${locationText(accepted)})`,
-  );
   const assumed = (canChange: boolean) =>
     shortened(
       assumptionTexts({ assumptions: review.assumptions.filter((one) => hasSetting(one) === canChange) }),
@@ -173,7 +173,7 @@ function otherSections(review: CheckReview, { width, max }: Layout): Line[][] {
   return [
     list("Fixed since the baseline:", titles(fixed), "good"),
     list("In the baseline, for Services that are gone or were not checked:", titles(notRechecked)),
-    list("Accepted:", shortened(accepted, max)),
+    list("Accepted:", shortened(acceptedTexts(review, "others"), max)),
     list(`${ENVIRONMENTS_TITLE}:`, shortened(environmentTexts(review, max), gapsMax)),
     list(`${GAPS_TITLE}:`, shortened(uncheckedTexts(gaps, gapsMax), 2 * gapsMax), "warning"),
     list(`${HARMLESS_TITLE}:`, uncheckedTexts(harmless, max)),

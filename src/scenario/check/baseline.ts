@@ -27,30 +27,59 @@ const finding = outcome.extend({
   affected: z.array(z.string()).readonly(),
   otherTrials: z.array(outcome).readonly(),
   likelihood: z.object({ placements: z.number(), of: z.number().positive() }).optional(),
+  accepted: z.object({ reason: z.string() }).optional(),
 });
 
 /** Earlier releases wrote only Services here, without either field. */
 const unchecked = z.object({ subject: z.string().optional(), kind: z.string().optional() });
 
+const environment = z.object({
+  name: z.string(),
+  sources: z
+    .array(
+      z.object({
+        path: z.string(),
+        deployer: z.object({ kind: z.string(), name: z.string() }).optional(),
+        isRendered: flag,
+      }),
+    )
+    .readonly(),
+  findings: z.array(finding).readonly(),
+  services: z.array(z.string()).readonly(),
+  workloads: z.array(z.string()).readonly(),
+  unchecked: z.array(unchecked).readonly(),
+});
+
 const output = z.object({
-  findings: z.array(finding),
-  accepted: z.array(finding).optional(),
-  services: z.array(z.string()).optional(),
-  workloads: z.array(z.string()).optional(),
-  unchecked: z.array(unchecked).optional(),
+  environments: z.array(environment).readonly().optional(),
+  findings: z.array(finding).readonly(),
+  accepted: z.array(finding).readonly().optional(),
+  services: z.array(z.string()).readonly().optional(),
+  workloads: z.array(z.string()).readonly().optional(),
+  unchecked: z.array(unchecked).readonly().optional(),
 });
 
 export type BaselineOutcome = z.infer<typeof outcome>;
-export type BaselineFinding = z.infer<typeof finding>;
+export type BaselineEnvironment = z.infer<typeof environment>;
+
+export interface BaselineFinding extends z.infer<typeof finding> {
+  /** True if it comes from another environment that still exists, so its absence here fixes nothing. */
+  readonly isBorrowed?: boolean;
+}
 
 export interface Baseline {
+  /** The file that was read, or the argument of `--base`. */
   readonly file: string;
+  /** With `--base`, the commit that was checked. It is empty before the first commit. */
+  readonly commit?: string;
   /** Includes those that were accepted at the time. */
   readonly findings: readonly BaselineFinding[];
   /** What was checked. Earlier releases wrote no list of workloads. */
   readonly services: readonly string[];
   readonly workloads: readonly string[];
   readonly unchecked: readonly z.infer<typeof unchecked>[];
+  /** It is undefined if the manifests were read as they are. */
+  readonly environments?: readonly BaselineEnvironment[] | undefined;
 }
 
 const EXPECTED = "expected the output of seatrial check --format json";
@@ -72,7 +101,13 @@ export function readBaseline(file: string, from: FileSource, problems: Problems)
   if (typeof data !== "object" || data === null || !("findings" in data))
     return reject("it has no findings list");
   const read = checkShape(output, data, { document, at: [] }, problems);
-  if (read === undefined) return undefined;
-  const { findings, accepted = [], services = [], workloads = [] } = read;
-  return { file, findings: [...findings, ...accepted], services, workloads, unchecked: read.unchecked ?? [] };
+  return read && baselineOf(read, { file });
+}
+
+export function baselineOf(
+  check: z.infer<typeof output>,
+  origin: Pick<Baseline, "file" | "commit">,
+): Baseline {
+  const { findings, accepted = [], services = [], workloads = [], unchecked = [], environments } = check;
+  return { ...origin, findings: [...findings, ...accepted], services, workloads, unchecked, environments };
 }

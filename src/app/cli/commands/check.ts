@@ -32,8 +32,7 @@ Examples:
   npx seatrial check k8s/ --fix
 
   # Fail only on findings that are new or worse
-  npx seatrial check k8s/ --format json --fail-on never > baseline.json
-  npx seatrial check k8s/ --baseline baseline.json`;
+  npx seatrial check k8s/ --base origin/main`;
 
 const FORMATS: readonly ("text" | CheckFormat)[] = ["text", "json", "sarif", "junit", "markdown"];
 
@@ -42,6 +41,7 @@ export interface Options
     OutputOptions,
     SourceOptions,
     Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "unsafeFixes" | "diff" | "fixes" | "strict"> {
+  readonly base?: string;
   readonly failOn: FailOn;
   readonly format: (typeof FORMATS)[number];
 }
@@ -65,6 +65,12 @@ export function addCheckCommand(program: Command, run: Run): void {
       new Option("--fail-on <severity>", "lowest severity that fails the check")
         .choices(FAIL_ON)
         .default("critical"),
+    )
+    .addOption(
+      new Option(
+        "--base <ref>",
+        "also check the commit at which HEAD left this Git branch; fail only on findings that are new or worse",
+      ).conflicts("baseline"),
     )
     .option(
       "--baseline <file>",

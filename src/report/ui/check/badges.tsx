@@ -15,7 +15,10 @@ const BASELINE_TAGS = { new: "new", worse: "worse", known: "in the baseline" } a
 
 /** The severity, and whether the finding is accepted or how it compares with the baseline. */
 export function FindingBadges({ finding }: { readonly finding: ShownFinding }) {
-  const tag = "accepted" in finding ? "accepted" : finding.baseline && BASELINE_TAGS[finding.baseline.state];
+  const tag =
+    "accepted" in finding
+      ? `${finding.accepted.isNew ? "newly " : ""}accepted`
+      : finding.baseline && BASELINE_TAGS[finding.baseline.state];
   return (
     <>
       <Badge health={SEVERITY_HEALTH[finding.severity]}>{finding.severity}</Badge>
