@@ -70,6 +70,8 @@ export interface PlanClusterOptions extends ClusterOptions {
    * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
    */
   readonly drained?: number;
+  /** The number of further placements that must fit too, in each of which ties between nodes fall differently. */
+  readonly reshuffles?: number;
 }
 
 /** The annotation that gives the run time of a Job's pods. */
@@ -240,6 +242,15 @@ export class PlanCluster {
    * Pending.
    */
   answer(counts: Counts, first?: string): FitResult {
+    const { reshuffles = 0, seed } = this.#options;
+    const profiles = this.#options.profiles.map((profile) => ({ ...profile, tieBreak: "random" as const }));
+    let answer = this.#answerOnce(counts, first);
+    for (let index = 0; index < reshuffles && answer.fits; index++)
+      answer = this.with({ profiles, seed: `${seed}/${index}` }).#answerOnce(counts, first);
+    return answer;
+  }
+
+  #answerOnce(counts: Counts, first: string | undefined): FitResult {
     const { placed, objects } = this.#place(counts);
     const now = this.left(placed);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };

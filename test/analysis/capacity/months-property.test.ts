@@ -170,6 +170,7 @@ it.each(
     expect(placed).toHaveLength(deployments.reduce((sum, one) => sum + one.spec.replicas, 0));
     const snapshot = listFile("running.json", [
       ...nodes.map(nodeOf),
+      ...deployments.map((one) => ({ ...one, kind: "ReplicaSet" })),
       ...placed.map((pod) => podOf(pod, work)),
     ]);
     const losses =

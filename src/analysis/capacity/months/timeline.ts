@@ -12,6 +12,12 @@ import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
 /** The most pods that Kubernetes supports in one cluster. */
 const PODS_MAX = 150_000;
 
+/**
+ * Growth fills the nodes until the pods only just fit, and pods of different sizes may then fit by a lucky choice among
+ * equal nodes. Each month is therefore placed several times, within a budget of placements times pods.
+ */
+const [RESHUFFLES_MAX, RESHUFFLED_PODS_MAX] = [8, 400];
+
 export interface Growth {
   /** True if the pods do not fit even today. `after` is then the result for today. */
   readonly isShortNow?: boolean;
@@ -59,12 +65,20 @@ export class Timeline {
   }
 
   plannerIn(month: number): Planner {
-    const { cluster, task } = this.today;
-    const planner =
-      this.#planners.get(month) ?? new Planner(cluster.with({ objects: this.objectsIn(month) }), task);
+    const planner = this.#planners.get(month) ?? this.#newPlanner(month);
     // A projection without an end would keep up to ten years of pods in memory.
     if (this.projection.months !== undefined) this.#planners.set(month, planner);
     return planner;
+  }
+
+  #newPlanner(month: number): Planner {
+    const { cluster, task, demand } = this.today;
+    const objects = this.objectsIn(month);
+    const affordable = Math.min(RESHUFFLES_MAX, Math.floor(RESHUFFLED_PODS_MAX / podsIn(objects)));
+    return new Planner(
+      cluster.with({ objects, reshuffles: demand.classes.length > 1 ? affordable : 0 }),
+      task,
+    );
   }
 
   /** Checks each month in turn, because fewer pods do not always fit where more do. */
