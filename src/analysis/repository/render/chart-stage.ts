@@ -24,7 +24,7 @@ import type { RepositoryFiles } from "./repository-files.js";
 
 export type Download = (chart: RemoteChart) => Promise<ChartFiles>;
 
-export const MARKER = "templates/seatrial-missing.yaml";
+const MARKER = "templates/seatrial-missing.yaml";
 const CHARTS_MAX = 500;
 
 export class ChartStage {
@@ -69,18 +69,23 @@ export class ChartStage {
       const own = new Set([name, ...entries.map((one) => textAt(one, "alias") || name)]);
       return parents.flatMap((parent) => [...own].map((alias) => `${parent}/charts/${alias}`));
     };
-    const present = new Set<string>();
+    const present = new Map<string, ChartFiles>();
     let count = 0;
     for (const chart of subchartsOf(files)) {
-      present.add(nameOf(chart));
+      present.set(nameOf(chart), chart);
       await this.add(chart, `${folder}/charts/${count++}`, namesOf(nameOf(chart)));
     }
     const added = new Set<string>();
     for (const dependency of declared) {
       const name = textAt(dependency, "name");
       const id = `${name} ${versionOf(dependency)}`;
-      if (present.has(name) || added.has(id)) continue;
+      if (added.has(id)) continue;
       added.add(id);
+      const copy = present.get(name);
+      if (copy !== undefined) {
+        this.#compareWithFolder(copy, dependency, files);
+        continue;
+      }
       const chart = await this.#load(dependency, files).catch((error: unknown) => {
         if (!(error instanceof RenderFailure)) throw error;
         const file = files.get("Chart.yaml")?.origin ?? "";
@@ -92,17 +97,25 @@ export class ChartStage {
     }
   }
 
+  /** Helm renders the copy that `helm dependency update` once left in charts/, however the folder has changed since. */
+  #compareWithFolder(copy: ChartFiles, dependency: unknown, parent: ChartFiles): void {
+    const folder = folderOf(dependency, parent);
+    if (folder === undefined || this.#from.readBytes(posix.join(folder, "Chart.yaml")) === undefined) return;
+    const original = chartInFolder(folder, this.#from, []);
+    const textOf = (files: ChartFiles, path: string): string =>
+      decodeText(files.get(path)?.bytes ?? new Uint8Array());
+    // Packaging rewrites Chart.yaml, and leaves out hidden templates.
+    const isChanged = (path: string): boolean =>
+      /^(?:templates\/[^.]|values\.yaml$)/.test(path) && textOf(original, path) !== textOf(copy, path);
+    if (![...original.keys(), ...copy.keys()].some(isChanged)) return;
+    const reason = `it differs from its copy ${folderOfChart(copy)}, which was checked instead; run helm dependency update`;
+    this.gaps.push(omittedPath(folder, reason));
+  }
+
   async #load(dependency: unknown, parent: ChartFiles): Promise<ChartFiles> {
+    const folder = folderOf(dependency, parent);
+    if (folder !== undefined) return chartInFolder(folder, this.#from, this.gaps);
     const [name, repository] = [textAt(dependency, "name"), textAt(dependency, "repository")];
-    if (repository === "" || repository.startsWith("file://")) {
-      const path = repository.slice("file://".length) || `charts/${name}`;
-      const folder = posix.dirname(parent.get("Chart.yaml")?.origin ?? "");
-      return chartInFolder(
-        posix.isAbsolute(path) ? path : posix.join(folder, path, "."),
-        this.#from,
-        this.gaps,
-      );
-    }
     const locked = dependenciesIn(parent, "Chart.lock", "requirements.lock").filter(
       (one) => textAt(one, "name") === name && textAt(one, "repository") === repository,
     );
@@ -123,6 +136,18 @@ function dataOf(file: ChartFile | undefined): Mapping {
 
 function nameOf(files: ChartFiles): string {
   return textAt(dataOf(files.get("Chart.yaml")), "name");
+}
+
+function folderOfChart(files: ChartFiles): string {
+  return posix.dirname(files.get("Chart.yaml")?.origin ?? "");
+}
+
+/** Returns undefined for a remote dependency. */
+function folderOf(dependency: unknown, parent: ChartFiles): string | undefined {
+  const repository = textAt(dependency, "repository");
+  if (repository !== "" && !repository.startsWith("file://")) return undefined;
+  const path = repository.slice("file://".length) || `charts/${textAt(dependency, "name")}`;
+  return posix.isAbsolute(path) ? path : posix.join(folderOfChart(parent), path, ".");
 }
 
 function dependenciesIn(files: ChartFiles, ...names: string[]): unknown[] {

@@ -16,7 +16,11 @@ export function readPlainFile(file: string, from: FileSource, gaps: Unchecked[])
   const documents = [...readDocuments(file, from, problems)];
   const error = problems.list().find(({ severity }) => severity === "error");
   if (error === undefined) return documents;
-  gaps.push({ ...omittedPath(file, error.message), ...(error.line !== undefined && { line: error.line }) });
+  const isUnreadable = error.line === undefined && /\.ya?ml$/.test(file) && from.readFile(file) === undefined;
+  const reason = isUnreadable
+    ? "it cannot be read; if it is a link that leaves the repository, replace it with a copy"
+    : error.message;
+  gaps.push({ ...omittedPath(file, reason), ...(error.line !== undefined && { line: error.line }) });
   return [];
 }
 

@@ -23,7 +23,8 @@ export function missingProgram(program: "helm" | "kustomize", what: string): Ren
     program === "helm"
       ? "helm, which is not on the PATH; install it"
       : "kustomize or kubectl, and neither is on the PATH; install one of them";
-  return new RenderFailure(`${what} needs ${needed}`);
+  // A program in the repository is not trusted, even if it is on the PATH.
+  return new RenderFailure(`${what} needs ${needed} outside the repository`);
 }
 
 export function missingPath(path: string, namedIn?: string): RenderFailure {

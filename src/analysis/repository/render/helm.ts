@@ -125,8 +125,9 @@ function failureOf(error: string, { values }: ChartSource, chart: ChartStage): R
     const names = listText(missing.map(({ subject }) => subject.replace(/.*\//, "")));
     return new RenderFailure(`it needs templates of a missing dependency (${names}): ${missing[0].reason}`);
   }
-  const advice =
-    "correct that, or give the values that it is deployed with (-f, or `sources` in seatrial.yaml)";
+  const advice = error.includes("chart requires kubeVersion")
+    ? "correct that, or set kubernetesVersion in seatrial.yaml"
+    : "correct that, or give the values that it is deployed with (-f, or `sources` in seatrial.yaml)";
   const more =
     missing[0] === undefined || !error.includes("nil pointer")
       ? ""

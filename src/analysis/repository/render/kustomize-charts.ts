@@ -10,10 +10,11 @@ import type { Output } from "./failure.js";
 import { type RenderContext, renderChart } from "./helm.js";
 import { type Kustomization, pathIn } from "./kustomization.js";
 
-/** Follows HelmChartInflationGenerator of kustomize v5.8. */
+/** Follows HelmChartInflationGenerator of kustomize v5.8. `namespace` is that of the nearest kustomization with one. */
 export function renderHelmChart(
   entry: unknown,
   parent: Kustomization,
+  namespace: string,
   context: RenderContext,
 ): Promise<Output> {
   const [name, repository] = [textAt(entry, "name"), textAt(entry, "repo")];
@@ -35,7 +36,7 @@ export function renderHelmChart(
     kind: "chart",
     chart: isLocal ? folder : { repository, name, version },
     release: textAt(entry, "releaseName") || "release-name",
-    namespace: textAt(entry, "namespace") || textAt(parent.fields, "namespace") || "default",
+    namespace: textAt(entry, "namespace") || namespace,
     values: [...values, ...listOf(valueAt(entry, ["additionalValuesFiles"])).map(file)],
   } as const;
   return renderChart(source, context, [

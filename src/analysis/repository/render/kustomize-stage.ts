@@ -51,6 +51,8 @@ export class KustomizeStage {
   /** By the names of the staged files and folders. */
   readonly origins = new Map<string, Origin>();
   readonly #context: RenderContext;
+  /** The fields and names of the generators whose files are missing. */
+  readonly #missingData = new Set<string>();
 
   constructor(context: RenderContext) {
     this.#context = context;
@@ -69,8 +71,11 @@ export class KustomizeStage {
       throw new RenderFailure(`${file} has helmChartInflationGenerator; replace it with helmCharts`);
     const resources: string[] = [];
     for (const entry of localResources(own, this.gaps)) resources.push(await this.#include(entry, place));
-    for (const document of [...rendered, ...(await this.#charts(own))])
+    for (const document of [...rendered, ...(await this.#charts(place))])
       resources.push(this.#write(place, writeYaml(document.data), document.file, () => [document]));
+    // A component may merge into these.
+    const configMapGenerator = this.#dataGenerators("configMapGenerator", place);
+    const secretGenerator = this.#dataGenerators("secretGenerator", place);
     const components: string[] = [];
     for (const entry of entriesOf(fields, "components", file))
       components.push(await this.#include(entry, place));
@@ -79,8 +84,8 @@ export class KustomizeStage {
       ...(this.#withCopies(others, OF_KUSTOMIZATION, place) as Mapping),
       resources,
       components,
-      configMapGenerator: this.#dataGenerators("configMapGenerator", place),
-      secretGenerator: this.#dataGenerators("secretGenerator", place),
+      configMapGenerator,
+      secretGenerator,
       generators: this.#plugins("generators", place),
       transformers: this.#plugins("transformers", place),
       ...(parents.length === 0 && { buildMetadata: ["originAnnotations"] }),
@@ -96,11 +101,12 @@ export class KustomizeStage {
     return `../${await this.add(includedKustomization(path, place.chain, from), place.chain)}`;
   }
 
-  async #charts(own: Kustomization): Promise<YamlDocument[]> {
+  async #charts({ own, chain }: Place): Promise<YamlDocument[]> {
+    const namespace = chain.map(({ fields }) => textAt(fields, "namespace")).findLast(Boolean) ?? "default";
     const documents: YamlDocument[] = [];
     for (const entry of listOf(own.fields.helmCharts)) {
       try {
-        const output = await renderHelmChart(entry, own, this.#context);
+        const output = await renderHelmChart(entry, own, namespace, this.#context);
         documents.push(...output.documents.filter(({ data }) => textAt(data, "kind") !== ""));
         this.gaps.push(...output.gaps);
       } catch (error) {
@@ -113,10 +119,15 @@ export class KustomizeStage {
   /** The files of a Secret are often not committed, and the workloads can be checked without them. */
   #dataGenerators(key: string, place: Place): unknown[] {
     return listOf(place.own.fields[key]).flatMap((entry) => {
+      const subject = `the ${key} ${textAt(entry, "name")}`;
+      const changesEarlier = /^(?:merge|replace)$/.test(textAt(entry, "behavior"));
+      // kustomize fails if the object to change does not exist.
+      if (changesEarlier && this.#missingData.has(subject)) return [];
       try {
         return [this.#withCopies(entry, OF_KUSTOMIZATION[key], place)];
       } catch (error) {
-        return this.#leaveOut(`the ${key} ${textAt(entry, "name")}`, error, place.own);
+        if (!changesEarlier) this.#missingData.add(subject);
+        return this.#leaveOut(subject, error, place.own);
       }
     });
   }

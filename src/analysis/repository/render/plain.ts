@@ -1,5 +1,6 @@
 /** Renders the sources that need no program: manifests, and kustomizations that only list them. */
 import type { Unchecked } from "../../../base/check/result.js";
+import { valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
@@ -55,18 +56,31 @@ function resourcesOf(
   const hasAllObjects = parents.every((parent) => localResources(parent, []).length === 1);
   const needed = skipped.filter((key) => !HARMLESS.test(key) && !(hasAllObjects && RENAMING.test(key)));
   if (needed.length > 0) throw missingProgram("kustomize", `${file} has ${listText(needed)}, so it`);
-  if (skipped.length > 0) {
-    const { message } = missingProgram("kustomize", `it is read without ${listText(skipped)}: that`);
-    gaps.push({ ...omittedPath(file, message), affectsVerdict: false });
-  }
   const chain = [...parents, kustomization];
   const documents = localResources(kustomization, gaps).flatMap((entry) => {
     const path = pathIn(kustomization, entry);
     if (from.list(path) !== undefined)
       return resourcesOf(includedKustomization(path, chain, from), chain, from, gaps);
     if (from.readFile(path) === undefined) throw missingPath(path, file);
-    return readPlainFile(path, from, gaps).flatMap(objectsOf);
+    return readPlainFile(path, from, gaps).flatMap(objectsOf).filter(isInOutput);
   });
+  if (skipped.length > 0) {
+    const { message } = missingProgram("kustomize", `it is read without ${listText(skipped)}: that`);
+    const affectsVerdict = skipped.some((key) => /labels$/i.test(key)) && documents.some(lacksSelector);
+    gaps.push({ ...omittedPath(file, message), affectsVerdict });
+  }
   const namespace = textAt(fields, "namespace");
   return namespace === "" ? documents : documents.map((document) => inNamespace(document, namespace));
+}
+
+/** kustomize drops the objects that are only input for its transformers. */
+function isInOutput({ data }: YamlDocument): boolean {
+  const value = valueAt(data, ["metadata", "annotations", "config.kubernetes.io/local-config"]);
+  return String(value ?? false) === "false";
+}
+
+/** Such an object gets its selector from the labels of the kustomization. */
+function lacksSelector({ data }: YamlDocument): boolean {
+  const isService = textAt(data, "kind") === "Service" && textAt(data, "spec", "type") !== "ExternalName";
+  return isService && Object.keys(valueAt(data, ["spec", "selector"]) ?? {}).length === 0;
 }

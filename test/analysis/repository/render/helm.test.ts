@@ -47,12 +47,32 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
     ]);
   });
 
+  it("names a local dependency that has changed since it was packaged into charts/", async () => {
+    const render = rendererIn(
+      repository({
+        ...chartFiles("web", "web", [{ name: "db", version: "1.2.3", repository: "file://../db" }]),
+        ...chartFiles("db", "db"),
+        "web/charts/db-1.2.3.tgz": packaged(),
+      }),
+    );
+    expect((await render(chart("web"))).gaps).toEqual([]);
+    for (const file of ["db/values.yaml", "db/templates/new.yaml"])
+      expect((await render(chart("web"), new Map([[file, "replicas: 3"]]))).gaps, file).toMatchObject([
+        { subject: "db", reason: expect.stringContaining("web/charts/db-1.2.3.tgz"), affectsVerdict: true },
+      ]);
+  });
+
   it("tells the chart the simulated version and the built-in kinds", async () => {
     const condition = '{{ if .Capabilities.APIVersions.Has "policy/v1/PodDisruptionBudget" }}';
     const template = `${condition}\n${deployment("a", "{{ .Capabilities.KubeVersion.Minor }}")}{{ end }}`;
     const root = repository({ ...chartFiles("web", "web"), "web/templates/app.yaml": template });
     const rendered = await rendererIn(root, { kubernetesVersion: "1.35" })(chart("web"));
     expect(summary(rendered)).toEqual(["shop/a 35 web/templates/app.yaml:7"]);
+    const newer = new Map([
+      ["web/Chart.yaml", "{apiVersion: v2, name: web, version: 1.0.0, kubeVersion: '>=1.35'}"],
+    ]);
+    const { failure } = await rendererIn(root, { kubernetesVersion: "1.34" })(chart("web"), newer);
+    expect(failure).toContain("set kubernetesVersion");
   });
 
   it("downloads a dependency only if asked to, and otherwise names it unless it is disabled", async () => {

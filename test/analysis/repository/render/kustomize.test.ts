@@ -58,6 +58,30 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("building a kust
     );
   });
 
+  it.skipIf(!isOnPath("helm"))(
+    "gives helmCharts the namespace of the overlay that includes them",
+    async () => {
+      const files = {
+        ...chartFiles("base/charts/db", "db"),
+        "base/charts/db/templates/app.yaml": deployment("db-{{ .Release.Namespace }}"),
+        "base/kustomization.yaml": "helmCharts: [{name: db}]",
+      };
+      expect(summary(await rendererIn(overlay({ namespace: "shop" }, files))(PROD))).toEqual([
+        "shop/db-shop 1 base/charts/db/templates/app.yaml:6",
+      ]);
+    },
+  );
+
+  it("builds an overlay that merges into a Secret whose file is not committed", async () => {
+    const root = overlay(
+      { secretGenerator: [{ name: "s", behavior: "merge", literals: ["a=b"] }] },
+      { "base/kustomization.yaml": "resources: [all.yaml]\nsecretGenerator: [{name: s, envs: [.env]}]" },
+    );
+    const rendered = await rendererIn(root)(PROD);
+    expect(summary(rendered)).toEqual(["/web 1 base/all.yaml:6", "/web-admin 1 base/all.yaml:13"]);
+    expect(rendered.gaps).toMatchObject([{ reason: expect.stringContaining("base/.env") }]);
+  });
+
   it("runs no exec plugin", async () => {
     const annotations = { "config.kubernetes.io/function": "exec: {path: ./plugin.sh}" };
     const files = {

@@ -43,6 +43,26 @@ describe("rendering without a program", () => {
     expect((await build("resources: [../base, x]", inner)).failure).toMatch(/has namePrefix/);
   });
 
+  it("counts the labels that it leaves out as a gap if a Service gets its selector from them", async () => {
+    const overlay = "resources: [../base, s.yaml]\ncommonLabels: {app: a}";
+    const gapsWith = async (spec: string) =>
+      (await build(overlay, { "prod/s.yaml": `kind: Service\nspec: ${spec}` })).gaps;
+    expect(await gapsWith("{}")).toMatchObject([{ affectsVerdict: true }]);
+    expect(await gapsWith("{selector: {tier: web}}")).toMatchObject([{ affectsVerdict: false }]);
+  });
+
+  it("leaves out an object that is marked as local configuration", async () => {
+    const marked = (value: string): string =>
+      deployment(`is-${value}\n  annotations: {config.kubernetes.io/local-config: "${value}"}`);
+    const files = { "prod/a.yaml": `${marked("true")}---\n${marked("false")}` };
+    expect(summary(await build("resources: [a.yaml]", files))).toEqual(["/is-false 1 prod/a.yaml:15"]);
+  });
+
+  it("says that a file which cannot be read may be a link", async () => {
+    const { gaps } = await plainRenderer(memorySource({}))({ kind: "manifests", files: ["a.yaml"] });
+    expect(gaps).toMatchObject([{ reason: expect.stringContaining("a link that leaves the repository") }]);
+  });
+
   it("names a file with a syntax error and a remote base, and reads the rest", async () => {
     const overlay = "resources: [../base, bad.yaml, 'https://me:token@git.invalid/a/b?ref=v1']";
     const rendered = await build(overlay, { "prod/bad.yaml": "kind: Pod\n\tmetadata: {}\n" });
