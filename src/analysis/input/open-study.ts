@@ -23,7 +23,6 @@ import { recorded, userFiles } from "./files.js";
 import { compileOpened, type OpenedScenario } from "./open-scenario.js";
 import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
-import { tryPolicies } from "./policy-trial.js";
 import { scenarioFile } from "./shipped.js";
 
 export interface OpenedStudy {
@@ -101,7 +100,6 @@ export async function checkStudy(
   }
   if (first === undefined) return read;
   await checkPolicyFiles(first, problems);
-  if (!problems.hasErrors) await tryPolicies(first, problems);
   return { ...read, first, separateFailures };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Tries a user's policy before any run starts, so that an invalid score or an exception is reported like an error in
- * the input. The trial is the beginning of a real run, so the policy sees only pods and nodes that it would see anyway.
+ * Tries a user's policy before any run starts, so that an invalid score or an exception is found before the other
+ * policies have run. The trial is the beginning of a real run, so the policy sees only pods and nodes that it would see anyway.
  * It uses a separate import of the policy file, whose state therefore reaches no run.
  */
 import { resolve } from "node:path";
@@ -8,13 +8,12 @@ import { PolicyRunError } from "../../base/policy-run-error.js";
 import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { modelForRun, streamsForRun } from "../../cluster/under-policy.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import { withTexts } from "../../kube/read/texts.js";
 import { InvalidScoreError } from "../../policies/framework/score-runner.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
-import { stopOnErrors } from "./bad-input.js";
 
 /** One pod is not enough, because many scores are whole numbers while all nodes are empty. */
 const PLACEMENTS = 5;
@@ -33,11 +32,12 @@ export async function tryPolicies({ model, policies }: ScenarioModel, problems: 
   }
 }
 
-/** Like {@link tryPolicies}, but throws `BadInput`. */
-export async function stopOnPolicyErrors(scenario: ScenarioModel): Promise<void> {
-  const problems = new Problems();
-  await tryPolicies(scenario, problems);
-  stopOnErrors(problems);
+/** Like {@link tryPolicies}, but throws the first error. */
+export async function stopOnPolicyError({ model, policies }: ScenarioModel): Promise<void> {
+  for (const policy of policies) {
+    const error = await firstError(model, policy);
+    if (error !== undefined) throw error;
+  }
 }
 
 /**

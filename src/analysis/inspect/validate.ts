@@ -97,8 +97,9 @@ async function checkStudyFile(
   options: ValidateOptions,
   from: FileSource,
 ): Promise<ValidatedFile> {
-  const { study, policies, problems } = await checkStudy(file, options, from);
+  const { study, policies, first, problems } = await checkStudy(file, options, from);
   if (study === undefined) return { file, what: "study", problems };
+  if (first !== undefined && !problems.hasErrors) await tryPolicies(first, problems);
   const counts = [counted(study.variants.length, "variant"), counted(policies.length, "policy", "policies")];
   return { file, what: `study ${study.written.metadata.name}: ${counts.join(", ")}`, problems };
 }

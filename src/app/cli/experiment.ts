@@ -17,12 +17,17 @@ import { progressLine } from "./progress.js";
 import type { Terminal } from "./terminal.js";
 
 /** Runs the experiment, prints its results and returns the exit code. */
-export function runAndShow(
+export async function runAndShow(
   experiment: Experiment<ExperimentDetails>,
   options: ExecutionOptions,
   terminal: Terminal,
 ): Promise<number> {
   const { out, resume = false, shard, quiet } = options;
+  // Only the command line does this, because the library lists failed runs and does not throw. The trial comes before
+  // the signal handlers, which could not interrupt a policy that loops for ever.
+  const first = experiment.plan.simulation(0);
+  if ("policies" in first && first.policies.some(({ file }) => file !== undefined))
+    await (await import("../../analysis/input/policy-trial.js")).stopOnPolicyError(first);
   return interruptible(async ({ signal, exitCode }) => {
     const execution = await executeExperiment(experiment, {
       ...poolOf(options),

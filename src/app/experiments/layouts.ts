@@ -9,7 +9,6 @@ import type { Experiment, ExperimentKind, VariantVerdict } from "../../analysis/
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario, openScenario } from "../../analysis/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
-import { stopOnPolicyErrors } from "../../analysis/input/policy-trial.js";
 import { inputsOfScenario, policyFiles } from "../../analysis/input/provenance.js";
 import { recoveryTable } from "../../analysis/outages/recovery-table.js";
 import { type ExperimentHeader, policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
@@ -99,7 +98,6 @@ export async function openLayoutsExperiment(
   const warnings: string[] = [];
   for (const layout of opened) {
     const { compiled, objectives, warnings: own } = await compileAndValidate(layout, options.nodes);
-    await stopOnPolicyErrors(compiled);
     warnings.push(...own);
     // Each failure gets its own runs here, so their number need not be a multiple of anything.
     const scenario = { ...compiled, replications: compiled.wantedReplications ?? compiled.replications };

@@ -18,7 +18,6 @@ import {
 } from "../../analysis/input/open-scenario.js";
 import { openVariant } from "../../analysis/input/open-study.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
-import { stopOnPolicyErrors } from "../../analysis/input/policy-trial.js";
 import { checkMeasured } from "../../analysis/input/primary.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
 import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
@@ -201,7 +200,6 @@ export async function openScenarioExperiment(
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
   const { compiled, objectives, warnings, settingLines } = await compileAndValidate(opened, nodes);
   const scenario = withSelection(compiled, options);
-  await stopOnPolicyErrors(scenario);
   const inputs = inputsOfScenario(opened, scenario, options);
   const runs =
     replication === undefined

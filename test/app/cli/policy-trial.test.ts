@@ -1,5 +1,8 @@
 /** Tests the trial of a user's policy before the runs. */
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { executeExperiment } from "../../../src/analysis/experiments/execute.js";
+import { openFile } from "../../../src/app/experiments/open.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -38,7 +41,7 @@ describe("the trial of a policy", () => {
     expect(code).toBe(2);
   });
 
-  it("stops a comparison and a study before any run, with one message", async () => {
+  it("stops a comparison and a study before any run, with one message and the exit code of a failed run", async () => {
     writePolicy("mine.ts", FRACTION);
     const spec = "{ base: own.yaml, vary: { spec.horizon: [1m, 2m] }, primary: { metric: podsPlaced } }";
     workspace.write(
@@ -50,9 +53,22 @@ describe("the trial of a policy", () => {
       ["run", "study.yaml"],
     ]) {
       const { code, stderr } = await workspace.inProcess(...args, "--workers", "0", "--out", "none");
-      expect(stderr.match(/mine\.ts:4: /g)).toHaveLength(1);
-      expect([code, workspace.has("none")]).toEqual([2, false]);
+      expect(stderr.match(/mine\.ts:4$/gm)).toHaveLength(1);
+      expect([code, workspace.has("none")]).toEqual([3, false]);
     }
+  });
+
+  it("is left out by the library, which lists the failed runs", async () => {
+    writePolicy("mine.ts", FRACTION);
+    const experiment = await openFile(join(workspace.folder, "own.yaml"), {
+      policy: ["Mine"],
+      replications: 1,
+    });
+    const { failed } = await executeExperiment(experiment, {
+      workers: 0,
+      out: join(workspace.folder, "library"),
+    });
+    expect(failed).toHaveLength(1);
   });
 
   it("without a scenario rejects a fraction, and only warns of an exception", async () => {
