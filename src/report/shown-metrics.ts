@@ -1,7 +1,7 @@
 /** Selects the metrics for the `--details` tables or for a page, by the `show` field of their definitions. */
 import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
-import { parseSubject } from "../base/metrics/subject.js";
+import { isWaitOfGroup } from "../base/metrics/waits.js";
 import { nameText } from "../base/words.js";
 import type { MetricSummary } from "./report-input.js";
 
@@ -28,7 +28,8 @@ export function shownMetrics(view: MetricView, summary: readonly MetricSummary[]
   return METRICS.Scenario.all.flatMap((metric) => {
     const condition = metric.show?.[view];
     if (condition === undefined) return [];
-    const rows = summary.filter((row) => row.metric === metric.name && !isWaitOfGroup(metric, row.of));
+    // The waits of every workload, priority and queue would crowd out the other metrics.
+    const rows = summary.filter((row) => row.metric === metric.name && !isWaitOfGroup(row));
     const holds: Record<ShowCondition, boolean> = {
       always: true,
       withoutTraffic: !hasTraffic,
@@ -37,11 +38,6 @@ export function shownMetrics(view: MetricView, summary: readonly MetricSummary[]
     if (rows.length === 0 || !holds[condition]) return [];
     return [{ ...metric, measured: [...new Set(rows.map(({ of }) => of))] }];
   });
-}
-
-/** The waits of every workload, priority and queue would crowd out the other metrics. */
-function isWaitOfGroup({ subjects }: Metric, of: string): boolean {
-  return subjects.includes("queue") && !["cluster", "namespace"].includes(parseSubject(of).kind);
 }
 
 export function metricLine({ name, label }: Metric<MetricName>, of: string): MetricLine {

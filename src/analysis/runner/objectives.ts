@@ -10,6 +10,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
+import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../outages/failure-runs.js";
@@ -65,7 +66,10 @@ export function evaluateObjectives(
     finished.set(policy, Math.max(finished.get(policy) ?? 0, n + censored));
   return objectives.flatMap((objective) => {
     const pattern = namePattern(objective.of);
-    const rows = summary.filter((row) => row.metric === objective.metric && pattern.test(row.of));
+    // Only some groups are measured unless they are named, and placeholder pods are meant to wait.
+    const rows = summary
+      .filter((row) => row.metric === objective.metric && pattern.test(row.of))
+      .filter((row) => objective.of !== "*" || !isWaitOfGroup(row));
     return policies.flatMap((policy) => {
       const runs = finished.get(policy);
       if (runs === undefined) return [unevaluated(objective, policy)];

@@ -1,4 +1,13 @@
 /** The distribution of waits in one run, as a histogram that is small enough to keep and can be added up over runs. */
+import { METRICS } from "./metric-table.js";
+import type { MetricRef } from "./ranking.js";
+import { parseSubject } from "./subject.js";
+
+/** Whether this is the wait of a single workload, priority or queue. */
+export function isWaitOfGroup({ metric, of }: MetricRef): boolean {
+  const isWait = METRICS.Scenario.find(metric)?.subjects.includes("queue") === true;
+  return isWait && !["cluster", "namespace"].includes(parseSubject(of).kind);
+}
 
 export interface WaitHistogram {
   /** A pod waits until it is bound to a node, and a job for as long as it has no pod on a node. */

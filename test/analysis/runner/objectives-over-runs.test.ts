@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
 import { summarise } from "../../../src/analysis/statistics/summary.js";
+import { measurement } from "../../../src/base/metrics/metric-table.js";
 import { compileObjectives } from "../../../src/scenario/objectives.js";
 import { objective } from "../../../src/scenario/schema/scenario.js";
 
@@ -57,5 +58,21 @@ describe("an objective over runs", () => {
 
   it.each(["0%", "0.0%", "101%", "max", 0.9])("rejects over: %s", (over) => {
     expect(objective.safeParse({ metric: "rto", atMost: "1m", over }).success).toBe(false);
+  });
+});
+
+describe("an objective on waits", () => {
+  const subjectsOf = (of: string): string[] => {
+    const metrics = ["cluster", "namespace/shop", WEB, "priority/0", "queue/batch"].map((subject) =>
+      measurement("jobWaitMean", subject, 1),
+    );
+    const { rows } = summarise(["default"], [{ policy: "default", replication: 0, metrics }]);
+    const objectives = compileObjectives([{ metric: "jobWaitMean", of, atMost: "2m" }]);
+    return evaluateObjectives(objectives, ["default"], rows).map((verdict) => verdict.of);
+  };
+
+  it("covers workloads, priorities and queues only if it names their kind", () => {
+    expect(subjectsOf("*")).toEqual(["cluster", "namespace/shop"]);
+    expect(subjectsOf("deployment/*")).toEqual([WEB]);
   });
 });
