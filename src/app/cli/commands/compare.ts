@@ -2,7 +2,7 @@
  * `seatrial compare` runs several scheduling policies with the same pod arrivals and failures. Given several
  * scenarios, it instead compares their cluster layouts under each failure.
  */
-import { type Command, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
 import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
@@ -60,7 +60,7 @@ export function addCompareCommand(program: Command, run: Run): void {
         "--until <percent>",
         "add replications, up to 200, until each difference is clear or known to within this part of the baseline's mean, e.g. 5%",
       )
-        .argParser(parseFraction)
+        .argParser(parsePrecision)
         .conflicts(["shard", "replication", "eachFailure", "firstDifference"]),
     )
     .option(
@@ -74,10 +74,17 @@ export function addCompareCommand(program: Command, run: Run): void {
         0,
       )
         .preset("0")
-        .conflicts("open"),
+        .conflicts(["open", "primary"]),
     )
     .addHelpText("after", EXAMPLES)
     .action((files: string[], options: Options) => run((terminal) => compare(files, options, terminal)));
+}
+
+/** Without this limit, `--until 5` would mean 500 % and stop at once. */
+function parsePrecision(text: string): number {
+  const fraction = parseFraction(text);
+  if (fraction >= 1) throw new InvalidArgumentError('Expected a percentage below 100%, such as "5%".');
+  return fraction;
 }
 
 /**

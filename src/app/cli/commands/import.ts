@@ -60,7 +60,7 @@ export function addImportCommand(program: Command, run: Run): void {
     .option("--force", "overwrite existing files")
     .addHelpText("after", SNAPSHOT_EXAMPLES)
     .action((files: readonly string[], options: SnapshotImportOptions) =>
-      run(async (terminal) => show(importSnapshot(files, options, warningsTo(terminal)), terminal)),
+      run(async (terminal) => show(importSnapshot(files, options, warningsTo(terminal)), "run", terminal)),
     );
   command
     .command("openb")
@@ -78,7 +78,7 @@ export function addImportCommand(program: Command, run: Run): void {
     .option("--force", "overwrite existing files")
     .addHelpText("after", OPENB_EXAMPLES)
     .action((options: OpenbImportOptions) =>
-      run(async (terminal) => show(importOpenb(options, warningsTo(terminal)), terminal)),
+      run(async (terminal) => show(importOpenb(options, warningsTo(terminal)), "compare", terminal)),
     );
   addTraceCommands(command, run);
 }
@@ -149,10 +149,14 @@ async function convertTrace(
   return EXIT.success;
 }
 
-function show({ paths, nodes, objects }: ImportedScenario, terminal: Terminal): number {
+function show(
+  { paths, nodes, objects }: ImportedScenario,
+  next: "run" | "compare",
+  terminal: Terminal,
+): number {
   for (const path of paths) terminal.out(path);
   terminal.out(
-    `${counted(nodes, "node")}, ${counted(objects, "object")}; next: npx seatrial run ${quoted(paths[0] ?? "")}`,
+    `${counted(nodes, "node")}, ${counted(objects, "object")}; next: npx seatrial ${next} ${quoted(paths[0] ?? "")}`,
   );
   return EXIT.success;
 }
