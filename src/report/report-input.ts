@@ -13,9 +13,11 @@ import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
+import { durationText } from "../base/units/duration-text.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export type MetricSummary = Pick<
@@ -40,7 +42,9 @@ export interface ReportInput {
   /** The first policy is the baseline. */
   readonly policies: readonly string[];
   readonly warmUpUs: number;
+  /** With `finishJobs`, this is the end of the longest run. */
   readonly horizonUs: number;
+  readonly finishJobs?: true;
   /** The number of replications planned for each policy. */
   readonly replications: number;
   readonly runs: readonly (Pick<
@@ -64,6 +68,8 @@ export interface ReportInput {
   readonly rankings?: readonly Ranking[];
   /** The metrics that the scenario declares, the primary one first. */
   readonly declaredMetrics?: readonly MetricRef[];
+  /** The workloads whose pods are meant to wait. */
+  readonly placeholders?: readonly string[];
   readonly assumptions?: readonly Assumption[];
   readonly outageDefaults?: readonly OutageDefault[];
   readonly unmodelled?: readonly Unmodelled[];
@@ -80,6 +86,15 @@ export interface ReportInput {
   readonly recovery?: readonly RecoveryTable[];
 }
 
+/** The length of a run after its warm-up. */
+export function measuredText({
+  horizonUs,
+  warmUpUs,
+  finishJobs,
+}: Pick<ReportInput, "horizonUs" | "warmUpUs" | "finishJobs">): string {
+  return `${finishJobs ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
+}
+
 /**
  * Converts an experiment's result into the input of the reports. Unlike comparison.csv, the reports treat a
  * difference between policies that is identical in every replication as significant, because it held in all
@@ -93,7 +108,8 @@ export function reportInputOf(
 ): ReportInput {
   const { header, replications, summary } = result;
   const comparison = withConstantsSignificant(result.comparison);
-  const rankings = policyRankings(header.policies, summary, declaredMetrics);
+  const placeholders = placeholdersOf(model);
+  const rankings = policyRankings(header.policies, summary, declaredMetrics, placeholders);
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = separateFailuresOf(model);
   const hasEtcd = model.controlPlane.etcd.members.length > 0;
@@ -113,6 +129,7 @@ export function reportInputOf(
     terms: model.terms,
     ...tables,
     declaredMetrics,
+    placeholders,
     assumptions,
     outageDefaults,
     ...(unmodelled && { unmodelled }),
@@ -156,7 +173,7 @@ export function inputUnder(input: ReportInput, failure: string): ReportInput {
     summary: rows,
     comparison: withConstantsSignificant(comparison),
     objectives: input.objectives.filter((one) => (one.failure ?? failure) === failure),
-    rankings: policyRankings(policies, rows, declaredMetrics),
+    rankings: policyRankings(policies, rows, declaredMetrics, input.placeholders),
   };
 }
 

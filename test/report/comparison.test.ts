@@ -223,11 +223,11 @@ describe("the matrix of Jobs", () => {
 
 describe("a comparison without a primary metric", () => {
   /** Each policy has the same metrics in each of three runs. */
-  function verdictOf(metricsByPolicy: Readonly<Record<string, Run["metrics"]>>) {
+  function verdictOf(metricsByPolicy: Readonly<Record<string, Run["metrics"]>>, placeholders: string[] = []) {
     const runs = Object.entries(metricsByPolicy).flatMap(([policy, metrics]) =>
       [0, 1, 2].map((replication) => runOf(replication, [], { policy, metrics })),
     );
-    return summaryOf(inputOf(runs)).verdict;
+    return summaryOf(inputOf(runs, [], { placeholders })).verdict;
   }
   const jobs = (seconds: number, pending = 0) => [
     measurement("podsPendingAtEnd", "cluster", pending),
@@ -240,6 +240,32 @@ describe("a comparison without a primary metric", () => {
       "eager has the shortest mean Job waiting time: 32s, 24 % less than default (42s).",
       "With eager, some jobs still waited at the end, and count only with their wait so far (spec.finishJobs).",
     ]);
+  });
+
+  it("says in the headline that the policy with the shortest wait drops jobs", () => {
+    const done = (seconds: number, count: number) => [
+      ...jobs(seconds),
+      measurement("jobsCompleted", "cluster", count),
+    ];
+    expect(verdictOf({ default: done(42, 60), eager: done(32, 45) }).headline).toMatch(
+      /^eager has the shortest .*, but eager completes fewer jobs: 45, against 60 with default\.$/,
+    );
+    expect(verdictOf({ default: done(42, 45), eager: done(32, 60) }).headline).not.toContain("fewer");
+  });
+
+  it("does not rank by the wait of placeholder pods that every policy has", () => {
+    const pause = "deployment/spare/pause";
+    const using = (seconds: number, nodes: number) => [
+      measurement("schedulingWaitMean", pause, seconds),
+      measurement("nodesUsed", "cluster", nodes),
+    ];
+    expect(verdictOf({ large: using(100, 6), small: using(120, 5) }, [pause]).headline).toMatch(
+      /^small has the fewest nodes/,
+    );
+  });
+
+  it("gives a mean of days to the minute", () => {
+    expect(verdictOf({ a: jobs(90_024), b: jobs(180_000) }).headline).toContain(": 1d 01h, 50 % less");
   });
 
   it("says why it ranks jobs by something else", () => {

@@ -72,7 +72,7 @@ export function inputOf(
     comparison: [],
     objectives: verdicts,
     recovery: policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
-    rankings: policyRankings(policies, rows, more.declaredMetrics ?? []),
+    rankings: policyRankings(policies, rows, more.declaredMetrics ?? [], more.placeholders),
     ...more,
   };
 }

@@ -1,5 +1,6 @@
 /** Implements `seatrial compare --until`, which adds replications until the ranking of the policies is settled. */
 import type { ScenarioModel } from "../../cluster/model/model.js";
+import { placeholdersOf } from "../../scenario/compile/wait-subjects.js";
 import { BadInput } from "../input/bad-input.js";
 import { separateFailuresOf } from "../outages/failure-runs.js";
 import { isRankingSettled } from "../results/rankings.js";
@@ -56,10 +57,10 @@ export function unsettledWarnings(
 }
 
 function isSettled(
-  { policies, declaredMetrics = [] }: ScenarioModel,
+  { model, policies, declaredMetrics = [] }: ScenarioModel,
   summary: readonly SummaryRow[],
   precision: number,
 ): boolean {
   const names = policies.map(({ name }) => name);
-  return isRankingSettled(names, summary, declaredMetrics, precision);
+  return isRankingSettled(names, summary, declaredMetrics, placeholdersOf(model), precision);
 }

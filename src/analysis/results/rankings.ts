@@ -13,11 +13,13 @@ import type { EtcdExperimentResult } from "./etcd-result.js";
 /**
  * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured, a
  * workload of jobs is ranked by their wait. For any other, the metrics in which the policies differ come first.
+ * The waits of `placeholders` count only if they are declared, because the purpose of those workloads is to wait.
  */
 export function policyRankings(
   policies: readonly string[],
   summary: readonly SummaryRow[],
   declared: readonly MetricRef[],
+  placeholders: readonly string[] = [],
 ): Ranking[] {
   if (policies.length < 2) return [];
   const contestsOf = (names: readonly MetricRef[]): Contest[] =>
@@ -25,7 +27,9 @@ export function policyRankings(
   const measured = contestsOf(declared);
   const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
   if (primary !== undefined) return [...rankAll([primary]), ...rankAll(also)];
-  return differingFirst(rankAll(contestsOf(suitableMetrics(policies, summary))));
+  return differingFirst(
+    rankAll(contestsOf(suitableMetrics(summary, waitMetrics(policies, summary, placeholders)))),
+  );
 }
 
 /** Whether the first of {@link policyRankings} needs no further runs. */
@@ -33,9 +37,10 @@ export function isRankingSettled(
   policies: readonly string[],
   summary: readonly SummaryRow[],
   declared: readonly MetricRef[],
+  placeholders: readonly string[],
   precision: number,
 ): boolean {
-  return policyRankings(policies, summary, declared)
+  return policyRankings(policies, summary, declared, placeholders)
     .slice(0, 1)
     .flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary))
     .every((contest) => isSettled(contest, precision));
@@ -77,9 +82,13 @@ const WAITING_WORKLOADS_MAX = 3;
 
 /**
  * Returns the wait of jobs, or else that of the workloads whose pods wait longest, among those that every policy has.
- * The cluster's mean is the last choice, because it includes placeholder pods, whose purpose is to wait.
+ * The cluster's mean is the last choice, because it includes placeholder pods.
  */
-function waitMetrics(policies: readonly string[], summary: readonly SummaryRow[]): MetricRef[] {
+function waitMetrics(
+  policies: readonly string[],
+  summary: readonly SummaryRow[],
+  placeholders: readonly string[],
+): MetricRef[] {
   const jobs = summary.find((row) => isOf({ metric: "jobWaitMean", of: "cluster" }, row) && isWaiting(row));
   if (jobs !== undefined) return [jobs];
   const rows = summary.filter(({ metric }) => metric === "schedulingWaitMean");
@@ -88,6 +97,7 @@ function waitMetrics(policies: readonly string[], summary: readonly SummaryRow[]
   );
   const total = (own: readonly SummaryRow[]): number => own.reduce((sum, { mean }) => sum + (mean ?? 0), 0);
   return [...groupedBy(workloads.length > 0 ? workloads : rows, ({ of }) => of).values()]
+    .filter((own) => !own.some(({ of }) => placeholders.includes(of)))
     .filter((own) => own.length === policies.length && own.some(isWaiting))
     .sort((a, b) => total(b) - total(a))
     .slice(0, WAITING_WORKLOADS_MAX)
@@ -95,7 +105,7 @@ function waitMetrics(policies: readonly string[], summary: readonly SummaryRow[]
 }
 
 /** In order of importance. */
-function suitableMetrics(policies: readonly string[], summary: readonly SummaryRow[]): MetricRef[] {
+function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricRef[]): MetricRef[] {
   const rowsOf = (metric: string): SummaryRow[] => summary.filter((row) => row.metric === metric);
   const length = ({ mean }: SummaryRow): number => mean ?? Number.MAX_VALUE;
   const [slowest] = rowsOf("rto")
@@ -104,7 +114,6 @@ function suitableMetrics(policies: readonly string[], summary: readonly SummaryR
   const gpu = rowsOf("utilisationAtEnd").find((row) => /gpu/i.test(row.of) && isNonZero(row));
   const ifNonZero = (metric: string): SummaryRow | undefined => rowsOf(metric).find(isNonZero);
   const availability = rowsOf("availability").find(({ of }) => of === "cluster");
-  const waits = waitMetrics(policies, summary);
   const chosen = [availability, slowest, gpu, ...waits, ifNonZero("cost"), ifNonZero("podsPendingAtEnd")];
   // Policies that fill the same nodes still differ by the milliseconds until each node gets its first pod.
   const used = rowsOf("nodesUsed").map(({ mean }) => mean ?? 0);

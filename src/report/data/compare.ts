@@ -1,9 +1,8 @@
 /** The data of the report that compares scheduling policies. */
 import type { Ranking } from "../../base/metrics/ranking.js";
-import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
-import { inputUnder, type ReportInput } from "../report-input.js";
+import { inputUnder, measuredText, type ReportInput } from "../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveSentences } from "../summary/objectives.js";
 import { statedSentences, withPolicy } from "../summary/prose.js";
 import { differsFromBaseline, showsDifference } from "../summary/ranking-text.js";
@@ -221,18 +220,15 @@ function differenceCharts(
   return [{ type: "difference", ...difference, title: `${after} against ${before}` }];
 }
 
-function sourceOf(
-  { summary, objectives, warmUpUs, horizonUs }: ReportInput,
-  ranking: Ranking,
-): RankingSource {
+function sourceOf(input: ReportInput, ranking: Ranking): RankingSource {
+  const { summary, objectives } = input;
   const rows = summary.filter(({ metric, of }) => metric === ranking.metric && of === ranking.of);
   return {
     ranking,
     rowOf: (name) => rows.find(({ policy }) => policy === name),
     limit: limitFor(ranking, objectives),
     failing: objectives.filter(isMissed).map(({ policy }) => policy),
-    unitNote:
-      ranking.metric === "cost" ? `price × node-hours in ${durationText(horizonUs - warmUpUs)}` : undefined,
+    unitNote: ranking.metric === "cost" ? `price × node-hours in ${measuredText(input)}` : undefined,
   };
 }
 
@@ -244,7 +240,7 @@ function rankingText({ label, of, unit, rows }: Ranking): string {
 }
 
 function methodOf({ input, runs, command }: RunReportInput, constant: readonly Ranking[]): Note[] {
-  const { policies, replications, seed, warmUpUs, horizonUs, kubernetesVersion } = input;
+  const { policies, replications, seed, kubernetesVersion } = input;
   const missing = policies.length * replications - runs.length;
   const version = kubernetesVersion === undefined ? "" : `, as in Kubernetes ${kubernetesVersion}`;
   const titles = constant.map(
@@ -252,7 +248,7 @@ function methodOf({ input, runs, command }: RunReportInput, constant: readonly R
   );
   return [
     {
-      text: `Each policy had ${countText(replications, "run")} of ${durationText(horizonUs - warmUpUs)} with the same arrivals and failures, from seed ${seed}${version}.`,
+      text: `Each policy had ${countText(replications, "run")} of ${measuredText(input)} with the same arrivals and failures, from seed ${seed}${version}.`,
     },
     ...(missing > 0
       ? [{ text: `${countText(missing, "run")} did not finish.`, health: "degraded" as const }]

@@ -2,7 +2,7 @@
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
-import type { ReportInput } from "../report-input.js";
+import { measuredText, type ReportInput } from "../report-input.js";
 import type { Highlight } from "../summary/facts/fact.js";
 import { proseOf, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
@@ -156,14 +156,14 @@ function provenanceOf(
   { input, runs, files, command }: RunReportInput,
   worstRun: Summary["worstRun"],
 ): Provenance {
-  const { policies, replications, seed, warmUpUs, horizonUs, kubernetesVersion } = input;
+  const { policies, replications, seed, warmUpUs, kubernetesVersion } = input;
   const planned = replications * policies.length;
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
   return {
     facts: [
       [policies.length === 1 ? "Policy" : "Policies", policies.join(", ")],
       ["Runs", `${runs.length < planned ? `${runs.length} of ` : ""}${countText(planned, "run")}`],
-      ["Measured", `${durationText(horizonUs - warmUpUs)}${warmUp}`],
+      ["Measured", `${measuredText(input)}${warmUp}`],
       ["Seed", seed],
       ...(kubernetesVersion === undefined ? [] : [["Kubernetes", kubernetesVersion] as const]),
     ],

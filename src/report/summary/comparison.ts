@@ -1,5 +1,6 @@
 /** Puts a comparison of scheduling policies into sentences. */
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
+import { amountText } from "../../base/metrics/metric-text.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
@@ -62,8 +63,13 @@ export function comparisonAnswer(
       : [...isolation, ...jobs, ...ranked];
     const isAboutRanking = isolation.length === 0 && (leadsWithRanking || jobs.length === 0);
     const leader = isAboutRanking && rankings[0] !== undefined ? soleLeader(rankings[0]) : undefined;
+    const opening = withFewerJobs(
+      withLeadersMiss(headline, leader, input),
+      isAboutRanking ? rankings[0] : undefined,
+      policies,
+    );
     return {
-      sentences: [withLeadersMiss(headline, leader, input), ...failedJobs, ...worse, ...others, ...scope],
+      sentences: [opening, ...failedJobs, ...worse, ...others, ...scope],
       baseline: outcome.join(" "),
       facts,
     };
@@ -105,6 +111,41 @@ function withLeadersMiss(headline: string, leader: string | undefined, { objecti
   // A policy without finished runs might meet them too.
   const only = objectives.some(({ judged }) => judged === false) ? "" : "Only ";
   return `${only}${listText(passing)} ${verb} every objective, although ${headline}`;
+}
+
+/** Runs that end at a horizon differ by a few jobs that were about to finish. */
+const FEWER_JOBS_RATIO = 0.99;
+
+/**
+ * A policy can shorten the waits and the makespan by starving jobs, or by preempting bare pods, which do not run again.
+ * The headline says so if that may be why a policy leads or ties.
+ */
+function withFewerJobs(
+  headline: string,
+  ranking: Ranking | undefined,
+  policies: readonly PolicyHarm[],
+): string {
+  if (ranking === undefined || !isJobMetric(ranking.metric)) return headline;
+  const completed = { metric: "jobsCompleted", of: "cluster" };
+  const counts = policies
+    .flatMap(({ results }) => {
+      const mean = results.row(completed)?.mean;
+      const runs = new Map(results.values(completed).map(({ replication, value }) => [replication, value]));
+      return mean == null ? [] : { policy: results.policy, mean, runs };
+    })
+    .sort((a, b) => b.mean - a.mean);
+  const [most] = counts;
+  if (most === undefined) return headline;
+  const fewest = counts.findLast(
+    ({ policy, mean, runs }) =>
+      ranking.rows.some((row) => row.name === policy && row.mean !== null && !row.isBehindBest) &&
+      mean < FEWER_JOBS_RATIO * most.mean &&
+      // If it completes more in some runs, the difference may be chance.
+      [...runs].every(([replication, count]) => count <= (most.runs.get(replication) ?? count)),
+  );
+  if (fewest === undefined) return headline;
+  const [few, many] = [fewest, most].map(({ mean }) => amountText(mean, "times"));
+  return `${headline.slice(0, -1)}, but ${fewest.policy} completes fewer jobs: ${few}, against ${many} with ${most.policy}.`;
 }
 
 /** A mean over jobs is not censored if only a few still wait at the end, but it then favours a policy that starves them. */

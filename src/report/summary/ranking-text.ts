@@ -120,7 +120,7 @@ function tieSentence(
   const subject = `${names} ${rows.length === 1 ? "is" : "are"}`;
   if (isIdentical) return `${subject} equal to ${other} in every run.`;
   if (isNegligible) return `${subject} within 1 % of ${other}.`;
-  if (replications === null) return `No practical number of runs would separate ${names} from ${other}.`;
+  if (replications === null) return `${subject} too close to ${other} to estimate the runs needed.`;
   return `About ${amountText(Number(replications.toPrecision(2)), "times")} runs would separate ${names} from ${other}.`;
 }
 

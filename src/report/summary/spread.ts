@@ -7,7 +7,7 @@ import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { parseSubject } from "../../base/metrics/subject.js";
-import type { Micros } from "../../base/units/time.js";
+import { DAY, type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
 import type { Spread } from "./types.js";
@@ -101,6 +101,8 @@ export class PolicyResults {
 
 /** Like {@link amountText}, but a fraction gets two decimals, because compared values are often close. */
 export function closeAmountText(value: number, unit: string): string {
+  // Beside days, seconds only make a number too wide for its place.
+  if (unit === "s" && value * SECOND >= DAY) return amountText(60 * Math.round(value / 60), unit);
   const isMidRange = unit === "share" && value > 0.01 && value < 0.99;
   return isMidRange ? `${Number((100 * value).toFixed(2))} %` : amountText(value, unit);
 }

@@ -8,6 +8,7 @@ import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model/model.js";
 import { REPORT_FILE } from "../report-file-name.js";
+import { measuredText } from "../report-input.js";
 import type { Summary } from "../summary/types.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
@@ -93,10 +94,10 @@ function underFailure(
 }
 
 function scopeText({ header }: CompactResult): string {
-  const { name, seed, policies, warmUpUs, horizonUs } = header;
+  const { name, seed, policies, warmUpUs } = header;
   const policyText = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
   const version = header.kubernetesVersion === undefined ? "" : `, Kubernetes ${header.kubernetesVersion}`;
-  const measured = `${header.finishJobs ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
+  const measured = measuredText(header);
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
   return `${name}: ${policyText}, ${counted(header.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"${version}`;
 }

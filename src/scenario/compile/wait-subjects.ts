@@ -45,6 +45,11 @@ export function waitSubjectsOf(
   };
 }
 
+/** Returns the workloads with a negative priority, which is how placeholder pods are deployed. */
+export function placeholdersOf({ objects }: Model): string[] {
+  return objects.filter((object) => (podSpecOf(object)?.priority ?? 0) < 0).map(ownerSubjectOf);
+}
+
 /** `named` are the metrics of the objectives, of `primary` and of `also`. */
 export function withWaitSubjects(
   model: Model,

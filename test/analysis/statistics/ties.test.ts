@@ -45,7 +45,7 @@ describe("the runs that would settle a tie", () => {
     ]);
     expect(tieSentences(rankingOf({ a: BASE, b: [20, 20.001, 20.003] }))).toEqual(["b is within 1 % of a."]);
     expect(tieSentences(rankingOf({ a: BASE, b: shifted(0.01) }))).toEqual([
-      "No practical number of runs would separate b from a.",
+      "b is too close to a to estimate the runs needed.",
     ]);
   });
 });

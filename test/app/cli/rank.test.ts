@@ -27,7 +27,8 @@ const quickly = (...args: string[]) => compare("--replications", "2", "--workers
 
 describe("a comparison on an imported trace", () => {
   it("runs until the jobs have finished, is ranked by their wait, and names the file", async () => {
-    const { answer, summary } = JSON.parse((await quickly("--json")).stdout);
+    const { answer, summary } = JSON.parse((await quickly("--json", "--out", "whole")).stdout);
+    expect(workspace.read("whole/report.html")).toContain("Each policy had 2 runs of up to ");
     expect(answer.rankings[0]).toMatchObject({ metric: "jobWaitMean", of: "cluster" });
     expect(answer.verdict.headline).toContain("mean Job waiting time");
     expect(answer.question).toContain("jobs.swf");
@@ -74,9 +75,6 @@ describe("--until", () => {
   const PRECISION = "20%";
 
   it("adds replications, and gives the files of that number on any number of workers", async () => {
-    await quickly("--until", PRECISION, "--out", "until");
-    const { replications } = JSON.parse(workspace.read("until/manifest.json"));
-    expect(replications).toBe(20);
     const policies = ["--policy", "default", "--policy", "EasyBackfill", "--replications", "2"];
     await workspace.seatrial(
       "compare",
@@ -87,11 +85,17 @@ describe("--until", () => {
       "--workers",
       "2",
       "--out",
-      "two",
+      "until",
     );
-    expect(workspace.texts("two")).toEqual(workspace.texts("until"));
-    await compare("--replications", String(replications), "--workers", "0", "--out", "fixed");
-    expect(workspace.read("fixed/summary.csv")).toBe(workspace.read("until/summary.csv"));
+    expect(JSON.parse(workspace.read("until/manifest.json")).replications).toBe(20);
+    await compare("--replications", "20", "--workers", "0", "--out", "fixed");
+    for (const file of ["summary.csv", "replications.csv", "pods.csv"])
+      expect(workspace.read(`until/${file}`)).toBe(workspace.read(`fixed/${file}`));
+  });
+
+  it("refuses a number that lacks its percent sign", async () => {
+    const { code, stderr } = await quickly("--until", "5");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("below 100%")]);
   });
 
   it("needs two policies", async () => {

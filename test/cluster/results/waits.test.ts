@@ -8,9 +8,10 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { placeholdersOf } from "../../../src/scenario/compile/wait-subjects.js";
 import { compiledOf } from "../scenarios.js";
 
-function runsOf(workload: object, more: object = {}): Replication[] {
+function scenarioOf(workload: object, more: object = {}) {
   const pool = { name: "pool", count: 1, allocatable: { cpu: "4", memory: "16Gi" } };
   const spec = {
     horizon: "20m",
@@ -20,7 +21,11 @@ function runsOf(workload: object, more: object = {}): Replication[] {
     ...more,
   };
   const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "t" }, spec };
-  const { model, policies } = compiledOf(JSON.stringify(scenario));
+  return compiledOf(JSON.stringify(scenario));
+}
+
+function runsOf(workload: object, more: object = {}): Replication[] {
+  const { model, policies } = scenarioOf(workload, more);
   return policies.map((policy) => simulate(model, policy, 0));
 }
 
@@ -53,6 +58,20 @@ function job(name: string) {
 function subjectsOf(run: Replication | undefined, metric = "schedulingWaitMean"): string[] {
   return run?.metrics.filter((row) => row.metric === metric).map(({ of }) => of) ?? [];
 }
+
+describe("placeholders", () => {
+  it("are the workloads with a negative priority", () => {
+    const low = {
+      apiVersion: "scheduling.k8s.io/v1",
+      kind: "PriorityClass",
+      metadata: { name: "low" },
+      value: -1,
+    };
+    const pause = deployment("pause", 1, podSpec("1", { priorityClassName: "low" }));
+    const { model } = scenarioOf({ objects: [low, pause, deployment("web", 1)] });
+    expect(placeholdersOf(model)).toEqual(["deployment/default/pause"]);
+  });
+});
 
 describe("the waits of a crowded node", () => {
   const objects = [

@@ -6,7 +6,7 @@ import type { MetricRef } from "../../../base/metrics/ranking.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
-import type { EvaluatedObjective } from "../../report-input.js";
+import { type EvaluatedObjective, measuredText } from "../../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed, REQUEST_METRICS } from "../services.js";
 import { metricPhrase, metricTitle, metricTitleParts, runValueText } from "../spread.js";
@@ -179,7 +179,7 @@ function titleOf(
   if (metric === "cost")
     return {
       label: metricTitle(label, of),
-      subject: `price × node-hours in ${durationText(input.horizonUs - input.warmUpUs)}`,
+      subject: `price × node-hours in ${measuredText(input)}`,
     };
   return metricTitleParts(metric === "availability" ? `${label} overall` : label, of);
 }

@@ -28,7 +28,8 @@ function Drawing({ data, width }: { readonly data: TradeOffChartData; readonly w
   const axisOf = (key: "x" | "y", ticks: number) =>
     estimatesAxis(
       points.map((point) => point[key]),
-      [],
+      // With clipped intervals, means that differ only by chance would look far apart.
+      points.flatMap((point) => point[key].interval ?? []),
       data[key].unit,
       ticks,
     );
