@@ -71,7 +71,7 @@ function amountOf(row: CsvRow, column: string, hasDecimalComma: boolean): number
     .replace(CURRENCIES, "")
     .replace(/\s|hourly$/g, "");
   const text = hasDecimalComma ? bare.replace(",", ".") : bare;
-  if (/^\d*\.?\d+(?:e-\d+)?$/i.test(text) && Number(text) > 0) return Number(text);
+  if (/^\d*\.?\d+(?:e[-+]?\d{1,2})?$/i.test(text) && Number(text) > 0) return Number(text);
   row.problem(column, "expected an hourly price above 0, such as 0.096");
   return 0;
 }

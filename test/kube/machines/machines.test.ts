@@ -69,6 +69,7 @@ describe("a price file", () => {
     ["type;Price (EUR)\nx;0,5\n", "EUR"],
     ["type;Price in €/hour\nx;0,5\n", "€"],
     ["type,price_usd\nx,0.5\n", "USD"],
+    ["type,price\nx,0.05E+01\n", ""],
     ["type,price\nx,0.5 CHF\n", "CHF"],
     ["type,price,currency\nx,$0.5,cad\n", "CAD"],
   ])("takes the currency of %j to be %j", (text, currency) => {
