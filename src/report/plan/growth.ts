@@ -22,10 +22,14 @@ export function lastingText({ months, limited }: Pick<Growth, "months" | "limite
 /** The plan's assumptions, with those about growth first. plan.json has the complete lists of workloads. */
 export function assumptionsOf({ growth, byMonth, assumptions }: MultiPoolReport): string[] {
   const projection = (byMonth ?? growth)?.projection;
-  return [...(projection === undefined ? [] : growthAssumptions(projection)), ...assumptions];
+  return [
+    ...(projection === undefined ? [] : growthAssumptions(projection, byMonth !== undefined)),
+    ...assumptions,
+  ];
 }
 
-function growthAssumptions({ exceptions }: ProjectionReport): string[] {
+/** A plan over months warns of the pods without a workload instead. */
+function growthAssumptions({ exceptions }: ProjectionReport, isMonthly: boolean): string[] {
   const { larger, withoutGrowth, roundedAway, unmanaged, aboveMaxReplicas, quotas, hasArrivals } = exceptions;
   const about = (names: readonly string[], text: (list: string) => string): string[] =>
     names.length === 0 ? [] : [text(listText(names, 2))];
@@ -35,7 +39,7 @@ function growthAssumptions({ exceptions }: ProjectionReport): string[] {
     ...about(larger, (list) => `larger pods, not more, for ${list} (stateful)`),
     ...about(withoutGrowth, (list) => `no growth for ${list} (--growth-of)`),
     ...about(roundedAway, (list) => `no further replica of ${list} (under half a pod of growth)`),
-    ...about(unmanaged, (list) => `no growth for ${list} (no known controller)`),
+    ...about(isMonthly ? [] : unmanaged, (list) => `no growth for ${list} (no known controller)`),
     ...(hasArrivals ? ["CronJobs and arrivals do not grow, and only the simulation includes them"] : []),
   ];
 }

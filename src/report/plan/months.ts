@@ -36,6 +36,8 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
   const plain = [...yearLines(plan, money), ...replacementLines(plan, money), ...orderLines(plan)];
   const warnings = [
     ...uncountedLines(report),
+    ...unmanagedLines(plan),
+    ...unpricedLines(report, plan),
     ...lateLines(plan),
     ...maximumLines(plan),
     ...blockedDrainLines(report),
@@ -186,12 +188,13 @@ function replacementLines(plan: MonthlyPlan, money: Money): string[] {
   const { replacesIn, costsIfKept, months } = plan;
   if (replacesIn === undefined) return [];
   const head = `The plan gives up nodes in ${monthName(plan, replacesIn)}`;
-  if (costsIfKept === undefined) return [`${head}.`];
+  const total = totalOf(months.slice(1), money);
+  if (costsIfKept === undefined || total === 0) return [`${head}.`];
   const kept = totalOf(
     costsIfKept.map((cost) => ({ cost })),
     money,
   );
-  const more = Math.round(100 * (kept / totalOf(months.slice(1), money) - 1));
+  const more = Math.round(100 * (kept / total - 1));
   return [
     `${head}. Keeping them would cost ${money.isMonthly ? `${money.format(kept)}, ` : ""}${more}% more.`,
   ];
@@ -204,9 +207,24 @@ function orderLines(plan: MonthlyPlan): string[] {
   ];
 }
 
+function unmanagedLines({ projection }: MonthlyPlan): string[] {
+  const { unmanaged } = projection.exceptions;
+  if (unmanaged.length === 0) return [];
+  return [
+    `The plan may be too small, because it has no growth for ${listText(unmanaged, 2)}: the input has the pods, but no workload for them.`,
+  ];
+}
+
+function unpricedLines(report: MultiPoolReport, plan: MonthlyPlan): string[] {
+  if (costToday(report) !== undefined || plan.months.length === 1) return [];
+  return [
+    `The plan replaces today's nodes that have no price in ${monthName(plan, 1)}. Give them a price to compare keeping them.`,
+  ];
+}
+
 function lateLines(plan: MonthlyPlan): string[] {
   const late = plan.months.find((month) => (orderMonth(plan, month) ?? 1) < 1);
-  if (late === undefined) return [];
+  if (late === undefined || plan.lasts >= (plan.leadMonths ?? 0)) return [];
   const arrival = monthName(plan, 1 + (plan.leadMonths ?? 0));
   return [
     `Nodes that are ordered now arrive in ${arrival}, but are needed in ${monthName(plan, late.month)}.`,

@@ -20,13 +20,18 @@ export interface PlanBlock {
 export function questionBlocks(report: MultiPoolReport, money: Money, terms: Terms): PlanBlock[] {
   const { sizes, growth, headroom, replicas, rules } = report;
   const notes = (texts: readonly string[] = []): Note[] => texts.map((text) => ({ text }));
-  return [
+  const blocks = [
     { title: "One kind of node", notes: sizes === undefined ? [] : sizeNotes(sizes, money, terms) },
     { title: "Growth", notes: notes(growth && growthLines(growth, terms)) },
     { title: "Headroom", notes: headroom === undefined ? [] : [headroomNote(headroom, terms)] },
     { title: "One more replica", notes: notes(replicas && replicaLines(replicas, money)) },
     { title: "The cost of placement rules", notes: notes(rules && ruleLines(rules, money)) },
   ].filter((block) => block.notes.length > 0);
+  if (report.byMonth === undefined) return blocks;
+  return blocks.map(({ title, notes: own }) => ({
+    title,
+    notes: [{ text: "For today's load only:" }, ...own],
+  }));
 }
 
 /** The headline says how long the current nodes last. */

@@ -57,6 +57,22 @@ describe("a plan over months", () => {
     expect(workspace.read("out/plan.csv")).toContain("\n11,2027-11,74,15,4380,,9,2027-09,");
   });
 
+  it("warns of pods that cannot grow, and dates the answers to further questions", async () => {
+    const pod = `      - { apiVersion: v1, kind: Pod, metadata: { name: lone }, spec: { containers: [{ name: a, image: a }] } }\n`;
+    const { text } = await plan("--growth 4% --months 1 --sizes --no-simulate", BUDGET + pod);
+    expect(text).toContain("may be too small, because it has no growth for default/lone:");
+    expect(text).toContain("For today's load only: With one kind of node");
+  });
+
+  it("says that it replaces nodes without a price, and not that they are too few", async () => {
+    workspace.write("prices.csv", "type,price\nm6i.4xlarge,0.8\n");
+    const flags =
+      "--growth 4% --months 1 --lead-time 1mo --types m6i.4xlarge --prices prices.csv --no-simulate";
+    const { text } = await plan(flags, BUDGET.replace("price: 0.4, ", ""));
+    expect(text).toContain("replaces today's nodes that have no price in month 1.");
+    expect(text).not.toContain("but are needed in");
+  });
+
   it("fits 25 lines of 80 columns, however often the nodes change", async () => {
     const { stdout } = await plan("--growth 12% --months 13 --start 2027-01 --lead-time 4mo --no-simulate");
     const lines = stdout.trimEnd().split("\n");

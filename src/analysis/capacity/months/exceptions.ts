@@ -6,7 +6,7 @@ import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
 import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { isDaemonPod } from "../../snapshot/nodes.js";
 import type { PlanOptions } from "../plan-options.js";
-import { scalingsOf } from "../scaling.js";
+import { SYSTEM_NAMESPACE, scalingsOf } from "../scaling.js";
 import { factorsFor } from "./projection.js";
 import type { Timeline } from "./timeline.js";
 
@@ -25,7 +25,7 @@ interface GrowthExceptions {
   readonly withoutGrowth: readonly string[];
   /** Their growth is less than half a pod. */
   readonly roundedAway: readonly string[];
-  /** Pods without a workload that Seatrial knows, by their owner if they have one. They do not grow. */
+  /** Pods outside kube-system without a known workload, by their owner if they have one. They do not grow. */
   readonly unmanaged: readonly string[];
   /** They get more pods than their HorizontalPodAutoscaler allows. */
   readonly aboveMaxReplicas: readonly string[];
@@ -85,6 +85,7 @@ function exceptionsOf(timeline: Timeline, model: Model, last: number): GrowthExc
     workloads.filter((one) => one[key]).map(({ name }) => name);
   const unmanaged = objects
     .filter((object) => object.kind === "Pod" && !isDaemonPod(object))
+    .filter(({ metadata }) => metadata.namespace !== SYSTEM_NAMESPACE)
     .map(({ metadata }) => `${metadata.namespace}/${controllerOf(metadata)?.name ?? metadata.name}`);
   return {
     larger: those("larger"),
