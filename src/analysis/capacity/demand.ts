@@ -67,8 +67,7 @@ export function demandOf(
       ...amounts.map(({ resource, amount }) => [resources.nameOf(resource), amount] as const),
       ["pods", pods],
     ]);
-  const all = [...cluster.pods];
-  const pending = all.filter(
+  const pending = [...cluster.pods].filter(
     (pod) => pod.node === undefined && !pod.info.terminating && !rules.mayStayPending(pod),
   );
   const daemons = groupedBy(pending, ({ object }) =>
@@ -97,11 +96,7 @@ export function demandOf(
     }
     return { name, node, info, allocatable, free };
   });
-  // A preempted pod without a controller is gone and not Pending, so it needs no capacity.
-  const topPriority = all.reduce((top, { info }) => Math.max(top, info.shape.priority), -Infinity);
-  const needed = (daemons.get(undefined) ?? []).filter(
-    ({ object, info }) => object.metadata.ownerReferences.length > 0 || info.shape.priority === topPriority,
-  );
+  const needed = daemons.get(undefined) ?? [];
   const byClass = groupedBy(needed, (pod) => `${pod.info.shape.id} ${rules.isReplaced(pod)}`);
   const classes = [...byClass.values()].flatMap((pods) =>
     pods.slice(0, 1).map((first): PodClass => {

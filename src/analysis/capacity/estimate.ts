@@ -16,7 +16,7 @@ const EFFORT = 0.3;
  * Estimates the node counts that all pools need to survive the loss of any one node, rack, centre or site.
  * The scope is the widest one among the scenario's power failures. The estimate only schedules the pods and
  * does not simulate. Returns undefined if the scenario has no such power failure, has no objective that
- * forbids Pending pods, has an empty pool, or uses a policy file.
+ * forbids Pending pods, has an empty pool, uses a policy file, or has arrivals, which placement does not see.
  */
 export async function estimateAllPools(
   opened: OpenedScenario,
@@ -37,7 +37,7 @@ export async function estimateAllPools(
   if (pools.some(({ name }) => (now[name] ?? 0) === 0)) return undefined;
   const { model, policies } = (await compileAndValidate(opened)).compiled;
   const [policy] = policies;
-  if (policy === undefined || policy.file !== undefined) return undefined;
+  if (policy === undefined || policy.file !== undefined || model.arrivals.length > 0) return undefined;
   const survive = SURVIVAL_OF_SCOPE[widest];
   const planCluster = new PlanCluster(model, {
     profiles: policy.profiles,

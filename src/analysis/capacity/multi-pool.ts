@@ -9,7 +9,8 @@ import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { hasKueue } from "../../kube/api/kueue.js";
 import { workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
+import { managedBy, podSpecOf } from "../../kube/rules/workload-kinds.js";
+import { BadInput } from "../input/bad-input.js";
 import { type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { makeFolder } from "../results/results-folder.js";
 import { LossSimulator, type Proof, type SimulatorInput } from "./loss-simulator.js";
@@ -124,6 +125,7 @@ export async function planMultiPool(
   const now = planner.answer({});
   const first = await planner.search(1, { proceed });
   if (isStopped() && first.counts === null) throw new PlanStopped(folder);
+  if (first.counts !== null && setup.cluster.nodes(first.counts).length === 0) rejectOnlyJobs(setup);
   const hasSizes = !isStopped() && (options.sizes === true || options.types !== undefined);
   const sizes = hasSizes ? { sizes: await sizesOf(planner, setup.pools, options.types !== undefined) } : {};
   const alone = isStopped() || isMonthly ? {} : planner.alone();
@@ -171,6 +173,14 @@ export async function planMultiPool(
     trials: planner.trials(),
     terms: setup.model.terms,
   };
+}
+
+/** Jobs may wait, so placement needs no node for them. Their nodes depend on how long they may wait. */
+function rejectOnlyJobs({ opened, model, pools }: PlanSetup): void {
+  if (model.arrivals.length === 0 && !model.objects.some((object) => managedBy("Job", object))) return;
+  throw new BadInput([
+    `${opened.file}: expected pods that must all run at once, but it has only jobs that can wait; to size a pool for them, add an objective such as { metric: schedulingWaitMean, atMost: 1m } to spec.objectives, and pass --pool ${pools[0]?.name} --min 1 --max N`,
+  ]);
 }
 
 type SimulatorSetup = Omit<SimulatorInput, "mustRun">;

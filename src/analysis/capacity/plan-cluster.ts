@@ -180,7 +180,7 @@ export class PlanCluster {
   #place(counts: Counts): { placed: PlacementCluster; objects: readonly KubernetesObject[] } {
     const changed = this.expand(counts);
     const cluster = PlacementCluster.of(changed.objects, { ...this.#options, volumes: changed.volumes });
-    scheduleAfterChanges(cluster, changed);
+    keepingBarePods(cluster, () => scheduleAfterChanges(cluster, changed));
     return { placed: cluster, objects: changed.objects };
   }
 
@@ -209,7 +209,7 @@ export class PlanCluster {
   ): PlacementCluster {
     const cluster = placed.copy();
     this.#displace(cluster, nodes, drained);
-    schedulePending(cluster);
+    keepingBarePods(cluster, () => schedulePending(cluster));
     return cluster;
   }
 
@@ -322,6 +322,18 @@ export class PlanCluster {
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
     return this.#allowPending.some((pattern) => pattern.test(key));
   }
+}
+
+/** A preempted pod without a controller is gone and not Pending. It is added again, so that it still needs a node. */
+function keepingBarePods(cluster: PlacementCluster, schedule: () => unknown): void {
+  const bare = [...cluster.pods].filter(({ object }) => controllerOf(object.metadata) === undefined);
+  schedule();
+  const preempted = bare.filter(({ key }) => cluster.find(key) === undefined);
+  for (const { object } of preempted) {
+    const { nodeName, ...spec } = object.spec;
+    cluster.addPod({ ...object, spec, status: { phase: "Pending", ready: false } });
+  }
+  if (preempted.length > 0) keepingBarePods(cluster, () => schedulePending(cluster));
 }
 
 function pendingPods(cluster: PlacementCluster, pods: readonly PlacedPod[]): PendingPod[] {

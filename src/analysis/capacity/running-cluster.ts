@@ -4,7 +4,6 @@
  */
 import { dirname, join, relative } from "node:path";
 import { formatDuration } from "../../base/units/time.js";
-import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readSnapshotFiles } from "../../kube/read/snapshot.js";
 import { writeYaml } from "../../kube/read/yaml.js";
@@ -20,7 +19,7 @@ import { kindOfFile } from "../input/file-kind.js";
 import { userFiles, writeFiles } from "../input/files.js";
 import { compileAndValidate, type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
 import { isScenario } from "../input/scenario-snapshot.js";
-import { writtenManifests } from "../input/written-manifests.js";
+import { writtenSnapshot } from "../input/written-manifests.js";
 import { makeFolder } from "../results/results-folder.js";
 import type { PlanOptions } from "./plan-options.js";
 import { poolsOf } from "./pools.js";
@@ -35,7 +34,7 @@ export function scenarioOfSnapshot(file: string, options: PlanOptions, warn: War
   if (isScenario(file, from) || kindOfFile(file, from) !== "manifests") return undefined;
   const name = nameOfPath(file.replace(/\.\w+(?:\.gz)?$/, ""));
   const problems = new Problems();
-  const snapshot = readSnapshotFiles([file], from, problems);
+  const snapshot = { ...readSnapshotFiles([file], from, problems), omissions: problems.omissions() };
   stopOrWarn(problems, warn);
   if (!snapshot.objects.some(({ kind }) => kind === "Node"))
     throw new BadInput([`${file}: expected a scenario, or a snapshot with its Node objects`]);
@@ -52,9 +51,7 @@ export function withNodesAsPools(opened: Opened, warn: Warn): Opened | undefined
   const { scenario } = parsed;
   if (poolsOf(scenario).length > 0) return undefined;
   const problems = new Problems();
-  const configuration = new PodConfiguration();
-  const written = writtenManifests(parsed, from, problems, { configuration });
-  const snapshot = { objects: [...written.keys()], raw: [...written.values()], configuration };
+  const snapshot = { ...writtenSnapshot(parsed, from, problems), omissions: problems.omissions() };
   if (!snapshot.objects.some(({ kind }) => kind === "Node")) return undefined;
   stopOrWarn(problems, warn);
   const folder = convertedFolder(options, scenario.metadata.name);

@@ -101,7 +101,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       const other = sizingOf(model.objects, policy.profiles, { ...sizingOptions, ...change });
       return cluster.with({ objects: other.applyTo(model).objects });
     },
-    uncounted: uncountedOf(given, cluster.objects),
+    uncounted: uncountedOf(given, cluster.objects, model),
     // The plan places the pods of other schedulers itself, and lists that among its assumptions.
     warnings: base.warnings.filter((line) => !line.includes("has no such profile")),
   };

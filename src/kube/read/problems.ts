@@ -108,6 +108,11 @@ export class Problems {
     return this.#all.length;
   }
 
+  /** Returns what the warnings say is left out. It is complete only after a read with `listsOmissions`. */
+  omissions(): Unchecked[] {
+    return this.list().flatMap(({ omissions = [] }) => omissions);
+  }
+
   /** Returns all problems, sorted by file, line, column and then the order in which they were found. */
   list(): readonly Problem[] {
     return this.#all

@@ -12,6 +12,7 @@ import { ANNOTATION_REVISION, ANNOTATION_SNAPSHOT_TEMPLATE } from "../api/well-k
 import { missingControllers } from "../rules/snapshot/controllers.js";
 import { topControllers } from "../rules/snapshot/workloads.js";
 import { isWorkload, type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.js";
+import type { Field } from "./field.js";
 import type { FileSource } from "./files.js";
 import { readDocuments } from "./json-documents.js";
 import { readManifests } from "./manifests.js";
@@ -40,6 +41,8 @@ export interface Snapshot {
   readonly raw: readonly Readonly<Record<string, unknown>>[];
   /** The commands, variables and files of the containers, by which applications are recognised. */
   readonly configuration?: PodConfiguration;
+  /** The `namespace/name` of the workloads whose requests a VerticalPodAutoscaler sets. */
+  readonly resized?: readonly string[];
 }
 
 /**
@@ -51,7 +54,7 @@ export function readSnapshotFiles(paths: readonly string[], from: FileSource, pr
   const documents = function* (): Generator<YamlDocument, void, undefined> {
     for (const file of files) yield* readDocuments(file, from, problems);
   };
-  const snapshot = readWithRaw(documents(), problems);
+  const snapshot = readWithRaw(documents(), problems, { listsOmissions: true });
   if (snapshot.objects.length === 0 && !problems.hasErrors) {
     problems.addFileError(
       paths.join(" "),
@@ -69,15 +72,27 @@ export function readWithRaw(
 ): Snapshot {
   const raw: Readonly<Record<string, unknown>>[] = [];
   const configuration = new PodConfiguration();
+  const resized: string[] = [];
   const objects = readManifests(documents, problems, {
     configuration,
     ...options,
+    claims: (object, kind) => {
+      if (kind === "VerticalPodAutoscaler") resized.push(...resizedBy(object));
+      return options.claims?.(object, kind) === true;
+    },
     onObject: (object, field) => {
       raw.push(field.value as Readonly<Record<string, unknown>>);
       options.onObject?.(object, field);
     },
   });
-  return { objects, raw, configuration };
+  return { objects, raw, configuration, resized };
+}
+
+function resizedBy(autoscaler: Field): string[] {
+  const textAt = (...path: string[]): string => String(autoscaler.tolerant().in(...path).value ?? "");
+  // YAML 1.1 reads an unquoted Off as false.
+  if (/^(?:Off|false)$/.test(textAt("spec", "updatePolicy", "updateMode"))) return [];
+  return [`${textAt("metadata", "namespace") || "default"}/${textAt("spec", "targetRef", "name")}`];
 }
 
 /** Returns a node's zone and region from its current or legacy labels, or the defaults if it has none. */

@@ -207,7 +207,7 @@ export function blockedDrainLines({ blockedDrains: [first, ...others] = [] }: Mu
 
 export function uncountedLines({ uncounted = [] }: Pick<MultiPoolReport, "uncounted">): string[] {
   if (uncounted.length === 0) return [];
-  return [`The plan may be too small, because it leaves out ${uncounted.join("; and ")}.`];
+  return [`The plan may be too small, because it counts ${uncounted.join("; and ")}.`];
 }
 
 function todayLines({ plan: { now } }: MultiPoolReport, terms: Terms): string[] {

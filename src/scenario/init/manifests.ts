@@ -74,7 +74,7 @@ export function findManifests(
     ignoredFolders: [...new Set(expanded.flatMap((file) => ignoredFolderOf(file, inputs) ?? []))],
     conflicting,
     notes: [...notes.list(), ...problems.list()].map(formatProblem),
-    omissions: [...notes.list(), ...problems.list()].flatMap(({ omissions = [] }) => omissions),
+    omissions: [...notes.omissions(), ...problems.omissions()],
     otherNotes: [...notes.list(), ...problems.list()]
       .filter(({ omissions }) => !omissions)
       .map(formatProblem),

@@ -1,6 +1,7 @@
 /** Converts a cluster snapshot to a scenario for capacity planning: similar nodes of a zone become one node pool. */
 
 import { present } from "../../base/assert.js";
+import type { Unchecked } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
@@ -32,6 +33,7 @@ import { timingsPart } from "./parts/timings.js";
 import { MANIFESTS_FOLDER, manifestFiles } from "./snapshot.js";
 import { withDeviceTemplates } from "./snapshot-devices.js";
 import { staticPodManifests } from "./static-pods.js";
+import { unreadAssumptions } from "./unread.js";
 
 /** Returns the `spec` with which a plan of a snapshot starts, before {@link pooledCluster} adds the cluster. */
 export function snapshotPlanSpec(facts: ClusterFacts): ScenarioSpec {
@@ -51,7 +53,7 @@ export function snapshotPlanSpec(facts: ClusterFacts): ScenarioSpec {
  * They lack the pods that controllers create again.
  */
 export function pooledCluster(
-  given: Snapshot,
+  given: Snapshot & { readonly omissions: readonly Unchecked[] },
   facts: ClusterFacts,
   // The plan injects its own failures, and those of the scenario can name nodes that no longer exist.
   { failures, workload: { objects, ...workload } = {}, ...spec }: ScenarioSpec,
@@ -78,12 +80,13 @@ export function pooledCluster(
     field: "plan",
     text: `the extra pods that ${listText(surging)} had in the snapshot, as in a rollout, count as replicas, up to any autoscaler's maximum`,
   };
+  const assumptions = [...(surging.length > 0 ? [surge] : []), ...unreadAssumptions(given, given.omissions)];
   const rules = [...(spec.applications?.rules ?? []), ...rulesForReducedCopy(facts)];
   return {
     spec: {
       ...spec,
       ...(rules.length > 0 && { applications: { ...spec.applications, rules } }),
-      ...(surging.length > 0 && { assumptions: [...(spec.assumptions ?? []), surge] }),
+      ...(assumptions.length > 0 && { assumptions: [...(spec.assumptions ?? []), ...assumptions] }),
       controlPlane: withoutNodes(spec.controlPlane ?? {}),
       topology: { ...spec.topology, sites: regionsOf(nodes, selectedLabels(snapshot.objects)) },
       workload: { ...workload, manifests: paths, ...placeholders },

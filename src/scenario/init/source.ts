@@ -6,8 +6,10 @@ import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { EXAMPLE } from "./example.js";
 import { type ClusterInput, isSnapshot } from "./facts.js";
 import { type FoundManifests, findManifests, shortestPaths } from "./manifests.js";
+import type { Guess } from "./part.js";
 import { reducedCopy } from "./piped.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "./snapshot.js";
+import { unreadAssumptions } from "./unread.js";
 
 export interface Source extends ClusterInput {
   readonly name: string;
@@ -15,6 +17,8 @@ export interface Source extends ClusterInput {
   readonly manifests: readonly string[];
   /** The files to write next to the scenario. */
   readonly files: readonly TextFile[];
+  /** What the copy in `files` lacks. */
+  readonly assumptions?: readonly Guess[];
 }
 
 /** Formatted error messages that explain why the input cannot be used. */
@@ -66,6 +70,7 @@ export function readSource(
       configuration,
       isCopied: true,
       files: snapshotFiles(found),
+      assumptions: unreadAssumptions(found, found.omissions),
     };
   const piped = found.documents.filter(({ file }) => file === "-");
   const files = isPiped ? [{ path: "manifests/rendered.yaml", text: reducedCopy(piped) }] : [];
@@ -79,7 +84,9 @@ export function readSource(
     ...files.map(({ path }) => path),
     ...existingPaths.map((path) => relative(out, path).replaceAll("\\", "/")),
   ];
-  return { name, manifests, objects, configuration, isCopied: isPiped, files, nodeGroups: found.nodeGroups };
+  const assumptions = isPiped ? unreadAssumptions(found, found.omissions) : [];
+  const { nodeGroups } = found;
+  return { name, manifests, objects, configuration, isCopied: isPiped, files, assumptions, nodeGroups };
 }
 
 function withoutManifests(

@@ -13,7 +13,7 @@ import { type CompileOverrides, loadScenario } from "../compile/compile.js";
 import { type ClusterFacts, type ClusterInput, clusterFacts, warmUpFor } from "./facts.js";
 import { compileFields } from "./fields.js";
 import { estimateLayout } from "./nodes.js";
-import { type Contribution, combined, type Part } from "./part.js";
+import { type Contribution, combined, type Guess, type Part } from "./part.js";
 import { applicationsPart } from "./parts/applications.js";
 import { controlPlanePart } from "./parts/control-plane.js";
 import { controlPlaneFlagsPart } from "./parts/control-plane-flags.js";
@@ -55,6 +55,8 @@ export interface StarterOptions extends Omit<ClusterInput, "objects"> {
   readonly name: string;
   /** The value of `workload.manifests`: the paths at which the scenario's file will find the objects. */
   readonly manifests?: readonly string[];
+  /** The assumptions that follow from how the objects were read. */
+  readonly assumptions?: readonly Guess[];
   /** The default is `CLUSTER_PARTS` followed by `QUESTION_PARTS`. */
   readonly parts?: readonly Part[];
 }
@@ -79,9 +81,9 @@ export function starterScenario(
   given: readonly KubernetesObject[],
   options: StarterOptions,
 ): StarterScenario {
-  const { name, manifests = [], parts = [...CLUSTER_PARTS, ...QUESTION_PARTS] } = options;
+  const { name, manifests = [], assumptions = [], parts = [...CLUSTER_PARTS, ...QUESTION_PARTS] } = options;
   const contributions = (facts: ClusterFacts, from: readonly Part[]): Contribution[] => [
-    { spec: { workload: { manifests: [...manifests] } } },
+    { spec: { workload: { manifests: [...manifests] } }, assumptions },
     ...from.map((part) => part(facts)),
   ];
   const starter = (facts: ClusterFacts, warnings: readonly string[] = []): StarterScenario => ({

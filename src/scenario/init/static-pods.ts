@@ -1,11 +1,14 @@
 /**
  * Carries static pods over to planned nodes. GKE and RKE2 run kube-proxy as a static pod, whose requests reduce
- * the free capacity of every node like those of a DaemonSet.
+ * the free capacity of every node like those of a DaemonSet. The planned nodes have other names, so the pods of a
+ * DaemonSet that names its nodes are carried over in the same way.
  */
 import { groupedBy } from "../../base/units/lists.js";
+import { valueAt } from "../../base/units/plain-data.js";
 import type { Node } from "../../kube/api/nodes.js";
 import { isMirrorPod } from "../../kube/api/pods.js";
-import { NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
+import { LABEL_HOSTNAME, NODE_GROUP_LABELS } from "../../kube/api/well-known.js";
+import type { DaemonSet } from "../../kube/api/workloads.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { reducedManifest } from "../../kube/read/reduce/reduce.js";
 import type { ManifestGroup, Snapshot } from "../../kube/read/snapshot.js";
@@ -32,6 +35,7 @@ export function staticPodManifests({ objects, raw }: Snapshot): ManifestGroup[] 
   const shared = nodes.filter((node) => isWorker(node) || node.taints.length === 0);
   const byName = new Map(shared.map((node) => [node.metadata.name, node]));
   const pods = objects.flatMap((pod, index): StaticPod[] => {
+    if (pod.kind === "DaemonSet") return pinnedPods(pod, raw[index], shared);
     const node = pod.kind === "Pod" && isMirrorPod(pod.metadata) && byName.get(pod.spec.nodeName ?? "");
     if (!node) return [];
     const { nodeName, priority, ...written } = raw[index]?.spec as Mapping;
@@ -47,6 +51,25 @@ export function staticPodManifests({ objects, raw }: Snapshot): ManifestGroup[] 
         : same.map(podOf),
   );
   return manifests.length === 0 ? [] : [{ name: "static-pods", manifests: manifests.map(reducedManifest) }];
+}
+
+function pinnedPods({ metadata, template }: DaemonSet, written: Mapping | undefined, nodes: readonly Node[]) {
+  const { nodeName: named, nodeSelector: labels, affinity: rules } = template.spec;
+  const selected = (rules?.nodeAffinity?.required ?? [])
+    .flatMap(({ matchExpressions, matchFields }) => [
+      ...matchExpressions.filter(({ key }) => key === LABEL_HOSTNAME),
+      ...matchFields,
+    ])
+    .flatMap(({ operator, values }) => (operator === "In" ? values : []));
+  const names = new Set([named, labels[LABEL_HOSTNAME], ...selected].filter(Boolean));
+  const { nodeName, nodeSelector, affinity, ...spec } = valueAt(written, [
+    "spec",
+    "template",
+    "spec",
+  ]) as Mapping;
+  return nodes
+    .filter((node) => names.has(node.metadata.name) || names.has(node.metadata.labels[LABEL_HOSTNAME]))
+    .map((node): StaticPod => ({ name: metadata.name, namespace: metadata.namespace, node, spec }));
 }
 
 /** The pod stays with the nodes of its group and role. */

@@ -124,6 +124,33 @@ describe("a plan of a snapshot", () => {
     expect((await planOf(workspace, [...items, workload("Deployment", "web", 2, app(1000))])).nodes).toBe(2);
   });
 
+  it.each([
+    ["node selector", { nodeSelector: { "kubernetes.io/hostname": "n" } }],
+    [
+      "node affinity",
+      {
+        affinity: {
+          nodeAffinity: {
+            requiredDuringSchedulingIgnoredDuringExecution: {
+              nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n"] }] }],
+            },
+          },
+        },
+      },
+    ],
+  ])("counts a DaemonSet whose %s names a node", async (_, rule) => {
+    const cache = workload("DaemonSet", "cache", undefined, app(1500, rule));
+    const items = [node("m"), node("n"), cache, workload("Deployment", "web", 2, app(1000))];
+    expect((await planOf(workspace, items)).nodes).toBe(2);
+  });
+
+  it("has capacity for a pod without a controller that would be preempted after a loss", async () => {
+    const high = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name: "high" } };
+    const web = workload("Deployment", "web", 1, app(1500, { priorityClassName: "high" }));
+    const items = [node("m"), node("n"), { ...high, value: 1000 }, web, pod("bare", "n", app(1500))];
+    expect((await planOf(workspace, items, { survive: ["anyNode"] })).nodes).toBe(3);
+  });
+
   it("counts the pods of a paused Deployment", async () => {
     const web = workload("Deployment", "web", 2, app(1500));
     const pods = ["m", "n"].map((name) =>
@@ -203,7 +230,7 @@ describe("a plan of manifests", () => {
     metadata: { name: "r" },
     spec: { replicas: 3 },
   };
-  const injected = "the containers that a webhook injects into default/web";
+  const injected = "no containers that a webhook injects into default/web";
 
   it.each([
     ["a mesh", [meshed, web], injected],
@@ -216,10 +243,10 @@ describe("a plan of manifests", () => {
     [
       "a VerticalPodAutoscaler",
       [web, vertical("Recreate")],
-      "the requests that a VerticalPodAutoscaler sets for default/web",
+      "no requests that a VerticalPodAutoscaler sets for default/web",
     ],
     ["nothing for one that only recommends", [web, vertical("Off")], undefined],
-    ["an unknown operator", [web, custom], "the pods of ring/default/r"],
+    ["an unknown operator", [web, custom], "no pods of ring/default/r"],
   ])("names %s as left out", async (_, objects, expected) => {
     const pool = { name: "p", count: 1, instanceType: "m6i.large" };
     const text = await textOf({
@@ -227,6 +254,56 @@ describe("a plan of manifests", () => {
       topology: { regions: [{ name: "r", zones: [{ name: "a", nodePools: [pool] }] }] },
       workload: { manifests: [workspace.write("objects.json", listOf(objects))] },
     });
-    expect(/may be too small, because it leaves out (.*?)\. /.exec(text)?.[1]).toBe(expected);
+    expect(/may be too small, because it counts (.*?)\. /.exec(text)?.[1]).toBe(expected);
+  });
+
+  const cronJob = {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: { name: "backup" },
+    spec: {
+      schedule: "0 3 * * *",
+      jobTemplate: { spec: { template: { spec: app(100, { restartPolicy: "Never" }) } } },
+    },
+  };
+  const running = [node("n"), web, pod("web-1-n", "n", app(100), ownerOf("ReplicaSet", "web-1"))];
+  const resized = "no requests that a VerticalPodAutoscaler sets for default/web";
+
+  it("names what the copy of a snapshot lacks, but not an operator whose pods it has", async () => {
+    const { uncounted } = await planOf(workspace, [...running, vertical("Recreate"), cronJob, custom]);
+    expect(uncounted).toEqual([resized, "no pods of cronjob/default/backup"]);
+  });
+
+  it("names what the copy that init makes lacks", async () => {
+    const file = workspace.write("running.json", listOf([...running, vertical("Recreate")]));
+    await workspace.inProcess("init", file, "--out", "copied");
+    const { stdout } = await workspace.inProcess("plan", "copied/scenario.yaml", "--no-simulate");
+    expect(oneLine(stdout)).toContain(`may be too small, because it counts ${resized}.`);
+  });
+});
+
+describe("a plan of a trace", () => {
+  workspace.write("tasks.csv", "at_seconds,seconds,pods,cpu_milli,memory_mib,priority\n0,60,1,1000,1024,0\n");
+  const specWith = (objects: object[]) => ({
+    horizon: "10m",
+    topology: {
+      regions: [
+        {
+          name: "r",
+          zones: [{ name: "a", nodePools: [{ name: "p", count: 1, instanceType: "m6i.large" }] }],
+        },
+      ],
+    },
+    workload: { objects, traces: [{ tasks: { file: "tasks.csv" } }] },
+  });
+
+  it("asks for an objective instead of answering 0 nodes", async () => {
+    await expect(textOf(specWith([]))).rejects.toThrow(/only jobs that can wait.* --pool a\/p /);
+  });
+
+  it("says that placement counts only the other pods", async () => {
+    expect(await textOf(specWith([workload("Deployment", "web", 1, app(100))]))).toContain(
+      "may be too small, because it counts the pods that arrive from tasks-0 only in a simulation.",
+    );
   });
 });

@@ -1,0 +1,51 @@
+/** Finds the objects of an input that add pods or requests, although they are not simulated. */
+import type { Unchecked } from "../../base/check/result.js";
+import { listText } from "../../base/words.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { ANNOTATION_POD_ADDITIONS } from "../../kube/api/well-known.js";
+import type { Snapshot } from "../../kube/read/snapshot.js";
+import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.js";
+import { isWorkload } from "../../kube/rules/workload-kinds.js";
+import { isSnapshot } from "./facts.js";
+
+/** A reduced copy lacks these objects, so its scenario names them in `spec.assumptions`, under this field. */
+export const UNREAD_FIELD = "workload";
+
+const JOB_SOURCES = ["CronJob", "ScaledJob"];
+
+/** Each text is a phrase such as `no pods of cronjob/shop/backup`. */
+export function unreadAssumptions(
+  { objects, resized = [] }: Snapshot,
+  omissions: readonly Unchecked[],
+): { readonly field: typeof UNREAD_FIELD; readonly text: string }[] {
+  // A snapshot has the pods that operators and deployers have created.
+  const types = isSnapshot(objects) ? [] : ["workload", "source"];
+  const missing = omissions.filter(
+    ({ type, kind = "" }) => types.includes(type) || JOB_SOURCES.includes(kind),
+  );
+  const unseen = resized.length === 0 ? [] : workloadsWithoutAdditions(withPodAdditions(objects, objects));
+  const names = unseen.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  return [
+    ...phraseFor(
+      "no requests that a VerticalPodAutoscaler sets for",
+      names.filter((name) => resized.includes(name)),
+    ),
+    ...phraseFor(
+      "no pods of",
+      missing.map(({ subject }) => subject),
+    ),
+  ].map((text) => ({ field: UNREAD_FIELD, text }));
+}
+
+/** Returns the workloads that want pods, and for which no pod shows what admission adds. */
+export function workloadsWithoutAdditions(objects: readonly KubernetesObject[]) {
+  return objects
+    .filter(isWorkload)
+    .filter(({ metadata }) => !(ANNOTATION_POD_ADDITIONS in metadata.annotations))
+    .filter((workload) => !("replicas" in workload) || workload.replicas > 0);
+}
+
+/** Returns no phrase if there are no names. */
+export function phraseFor(start: string, names: readonly string[]): string[] {
+  return names.length === 0 ? [] : [`${start} ${listText([...new Set(names)])}`];
+}
