@@ -97,8 +97,10 @@ describe("A reduced manifest", () => {
         .flatMap(({ checkAnnotations = {} }) => Object.values(checkAnnotations)),
     ].filter((key) => /\/.*\w$/.test(key));
     expect(new Set(keys).size).toBeGreaterThan(40);
-    // Node groups become fields of the scenario.
+    // The first two are read only while a kustomization is rendered. Node groups become fields of the scenario.
     expect([...new Set(keys)].filter((key) => reducedAnnotation(key, "1") === undefined)).toEqual([
+      "config.kubernetes.io/origin",
+      "config.kubernetes.io/local-config",
       "cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size",
     ]);
   });

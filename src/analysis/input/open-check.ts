@@ -4,6 +4,7 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
 import { type Baseline, readBaseline } from "../../scenario/check/baseline.js";
 import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../check/config.js";
+import { isLinkOut } from "../repository/checkout.js";
 import { stopOrWarn, type Warn } from "./bad-input.js";
 import { declaredKind } from "./file-kind.js";
 
@@ -48,6 +49,10 @@ function findConfig(paths: readonly string[], from: FileSource, problems: Proble
       ),
     )
     .filter(({ file }) => {
+      if (isLinkOut(file, from)) {
+        ignore(file, "it is a link that leaves the repository; name it with --config");
+        return false;
+      }
       const kind = declaredKind(from.readFile(file) ?? "");
       if (kind !== undefined) ignore(file, `its kind is ${kind} and not Check`);
       return kind === undefined;

@@ -5,13 +5,15 @@ import type { RenderedSource } from "../../base/check/review.js";
 import { parseKubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths } from "../../kube/read/files.js";
+import { omittedPath } from "../../kube/read/omissions.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { CheckConfig } from "../check/config.js";
 import { ConflictingFolders, noWorkloadError, readCheckInput } from "../check/input.js";
-import { readReleases } from "../check/release-input.js";
+import { readReleases, strayObjects } from "../check/release-input.js";
 import type { CheckInput } from "../check/types.js";
 import { unreadFiles } from "../check/unread.js";
 import { openCheckout } from "../repository/checkout.js";
+import { valuesFilesIn } from "../repository/discovery/chart-roots.js";
 import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
 import { isInside } from "../repository/discovery/walk.js";
 import { sourceFolder } from "../repository/environments.js";
@@ -80,9 +82,22 @@ export async function openEnvironments(
       inputs.some((one) => one !== "-" && isInside(path, normalised(one))),
     );
     const given = chart === undefined ? listed : [chart];
+    for (const { path } of chart === undefined ? config.sources.filter((one) => !listed.includes(one)) : [])
+      warn(`${path}: warning: this listed source is not checked, because it is not below the checked paths`);
+    const links = [...checkout.linksOut]
+      .filter(
+        (path) => !inputs.map(normalised).includes(path) && folders.some((folder) => isInside(path, folder)),
+      )
+      .map((path) =>
+        omittedPath(path, "it is a link that leaves the repository; check its target by itself"),
+      );
     if (given.length === 0 && !scanned.needsRendering) {
       try {
-        const input = readCheckInput(paths, from, { name, settings: config.settings, strict, warn });
+        // A pull request can add a link to any file, so only the links that the user names may leave a Git checkout.
+        const isConfined = checkout.isGit && inputs.every((one) => checkout.from.list(one) !== undefined);
+        const own = isConfined ? { ...from, list: checkout.from.list } : from;
+        const read = readCheckInput(paths, own, { name, settings: config.settings, strict, warn });
+        const input = isConfined ? { ...read, unread: [...(read.unread ?? []), ...links] } : read;
         const environments = selected(
           [{ name, releases: [], input, hasWorkload: true, sources: [] }],
           options,
@@ -105,7 +120,7 @@ export async function openEnvironments(
     const others =
       given.length > 0 ? repository.unused : unreadIn(repository, scanned, inputs, checkout.from);
     return {
-      environments: inputsOf(repository, others, paths, options),
+      environments: inputsOf(repository, [...others, ...links], paths, options),
       repository,
       fixAtSource: (checked, unsafeFixes) =>
         checkout.fixAtSource?.(repository, checked, inputs.map(normalised), unsafeFixes),
@@ -144,7 +159,8 @@ function unreadIn(
   from: FileSource,
 ) {
   const accounted = new Set([...scanned.accounted, ...repository.unused.map(({ subject }) => subject)]);
-  const isRead = (file: string): boolean => accounted.has(file) || repository.isUsed(file);
+  const isSkipped = (file: string): boolean => repository.testData.some((folder) => isInside(file, folder));
+  const isRead = (file: string): boolean => accounted.has(file) || repository.isUsed(file) || isSkipped(file);
   return [...repository.unused, ...unreadFiles(inputs, { ...scanned, isRead, otherFiles: [] }, from)];
 }
 
@@ -155,9 +171,14 @@ function inputsOf(
   options: OpenOptions,
 ): EnvironmentInput[] {
   const { name, config, strict = false, warn } = options;
-  const read = selected(repository.environments, options)
-    .map((environment) => ({ ...environment, ...readReleases(environment.releases, repository.blocked) }))
-    .filter(({ hasWorkload, unread }) => hasWorkload || unread.some(({ affectsVerdict }) => affectsVerdict));
+  const all = selected(repository.environments, options).map((environment) => ({
+    ...environment,
+    ...readReleases(environment.releases, repository.blocked),
+  }));
+  const read = all.filter(
+    ({ hasWorkload, unread }) => hasWorkload || unread.some(({ affectsVerdict }) => affectsVerdict),
+  );
+  const strays = all.flatMap((one) => (read.includes(one) ? [] : strayObjects(one.documents)));
   // A lone kustomization is refused like a folder of manifests, because its errors hold up nothing else.
   const isLone =
     read.length === 1 &&
@@ -174,7 +195,12 @@ function inputsOf(
     releases: one.releases,
     hasWorkload: one.hasWorkload,
     sources: one.releases.map(renderedSource),
-    input: { name, documents: one.documents, settings: config.settings, unread: [...one.unread, ...others] },
+    input: {
+      name,
+      documents: one.documents,
+      settings: config.settings,
+      unread: [...one.unread, ...others, ...strays],
+    },
   }));
 }
 
@@ -186,7 +212,8 @@ function renderedSource({ source, deployer, program, failure }: Release): Render
     ...(chart && {
       release: chart.release,
       namespace: chart.namespace,
-      values: chart.values.flatMap((one) => (one.type === "file" ? [one.file] : [])),
+      values: valuesFilesIn(chart),
+      hasInlineValues: chart.values.some((one) => one.type !== "file"),
     }),
     ...(deployer && { deployer: { kind: deployer.kind, name: deployer.name } }),
     ...(program !== undefined && { program }),

@@ -23,16 +23,26 @@ export function openCheckout(
   const common = commonFolder(
     folders.map((folder) => (folders.some(isAbsolute) ? slashed(resolve(cwd, folder)) : folder)),
   );
-  const root = gitRootOf(common, cwd) ?? rootWithoutGit(common, cwd, from);
+  const gitRoot = gitRootOf(common, cwd);
+  const root = gitRoot ?? rootWithoutGit(common, cwd, from);
   const disk = new Disk(root, cwd);
+  const linksOut = new Set<string>();
   return {
     ...createRenderer({ root, cwd, ...options }),
     root,
-    from: confined(from, disk),
+    isGit: gitRoot !== undefined,
+    from: confined(from, disk, linksOut),
+    linksOut,
     fixAtSource: (repository, checked, paths, unsafeFixes) =>
       fixAtSource(repository, checked, new SourceFiles(disk, paths), unsafeFixes),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
+}
+
+/** Whether a path in a Git checkout leads out of it through a link. */
+export function isLinkOut(path: string, { folder: cwd }: FileSource): boolean {
+  const root = cwd === undefined ? undefined : gitRootOf(posix.dirname(path), cwd);
+  return cwd !== undefined && root !== undefined && new Disk(root, cwd).locate(path) === undefined;
 }
 
 function slashed(path: string): string {
@@ -65,13 +75,16 @@ export function remotesOf(root: string): string[] {
 }
 
 /** Hides what is outside the repository, and the links that lead to a folder above themselves. */
-function confined(from: FileSource, disk: Disk): FileSource {
+function confined(from: FileSource, disk: Disk, linksOut: Set<string>): FileSource {
   const list = remembered((folder: string) => {
     const real = disk.locate(folder);
     if (real === undefined) return undefined;
     return from.list(folder)?.filter((name) => {
-      const target = name.endsWith("/") ? disk.locate(posix.join(folder, name)) : undefined;
-      return target === undefined || !isInside(slashed(real), slashed(target));
+      if (!/\/$|\.(?:ya?ml|json)(?:\.gz)?$/i.test(name)) return true;
+      const path = posix.join(folder, name).replace(/\/$/, "");
+      const target = disk.locate(path);
+      if (target === undefined && !name.startsWith(".")) linksOut.add(path);
+      return target !== undefined && !isInside(slashed(real), slashed(target));
     });
   });
   return { list, readFile: (path) => (disk.locate(path) === undefined ? undefined : from.readFile(path)) };

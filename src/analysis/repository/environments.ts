@@ -1,14 +1,21 @@
 /**
  * Divides the releases into environments. A release belongs to the cluster that its deployer names, or else to the
  * environment that its path or values file is named after. Two sources that define the same workload or Service are
- * alternatives, and cannot be in one cluster, so each then falls back to a more specific name.
+ * alternatives, and cannot be in one cluster, so each then falls back to a more specific name. A name in a path is weak
+ * evidence, so it does not part a workload from its PodDisruptionBudget.
  */
 import { posix } from "node:path";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { namespaceOf, textAt } from "./deployers/context.js";
-import { environmentOfPath, environmentOfValues } from "./discovery/names.js";
-import { commonFolder } from "./discovery/walk.js";
+import { COMMON, valuesFilesIn } from "./discovery/chart-roots.js";
+import {
+  ENVIRONMENTS_FOLDER,
+  environmentOfPath,
+  environmentOfValues,
+  isStageName,
+} from "./discovery/names.js";
+import { commonFolder, isInside } from "./discovery/walk.js";
 import type { Tree } from "./expand.js";
 import type { Environment, Release, Source } from "./types.js";
 
@@ -17,6 +24,8 @@ interface Unit {
   readonly releases: readonly Release[];
   /** From the most general to the most specific. "" is the environment of everything without a name. */
   readonly names: readonly string[];
+  /** False if it is known to have an environment to itself: the user or a deployer names it, or it is a lone chart. */
+  readonly isOpen: boolean;
 }
 
 /** `root` is the folder at which names start, and `unnamed` the name for what follows no convention. */
@@ -27,13 +36,69 @@ export function environmentsOf(trees: readonly Tree[], root: string, unnamed: st
       name === "" || name === "." ? unnamed : name,
     );
     const rivals = new Set([...groups.values()].flatMap(rivalsIn).filter(({ names }) => names.length > 1));
-    if (rivals.size === 0)
-      return sortTexts([...groups.keys()]).map((name) => ({
-        name,
-        releases: (groups.get(name) ?? []).flatMap(({ releases }) => releases),
-      }));
+    if (rivals.size === 0) return sortedEnvironments(withCompanions(withOnlyStage(groups, unnamed), unnamed));
     units = units.map((unit) => (rivals.has(unit) ? { ...unit, names: unit.names.slice(1) } : unit));
   }
+}
+
+type Groups = ReadonlyMap<string, readonly Unit[]>;
+
+function sortedEnvironments(groups: Groups): Environment[] {
+  return sortTexts([...groups.keys()]).map((name) => ({
+    name,
+    releases: (groups.get(name) ?? []).flatMap(({ releases }) => releases),
+  }));
+}
+
+/** If the paths name only one environment, what has no name runs there too. */
+function withOnlyStage(groups: Groups, unnamed: string): Groups {
+  const units = [...groups.values()].flat();
+  const [name] = [...groups.keys()].filter((one) => one !== unnamed);
+  const isOne = groups.size === 2 && groups.has(unnamed) && units.every(({ isOpen }) => isOpen);
+  return name !== undefined && isOne && rivalsIn(units).length === 0 ? new Map([[name, units]]) : groups;
+}
+
+/** A unit without workloads goes to the environments that have workloads in its namespaces. */
+function withCompanions(groups: Groups, unnamed: string): Groups {
+  const occupied = new Map([...groups].map(([name, own]) => [name, namespacesOf(own, isWorkloadKind)]));
+  const placed = [...groups].flatMap(([own, units]) =>
+    units.flatMap((unit) => {
+      if (!unit.isOpen || namespacesOf([unit], isWorkloadKind).length > 0) return [{ name: own, unit }];
+      const needed = namespacesOf([unit], isCompanionKind);
+      const fits = (name: string): boolean =>
+        occupied.get(name)?.some((one) => needed.includes(one) || needed.includes("")) === true &&
+        (name === own || isWelcome(unit, groups.get(name) ?? []));
+      const candidates = own === unnamed ? [...groups.keys()] : [fits(own) ? own : unnamed];
+      const names = candidates.filter(fits);
+      return (names.length === 0 ? [own] : names).map((name) => ({ name, unit }));
+    }),
+  );
+  const byName = groupedBy(placed, ({ name }) => name);
+  return new Map([...byName].map(([name, own]) => [name, own.map(({ unit }) => unit)]));
+}
+
+function isWelcome(unit: Unit, others: readonly Unit[]): boolean {
+  return others.every(({ isOpen }) => isOpen) && !rivalsIn([unit, ...others]).includes(unit);
+}
+
+/** Objects of these kinds change what happens to a workload, and are often kept apart from it. */
+export function isCompanionKind(kind: string): boolean {
+  return /^(?:Service|PodDisruptionBudget|HorizontalPodAutoscaler|ScaledObject|PriorityClass)$/.test(kind);
+}
+
+function isWorkloadKind(kind: string): boolean {
+  return kind !== "Job" && workloadKindOf(kind) !== undefined;
+}
+
+/** "" stands for all namespaces. */
+function namespacesOf(units: readonly Unit[], isWanted: (kind: string) => boolean): string[] {
+  const documents = units.flatMap(({ releases }) => releases.flatMap((release) => release.documents));
+  const namespaces = documents.flatMap(({ data }) => {
+    const kind = textAt(data, "kind");
+    if (!isWanted(kind)) return [];
+    return kind === "PriorityClass" ? "" : namespaceOf(data);
+  });
+  return [...new Set(namespaces)];
 }
 
 function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
@@ -43,16 +108,25 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
     return [...groupedBy(releases, ({ cluster = environment }) => cluster)].map(([name, own]) => ({
       releases: own,
       names: [name],
+      isOpen: false,
     }));
   const { source } = first;
   const path = sourcePath(source, root);
   // Manifests that were always checked together stay so, whatever their folders are called.
   if (source.kind === "manifests" && releases.length === 1)
-    return [{ releases, names: ["", environmentOfPath(path) ?? path, path] }];
+    return [{ releases, names: ["", environmentOfPath(path) ?? path, path], isOpen: true }];
+  const lastFile = valuesFilesIn(source)
+    .slice(-1)
+    .map((file) => posix.relative(root, file));
   return [...groupedBy(releases, (release) => nameOf(release, root))].map(([name, own]) => {
-    if (name !== undefined) return { releases: own, names: [name, `${path} (${name})`] };
+    const isOpen = own.every(({ cluster }) => cluster === undefined);
+    if (name !== undefined) return { releases: own, names: [name, `${path} (${name})`, ...lastFile], isOpen };
     // Unrelated charts, as in a collection of them, would otherwise share one namespace.
-    return { releases: own, names: source.kind === "chart" ? [path] : ["", path] };
+    return {
+      releases: own,
+      names: source.kind === "chart" ? [path, ...lastFile] : ["", path],
+      isOpen: source.kind !== "chart",
+    };
   });
 }
 
@@ -60,12 +134,21 @@ function nameOf({ cluster, deployer, source }: Release, root: string): string | 
   const inherited = cluster ?? (deployer && nameOf(deployer.parent, root));
   if (inherited !== undefined || source.kind !== "chart")
     return inherited ?? environmentOfPath(sourcePath(source, root));
-  const files = source.values.flatMap((one) => (one.type === "file" ? [posix.relative(root, one.file)] : []));
+  // The name of a chart, such as production-tools, is not that of an environment.
+  const folder = sourceFolder(source);
+  const files = valuesFilesIn(source).map((file) =>
+    posix.relative(isInside(file, folder) ? folder : root, file),
+  );
   // The values files of a deployer have many kinds of names, and only those of stages are environments.
   const names = files.flatMap(
     (file) => (deployer ? environmentOfPath(file) : environmentOfValues(file)) ?? [],
   );
-  return names.at(-1) ?? environmentOfPath(sourcePath(source, root));
+  const path = sourcePath(source, root);
+  const isStage =
+    ENVIRONMENTS_FOLDER.test(posix.basename(posix.dirname(path))) || isStageName(posix.basename(path));
+  return (
+    names.findLast((name) => !COMMON.test(name)) ?? environmentOfPath(isStage ? path : posix.dirname(path))
+  );
 }
 
 /** Several files stand for their folder, and a remote chart for its name. */
@@ -96,7 +179,7 @@ function rivalsIn(units: readonly Unit[]): Unit[] {
 function servingObjects({ documents }: Release): string[] {
   return documents.flatMap(({ data }) => {
     const kind = textAt(data, "kind");
-    const isServing = kind === "Service" || (kind !== "Job" && workloadKindOf(kind) !== undefined);
+    const isServing = kind === "Service" || isWorkloadKind(kind);
     return isServing ? [`${kind}/${namespaceOf(data)}/${textAt(data, "metadata", "name")}`] : [];
   });
 }

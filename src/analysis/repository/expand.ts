@@ -1,5 +1,6 @@
 /** Renders a source, and then every source that its deployers name. */
 import type { Unchecked } from "../../base/check/result.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { Field } from "../../kube/read/field.js";
 import { omissionAt } from "../../kube/read/omissions.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -7,12 +8,16 @@ import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import {
   type DeployerContext,
   type Deployment,
+  listAt,
+  mappingAt,
   namespaceOf,
   type Obstacle,
   type RepositoryLayout,
+  repositoryName,
   textAt,
 } from "./deployers/context.js";
 import { readerOf } from "./deployers/registry.js";
+import { isInside } from "./discovery/walk.js";
 import type { Release, Rendered, Source } from "./types.js";
 
 /** A chart can generate a new Application for itself each time it is rendered, so the tree needs an end. */
@@ -44,23 +49,38 @@ export async function expand(
   const blocked: Blocked[] = [];
   const objects = new Map<string, YamlDocument>();
   let waiting: Waiting[] = [];
+  let isRecognised = false;
   const add = (release: Release): void => {
     releases.push(release);
     for (const document of release.documents) {
       const { data } = document;
       const key = keyOf(release, textAt(data, "kind"), namespaceOf(data), textAt(data, "metadata", "name"));
-      // Flux and Argo CD often manage the very objects that started them.
-      if (objects.has(key)) continue;
+      const earlier = objects.get(key);
       objects.set(key, document);
-      if (readerOf(data) !== undefined) waiting.push({ document, parent: release });
+      isRecognised ||= urlsOf(data).some((url) => files.names.includes(repositoryName(url)));
+      if (readerOf(data) === undefined) continue;
+      const own = { document, parent: release };
+      if (earlier === undefined) waiting.push(own);
+      // Flux and Argo CD often manage the very objects that started them, and may patch them.
+      else if (release.deployer?.parent.documents.includes(earlier))
+        waiting = waiting.map((one) => (one.document === earlier ? own : one));
+      else if (!isDeepEqual(mappingAt(earlier.data, "spec"), mappingAt(data, "spec")))
+        blocked.push({
+          ...own,
+          reason: `it is defined twice, and only the definition in ${earlier.file} was checked`,
+        });
     }
   };
   add({ ...(await render(root.source)), id: root.id, source: root.source });
   while (waiting.length > 0) {
-    const read = waiting.map((one) => ({ ...one, ...readDeployer(one, objects, files) }));
+    const read = waiting.map((one) => ({
+      ...one,
+      ...readDeployer(one, objects, { ...files, isRecognised }),
+    }));
     // An object that a deployer lacks may still come from another deployer, but hardly from a HelmRelease.
     const ready =
       [
+        read.filter(({ document, results }) => results.some((result) => deploysItself(document, result))),
         read.filter(({ lacksObject }) => !lacksObject),
         read.filter(({ document }) => textAt(document.data, "kind") !== "HelmRelease"),
       ].find(({ length }) => length > 0) ?? read;
@@ -76,6 +96,17 @@ export async function expand(
     for (const child of await Promise.all(children)) add(child);
   }
   return { releases, blocked };
+}
+
+function deploysItself({ file }: YamlDocument, result: Deployment | Obstacle): boolean {
+  return "source" in result && result.source.kind === "kustomization" && isInside(file, result.source.folder);
+}
+
+/** The Git repositories that a source of Flux or an Application names. */
+function urlsOf(data: unknown): string[] {
+  if (textAt(data, "kind") === "GitRepository") return [textAt(data, "spec", "url")];
+  const sources = [mappingAt(data, "spec", "source"), ...listAt(data, "spec", "sources")];
+  return sources.flatMap((source) => textAt(source, "repoURL") || []);
 }
 
 const TOO_LARGE: Obstacle = {
@@ -98,11 +129,12 @@ function depthOf({ deployer }: Release): number {
 function readDeployer(
   { document, parent }: Waiting,
   objects: ReadonlyMap<string, YamlDocument>,
-  files: RepositoryLayout,
+  files: Omit<DeployerContext, "file" | "find" | "all">,
 ) {
   let lacksObject = false;
   const context: DeployerContext = {
     ...files,
+    file: document.file,
     find: (kind, namespace, name) => {
       const found = objects.get(keyOf(parent, kind, namespace, name));
       lacksObject ||= found === undefined;
@@ -120,16 +152,23 @@ function readDeployer(
 
 async function childOf(
   { document, parent }: Waiting,
-  { name: part, source, cluster = parent.cluster, finish = (one) => one }: Deployment,
+  { name: part, source, cluster = parent.cluster, finish = (one) => one, remarks = [] }: Deployment,
   render: (source: Source) => Promise<Rendered>,
 ): Promise<Release> {
   const kind = textAt(document.data, "kind");
   const name = `${namespaceOf(document.data)}/${textAt(document.data, "metadata", "name")}`;
   const rendered = await render(source);
   const { file } = document;
+  const gaps = [
+    ...rendered.gaps,
+    ...remarks.map((reason) => ({ ...uncheckedDeployer(document, reason), affectsVerdict: false })),
+  ];
   return {
     ...rendered,
-    documents: rendered.documents.map(finish),
+    documents: rendered.documents.map((one) =>
+      finish(one, (reason) => gaps.push(uncheckedDeployer(one, reason))),
+    ),
+    gaps,
     id: `${parent.id} > ${kind} ${name} ${part}`.trimEnd(),
     source,
     deployer: { kind, name, document, parent, file, line: document.positionOf(["kind"]).line },

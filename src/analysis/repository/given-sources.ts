@@ -9,6 +9,7 @@ import { isKustomization } from "../../kube/read/unrendered-sources.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { WrittenSource } from "../../scenario/schema/check-sources.js";
 import { BadInput } from "../input/bad-input.js";
+import { isLinkOut } from "./checkout.js";
 import { parseValues } from "./deployers/context.js";
 import { chartDefaults } from "./discovery/chart-roots.js";
 import { normalised, type Scan } from "./discovery/scan.js";
@@ -46,8 +47,10 @@ export function listedSources(
       Field.root(document, problems).in("spec", "sources").list()[index] ?? fail("it was validated");
     const { environment, chart = "", kustomization, manifests, repository, version } = entry;
     if (manifests !== undefined) {
-      const files = expandPaths([pathOf(manifests)], from, new Problems()).map(normalised);
-      if (files.length === 0) field.at("manifests").problem("expected a path that has manifests");
+      const paths = isLinkOut(pathOf(manifests), from) ? [] : [pathOf(manifests)];
+      const files = expandPaths(paths, from, new Problems()).map(normalised);
+      if (files.length === 0)
+        field.at("manifests").problem("expected a path in the repository that has manifests");
       return { environment, path: pathOf(manifests), source: { kind: "manifests", files } };
     }
     if (kustomization !== undefined) {

@@ -1,9 +1,11 @@
 /** Renders what a repository deploys, and accounts for the rest. */
 import { posix } from "node:path";
 import type { Unchecked } from "../../base/check/result.js";
-import { omittedPath } from "../../kube/read/omissions.js";
+import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
 import type { Scan } from "./discovery/scan.js";
+import { withoutTestData } from "./discovery/test-data.js";
+import { remarkOn, unlistedSources, unusedFiles } from "./discovery/unused.js";
 import { isInside } from "./discovery/walk.js";
 import { environmentsOf, sourcePath } from "./environments.js";
 import { type Blocked, expand, type Tree } from "./expand.js";
@@ -28,6 +30,8 @@ export interface RenderedRepository extends Repository {
   readonly blocked: readonly Blocked[];
   /** Whether a source has read the file, or would have if it could be rendered. */
   isUsed(file: string): boolean;
+  /** The folders in which no sources were searched for. */
+  readonly testData: readonly string[];
   /** The files that look as if they were deployed, although no source uses them. */
   readonly unused: readonly Unchecked[];
 }
@@ -38,9 +42,10 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const files = { from, names, roots: [...new Set([root, ...folders])] };
   const treeOf = (id: string, source: Source, edited?: EditedTexts): Promise<Tree> =>
     expand({ id, source }, (one) => render(one, edited), files);
+  const { kept, skipped } = withoutTestData(scanned, folders);
   const trees =
     given.length === 0
-      ? await discover(scanned, from, (source) => treeOf(rootName(source, root), source))
+      ? await discover(kept, from, (source) => treeOf(rootName(source, root), source))
       : await Promise.all(
           given.map(async ({ source, environment }, index) => ({
             ...(await treeOf(`${index} ${rootName(source, root)}`, source)),
@@ -61,6 +66,11 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     });
     return new Map((await Promise.all(lists)).flat().map((release) => [release.id, release]));
   };
+  const testData = skipped
+    .filter((folder) => ![...read].some((file) => isInside(file, folder)))
+    .map((folder) =>
+      remarkOn(folder, "it looks like test data or a template; pass it as a path to check it too"),
+    );
   return {
     environments: environmentsOf(trees, root, name),
     root,
@@ -68,37 +78,15 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     render,
     renderEdited,
     isUsed,
-    unused: given.length === 0 ? unusedFiles(scanned, isUsed) : unlistedSources(scanned, isUsed),
+    testData: skipped,
+    unused:
+      given.length === 0
+        ? [...unusedFiles(kept, trees, isUsed, from), ...testData]
+        : unlistedSources(scanned, isUsed),
   };
 }
 
 function rootName(source: Source, root: string): string {
-  const values = source.kind === "chart" ? source.values : [];
-  const files = values.flatMap((one) => (one.type === "file" ? [posix.relative(root, one.file)] : []));
+  const files = valuesFilesIn(source).map((file) => posix.relative(root, file));
   return [source.kind, sourcePath(source, root), ...files].join(" ");
-}
-
-function unusedFiles({ unlisted, values }: Scan, isUsed: (file: string) => boolean): Unchecked[] {
-  const entries = (files: readonly string[], reason: string): Unchecked[] =>
-    files.flatMap((file) => (isUsed(file) ? [] : [omittedPath(file, reason)]));
-  return [
-    ...entries(unlisted, "no kustomization lists it; pass it as a path to check it too").map((entry) => ({
-      ...entry,
-      affectsVerdict: false,
-    })),
-    ...entries(values, "it is not known which chart has these values; list both in seatrial.yaml"),
-  ];
-}
-
-function unlistedSources({ charts, kustomizations, manifests }: Scan, isUsed: (file: string) => boolean) {
-  const folders = [...charts, ...kustomizations].filter(({ folder, files }) =>
-    files.every((file) => posix.dirname(file) !== folder || !isUsed(file)),
-  );
-  return [
-    ...folders.map(({ folder }) => folder),
-    ...manifests.filter((file) => /\.ya?ml$/.test(file) && !isUsed(file)),
-  ].map((path) => ({
-    ...omittedPath(path, "it is not one of the listed sources"),
-    affectsVerdict: false,
-  }));
 }

@@ -67,6 +67,8 @@ export interface Overrides {
 export interface ManifestsSource {
   readonly kind: "manifests";
   readonly files: readonly string[];
+  /** The folder from which a deployer has selected them, unless that is the root of the repository. */
+  readonly folder?: string;
 }
 
 /** The new texts of files, which a render sees in place of those on the disk. A file may be new. */

@@ -67,6 +67,8 @@ export interface RenderedSource {
   readonly namespace?: string;
   /** The values files. */
   readonly values?: readonly string[];
+  /** Whether a chart also has values that are not in a values file, such as those of `--set`. */
+  readonly hasInlineValues?: boolean;
   /** The object of Flux or Argo CD that names it. */
   readonly deployer?: { readonly kind: string; readonly name: string };
   /** It is undefined if the files were only read. */

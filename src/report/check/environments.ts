@@ -28,12 +28,15 @@ function environmentText({ name, sources, services }: CheckedEnvironment, max: n
   return `${name} (${counted(services.length, "Service")}): ${parts.join("; ")}.`;
 }
 
-function sourceText({ kind, path, values = [], deployer, program, isRendered }: RenderedSource): string {
+function sourceText(rendered: RenderedSource): string {
+  const { kind, path, values = [], hasInlineValues, deployer, program, isRendered } = rendered;
   const files = values.map((file) => (file.startsWith(`${path}/`) ? file.slice(path.length + 1) : file));
   const notes = [
     deployer && `${deployer.kind} ${deployer.name}`,
     isRendered ? (program ?? (kind === "manifests" ? "" : "read without kustomize")) : "not rendered",
   ].filter(Boolean);
-  const source = `${kind} ${path}${files.length === 0 ? "" : ` with ${files.join(" + ")}`}`;
+  const used =
+    files.join(" + ") || (kind === "chart" && !deployer && !hasInlineValues ? "its default values" : "");
+  const source = `${kind} ${path}${used && ` with ${used}`}`;
   return notes.length === 0 ? source : `${source} (${notes.join(", ")})`;
 }

@@ -72,6 +72,54 @@ describe("Flux", () => {
     expect(reasons["deployment/shop/web"]).toContain("it needs the value of the variable COUNT");
   });
 
+  it("says so if a missing ConfigMap may override a default", async () => {
+    const postBuild = { substituteFrom: [{ kind: "ConfigMap", name: "vars" }] };
+    const { reasons } = await opened({
+      "flux/apps.yaml": kustomization("apps", { path: "apps", postBuild }),
+      "apps/a.yaml": app("web", variable("COUNT:=1")),
+      "apps/b.yaml": app("cart")
+        .replace("registry.example", variable("REGISTRY"))
+        .replace(/image: (\S+),/, 'image: "$1",'),
+    });
+    expect(reasons).toEqual({
+      "deployment/shop/web": expect.stringContaining("it uses COUNT, which a missing"),
+    });
+  });
+
+  it("lets the Kustomization of a cluster's own folder change the others in it", async () => {
+    const postBuild = (COUNT: string) => ({ substitute: { COUNT } });
+    const { objects } = await opened({
+      "clusters/live/apps.yaml": kustomization("apps", {
+        path: "apps",
+        postBuild: postBuild(variable("LIVE")),
+      }),
+      "clusters/live/sync.yaml": kustomization("flux-system", {
+        path: "clusters/live",
+        postBuild: { substitute: { LIVE: "3" } },
+      }),
+      "apps/a.yaml": app("web", variable("COUNT")),
+    });
+    expect(objects[0]).toMatchObject({ spec: { replicas: 3 } });
+  });
+
+  it("names the second definition of a deployer", async () => {
+    const { reasons } = await opened({
+      "flux/a.yaml": kustomization("apps", { path: "deploy" }),
+      "flux/b.yaml": kustomization("apps", { path: "deploy", targetNamespace: "other" }),
+      "deploy/a.yaml": app("web"),
+    });
+    expect(reasons["kustomization/ops/apps"]).toContain("defined twice");
+  });
+
+  it("finds the paths of an OCI artifact that is made from a folder of the repository", async () => {
+    const sourceRef = { kind: "OCIRepository", name: "flux-system" };
+    const { deployed } = await opened({
+      "kubernetes/clusters/live/apps.yaml": kustomization("apps", { path: "./apps", sourceRef }),
+      "kubernetes/apps/a.yaml": app("web"),
+    });
+    expect(deployed).toEqual([{ kind: "kustomization", folder: "kubernetes/apps" }]);
+  });
+
   it("finds the folder of a generated artifact", async () => {
     const copy = [{ from: "@repo/deploy/apps/**", to: "@artifact/" }];
     const { deployed } = await opened({
@@ -240,8 +288,35 @@ describe("Argo CD", () => {
     });
   });
 
+  it("checks once what a clusters generator sends to every cluster alike", async () => {
+    const spec = { generators: [{ clusters: {} }], template: template("{{name}}", "apps/web", "{{name}}") };
+    const { objects, reasons } = await opened({
+      "apps/web/app.yaml": app("web", 1, ""),
+      "set.yaml": applicationSet(spec),
+    });
+    expect(objects).toMatchObject([{ metadata: { namespace: "shop" } }, { metadata: { namespace: "shop" } }]);
+    expect(reasons).toEqual({});
+  });
+
+  it("does not check a file that its Application leaves out, nor follow a pattern that could take hours", async () => {
+    const files = (include: string) => ({
+      "argo/web.yaml": application("web", { source: { repoURL: URL, path: "k8s", directory: { include } } }),
+      "k8s/app.yaml": app("web"),
+      "k8s/old/app.yaml": app("old"),
+    });
+    const { objects, reasons } = await opened(files("{*.yaml,*.yml}"));
+    expect(objects).toHaveLength(2);
+    expect(reasons["k8s/old/app.yaml"]).toContain("leaves it out");
+    expect((await opened(files("*a".repeat(14)))).reasons["application/ops/web"]).toContain(
+      "too many wildcards",
+    );
+  });
+
   it.each([
-    [{ generators: [{ clusters: {} }] }, "cannot evaluate its clusters generator"],
+    [
+      { generators: [{ clusters: {} }], template: template("a", "apps/{{ .name }}", "east") },
+      "cannot evaluate its clusters generator",
+    ],
     [
       { template: template("a", "{{ if .x }}apps/web{{ end }}", "east") },
       "a condition, a loop or a function",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { app, chart, type Files, opened } from "./in-memory.js";
+import { app, chart, type Files, object, opened } from "./in-memory.js";
 
 const overlay = (folder: string, text = ""): Files => ({
   [`${folder}/kustomization.yaml`]: `resources: [../../base]\n${text}`,
@@ -101,6 +101,82 @@ describe("the search for what a repository deploys", () => {
       /^it is not valid: envs\/b\/app.yaml:5/,
     );
     await expect(opened(files, { strict: true })).rejects.toThrow("envs/b/app.yaml:5");
+  });
+
+  const budget = (namespace: string) =>
+    object(
+      "policy/v1",
+      "PodDisruptionBudget",
+      "web",
+      { spec: { maxUnavailable: 0, selector: {} } },
+      namespace,
+    );
+
+  it("keeps a PodDisruptionBudget with the workloads of its namespace, or else names it", async () => {
+    const stages = { ...base("base", "web"), ...overlay("envs/live"), ...overlay("envs/qa") };
+    expect((await opened({ ...stages, "policies/a.yaml": budget("shop") })).sources).toEqual({
+      live: expect.arrayContaining(["envs/live", "policies/a.yaml"]),
+      qa: expect.arrayContaining(["envs/qa", "policies/a.yaml"]),
+    });
+    const { reasons } = await opened({ ...stages, "policies/a.yaml": budget("other") });
+    expect(reasons["poddisruptionbudget/other/web"]).toContain("not known which workloads");
+  });
+
+  it("checks everything together if only one environment is named", async () => {
+    const { sources } = await opened({ ...base("prod", "web"), ...base("database", "postgres") });
+    expect(sources).toEqual({ prod: expect.arrayContaining(["prod", "database"]) });
+  });
+
+  it("names an overlay of a stage that another one includes", async () => {
+    const { reasons } = await opened({
+      ...base("overlays/prod", "web"),
+      "overlays/standby/kustomization.yaml": "resources: [../prod]",
+    });
+    expect(reasons["overlays/prod"]).toContain("it counts as a base");
+  });
+
+  it("finds values files by their keys, and takes nonprod for no production", async () => {
+    const { sources } = await opened({
+      ...chart("charts/web"),
+      "charts/web/values-base.yaml": "replicas: 2",
+      "charts/web/values-nonprod.yaml": "replicas: 1",
+      "envs/staging/web.yaml": "replicas: 2",
+      "config/production.yaml": "database: postgres",
+    });
+    expect(sources).toEqual({
+      "charts/web": ["charts/web charts/web/values-base.yaml"],
+      nonprod: ["charts/web charts/web/values-base.yaml charts/web/values-nonprod.yaml"],
+      staging: ["charts/web charts/web/values-base.yaml envs/staging/web.yaml"],
+    });
+  });
+
+  it("pairs the neighbours of a stage's values file with the one chart that has their keys", async () => {
+    const { sources } = await opened({
+      ...chart("web"),
+      ...chart("dns", "zones: []"),
+      "config/prod.yaml": "replicas: 3",
+      "config/helsinki.yaml": "replicas: 2",
+    });
+    expect(sources).toMatchObject({ prod: ["web config/prod.yaml"], web: ["web config/helsinki.yaml"] });
+  });
+
+  it("names the values files of a deployed chart that no deployer uses", async () => {
+    const source = { path: "charts/web", helm: { valueFiles: ["values-staging.yaml"] } };
+    const { reasons } = await opened({
+      ...chart("charts/web"),
+      "charts/web/values-staging.yaml": "replicas: 2",
+      "charts/web/values-production.yaml": "replicas: 1",
+      "argo.yaml": object("argoproj.io/v1alpha1", "Application", "web", { spec: { source } }),
+    });
+    expect(Object.keys(reasons)).toEqual(["application/ops/web", "charts/web/values-production.yaml"]);
+  });
+
+  it("skips test data, unless it is the checked folder or an environment", async () => {
+    const files = { ...base("k8s", "web"), ...base("tests/data", "web"), ...base("envs/e2e", "web") };
+    const { sources, reasons } = await opened(files);
+    expect(sources).toEqual({ e2e: ["envs/e2e"], repo: ["k8s"] });
+    expect(reasons.tests).toContain("test data");
+    expect((await opened(files, {}, ["tests"])).sources).toEqual({ repo: ["tests/data"] });
   });
 
   it("selects environments by name, and suggests the nearest name", async () => {

@@ -135,10 +135,13 @@ describe("text from the user", () => {
   });
 
   it("is escaped once in the merged tables of a study", async () => {
-    const spec = `{ base: scenario.yaml, replications: 2, vary: { spec.horizon: [1m, 2m] }, policies: [./formula.ts], primary: { metric: podsPending } }`;
+    const spec = `{ base: larger.yaml, replications: 2, vary: { spec.horizon: [1m, 2m] }, policies: [./formula.ts], primary: { metric: podsPending } }`;
+    // The policy must pass its trial on the first five pods.
+    workspace.write("six.yaml", deployment(6));
+    workspace.write("larger.yaml", PLACEMENT.replace("pods.yaml", "six.yaml"));
     workspace.write(
       "formula.ts",
-      'export default definePolicy({ name: "Formula", dependsOn: "node", score: () => { throw "=1+1"; } });',
+      'export default definePolicy({ name: "Formula", dependsOn: "node", create: () => { let pods = 0; return { score: () => 0, reserve: () => { if (++pods > 5) throw "=1+1"; } }; } });',
     );
     workspace.write(
       "study.yaml",

@@ -4,11 +4,10 @@
  */
 import { posix } from "node:path";
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
-import { filesIn } from "../discovery/walk.js";
+import { filesIn, foldersAbove } from "../discovery/walk.js";
 import { deploymentsOf } from "./application.js";
 import { filledIn, NotEvaluated } from "./application-template.js";
 import {
@@ -16,11 +15,13 @@ import {
   type DeployerReader,
   fieldsOf,
   listAt,
+  localPath,
   mappingAt,
   mergePatch,
   OTHER_REPOSITORY,
   textAt,
 } from "./context.js";
+import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
 
 /** A matrix multiplies its generators, so a small file could otherwise ask for millions of Applications. */
 const APPLICATIONS_MAX = 2_000;
@@ -36,7 +37,10 @@ export const readApplicationSet: DeployerReader = (document, context) => {
   // Most patches only switch the synchronisation on or off.
   if (/\b(?:sources?|destination):/.test(textAt(spec, "templatePatch")))
     return [
-      { reason: `its templatePatch changes the sources, and a check does not evaluate it; ${WAY_OUT}` },
+      {
+        reason: `its templatePatch changes the sources, and a check does not evaluate it; ${WAY_OUT}`,
+        paths: foldersOf(mappingAt(spec, "template"), context),
+      },
     ];
   const at = { document, path: ["spec", "template"] };
   return listAt(spec, "generators").flatMap((generator) => {
@@ -48,18 +52,39 @@ export const readApplicationSet: DeployerReader = (document, context) => {
       metadata: fieldsOf(mappingAt(template, "metadata"), ["name"]),
       spec: fieldsOf(mappingAt(template, "spec"), ["source", "sources", "destination"]),
     };
+    // Which clusters there are is not in the repository, but all of them get the same.
+    if (kindOf(generator) === "clusters" && !hasParameters(template)) {
+      const destination = { namespace: textAt(template, "spec", "destination", "namespace") };
+      const name = textAt(template, "metadata", "name");
+      const metadata = { name: name.includes("{{") ? textAt(document.data, "metadata", "name") : name };
+      return deploymentsOf({ metadata, spec: { ...needed.spec, destination } }, at, context);
+    }
     try {
       return parametersOf(generator, generation).flatMap((parameters) =>
         deploymentsOf(filledIn(needed, parameters, generation.isGoTemplate), at, context),
       );
     } catch (error) {
       if (!(error instanceof NotEvaluated)) throw error;
-      return [
-        { reason: error.message === OTHER_REPOSITORY ? error.message : `${error.message}; ${WAY_OUT}` },
-      ];
+      if (error.message === OTHER_REPOSITORY) return [{ reason: error.message }];
+      return [{ reason: `${error.message}; ${WAY_OUT}`, paths: foldersOf(template, context) }];
     }
   });
 };
+
+function sourcesOf(template: Mapping): unknown[] {
+  return [mappingAt(template, "spec", "source"), ...listAt(template, "spec", "sources")];
+}
+
+function hasParameters(template: Mapping): boolean {
+  const namespace = textAt(template, "spec", "destination", "namespace");
+  return JSON.stringify([sourcesOf(template), namespace]).includes("{{");
+}
+
+/** The folders that the template names without a parameter. The root of the repository is not one. */
+function foldersOf(template: Mapping, context: DeployerContext): string[] {
+  const folders = sourcesOf(template).flatMap((source) => localPath(textAt(source, "path"), context) ?? []);
+  return folders.filter((folder) => !context.roots.includes(folder));
+}
 
 function kindOf(generator: unknown): string {
   return Object.keys(mappingAt(generator)).find((key) => key !== "selector") ?? "empty";
@@ -95,17 +120,18 @@ function gitParameters(settings: Mapping, generation: Generation): Mapping[] {
   const byFolder = listAt(settings, "directories").length > 0;
   const rules = listAt(settings, byFolder ? "directories" : "files").filter(isMapping);
   const matcher = (isExcluded: boolean) =>
-    loadPicomatch()(
+    matcherOf(
       rules.flatMap((rule) => ((rule.exclude === true) === isExcluded && textAt(rule, "path")) || []),
       // The patterns of files are those of `git ls-files`, in which `*` also matches "/".
-      { bash: !byFolder },
+      !byFolder,
     );
   const [includes, excludes] = [matcher(false), matcher(true)];
+  if (!includes || !excludes) throw new NotEvaluated(TOO_MANY_WILDCARDS);
   for (const root of roots) {
     const files = filesIn(root, from, true).map((file) => posix.relative(root, file));
-    const paths = (byFolder ? [...new Set(files.flatMap(foldersAbove))] : files).filter((one) =>
-      includes(one),
-    );
+    const paths = (
+      byFolder ? [...new Set(files.flatMap(foldersAbove))].filter((one) => one !== ".").sort() : files
+    ).filter((one) => includes(one));
     if (paths.length === 0) continue;
     return paths
       .filter((path) => !excludes(path))
@@ -122,11 +148,6 @@ function gitParameters(settings: Mapping, generation: Generation): Mapping[] {
       });
   }
   throw new NotEvaluated(OTHER_REPOSITORY);
-}
-
-function foldersAbove(file: string): string[] {
-  const steps = file.split("/").slice(0, -1);
-  return steps.map((_, index) => steps.slice(0, index + 1).join("/"));
 }
 
 function mappingsIn(text: string): Mapping[] {

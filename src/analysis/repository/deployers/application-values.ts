@@ -1,7 +1,6 @@
 /** The values of an Application's chart, in Argo CD's order: files, then `valuesObject` or `values`, then parameters. */
 import { posix } from "node:path";
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
 import { filesIn } from "../discovery/walk.js";
 import type { ChartSource, Values } from "../types.js";
 import type { ApplicationSource } from "./application.js";
@@ -16,6 +15,7 @@ import {
   parseValues,
   textAt,
 } from "./context.js";
+import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
 
 const WAY_OUT = "list the chart in seatrial.yaml with the values to use";
 
@@ -33,7 +33,10 @@ export function argoValues(
   const files: string[] = [];
   for (const written of listAt(helm, "valueFiles").map((file) => withVariables(String(file), entry))) {
     if (written.includes("://")) return { reason: `one of its values files is a URL; ${WAY_OUT}` };
+    if (entry.otherRefs.some((prefix) => written.startsWith(prefix)))
+      return { reason: `its values file ${written} is in another repository; ${WAY_OUT}` };
     const found = valuesFiles(written, chart, context);
+    if (found === undefined) return { reason: `${TOO_MANY_WILDCARDS}; ${WAY_OUT}` };
     if (found.length === 0 && helm.ignoreMissingValueFiles !== true && written !== "values.yaml")
       return { reason: `its values file ${written} is not in this repository; ${WAY_OUT}` };
     files.push(...found);
@@ -57,7 +60,11 @@ export function argoValues(
 }
 
 /** A path starts at the chart. After `/`, or after the `$name/` of another source, it starts at the repository's root. */
-function valuesFiles(written: string, chart: ChartSource["chart"], context: DeployerContext): string[] {
+function valuesFiles(
+  written: string,
+  chart: ChartSource["chart"],
+  context: DeployerContext,
+): string[] | undefined {
   const fromRoot = /^(?:\$[\w-]+)?\/(.*)$/.exec(written)?.[1];
   const steps = (fromRoot ?? written).split("/");
   const firstWild = steps.findIndex((step) => /[*?[]/.test(step));
@@ -66,8 +73,8 @@ function valuesFiles(written: string, chart: ChartSource["chart"], context: Depl
   const start = fromRoot === undefined ? inChart : localPath(fixed, context);
   if (start === undefined || !exists(start, context.from)) return [];
   if (firstWild < 0) return [start];
-  const matches = loadPicomatch()(steps.slice(firstWild).join("/"));
-  return filesIn(start, context.from, true).filter((file) => matches(posix.relative(start, file)));
+  const matches = matcherOf([steps.slice(firstWild).join("/")], false);
+  return matches && filesIn(start, context.from, true).filter((file) => matches(posix.relative(start, file)));
 }
 
 /** Replaces the variables of Argo CD's build environment whose values are known without a cluster. */

@@ -1,6 +1,5 @@
 /** Argo CD's Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/). */
 import { posix } from "node:path";
-import { loadPicomatch } from "../../../kube/read/lazy-dependencies.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { filesIn } from "../discovery/walk.js";
@@ -13,6 +12,7 @@ import {
   type Deployment,
   definitionOf,
   fieldsOf,
+  isOtherRepository,
   listAt,
   localFolder,
   mappingAt,
@@ -22,6 +22,7 @@ import {
   parseValues,
   textAt,
 } from "./context.js";
+import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
 
 const KUSTOMIZE_FIELDS = ["namespace", "namePrefix", "nameSuffix", "patches", "replicas", "components"];
 const SKIPPED_FILE = "+argocd:skip-file-rendering";
@@ -40,12 +41,15 @@ export function deploymentsOf(
   const namespace = textAt(destination, "namespace") || "default";
   const several = listAt(application, "spec", "sources");
   const paths = several.length > 0 ? several.map((_, index) => ["sources", index]) : [["source"]];
+  const otherRefs = several.flatMap((one) =>
+    isOtherRepository(textAt(one, "repoURL"), context) ? `$${textAt(one, "ref")}/` : [],
+  );
   return paths.flatMap((path, index) => {
     const written = mappingAt(application, "spec", ...path);
     // A source with only a `ref` provides values files to the others.
     if (written.ref !== undefined && written.path === undefined && written.chart === undefined) return [];
     const writtenIn = { document: at.document, path: [...at.path, "spec", ...path] };
-    const source = sourceOf({ written, writtenIn, name, namespace }, context);
+    const source = sourceOf({ written, writtenIn, name, namespace, otherRefs }, context);
     if ("reason" in source) return source;
     const finish: Deployment["finish"] = (one) =>
       textAt(one.data, "metadata", "namespace") === "" ? inNamespace(one, namespace) : one;
@@ -60,6 +64,8 @@ export interface ApplicationSource {
   /** The name of the Application, and the namespace of its destination. */
   readonly name: string;
   readonly namespace: string;
+  /** The prefixes, such as `$values/`, of the values files that are in other repositories. */
+  readonly otherRefs: readonly string[];
 }
 
 function sourceOf(entry: ApplicationSource, context: DeployerContext): Source | Obstacle {
@@ -80,7 +86,9 @@ function sourceOf(entry: ApplicationSource, context: DeployerContext): Source | 
   const names = written.directory === undefined ? (context.from.list(folder) ?? []) : [];
   if (names.includes("Chart.yaml")) return chartSource(folder, { ...entry, written }, context);
   if (!names.some(isKustomization)) return directorySource(folder, mappingAt(written, "directory"), context);
-  const fields = fieldsOf(mappingAt(written, "kustomize"), KUSTOMIZE_FIELDS);
+  const kustomize = mappingAt(written, "kustomize");
+  const labels = kustomize.labelWithoutSelector === true ? [] : ["commonLabels"];
+  const fields = fieldsOf(kustomize, [...KUSTOMIZE_FIELDS, ...labels]);
   const writtenIn = { ...entry.writtenIn, path: [...entry.writtenIn.path, "kustomize"] };
   const overrides = { fields: withNumericCounts(fields), writtenIn };
   return { kind: "kustomization", folder, ...(Object.keys(fields).length > 0 && { overrides }) };
@@ -114,14 +122,16 @@ function chartSource(
   return { kind: "chart", chart, release, namespace, values };
 }
 
-function directorySource(folder: string, options: Mapping, { from }: DeployerContext): Source | Obstacle {
-  // In Argo CD's patterns, `*` also matches "/".
-  const matches = (key: string, file: string): boolean =>
-    loadPicomatch()(textAt(options, key), { bash: true, dot: true })(posix.relative(folder, file));
+function directorySource(
+  folder: string,
+  options: Mapping,
+  { from, roots }: DeployerContext,
+): Source | Obstacle {
+  const includes = matcherOf([textAt(options, "include") || "**"], true);
+  const excludes = matcherOf([textAt(options, "exclude")].filter(Boolean), true);
+  if (!includes || !excludes) return { reason: `${TOO_MANY_WILDCARDS}; simplify it`, paths: [folder] };
   const files = filesIn(folder, from, options.recurse === true).filter(
-    (file) =>
-      (textAt(options, "include") === "" || matches("include", file)) &&
-      (textAt(options, "exclude") === "" || !matches("exclude", file)),
+    (file) => includes(posix.relative(folder, file)) && !excludes(posix.relative(folder, file)),
   );
   if (files.some((file) => file.endsWith(".jsonnet")))
     return {
@@ -130,7 +140,7 @@ function directorySource(folder: string, options: Mapping, { from }: DeployerCon
     };
   const isManifest = (file: string): boolean =>
     /\.(?:ya?ml|json)$/.test(file) && from.readFile(file)?.includes(SKIPPED_FILE) !== true;
-  return { kind: "manifests", files: files.filter(isManifest) };
+  return { kind: "manifests", files: files.filter(isManifest), ...(!roots.includes(folder) && { folder }) };
 }
 
 function clusterOf(destination: Mapping): string | undefined {

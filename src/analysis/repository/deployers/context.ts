@@ -17,6 +17,10 @@ export interface RepositoryLayout {
 }
 
 export interface DeployerContext extends RepositoryLayout {
+  /** True if a URL among the objects has the name of this repository, so that it is no fork under another name. */
+  readonly isRecognised: boolean;
+  /** The file that the deployer comes from. */
+  readonly file: string;
   /** Finds another object of the same cluster. */
   find(kind: string, namespace: string, name: string): YamlDocument | undefined;
   all(kind: string): readonly YamlDocument[];
@@ -29,8 +33,10 @@ export interface Deployment {
   readonly source: Source;
   /** It is undefined for the cluster that the deployer itself is in. */
   readonly cluster?: string | undefined;
-  /** What the deployer does to each rendered manifest. */
-  readonly finish?: (document: YamlDocument) => YamlDocument;
+  /** What the deployer does to each rendered manifest. It calls `doubt` if the result may be another in the cluster. */
+  readonly finish?: (document: YamlDocument, doubt: (reason: string) => void) => YamlDocument;
+  /** Clauses about what it is rendered without, although that is unlikely to matter. */
+  readonly remarks?: readonly string[];
 }
 
 /** A source that cannot be rendered. */
@@ -53,13 +59,18 @@ export function localPath(path: string, { from, roots }: RepositoryLayout): stri
 }
 
 /**
- * Returns the folder for a path in the Git repository at `url`. A checkout may be a fork or a mirror, so the URL does
- * not decide whether it is this repository: the path must exist. Every repository has a root, so for that path the
+ * Returns the folder for a path in the Git repository at `url`. A checkout may be a fork or a mirror, so the URL alone
+ * does not decide whether it is this repository: the path must exist. Every repository has a root, so for that path the
  * names must match too.
  */
-export function localFolder(url: string, path: string, files: RepositoryLayout): string | undefined {
+export function localFolder(url: string, path: string, context: DeployerContext): string | undefined {
   const isRoot = posix.join(".", path, ".").replace(/\/$/, "") === ".";
-  return isRoot && !files.names.includes(repositoryName(url)) ? undefined : localPath(path, files);
+  const isOther = isRoot ? !context.names.includes(repositoryName(url)) : isOtherRepository(url, context);
+  return isOther ? undefined : localPath(path, context);
+}
+
+export function isOtherRepository(url: string, { isRecognised, names }: DeployerContext): boolean {
+  return isRecognised && url !== "" && !names.includes(repositoryName(url));
 }
 
 /** The Chart.yaml of a chart in the repository. A remote chart has none. */

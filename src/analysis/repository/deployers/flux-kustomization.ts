@@ -1,4 +1,6 @@
 /** Flux's Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/). */
+import { listText } from "../../../base/words.js";
+import { workloadKindOf } from "../../../kube/rules/workload-kinds.js";
 import {
   type DeployerContext,
   type DeployerReader,
@@ -15,6 +17,8 @@ const KUSTOMIZE_FIELDS = ["namespace", "namePrefix", "nameSuffix", "patches", "i
 const SUBSTITUTE_KEY = "kustomize.toolkit.fluxcd.io/substitute";
 /** `${name}` and its forms with a default. `$${name}` is the escape. Other string functions stay as they are. */
 const VARIABLE = /(\$?)\$\{(\w+)(?:(?::?[=-])([^}]*))?\}/g;
+const DECIDING_KINDS = /^(?:HelmRelease|PodDisruptionBudget|HorizontalPodAutoscaler)$/;
+const IDLE_FIELDS = /^(?:env|annotations|hosts?|hostnames)$/;
 
 export const readFluxKustomization: DeployerReader = (document, context) => {
   const { data } = document;
@@ -29,7 +33,14 @@ export const readFluxKustomization: DeployerReader = (document, context) => {
       name: "",
       source: { kind: "kustomization", folder, ...(Object.keys(fields).length > 0 && { overrides }) },
       cluster: remoteClusterOf(data),
-      finish: (one) => ({ ...one, data: substituted(one.data, variables) }),
+      finish: (one, doubt) => {
+        const unknown = unknownIn(one.data, variables);
+        if (unknown.length > 0)
+          doubt(
+            `it uses ${listText(unknown)}, which a missing or encrypted ConfigMap or Secret may set; define the variables in postBuild.substitute`,
+          );
+        return { ...one, data: substituted(one.data, variables) };
+      },
     },
   ];
 };
@@ -56,15 +67,27 @@ function variablesOf(data: unknown, context: DeployerContext): Variables {
   };
 }
 
+/** The variables without a known value that make up a whole field, such as `replicas`, which may decide a finding. */
+function unknownIn(manifest: unknown, { values, isComplete }: Variables): string[] {
+  const kind = textAt(manifest, "kind");
+  if (isComplete || isDisabled(manifest) || !(DECIDING_KINDS.test(kind) || workloadKindOf(kind))) return [];
+  const text = JSON.stringify(manifest, (key, value: unknown) => (IDLE_FIELDS.test(key) ? undefined : value));
+  const names = Array.from(text.matchAll(/"\$\{(\w+)[^}]*\}"/g), ([, name = ""]) => name);
+  return [...new Set(names)].filter((name) => !values.has(name));
+}
+
+function isDisabled(manifest: unknown): boolean {
+  return ["labels", "annotations"].some(
+    (key) => textAt(manifest, "metadata", key, SUBSTITUTE_KEY) === "disabled",
+  );
+}
+
 /**
  * Flux replaces an unset variable with its default or with nothing. If the variable may be in a Secret that is not
  * at hand, it keeps its placeholder, so that a field which needs its value is reported as invalid.
  */
 function substituted(manifest: unknown, { values, isComplete }: Variables): unknown {
-  const isDisabled = ["labels", "annotations"].some(
-    (key) => textAt(manifest, "metadata", key, SUBSTITUTE_KEY) === "disabled",
-  );
-  if (isDisabled || (values.size === 0 && isComplete)) return manifest;
+  if (isDisabled(manifest) || (values.size === 0 && isComplete)) return manifest;
   return withStrings(manifest, (text) => {
     const result = text.replace(VARIABLE, (whole, escaped: string, name: string, fallback?: string) =>
       escaped === "" ? values.get(name) || (fallback ?? (isComplete ? "" : whole)) : whole.slice(1),

@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import { isEncryptedDocument } from "../../../kube/read/sops.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
+import { foldersAbove, isInside } from "../discovery/walk.js";
 import {
   type DeployerContext,
   listAt,
@@ -33,8 +34,12 @@ export function folderIn(
   context: DeployerContext,
 ): string | undefined {
   const name = textAt(reference, "name");
-  if (textAt(reference, "kind") === "ExternalArtifact") return artifactFolder(name, path, context);
-  if (name === OWN_SOURCE) return localPath(path, context);
+  const kind = textAt(reference, "kind");
+  // An artifact or a bucket may be made from a folder of the repository, which then has the deployer in it.
+  const above = foldersAbove(context.file).filter((one) => context.roots.some((root) => isInside(one, root)));
+  const own = kind === "GitRepository" ? context : { ...context, roots: [...context.roots, ...above] };
+  if (kind === "ExternalArtifact") return artifactFolder(name, path, own);
+  if (name === OWN_SOURCE) return localPath(path, own);
   return localFolder(textAt(referredTo(reference, owner, context)?.data, "spec", "url"), path, context);
 }
 

@@ -28,6 +28,11 @@ export const readHelmRelease: DeployerReader = (document, context) => {
     ...valuesFiles.map((file) => valuesFile(file, chart, context)),
     ...listAt(data, "spec", "valuesFrom").flatMap((reference) => storedValues(reference, data, context)),
   ];
+  // Flux then replaces the chart's values.yaml, whereas Helm always applies it.
+  if (valuesFiles.length > 0 && !valuesFiles.some((file) => posix.basename(file) === "values.yaml"))
+    layers.push({
+      reason: "its valuesFiles leave out the chart's values.yaml, which Helm cannot do; add it",
+    });
   const obstacle = layers.find((layer) => "reason" in layer);
   if (obstacle !== undefined) return [{ ...obstacle, paths: definitionOf(chart) }];
   const path = ["spec", "values"];
@@ -46,7 +51,13 @@ export const readHelmRelease: DeployerReader = (document, context) => {
     values: [...layers.filter((layer) => "type" in layer), own],
     ...(overrides.length > 0 && { overrides }),
   };
-  return [{ name: "", source, cluster: remoteClusterOf(data) }];
+  const remarks = listAt(data, "spec", "valuesFrom")
+    .filter((reference) => referredTo(reference, data, context) === undefined)
+    .map(
+      (reference) =>
+        `it is checked without the optional values of ${holderOf(reference)}, which is not among the checked files`,
+    );
+  return [{ name: "", source, cluster: remoteClusterOf(data), remarks }];
 };
 
 const POST_RENDERER_FIELDS = ["patches", "images", "patchesStrategicMerge", "patchesJson6902"];
@@ -134,9 +145,12 @@ function valuesIn(document: YamlDocument, key: string, text: string, reference: 
   };
 }
 
+function holderOf(reference: unknown): string {
+  return `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
+}
+
 function valuesObstacle(reference: unknown, state: string): Obstacle {
-  const holder = `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
   return {
-    reason: `it takes values from ${holder}, which ${state}; list the chart in seatrial.yaml with the values to use`,
+    reason: `it takes values from ${holderOf(reference)}, which ${state}; list the chart in seatrial.yaml with the values to use`,
   };
 }

@@ -1,16 +1,20 @@
 /** Pairs a chart that no deployer names with its values files, by the conventions of their names. */
 import { posix } from "node:path";
 import type { FileSource } from "../../../kube/read/file-source.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isEncryptedDocument } from "../../../kube/read/sops.js";
 import { parseValues } from "../deployers/context.js";
-import type { ChartSource } from "../types.js";
-import { environmentOfValues, isValuesFile } from "./names.js";
+import type { ChartSource, Source } from "../types.js";
+import { environmentOfValues, isOfEnvironment, isValuesFile } from "./names.js";
 import { chartField, type FoundFolder, type Scan } from "./scan.js";
 
 /** Such a file is not an environment, but applies to all of them. */
-const COMMON = /^(?:common|shared|global)$/i;
+export const COMMON = /^(?:common|shared|global|base|defaults?|all)$/i;
 /** Such a file holds only a part of the values, or made-up ones. */
-const INCOMPLETE = /secret|schema|example|sample|template/i;
+export const INCOMPLETE = /(?:^|[-_.])(?:secret|schema|example|sample|template)s?[-_.]/i;
+const PRODUCTION = /(?<!non-?|pre-?)(?:prod(?:uction)?|prd|(?<![a-z])live)(?![a-z])/i;
+/** Among many charts, keys such as `image` match one of them by chance. */
+const GUESSED_CHARTS_MAX = 5;
 const NOT_VALUES = /^(?:templates|charts|crds|ci|tests?|unittests|files)\//;
 
 /** Returns a source for each values file. The defaults alone get one too, unless a file is for production. */
@@ -22,7 +26,7 @@ export function chartSources(chart: FoundFolder, scanned: Scan, from: FileSource
   const common = named.filter(({ name }) => COMMON.test(name)).map(({ file }) => file);
   const own = named.filter(({ name }) => !COMMON.test(name));
   const lists = own.map(({ file }) => [...common, file]);
-  if (!own.some(({ name }) => /prod|prd|live/i.test(name))) lists.unshift(common);
+  if (!own.some(({ name }) => PRODUCTION.test(name))) lists.unshift(common);
   return lists.map((files) => ({
     ...chartDefaults(chart.folder, from),
     values: files.map((file) => ({ type: "file", file })),
@@ -33,24 +37,42 @@ export function chartSources(chart: FoundFolder, scanned: Scan, from: FileSource
 export function chartDefaults(folder: string, from: FileSource): ChartSource {
   const release = chartField(folder, "name", from)
     .toLowerCase()
-    .replace(/[^a-z0-9-]+/g, "-");
+    .replace(/[^a-z0-9-]+/g, "-")
+    .replace(/^-+|-+$/g, "");
   return { kind: "chart", chart: folder, release: release || "release", namespace: "default", values: [] };
 }
 
-function valuesFilesOf({ folder, files }: FoundFolder, scanned: Scan, from: FileSource): string[] {
-  const dataOf = (file: string) => parseValues(from.readFile(file) ?? "") ?? {};
+/** The values files that a source is rendered with. */
+export function valuesFilesIn(source: Source): string[] {
+  return source.kind === "chart"
+    ? source.values.flatMap((one) => (one.type === "file" ? [one.file] : []))
+    : [];
+}
+
+/** The values files that look as if they were for the chart. */
+export function valuesFilesOf({ folder, files }: FoundFolder, scanned: Scan, from: FileSource): string[] {
+  const parsed = new Map<string, Mapping>();
+  const dataOf = (file: string): Mapping => {
+    const data = parsed.get(file) ?? parseValues(from.readFile(file) ?? "") ?? {};
+    parsed.set(file, data);
+    return data;
+  };
+  const hasKeysOf = (chart: string, file: string): boolean => {
+    const [keys, defaults] = [Object.keys(dataOf(file)), dataOf(posix.join(chart, "values.yaml"))];
+    return keys.filter((key) => key in defaults).length > keys.length / 2;
+  };
   const inside = files.filter((file) => {
     const path = posix.relative(folder, file);
-    return path !== "values.yaml" && isValuesFile(path) && !NOT_VALUES.test(path);
+    if (path === "values.yaml" || NOT_VALUES.test(path)) return false;
+    return isValuesFile(path) || (isOfEnvironment(path) && hasKeysOf(folder, file));
   });
-  const defaults = dataOf(posix.join(folder, "values.yaml"));
   const name = posix.basename(folder);
-  // A file elsewhere must name the chart unless there is no other, and most of its keys must be the chart's.
-  const outside = scanned.values.filter((file) => {
+  // Most keys of a file elsewhere must be the chart's. It must also name the chart, unless it fits no other.
+  const outside = [...scanned.values, ...scanned.settings].filter((file) => {
     const words = `-${file.replace(/[/._]/g, "-")}-`;
-    if (scanned.charts.length > 1 && !words.includes(`-${name}-`)) return false;
-    const keys = Object.keys(dataOf(file));
-    return keys.filter((key) => key in defaults).length > keys.length / 2;
+    const isAlone = () => !scanned.charts.some((one) => one.folder !== folder && hasKeysOf(one.folder, file));
+    if (words.includes(`-${name}-`)) return hasKeysOf(folder, file);
+    return scanned.charts.length <= GUESSED_CHARTS_MAX && hasKeysOf(folder, file) && isAlone();
   });
   return [...inside, ...outside].filter((file) => !isEncryptedDocument(dataOf(file)));
 }

@@ -10,7 +10,7 @@ import { definitionOf } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import type { Tree } from "../expand.js";
 import type { Source } from "../types.js";
-import { chartSources } from "./chart-roots.js";
+import { chartSources, valuesFilesIn } from "./chart-roots.js";
 import type { Scan } from "./scan.js";
 import { isInside } from "./walk.js";
 
@@ -41,7 +41,8 @@ export async function discover(
     const batch = (byRank.get(rank) ?? []).flatMap((candidate) => {
       const { source, marks } = candidate;
       if (source.kind !== "manifests") return marks.every((file) => isReached(file)) ? [] : [candidate];
-      const files = source.files.filter((file) => !isReached(file));
+      const trees = rank === RANKS.others ? found.map(({ tree }) => tree) : [];
+      const files = source.files.filter((file) => !isReached(file) && !isPassedOver(file, trees));
       return files.length === 0 ? [] : [{ rank, marks: files, source: { ...source, files } }];
     });
     const expanded = batch.map(async (candidate) => {
@@ -51,6 +52,15 @@ export async function discover(
     found = withoutReached([...found, ...(await Promise.all(expanded))]);
   }
   return found.map(({ tree }) => tree);
+}
+
+/** Whether the file is below the folder of a deployer's manifests, which may select only some of the files there. */
+export function isPassedOver(file: string, trees: readonly Tree[]): boolean {
+  return trees.some(({ releases }) =>
+    releases.some(
+      ({ source }) => source.kind === "manifests" && source.folder && isInside(file, source.folder),
+    ),
+  );
 }
 
 /** A candidate may also be reached by one that was rendered after it. Of two that reach each other, the larger stays. */
@@ -79,11 +89,7 @@ function reachOf({ releases: [root, ...children], blocked }: Tree, source: Sourc
 /** The renderer may have stopped before it listed the files, as when a program is missing. */
 export function filesOfRelease({ files, source }: Tree["releases"][number]): string[] {
   if (source.kind !== "chart") return [...files];
-  return [
-    ...files,
-    ...definitionOf(source.chart),
-    ...source.values.flatMap((one) => (one.type === "file" ? [one.file] : [])),
-  ];
+  return [...files, ...definitionOf(source.chart), ...valuesFilesIn(source)];
 }
 
 function candidatesOf(scanned: Scan, from: FileSource): Candidate[] {
@@ -99,9 +105,7 @@ function candidatesOf(scanned: Scan, from: FileSource): Candidate[] {
     const rank = rankOf(chart.folder, chart.files, RANKS.charts);
     return chartSources(chart, scanned, from).map((source) => {
       // A chart of Applications is an entry point, and each of its values files may start another cluster.
-      const values = source.values.flatMap((one) =>
-        one.type === "file" && rank < RANKS.helmReleases ? [one.file] : [],
-      );
+      const values = rank < RANKS.helmReleases ? valuesFilesIn(source) : [];
       return { source, rank, marks: [posix.join(chart.folder, "Chart.yaml"), ...values] };
     });
   });

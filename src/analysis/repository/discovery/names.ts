@@ -13,13 +13,25 @@ export function environmentOfPath(path: string): string | undefined {
   const steps = path.replace(/\.(?:ya?ml|json)$/, "").split("/");
   const parent = steps.findLastIndex((step) => ENVIRONMENTS_FOLDER.test(step));
   const named = parent < 0 ? undefined : steps[parent + 1];
-  return named ?? steps.flatMap((step) => STAGE_WORD.exec(step)?.[1] ?? []).at(-1);
+  return (
+    (named === "values" ? undefined : named) ??
+    steps.flatMap((step) => STAGE_WORD.exec(step)?.[1] ?? []).at(-1)
+  );
+}
+
+export function isStageName(name: string): boolean {
+  return STAGE_WORD.exec(name)?.[1] === name;
 }
 
 export function environmentOfValues(file: string): string | undefined {
   const [, suffix, prefix] = VALUES_FILE.exec(posix.basename(file)) ?? [];
   const inFolder = /(?:^|\/)values\/([^/]+)\.ya?ml$/.exec(file)?.[1];
   return suffix ?? environmentOfPath(posix.dirname(file)) ?? prefix ?? environmentOfPath(file) ?? inFolder;
+}
+
+/** Such a file may hold the values of a chart, but also the settings of any other program. */
+export function isOfEnvironment(path: string): boolean {
+  return /\.ya?ml$/.test(path) && environmentOfPath(path) !== undefined;
 }
 
 export function isValuesFile(path: string): boolean {

@@ -8,8 +8,8 @@ import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { ignoredFolderOf } from "../../../scenario/init/manifests.js";
 import { parseValues, textAt, withStrings } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
-import { isValuesFile } from "./names.js";
-import { filesIn } from "./walk.js";
+import { isOfEnvironment, isStageName, isValuesFile } from "./names.js";
+import { filesIn, foldersAbove } from "./walk.js";
 
 export interface FoundFolder {
   readonly folder: string;
@@ -28,6 +28,10 @@ export interface Scan {
   readonly unlisted: readonly string[];
   /** The values files outside the charts. */
   readonly values: readonly string[];
+  /** The other YAML files outside the charts that are no manifests, if they or a neighbour are named after an environment. */
+  readonly settings: readonly string[];
+  /** The kustomizations that are named after an environment, although another one includes them. */
+  readonly includedOverlays: readonly string[];
   /** The files of all charts, and those that any kustomization names. */
   readonly accounted: readonly string[];
   /** The folders that were skipped because of their names, although they have YAML files. */
@@ -37,6 +41,8 @@ export interface Scan {
 }
 
 const MANIFEST = /\b(?:apiVersion|kind)"?\s*:/;
+/** These tools give their settings the form of a manifest, but no cluster gets them. */
+const TOOL_SETTINGS = /^apiVersion:\s*["']?(?:skaffold|backstage\.io|kind\.x-k8s\.io|seatrial\.dev)\//m;
 
 export function scan(inputs: readonly string[], from: FileSource): Scan {
   const given = inputs.map(normalised);
@@ -60,15 +66,15 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
   );
   // Only YAML is read here: a snapshot in JSON may be huge, and a pipe can be read only once.
   const textOf = (file: string): string => (/\.ya?ml$/.test(file) ? (from.readFile(file) ?? "") : "");
-  const values = others.filter(
-    (file) => isValuesFile(file) && !/^"?(?:apiVersion|kind)"?:/m.test(textOf(file)),
-  );
+  const hasNoKind = (file: string): boolean => !/^"?(?:apiVersion|kind)"?:/m.test(textOf(file));
+  const values = others.filter((file) => isValuesFile(file) && hasNoKind(file));
   const manifests = others.filter(
     (file) => given.includes(file) || (!values.includes(file) && isManifest(file, from)),
   );
   const isUnlisted = (file: string): boolean =>
     !given.includes(file) &&
     (besideNamed.has(posix.dirname(file)) || foldersAbove(file).some((one) => kustomized.has(one)));
+  const ofEnvironments = new Set(others.filter(isOfEnvironment).map(posix.dirname));
   const charts = [...byChart].flatMap(([folder, files]) => (folder === undefined ? [] : [{ folder, files }]));
   const hasDeployers = (): boolean =>
     manifests.map(textOf).some((text) => deployersIn(text) !== undefined && !/^\s+uid: /m.test(text));
@@ -78,6 +84,16 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
     manifests: manifests.filter((file) => !isUnlisted(file)),
     unlisted: manifests.filter(isUnlisted),
     values,
+    settings: others.filter(
+      (file) =>
+        ofEnvironments.has(posix.dirname(file)) &&
+        /\.ya?ml$/.test(file) &&
+        !isValuesFile(file) &&
+        hasNoKind(file),
+    ),
+    includedOverlays: [...kustomized].filter(
+      (folder) => named.has(folder) && isStageName(posix.basename(folder)),
+    ),
     accounted: [...named, ...charts.flatMap(({ files }) => files)],
     ignoredFolders: [...byIgnored].flatMap(
       ([folder, files]) => (files.some((file) => /\.ya?ml$/.test(file)) && folder) || [],
@@ -105,12 +121,9 @@ function filesOf(input: string, from: FileSource): string[] {
 }
 
 function isManifest(file: string, from: FileSource): boolean {
-  return file.endsWith(".json") || (/\.ya?ml$/.test(file) && MANIFEST.test(from.readFile(file) ?? "kind:"));
-}
-
-function foldersAbove(path: string): string[] {
-  const parent = posix.dirname(path);
-  return parent === path || posix.basename(path) === ".." ? [] : [parent, ...foldersAbove(parent)];
+  if (!/\.ya?ml$/.test(file)) return file.endsWith(".json");
+  const text = from.readFile(file) ?? "kind:";
+  return MANIFEST.test(text) && !TOOL_SETTINGS.test(text);
 }
 
 /** Finds the kustomizations that no other one includes, and all paths that any of them names. */

@@ -31,3 +31,9 @@ export function commonFolder([first = ".", ...others]: readonly string[]): strin
     return above;
   }, first);
 }
+
+/** The nearest comes first. */
+export function foldersAbove(path: string): string[] {
+  const parent = posix.dirname(path);
+  return parent === path || posix.basename(path) === ".." ? [] : [parent, ...foldersAbove(parent)];
+}

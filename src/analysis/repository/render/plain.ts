@@ -17,23 +17,24 @@ import {
   topKustomization,
 } from "./kustomization.js";
 
-export function plainRenderer(from: FileSource): Render {
+/** `missing` words why a program cannot be used. */
+export function plainRenderer(from: FileSource, missing = missingProgram): Render {
   return (source, edited = new Map()) => {
     const texts = [...edited].map(([path, text]) => ({ path, text }));
     const files = recorded(texts.length === 0 ? from : withTexts(from, "", texts));
-    return renderedBy(() => renderPlain(source, files.from), files.read);
+    return renderedBy(() => renderPlain(source, files.from, missing), files.read);
   };
 }
 
-export function renderPlain(source: Source, from: FileSource): Output {
+export function renderPlain(source: Source, from: FileSource, missing = missingProgram): Output {
   const gaps: Unchecked[] = [];
   switch (source.kind) {
     case "chart":
-      throw missingProgram("helm", "a chart");
+      throw missing("helm", "a chart");
     case "manifests":
       return { documents: source.files.flatMap((file) => readPlainFile(file, from, gaps)), gaps };
     case "kustomization":
-      return { documents: resourcesOf(topKustomization(source, from, gaps), [], from, gaps), gaps };
+      return { documents: resourcesOf(topKustomization(source, from, gaps), [], from, gaps, missing), gaps };
   }
 }
 
@@ -48,6 +49,7 @@ function resourcesOf(
   parents: readonly Kustomization[],
   from: FileSource,
   gaps: Unchecked[],
+  missing: typeof missingProgram,
 ): YamlDocument[] {
   const { file, fields } = kustomization;
   const skipped = Object.keys(fields).filter(
@@ -55,17 +57,17 @@ function resourcesOf(
   );
   const hasAllObjects = parents.every((parent) => localResources(parent, []).length === 1);
   const needed = skipped.filter((key) => !HARMLESS.test(key) && !(hasAllObjects && RENAMING.test(key)));
-  if (needed.length > 0) throw missingProgram("kustomize", `${file} has ${listText(needed)}, so it`);
+  if (needed.length > 0) throw missing("kustomize", `${file} has ${listText(needed)}, so it`);
   const chain = [...parents, kustomization];
   const documents = localResources(kustomization, gaps).flatMap((entry) => {
     const path = pathIn(kustomization, entry);
     if (from.list(path) !== undefined)
-      return resourcesOf(includedKustomization(path, chain, from), chain, from, gaps);
+      return resourcesOf(includedKustomization(path, chain, from), chain, from, gaps, missing);
     if (from.readFile(path) === undefined) throw missingPath(path, file);
     return readPlainFile(path, from, gaps).flatMap(objectsOf).filter(isInOutput);
   });
   if (skipped.length > 0) {
-    const { message } = missingProgram("kustomize", `it is read without ${listText(skipped)}: that`);
+    const { message } = missing("kustomize", `it is read without ${listText(skipped)}: that`);
     const affectsVerdict = skipped.some((key) => /labels$/i.test(key)) && documents.some(lacksSelector);
     gaps.push({ ...omittedPath(file, message), affectsVerdict });
   }

@@ -3,3 +3,5 @@ import type * as Original from "../../../analysis/repository/checkout.js";
 import { checkoutInMemory } from "../../../analysis/repository/in-memory.js";
 
 export const openCheckout: typeof Original.openCheckout = (_folders, from) => checkoutInMemory(from);
+
+export const isLinkOut: typeof Original.isLinkOut = () => false;

@@ -1,0 +1,69 @@
+/** Names what looks as if it were deployed, although no source uses it. */
+import { posix } from "node:path";
+import type { Unchecked } from "../../../base/check/result.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
+import { omittedPath } from "../../../kube/read/omissions.js";
+import type { Tree } from "../expand.js";
+import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
+import { isPassedOver } from "./discover.js";
+import type { Scan } from "./scan.js";
+import { isInside } from "./walk.js";
+
+type IsUsed = (file: string) => boolean;
+
+const WAY_OUT = "pass it as a path to check it too";
+
+/** Lists something that is most likely not deployed, and so leaves a PASS as it is. */
+export function remarkOn(path: string, reason: string): Unchecked {
+  return { ...omittedPath(path, reason), affectsVerdict: false };
+}
+
+export function unusedFiles(
+  scanned: Scan,
+  trees: readonly Tree[],
+  isUsed: IsUsed,
+  from: FileSource,
+): Unchecked[] {
+  const unused = (files: readonly string[]): string[] => [...new Set(files)].filter((file) => !isUsed(file));
+  const paired = scanned.charts.flatMap((chart) => valuesFilesOf(chart, scanned, from));
+  // A render reads all files in the chart's folder, so those in it count as used only if a source names them.
+  const sources = trees.flatMap(({ releases }) => releases.map(({ source }) => source));
+  const named = new Set(sources.flatMap(valuesFilesIn));
+  const spare = scanned.charts
+    .filter(({ folder }) => sources.some((source) => source.kind === "chart" && source.chart === folder))
+    .flatMap((chart) => paired.filter((file) => isInside(file, chart.folder) && !named.has(file)));
+  const deployed = trees.flatMap(({ releases }) => releases.filter(({ deployer }) => deployer));
+  const deployedFolders = new Set(deployed.flatMap(({ files }) => [...files].map(posix.dirname)));
+  return [
+    ...unused(scanned.unlisted).map((file) => remarkOn(file, `no kustomization lists it; ${WAY_OUT}`)),
+    ...unused(scanned.manifests)
+      .filter((file) => isPassedOver(file, trees))
+      .map((file) => remarkOn(file, `the Application of its folder leaves it out; ${WAY_OUT}`)),
+    ...scanned.includedOverlays
+      .filter((folder) => !deployedFolders.has(folder))
+      .map((folder) =>
+        omittedPath(folder, `another overlay includes it, so it counts as a base; ${WAY_OUT}`),
+      ),
+    ...[...new Set([...spare, ...unused(paired)])].map((file) =>
+      (INCOMPLETE.test(posix.basename(file)) ? remarkOn : omittedPath)(
+        file,
+        "no source uses these values; if they are deployed, list them with their chart in seatrial.yaml",
+      ),
+    ),
+    ...unused(scanned.values)
+      .filter((file) => !paired.includes(file))
+      .map((file) =>
+        omittedPath(file, "it is not known which chart has these values; list both in seatrial.yaml"),
+      ),
+  ];
+}
+
+export function unlistedSources({ charts, kustomizations, manifests }: Scan, isUsed: IsUsed): Unchecked[] {
+  const folders = [...charts, ...kustomizations].filter(({ folder, files }) =>
+    files.every((file) => posix.dirname(file) !== folder || !isUsed(file)),
+  );
+  return [
+    ...folders.map(({ folder }) => folder),
+    ...manifests.filter((file) => /\.ya?ml$/.test(file) && !isUsed(file)),
+  ].map((path) => remarkOn(path, "it is not one of the listed sources"));
+}
