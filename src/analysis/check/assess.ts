@@ -49,7 +49,7 @@ export function createAssessor(options: AssessorOptions): Assess {
     const withDependents = dependentFinder(cluster, grouping);
     const all = { observations, symptoms, objectives: input.settings.objectives, withDependents };
     const missed = detectAll(({ inOutcomes }) => inOutcomes?.(all));
-    const defects = inspectManifests(cluster, grouping, symptoms);
+    const defects = inspectManifests(cluster, grouping, symptoms, input.unread);
     const merged = mergeSymptoms([...symptoms, ...missed, ...defects], cluster, withDependents, input);
     const replayOf = (finding: Finding, fields: ScenarioFields | undefined, folder: string): Replay[] => {
       if (fields === undefined) return [];

@@ -3,6 +3,8 @@ import { runCheck } from "../../../src/analysis/check/check.js";
 import { describeCluster } from "../../../src/analysis/check/cluster.js";
 import { inspectManifests } from "../../../src/analysis/check/detection/inspect.js";
 import { groupsOf } from "../../../src/analysis/check/groups.js";
+import type { Unchecked } from "../../../src/base/check/result.js";
+import { omittedPath } from "../../../src/kube/read/omissions.js";
 import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
 import { serviceClients } from "../../../src/kube/rules/service-clients.js";
 import { application, budget, document, type Parts, zoneSpread } from "./fixes/applications.js";
@@ -139,6 +141,19 @@ describe("a PodDisruptionBudget", () => {
     ["selects a workload that is scaled to zero", undefined, web(0) + selecting("web", { app: "web" })],
   ])("that %s has the severity %s", (_, severity, manifests) => {
     expect(defects(manifests)).toEqual(severity === undefined ? [] : [`${severity} budget-without-pods`]);
+  });
+
+  it("is not taken for the only workload's while a chart that may have it is missing", async () => {
+    const input = inputOf(web(2) + selecting("grafana", { app: "grafana" }));
+    const severityWith = async (unread: Unchecked[]) => {
+      const { result } = await runCheck(
+        { ...input, unread },
+        { out: "out", runner: { workers: 0 }, fixes: false },
+      );
+      return result.findings.find(({ rule }) => rule === "budget-without-pods")?.severity;
+    };
+    expect(await severityWith([])).toBe("warning");
+    expect(await severityWith([omittedPath("charts/grafana", "it is remote")])).toBe("info");
   });
 });
 

@@ -1,4 +1,5 @@
 /** Finds the weaknesses that the manifests show by themselves, and that no trial would. */
+import type { Unchecked } from "../../../base/check/result.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { PodIndex } from "../../../kube/rules/pod-index.js";
 import { serviceClients } from "../../../kube/rules/service-clients.js";
@@ -14,6 +15,7 @@ export function inspectManifests(
   { facts: { objects }, fields }: CheckedCluster,
   { backends }: Grouping,
   simulated: readonly Symptom[],
+  unread: readonly Unchecked[] = [],
 ): Defect[] {
   const index = new PodIndex(objects);
   const clients = serviceClients(objects);
@@ -38,6 +40,7 @@ export function inspectManifests(
       defect.service ?? used.find((name) => backends.get(name)?.includes(defect.workloads[0] ?? ""));
     return service === undefined ? defect : { ...defect, service };
   };
-  const inspection = { objects, index, services, clientsOf, budgets };
+  const lacksSources = unread.some(({ type, affectsVerdict }) => type === "source" && affectsVerdict);
+  const inspection = { objects, index, services, clientsOf, budgets, lacksSources };
   return detectAll(({ inManifests }) => inManifests?.(inspection)).map(withService);
 }

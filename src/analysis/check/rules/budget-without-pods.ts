@@ -25,13 +25,13 @@ export const budgetWithoutPods: Rule = {
   harmLabel: "not protected",
 };
 
-function budgetsWithoutPods({ budgets, objects, index }: Inspection): Detected<Defect>[] {
+function budgetsWithoutPods({ budgets, objects, index, lacksSources }: Inspection): Detected<Defect>[] {
   const covered = new Set(
     ownersOf(objects.flatMap((one) => (one.kind === "PodDisruptionBudget" ? podsOfBudget(one, index) : []))),
   );
   return budgets
     .filter((budget) => podsOfBudget(budget, index).length === 0)
-    .map((budget) => budgetDefect(budget, withoutPods(budget, index, covered)));
+    .map((budget) => budgetDefect(budget, withoutPods(budget, index, covered, lacksSources)));
 }
 
 /** It is only a warning if the input has pods that need the budget, because its own pods may be defined elsewhere. */
@@ -39,6 +39,7 @@ function withoutPods(
   budget: PodDisruptionBudget,
   index: PodIndex,
   covered: ReadonlySet<KubernetesObject>,
+  lacksSources: boolean,
 ): Rated {
   const { selector, metadata } = budget;
   const isUnprotected = (pod: PodSource): boolean =>
@@ -46,7 +47,7 @@ function withoutPods(
   const field = { object: subjectOf(budget), setting: "spec.selector" } as const;
   const [elsewhere] = index.matching(index.namespaces, selector).filter(isUnprotected);
   const candidates = index.inNamespace(metadata.namespace).filter(isUnprotected);
-  const meant = mostSimilar(budget, candidates);
+  const meant = mostSimilar(budget, candidates, lacksSources);
   if (meant === undefined && elsewhere !== undefined) {
     const workload = subjectOf(elsewhere.owner);
     // An object without a namespace is read as being in "default", but it may be applied to another one.
@@ -72,6 +73,7 @@ function withoutPods(
 function mostSimilar(
   { metadata, selector }: PodDisruptionBudget,
   candidates: readonly PodSource[],
+  lacksSources: boolean,
 ): PodSource | undefined {
   const names = [metadata.name, ...Object.values(selector?.matchLabels ?? {})];
   const [named] = candidates
@@ -79,5 +81,6 @@ function mostSimilar(
     .sort((a, b) => b.owner.metadata.name.length - a.owner.metadata.name.length);
   const keys = Object.keys(selector?.matchLabels ?? {});
   const isAlike = ({ labels }: PodSource): boolean => keys.every((key) => key in labels);
-  return named ?? (ownersOf(candidates).length === 1 ? candidates.find(isAlike) : undefined);
+  // A source that is missing may have further workloads.
+  return named ?? (ownersOf(candidates).length === 1 && !lacksSources ? candidates.find(isAlike) : undefined);
 }

@@ -119,6 +119,8 @@ export interface Inspection {
   readonly clientsOf: (service: Service) => ServiceClients | undefined;
   /** The budgets that the user wrote, except those that a trial already blames for an outage. */
   readonly budgets: readonly PodDisruptionBudget[];
+  /** True if a source of manifests, such as the dependency of a chart, could not be rendered. */
+  readonly lacksSources: boolean;
 }
 
 export interface AllOutcomes {
