@@ -13,41 +13,83 @@ import { brokenSources } from "./lost.js";
 
 type Part = Omit<BaselineEnvironment, "name" | "sources">;
 
-/** `names` are the environments that exist now, and `name` is that of `result`. */
-export function baselineFor(
+/** An environment of the baseline, and how similar it is to the present one with the name `to`. */
+interface Donor extends Part {
+  readonly from: string | undefined;
+  readonly to: string;
+  readonly isOwn: boolean;
+  readonly isNamesake: boolean;
+  readonly remains: boolean;
+  /** The number of common workloads, and that of the findings which only one of the two has. */
+  readonly common: number;
+  readonly unlike: number;
+}
+
+/** Returns the baseline for each result. `names` are the environments that exist now, whether checked or not. */
+export function baselinesFor(
   baseline: Baseline,
-  name: string,
-  result: CheckResult,
+  results: ReadonlyMap<string, CheckResult>,
   names: readonly string[],
-): Baseline {
+): Map<string, Baseline> {
+  const donors = new Map([...results].map(([name, one]) => [name, donorsFor(baseline, name, one, names)]));
+  // Renamed environments are paired one to one. Otherwise each could excuse a weakness with the same former one.
+  const pairs: Donor[] = [];
+  const unnamed = [...donors.values()].filter((all) => !all.some(({ isOwn }) => isOwn)).flat();
+  for (const donor of unnamed.filter(({ remains, common }) => !remains && common > 0).sort(bySimilarity))
+    if (!pairs.some(({ from, to }) => from === donor.from || to === donor.to)) pairs.push(donor);
+  return new Map(
+    [...results].map(([name, result]) => {
+      const isPaired = pairs.some(({ to }) => to === name);
+      const isOfAnother = (donor: Donor): boolean =>
+        isPaired && !donor.isNamesake && pairs.some(({ from, to }) => from === donor.from && to !== name);
+      const ranked = (donors.get(name) ?? [])
+        .filter((donor) => !isOfAnother(donor))
+        .sort(
+          (a, b) =>
+            Number(b.isOwn) - Number(a.isOwn) ||
+            Number(a.remains) - Number(b.remains) ||
+            Number(b.isNamesake) - Number(a.isNamesake) ||
+            Number(pairs.includes(b)) - Number(pairs.includes(a)) ||
+            bySimilarity(a, b),
+        );
+      return [name, { ...baseline, ...takenFrom(ranked, result) }];
+    }),
+  );
+}
+
+function bySimilarity(a: Donor, b: Donor): number {
+  return Number(b.isNamesake) - Number(a.isNamesake) || b.common - a.common || a.unlike - b.unlike;
+}
+
+function donorsFor(baseline: Baseline, name: string, result: CheckResult, names: readonly string[]): Donor[] {
   const { environments = [{ ...baseline, name: undefined }] } = baseline;
   const isOnly = environments.length === 1 && names.length === 1;
   const own = environments.find((one) => isOnly || one.name === name);
-  const checked = new Set([...result.services, ...result.workloads]);
   const present = subjectsOf(result);
   const ids = new Set(result.findings.map(({ id }) => id));
-  const donors = environments
-    .map((one) => ({
-      ...inNamespacesOf(result, one),
+  return environments.flatMap((one) => {
+    const remains = names.includes(one.name ?? "");
+    // A workload that is promoted from one existing environment to another is new there.
+    if (own !== undefined && one !== own && remains) return [];
+    const part = inNamespacesOf(result, one);
+    const workloads = [...part.workloads, ...part.unchecked.flatMap(({ subject }) => subject ?? [])];
+    return {
+      ...part,
+      from: one.name,
+      to: name,
       isOwn: one === own,
       isNamesake: one.name !== undefined && (name.includes(one.name) || one.name.includes(name)),
-      remains: names.includes(one.name ?? ""),
-    }))
-    // A workload that is promoted from one existing environment to another is new there.
-    .filter(({ isOwn, remains }) => isOwn || own === undefined || !remains)
-    .map((one) => ({
-      ...one,
-      common: one.workloads.filter((workload) => present.has(workload)).length,
-      alike: one.findings.reduce((sum, { id }) => sum + (ids.has(id) ? 1 : -1), 0),
-    }))
-    .sort(
-      (a, b) =>
-        Number(b.isOwn) - Number(a.isOwn) ||
-        Number(a.remains) - Number(b.remains) ||
-        Number(b.isNamesake) - Number(a.isNamesake) ||
-        b.common - a.common ||
-        b.alike - a.alike,
-    );
+      remains,
+      common: workloads.filter((workload) => present.has(workload)).length,
+      unlike: part.findings.reduce((sum, { id }) => sum + (ids.has(id) ? -1 : 1), ids.size),
+    };
+  });
+}
+
+/** Takes each Service and workload, with its findings, from the first donor that has it. */
+function takenFrom(donors: readonly Donor[], result: CheckResult): Part {
+  const checked = new Set([...result.services, ...result.workloads]);
+  const present = subjectsOf(result);
   const taken = new Set<string>();
   const parts = donors.map((donor) => {
     const wanted = donor.remains ? checked : present;
@@ -59,7 +101,7 @@ export function baselineFor(
     const isBorrowed = donor.remains && !donor.isOwn;
     return { ...part, findings: part.findings.map((finding) => ({ ...finding, isBorrowed })) };
   });
-  return { ...baseline, ...joined(parts), unchecked: donors[0]?.unchecked ?? [] };
+  return { ...joined(parts), unchecked: donors[0]?.unchecked ?? [] };
 }
 
 /**

@@ -3,7 +3,7 @@
 import { annotatedAcceptances } from "../../analysis/check/annotations.js";
 import type { CheckConfig } from "../../analysis/check/config.js";
 import {
-  baselineFor,
+  baselinesFor,
   newlyRendered,
   withFormerEnvironments,
 } from "../../analysis/check/environment-baselines.js";
@@ -172,13 +172,17 @@ export async function checkOnce(
     const baseline =
       (await options.openBase?.((base) => checkBase(base, paths, options, reviewQuietly, warn))) ?? stored;
     const names = [...annotated.keys()];
+    const choices = options.environment?.length ? opened.repository?.environments : undefined;
+    const existing = choices?.map((one) => one.name) ?? names;
     for (const path of baseline ? newlyRendered(opened.environments, baseline) : [])
       warn(`${path}: warning: it was not rendered in the baseline, so its findings may count as new`);
     const reviewOf = (results: readonly CheckResult[]): CheckReview => {
-      const parts = opened.environments.flatMap(({ name, sources }, index) => {
-        const result = results[index];
+      const byName = new Map(results.map((result, index) => [names[index] ?? "", result]));
+      const baselines = baseline && baselinesFor(baseline, byName, existing);
+      const parts = opened.environments.flatMap(({ name, sources }) => {
+        const result = byName.get(name);
         if (result === undefined) return [];
-        const own = baseline && baselineFor(baseline, name, result, names);
+        const own = baselines?.get(name);
         return {
           name,
           sources,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { baselineFor, withFormerEnvironments } from "../../../src/analysis/check/environment-baselines.js";
+import { baselinesFor, withFormerEnvironments } from "../../../src/analysis/check/environment-baselines.js";
 import { mergeEnvironments } from "../../../src/analysis/check/merge-environments.js";
 import { reviewCheck } from "../../../src/analysis/check/review.js";
 import type { CheckResult } from "../../../src/base/check/result.js";
@@ -18,12 +18,12 @@ const MOVED = JSON.parse(JSON.stringify(WEAK).replaceAll("/shop/", "/default/"))
 const BROKEN = result([], { services: [], unchecked: [omittedPath("chart", "helm failed")] });
 
 function reviewed(environments: Environments, baseline?: Baseline): CheckReview {
+  const baselines =
+    baseline && baselinesFor(baseline, new Map(Object.entries(environments)), Object.keys(environments));
   const parts = Object.entries(environments).map(([name, own]) => ({
     name,
     sources: [{ kind: "chart", path: "chart", isRendered: own !== BROKEN } as const],
-    review: reviewCheck(own, {
-      baseline: baseline && baselineFor(baseline, name, own, Object.keys(environments)),
-    }),
+    review: reviewCheck(own, { baseline: baselines?.get(name) }),
   }));
   return withFormerEnvironments(mergeEnvironments(parts), baseline, true);
 }
@@ -36,6 +36,8 @@ describe("a baseline with environments", () => {
     ["production gets a weakness of staging", { dev: WEAK, prod: SOUND }, { dev: WEAK, prod: WEAK }],
     ["production is also renamed", { dev: WEAK, prod: SOUND }, { dev: WEAK, live: WEAK }],
     ["both are also renamed", { dev: WEAK, prod: SOUND }, { development: WEAK, production: WEAK }],
+    ["both get unrelated names", { dev: WEAK, prod: SOUND }, { test: WEAK, live: WEAK }],
+    ["a promotion comes with new names", { dev: WEAK, prod: WITHOUT_CART }, { test: WEAK, live: WEAK }],
     ["a weak workload is promoted", { dev: WEAK, prod: WITHOUT_CART }, { dev: WEAK, prod: WEAK }],
   ])("fails if %s", (_, before, after) => {
     const failing = compared(before, after).findings.filter(({ fails }) => fails);
@@ -44,6 +46,7 @@ describe("a baseline with environments", () => {
 
   it.each<[string, Environments, Environments]>([
     ["renamed", { dev: WEAK, prod: SOUND }, { test: WEAK, live: SOUND }],
+    ["renamed beside a new one", { dev: WEAK, prod: SOUND }, { a: WEAK, b: WEAK, c: SOUND }],
     ["added", { dev: WEAK }, { dev: WEAK, prod: WEAK }],
     ["added without the weakness", { dev: WEAK }, { dev: WEAK, prod: SOUND }],
     ["added in another namespace", { dev: WEAK }, { dev: WEAK, prod: MOVED }],
@@ -55,6 +58,12 @@ describe("a baseline with environments", () => {
       passed: true,
       baseline: { fixed: [], lost: [], notRechecked: [] },
     });
+  });
+
+  it("excuses no promoted workload with an environment that exists but is not checked", () => {
+    const baseline = baselineOf(reviewed({ dev: WEAK, prod: WITHOUT_CART }), { file: "main" });
+    const own = baselinesFor(baseline, new Map([["prod", WEAK]]), ["dev", "prod"]).get("prod");
+    expect(reviewCheck(WEAK, { baseline: own }).passed).toBe(false);
   });
 
   it("applies to all environments if it has none", () => {
