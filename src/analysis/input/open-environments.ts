@@ -18,7 +18,7 @@ import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
 import { isInside } from "../repository/discovery/walk.js";
 import { sourceFolder } from "../repository/environments.js";
 import type { Checked, FixedSources } from "../repository/fixes/at-source.js";
-import { type ChartOptions, chartOfOptions } from "../repository/given-sources.js";
+import { type ChartOptions, chartOfOptions, ownPathsOf } from "../repository/given-sources.js";
 import { plainRenderer } from "../repository/render/plain.js";
 import { type RenderedRepository, renderRepository } from "../repository/repository.js";
 import type { EditedTexts, Environment, Release, Render } from "../repository/types.js";
@@ -119,11 +119,12 @@ export async function openEnvironments(
     options.signal?.throwIfAborted();
     const others =
       given.length > 0 ? repository.unused : unreadIn(repository, scanned, inputs, checkout.from);
+    const ownPaths = given.length > 0 ? given.flatMap(ownPathsOf) : inputs.map(normalised);
     return {
       environments: inputsOf(repository, [...others, ...links], paths, options),
       repository,
       fixAtSource: (checked, unsafeFixes) =>
-        checkout.fixAtSource?.(repository, checked, inputs.map(normalised), unsafeFixes),
+        checkout.fixAtSource?.(repository, checked, ownPaths, unsafeFixes),
       close: checkout.close,
     };
   } catch (error) {

@@ -34,7 +34,7 @@ export function openCheckout(
     from: confined(from, disk, linksOut),
     linksOut,
     fixAtSource: (repository, checked, paths, unsafeFixes) =>
-      fixAtSource(repository, checked, new SourceFiles(disk, paths), unsafeFixes),
+      fixAtSource(repository, checked, new SourceFiles(disk, paths, repository.blocked), unsafeFixes),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
 }

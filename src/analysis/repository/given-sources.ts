@@ -79,6 +79,12 @@ export function listedSources(
   });
 }
 
+/** Returns what belongs to this source alone. Its bases and common values may also serve sources that are not given. */
+export function ownPathsOf({ source, path }: GivenSource): string[] {
+  if (source.kind !== "chart") return [path];
+  return source.values.flatMap((one) => (one.type === "file" ? one.file : [])).slice(-1);
+}
+
 /** Returns undefined if no option for a chart is given. Throws {@link BadInput}. */
 export function chartOfOptions(
   options: ChartOptions,

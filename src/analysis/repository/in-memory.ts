@@ -1,5 +1,6 @@
 /** A repository whose files are not on a disk, as in the web page. No program can render it. */
 import type { FileSource } from "../../kube/read/file-source.js";
+import type { Tree } from "./expand.js";
 import type { Checked, FixedSources } from "./fixes/at-source.js";
 import { RenderFailure } from "./render/failure.js";
 import { plainRenderer } from "./render/plain.js";
@@ -18,7 +19,7 @@ export interface Checkout {
   readonly render: Render;
   /** Moves findings and fixes to their sources. Without it, they stay at the objects. `paths` are the checked ones. */
   fixAtSource?(
-    repository: Repository,
+    repository: Repository & Pick<Tree, "blocked">,
     checked: Checked,
     paths: readonly string[],
     unsafeFixes: boolean,

@@ -12,6 +12,7 @@ import {
   localPath,
   mappingAt,
   type Obstacle,
+  obstacleOfChart,
   parseValues,
   textAt,
 } from "./context.js";
@@ -25,25 +26,27 @@ export function argoValues(
   context: DeployerContext,
 ): Values[] | Obstacle {
   const helm = mappingAt(entry.written, "helm");
+  const listed = listAt(helm, "valueFiles")
+    .map((file) => withVariables(String(file), entry))
+    .map((written) => ({ written, found: valuesFiles(written, chart, context) }));
+  const files = listed.flatMap(({ found }) => found ?? []);
+  const blocked = (reason: string): Obstacle => obstacleOfChart({ reason }, chart, files);
   if (listAt(helm, "fileParameters").length > 0)
-    return { reason: `it has fileParameters, which a check does not read; ${WAY_OUT}` };
+    return blocked(`it has fileParameters, which a check does not read; ${WAY_OUT}`);
   const at = (...path: (string | number)[]) => ({
     writtenIn: { ...entry.writtenIn, path: [...entry.writtenIn.path, "helm", ...path] },
   });
-  const files: string[] = [];
-  for (const written of listAt(helm, "valueFiles").map((file) => withVariables(String(file), entry))) {
-    if (written.includes("://")) return { reason: `one of its values files is a URL; ${WAY_OUT}` };
+  for (const { written, found } of listed) {
+    if (written.includes("://")) return blocked(`one of its values files is a URL; ${WAY_OUT}`);
     if (entry.otherRefs.some((prefix) => written.startsWith(prefix)))
-      return { reason: `its values file ${written} is in another repository; ${WAY_OUT}` };
-    const found = valuesFiles(written, chart, context);
-    if (found === undefined) return { reason: `${TOO_MANY_WILDCARDS}; ${WAY_OUT}` };
+      return blocked(`its values file ${written} is in another repository; ${WAY_OUT}`);
+    if (found === undefined) return blocked(`${TOO_MANY_WILDCARDS}; ${WAY_OUT}`);
     if (found.length === 0 && helm.ignoreMissingValueFiles !== true && written !== "values.yaml")
-      return { reason: `its values file ${written} is not in this repository; ${WAY_OUT}` };
-    files.push(...found);
+      return blocked(`its values file ${written} is not in this repository; ${WAY_OUT}`);
   }
   const key = helm.valuesObject === undefined && helm.values !== undefined ? "values" : "valuesObject";
   const data = isMapping(helm[key]) ? helm[key] : parseValues(textAt(helm, key));
-  if (data === undefined) return { reason: "its helm.values is not valid YAML; correct it" };
+  if (data === undefined) return blocked("its helm.values is not valid YAML; correct it");
   const parameters = listAt(helm, "parameters").map((parameter, index): Values => {
     const value = withVariables(String(valueAt(parameter, ["value"]) ?? ""), entry);
     return {

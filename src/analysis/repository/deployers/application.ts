@@ -10,7 +10,6 @@ import {
   type DeployerContext,
   type DeployerReader,
   type Deployment,
-  definitionOf,
   fieldsOf,
   isOtherRepository,
   listAt,
@@ -116,7 +115,7 @@ function chartSource(
   context: DeployerContext,
 ): Source | Obstacle {
   const values = argoValues(chart, entry, context);
-  if ("reason" in values) return { ...values, paths: definitionOf(chart) };
+  if ("reason" in values) return values;
   const release = textAt(entry.written, "helm", "releaseName") || entry.name;
   const namespace = textAt(entry.written, "helm", "namespace") || entry.namespace;
   return { kind: "chart", chart, release, namespace, values };

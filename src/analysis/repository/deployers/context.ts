@@ -78,6 +78,16 @@ export function definitionOf(chart: ChartSource["chart"]): string[] {
   return typeof chart === "string" ? [posix.join(chart, "Chart.yaml")] : [];
 }
 
+/** Adds the files that a chart would have read with these values. */
+export function obstacleOfChart(
+  { reason }: Obstacle,
+  chart: ChartSource["chart"],
+  valuesFiles: readonly string[],
+): Obstacle {
+  const defaults = typeof chart === "string" ? [posix.join(chart, "values.yaml")] : [];
+  return { reason, paths: [...definitionOf(chart), ...defaults, ...valuesFiles] };
+}
+
 export function repositoryName(url: string): string {
   return posix.basename(url.replace(/(?:\.git)?\/*$/, "")).toLowerCase();
 }

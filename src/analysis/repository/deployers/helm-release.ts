@@ -6,7 +6,6 @@ import type { ChartSource, Values } from "../types.js";
 import {
   type DeployerContext,
   type DeployerReader,
-  definitionOf,
   fieldsOf,
   listAt,
   localPath,
@@ -14,6 +13,7 @@ import {
   namespaceOf,
   type Obstacle,
   OTHER_REPOSITORY,
+  obstacleOfChart,
   parseValues,
   textAt,
 } from "./context.js";
@@ -34,7 +34,8 @@ export const readHelmRelease: DeployerReader = (document, context) => {
       reason: "its valuesFiles leave out the chart's values.yaml, which Helm cannot do; add it",
     });
   const obstacle = layers.find((layer) => "reason" in layer);
-  if (obstacle !== undefined) return [{ ...obstacle, paths: definitionOf(chart) }];
+  const files = layers.flatMap((layer) => ("file" in layer ? layer.file : []));
+  if (obstacle !== undefined) return [obstacleOfChart(obstacle, chart, files)];
   const path = ["spec", "values"];
   const own: Values = { type: "inline", data: mappingAt(data, ...path), writtenIn: { document, path } };
   const target = textAt(data, "spec", "targetNamespace");

@@ -4,6 +4,7 @@ import type { CheckOutput } from "../../check/check.js";
 import type { EditedFile } from "../../check/fixes/in-place.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
 import { changesOf } from "../../check/fixes/search.js";
+import type { Tree } from "../expand.js";
 import { remembered } from "../render/repository-files.js";
 import type { EditedTexts, Environment, Repository } from "../types.js";
 import { outcomesOf } from "./added-budgets.js";
@@ -26,7 +27,7 @@ export interface FixedSources {
 export type Checked = ReadonlyMap<string, Pick<CheckOutput, "fields" | "stages" | "without">>;
 
 export async function fixAtSource(
-  repository: Repository,
+  repository: Repository & Pick<Tree, "blocked">,
   checked: Checked,
   files: SourceFiles,
   unsafeFixes: boolean,

@@ -1,5 +1,5 @@
 /** Traces fields of a chart's output to its values, and those to the layers that set them. */
-import { valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
 import { formatPath } from "../../../kube/read/field.js";
 import { textAt } from "../render/documents.js";
 import type { ChartSource, Release } from "../types.js";
@@ -77,7 +77,8 @@ function traceValue(
   const named = (place: Place): Place => ({ ...place, value: place.value ?? formatPath(path) });
   return (known) => {
     const origins = order.flatMap((layer) => pending.get(layer)?.(known) ?? []);
-    const place = (decider && pending.get(decider)?.(known).place) ?? origins.find((one) => one.place)?.place;
+    const editable = origins.find(({ routes }) => routes.length > 0) ?? origins.find((one) => one.place);
+    const place = (decider && pending.get(decider)?.(known).place) ?? editable?.place;
     return {
       place: place && named(place),
       value: `${decider && "assignment" in decider ? `--${decider.type} ` : ""}${formatPath(path)}`,
@@ -107,7 +108,8 @@ function traceLayer(
     return () => ({ routes: [], obstacle: `${holder} decides ${name}. Change it there.` });
   }
   const holder = { release: context.releaseOf(document), document };
-  const isWhole = String(deepValue(document.data, start)).startsWith(`${name}=`);
+  const written = String(deepValue(document.data, start));
+  const isWhole = written.startsWith(`${name}=`);
   const need: Need =
     layer.type === "inline"
       ? { ...holder, path: [...start, ...path], value }
@@ -116,8 +118,14 @@ function traceLayer(
   const canWrite =
     layer.type === "inline" ||
     (isScalar(value) && entriesBelow(layer.data).filter((one) => isScalar(one.value)).length === 1);
+  // The template of an ApplicationSet has a variable where the release has the value.
+  const isVariable =
+    layer.type === "inline"
+      ? !isDeepEqual(deepValue(document.data, need.path), deepValue(layer.data, path))
+      : !layer.assignment.endsWith(written);
   return (known) => {
     const { place, routes = [], obstacle } = known.get(need) ?? {};
+    if (isVariable) return { place, routes: [], obstacle: `A variable decides ${name}. Change it there.` };
     if (!canWrite) return { place, routes: [], obstacle: `A parameter decides ${name}. Change it there.` };
     return { place, routes, obstacle: obstacle && `The value is ${name}. ${obstacle}` };
   };

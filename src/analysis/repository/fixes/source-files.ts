@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
-import { decodeText } from "../../../base/units/text.js";
+import { decodeText, encodeLike } from "../../../base/units/text.js";
 import { isMarkedAsGenerated } from "../../../kube/read/generated-text.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
@@ -11,10 +11,12 @@ import { generatedText } from "../../check/fixes/describe.js";
 import { WrittenObjects, withValue } from "../../check/fixes/edits.js";
 import { type EditedFile, editFile } from "../../check/fixes/in-place.js";
 import { patchOf } from "../../check/fixes/patches.js";
+import type { Blocked } from "../expand.js";
 import { listOf } from "../render/documents.js";
 import { type Disk, isInside, remembered } from "../render/repository-files.js";
 import type { EditedTexts } from "../types.js";
 import { deepValue, identityOf, parsed, stringDepth, withDeepValue } from "./data.js";
+import { nameOf } from "./differences.js";
 import type { Origin, Place, Spot, Write } from "./origins.js";
 
 export interface Edited {
@@ -27,11 +29,13 @@ export interface Edited {
 export class SourceFiles {
   readonly #disk: Disk;
   readonly #checked: readonly string[];
+  readonly #blocked: readonly Blocked[];
   readonly #edited = new Map<string, { readonly key: string; readonly result: EditedFile | string[] }>();
 
-  /** `checked` has the paths in which the sources were searched. */
-  constructor(disk: Disk, checked: readonly string[]) {
+  /** `checked` has the paths whose readers are all known. */
+  constructor(disk: Disk, checked: readonly string[], blocked: readonly Blocked[]) {
     this.#disk = disk;
+    this.#blocked = blocked;
     this.#checked = checked.flatMap((path) => disk.locate(path) ?? []);
   }
 
@@ -55,16 +59,18 @@ export class SourceFiles {
   }
 
   /** Returns where the file has the object that a document was read or derived from. A template has none. */
-  spotOf({ file, positionOf }: YamlDocument): Spot | undefined {
+  spotOf({ file, data, positionOf }: YamlDocument): Spot | undefined {
     const chart = /^(.*?)(?:^|\/)templates\//.exec(file)?.[1];
     if (chart !== undefined && this.text(posix.join(chart, "Chart.yaml")) !== undefined) return undefined;
-    const start = positionOf([]);
-    return this.#objects(file).find((one) => isDeepEqual(one.start, start))?.spot;
+    // A generated ConfigMap has the position of the kustomization that generates it.
+    const [start, { kind }] = [positionOf([]), nameOf(data)];
+    return this.#objects(file).find((one) => one.kind === kind && isDeepEqual(one.start, start))?.spot;
   }
 
   readonly #objects = remembered((file: string) =>
     this.documents(file).flatMap((one, document) =>
-      new WrittenObjects([one]).all().map(({ path }) => ({
+      new WrittenObjects([one]).all().map(({ path, manifest }) => ({
+        kind: nameOf(manifest).kind,
         start: one.positionOf(path),
         spot: { file, document, path },
       })),
@@ -94,9 +100,22 @@ export class SourceFiles {
     const generated =
       this.documents(file)[document]?.generated ?? (isMarkedAsGenerated(text) ? {} : undefined);
     if (generated !== undefined) return { place, routes: [], obstacle: generatedText(file, generated) };
+    const reader = this.#blockedReader(file);
+    if (reader !== undefined) {
+      const { kind, name } = nameOf(reader.document.data);
+      const obstacle = `${kind} ${name} also reads ${file}, and cannot be rendered to verify the change.`;
+      return { place, routes: [], obstacle };
+    }
     const writes = [write, ...more].map((one) => ({ ...one, file: this.canonical(one.file) }));
     return { place, routes: [{ places: [place], writes }] };
   }
+
+  readonly #blockedReader = remembered((file: string) => {
+    const real = this.#disk.locate(file) ?? file;
+    return this.#blocked.find(({ paths = [] }) =>
+      paths.some((path) => isInside(real, this.#disk.locate(path) ?? path)),
+    );
+  });
 
   /** Writes nothing to the disk. */
   edit(writes: readonly Write[]): Edited {
@@ -140,8 +159,10 @@ export class SourceFiles {
     const existing = changed.flatMap(({ original, ...rest }) => (original ? [{ original, ...rest }] : []));
     if (bytes === undefined || existing.length > 0) return editFile(file, bytes, existing);
     // A values file may have only comments.
-    const text = `${decodeText(bytes).replace(/(?<=.)$(?!\n)/, "\n")}${writeYaml(changed[0]?.data)}`;
-    return { path: file, original: bytes, bytes: Buffer.from(text) };
+    const comments = decodeText(bytes);
+    const added = `${/[^\n]$/.test(comments) ? "\n" : ""}${writeYaml(changed[0]?.data)}`;
+    const text = comments + (comments.includes("\r\n") ? added.replaceAll("\n", "\r\n") : added);
+    return { path: file, original: bytes, bytes: encodeLike(bytes, text) ?? Buffer.from(text) };
   }
 
   #shownBy(write: Write): unknown {

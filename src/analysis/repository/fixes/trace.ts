@@ -53,6 +53,13 @@ function inPlainFile(need: Need, files: SourceFiles): Origin {
   if (object === undefined) return unknown;
   if (need.isNewObject) return besideBase(need, files) ?? unknown;
   const spot = { ...object, path: [...object.path, ...need.path] };
+  // An edit of seatrial.yaml would remove the finding, but change nothing that is deployed.
+  if (need.release === undefined)
+    return {
+      place: files.placeOf(spot),
+      routes: [],
+      obstacle: `${document.file} is not deployed, so change it where the release gets its values.`,
+    };
   // A deployer or a generator has replaced a variable.
   const rendered = deepValue(document.data, need.path);
   if (isScalar(rendered) && rendered !== files.valueAt(spot))

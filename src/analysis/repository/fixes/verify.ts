@@ -2,9 +2,11 @@
 import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { Edit } from "../../check/fixes/edits.js";
+import { filesOfRelease } from "../discovery/discover.js";
+import type { Tree } from "../expand.js";
 import { remembered } from "../render/repository-files.js";
 import type { EditedTexts, Environment, Release, Repository, Source } from "../types.js";
-import { startsWith } from "./data.js";
+import { identityOf, startsWith } from "./data.js";
 import { type Difference, differences, nameOf, noiseOf } from "./differences.js";
 
 export interface ExpectedEdit {
@@ -22,12 +24,16 @@ export interface Mismatch {
 
 export type Verify = (texts: EditedTexts, expected: readonly ExpectedEdit[]) => Promise<Mismatch[]>;
 
-export function verifier(repository: Repository): Verify {
+export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify {
   const noise = remembered(({ source }: Release) => noiseOf(source, repository.render));
   const documentsOf = remembered(({ releases }: Environment) =>
     releases.flatMap(({ documents }) => documents),
   );
   const originals = repository.environments.flatMap(({ releases }) => releases.flatMap(lineageOf));
+  // The template of an ApplicationSet also applies to those of its Applications that cannot be rendered.
+  const partial = new Set(repository.blocked.map(({ document }) => identityOf(nameOf(document.data))));
+  const isVerifiable = ({ deployer }: Release): boolean =>
+    deployer?.kind !== "ApplicationSet" || !partial.has(identityOf(nameOf(deployer.document.data)));
   return async (texts, expected) => {
     const rendered = await repository.renderEdited(texts);
     const children = groupedBy(
@@ -41,14 +47,14 @@ export function verifier(repository: Repository): Verify {
         const isUntouched =
           after !== undefined &&
           release.failure !== undefined &&
-          ![...texts.keys()].some((file) => release.files.has(file)) &&
+          !filesOfRelease(release).some((file) => texts.has(file)) &&
           isDeepEqual(inputsOf(release.source), inputsOf(after.source));
         return isUntouched ? [] : [{ environment, release }];
       }
       const own = (edits.get(release) ?? []).flatMap((one) =>
         one.environment === environment ? one.edit : [],
       );
-      const passedOn = (children.get(release.id) ?? []).flatMap(passedOnTo);
+      const passedOn = (children.get(release.id) ?? []).filter(isVerifiable).flatMap(passedOnTo);
       const found = differences(release.documents, own, after.documents, documentsOf(environment)).filter(
         ({ kind, name, path }) =>
           !passedOn.some((one) => one.kind === kind && one.name === name && startsWith(path, one.path)),

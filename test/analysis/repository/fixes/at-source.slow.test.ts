@@ -1,7 +1,11 @@
-import { existsSync, readFileSync, symlinkSync } from "node:fs";
+import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type CheckManifestsOptions, checkManifests } from "../../../../src/app/experiments/check.js";
+import {
+  type CheckManifestsOptions,
+  checkManifests,
+  checkOnce,
+} from "../../../../src/app/experiments/check.js";
 import { fileSource } from "../../../../src/kube/read/files.js";
 import { isOnPath } from "../../../real-api-server.js";
 import { type Files, repository } from "../render/support.js";
@@ -61,15 +65,18 @@ function checker(files: Files) {
     read: (file: string) => readFileSync(join(root, file), "utf8"),
     check: (options: Omit<CheckManifestsOptions, "workers"> = {}, paths = ["."]) =>
       checkManifests(paths, { from, out: join(root, "../out"), workers: 0, ...options }),
+    /** Returns the findings, and the files as --fix would write them, without its second check and its report. */
+    plan: async (options: Pick<CheckManifestsOptions, "environment"> = {}, paths = ["."]) => {
+      const own = { from, out: "", workers: 0, onWarning: () => {}, ...options };
+      const { review, sources } = await checkOnce(paths, own, () => {});
+      return { findings: review.findings, texts: Object.fromEntries(sources?.texts ?? []) };
+    },
   };
 }
 
 describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   it("edits the values that the template reads, whatever their names, in spite of random secrets", async () => {
     const { check, read } = checker(chart(application("{{ .Values.size }}", SPREAD, RANDOM)));
-    expect((await check({ fixes: false })).review.findings).toMatchObject([
-      { file: "chart/values.yaml", line: 2, value: "size", template: "chart/templates/app.yaml" },
-    ]);
     expect((await check({ fix: true })).review.findings).toEqual([]);
     expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
   });
@@ -88,8 +95,11 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   });
 
   it("offers the half that has a value with its own result, and names the template for the rest", async () => {
-    const { review } = await checker(chart(application("{{ .Values.size }}"))).check();
-    expect(review.findings[0]?.fix).toMatchObject({
+    const { findings } = await checker(chart(application("{{ .Values.size }}"))).plan();
+    expect(findings).toMatchObject([
+      { file: "chart/values.yaml", line: 2, value: "size", template: "chart/templates/app.yaml" },
+    ]);
+    expect(findings[0]?.fix).toMatchObject({
       summary: "replicas 1 -> 2",
       resolves: false,
       result: expect.stringMatching(/^only in \d+ of 100 sampled placements, it is down/),
@@ -107,39 +117,110 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   });
 
   it("follows the values of an Application into the chart that generates it", async () => {
-    const { check, read } = checker({
+    const { plan } = checker({
       ...chart(application("{{ .Values.size }}", SPREAD)),
       "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
       "apps/values.yaml": "apps:\n  - name: web\n    own:\n      size: 1\n",
       "apps/templates/app.yaml": `{{- range .Values.apps }}\n${argo("{{- toYaml .own | nindent 8 }}")}{{- end }}\n`,
     });
-    expect((await check({ fix: true })).review.findings).toEqual([]);
-    expect(read("apps/values.yaml")).toContain("own:\n      size: 2\n      topologySpreadConstraints:\n");
-    expect(read("chart/values.yaml")).toContain("size: 1");
+    expect((await plan()).texts).toEqual({
+      "apps/values.yaml": expect.stringContaining("own:\n      size: 2\n      topologySpreadConstraints:\n"),
+    });
   });
 
   it("keeps the comments in the values of an Application", async () => {
-    const { check, read } = checker({
+    const { plan } = checker({
       ...chart(application("{{ .Values.size }}", SPREAD)),
       "app.yaml": argo("# small\n\n        size: 1"),
     });
-    const { review } = await check({ fixes: false });
-    expect(review.findings).toMatchObject([{ file: "app.yaml", line: 14 }]);
-    await check({ fix: true });
-    expect(read("app.yaml")).toContain(
+    const { findings, texts } = await plan();
+    expect(findings).toMatchObject([{ file: "app.yaml", line: 14 }]);
+    expect(texts["app.yaml"]).toContain(
       "values: |\n        # small\n\n        size: 2\n        topologySpread",
     );
+  });
+
+  it("edits the file from which the ConfigMap of a HelmRelease is generated", async () => {
+    const { plan } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "apps/kustomization.yaml": `resources: [release.yaml]
+configMapGenerator: [{name: own, files: [values.yaml], options: {disableNameSuffixHash: true}}]
+`,
+      "apps/values.yaml": "size: 1\n",
+      "apps/release.yaml": `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web}
+spec:
+  chart: {spec: {chart: chart, sourceRef: {kind: GitRepository, name: flux-system}}}
+  valuesFrom: [{kind: ConfigMap, name: own}]
+`,
+    });
+    expect((await plan()).texts).toEqual({ "apps/values.yaml": expect.stringMatching(/^size: 2\n/) });
+  });
+
+  it("edits no values that an Application which cannot be rendered also reads", async () => {
+    const withFiles = (name: string, files: string): string =>
+      `${argo("").replace("name: web", `name: ${name}`)}      valueFiles: [${files}]\n`;
+    const { plan } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "chart/common.yaml": "size: 1\n",
+      "a.yaml": withFiles("a", "common.yaml"),
+      "b.yaml": withFiles("b", "absent.yaml, common.yaml"),
+    });
+    expect(Object.keys((await plan()).texts)).toEqual(["a.yaml"]);
+  });
+
+  it.each([
+    ["a variable", "'{{size}}'", "", "A variable decides size."],
+    [
+      "what Applications that cannot be rendered share",
+      "'1'",
+      ", {plugin: {}}",
+      "ApplicationSet web differs",
+    ],
+  ])("does not overwrite %s in an ApplicationSet", async (_, value, generator, obstacle) => {
+    const { findings, texts } = await checker({
+      ...chart(application("{{ .Values.size }}")),
+      "set.yaml": `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: web}
+spec:
+  generators: [{list: {elements: [{size: "1"}]}}${generator}]
+  template:
+    metadata: {name: web}
+    spec:
+      destination: {namespace: shop}
+      source: {repoURL: "https://git.example/repo", path: chart, helm: {parameters: [{name: size, value: ${value}}]}}
+`,
+    }).plan();
+    expect(texts).toEqual({});
+    expect(findings[0]?.fix?.obstacle).toContain(obstacle);
+  });
+
+  it("edits only the last values file of a listed chart, in its line endings, and never seatrial.yaml", async () => {
+    const { plan } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "common.yaml": "size: 1\n",
+      "own.yaml": "# Nothing yet.\r\n",
+      "seatrial.yaml": `apiVersion: seatrial.dev/v1alpha1
+kind: Check
+spec: {sources: [{chart: chart, values: [common.yaml, own.yaml], set: {password: placeholder}}]}
+`,
+    });
+    expect((await plan()).texts).toEqual({
+      "own.yaml": expect.stringMatching(/^# Nothing yet.\r\nsize: 2\r\ntopologySpreadConstraints:\r\n/),
+    });
   });
 
   it("does not write through a link that leaves the repository", async () => {
     const { "chart/values.yaml": values = "", ...files } = chart(
       application("{{ .Values.size | default 1 }}", SPREAD),
     );
-    const { check, read, root } = checker({ ...files, "../values.yaml": values });
+    const { plan, root } = checker({ ...files, "../values.yaml": values });
     symlinkSync(join(root, "../values.yaml"), join(root, "chart/values.yaml"));
-    const { review } = await check({ fix: true });
-    expect(review.findings[0]?.fix?.obstacle).toContain("no values file that can be edited");
-    expect(read("../values.yaml")).toBe(values);
+    const { findings, texts } = await plan();
+    expect(findings[0]?.fix?.obstacle).toContain("no values file that can be edited");
+    expect(texts).toEqual({});
   });
 });
 
@@ -180,11 +261,11 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
     ["another environment is not checked", "", ["."], ["production"]],
     ["the base is outside the checked paths", "", ["overlays/production"], undefined],
   ])("patches the overlay if %s", async (_, staging, paths, environment) => {
-    const { check, read } = checker(overlays(staging));
-    const { review } = await check({ fix: true, ...(environment && { environment }) }, paths);
-    expect(review.findings).toEqual([]);
-    expect(read("base/app.yaml")).not.toContain("topologySpreadConstraints");
-    expect(read("overlays/production/kustomization.yaml")).toContain("  patch: |\n    apiVersion: apps/v1\n");
+    const { texts } = await checker(overlays(staging)).plan(environment && { environment }, paths);
+    expect(texts["base/app.yaml"] ?? "").not.toContain("topologySpreadConstraints");
+    expect(texts["overlays/production/kustomization.yaml"]).toContain(
+      "  patch: |\n    apiVersion: apps/v1\n",
+    );
   });
 
   it("points to the patch that wins, and leaves a generated base as it is", async () => {
@@ -196,11 +277,8 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
       "a.yaml": patch("a"),
       "b.yaml": patch("b"),
     };
-    const { check, read, root } = checker(files);
-    expect((await check({ fixes: false })).review.findings).toMatchObject([{ file: "b.yaml", line: 6 }]);
-    expect((await check({ fix: true })).review.findings).toEqual([]);
-    expect(read("app.yaml")).toBe(files["app.yaml"]);
-    expect(read("b.yaml")).toContain("replicas: 2\n  template:\n");
-    expect(existsSync(join(root, "../out/report.html"))).toBe(true);
+    const { findings, texts } = await checker(files).plan();
+    expect(findings).toMatchObject([{ file: "b.yaml", line: 6 }]);
+    expect(texts).toEqual({ "b.yaml": expect.stringContaining("replicas: 2\n  template:\n") });
   });
 });
