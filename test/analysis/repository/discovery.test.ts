@@ -138,16 +138,26 @@ describe("the search for what a repository deploys", () => {
   it("finds values files by their keys, and takes nonprod for no production", async () => {
     const { sources } = await opened({
       ...chart("charts/web"),
-      "charts/web/values-base.yaml": "replicas: 2",
+      "charts/web/values-defaults.yaml": "replicas: 2",
       "charts/web/values-nonprod.yaml": "replicas: 1",
       "envs/staging/web.yaml": "replicas: 2",
       "config/production.yaml": "database: postgres",
     });
     expect(sources).toEqual({
-      "charts/web": ["charts/web charts/web/values-base.yaml"],
-      nonprod: ["charts/web charts/web/values-base.yaml charts/web/values-nonprod.yaml"],
-      staging: ["charts/web charts/web/values-base.yaml envs/staging/web.yaml"],
+      "charts/web": ["charts/web charts/web/values-defaults.yaml"],
+      nonprod: ["charts/web charts/web/values-defaults.yaml charts/web/values-nonprod.yaml"],
+      staging: ["charts/web charts/web/values-defaults.yaml envs/staging/web.yaml"],
     });
+  });
+
+  it("says that it takes values-base.yaml for an environment, which it may not be", async () => {
+    const { sources, reasons } = await opened({
+      ...chart("web"),
+      "web/values-base.yaml": "replicas: 2",
+      "web/values-prod.yaml": "replicas: 3",
+    });
+    expect(sources).toEqual({ base: ["web web/values-base.yaml"], prod: ["web web/values-prod.yaml"] });
+    expect(reasons["web/values-base.yaml"]).toContain("not beneath the other values");
   });
 
   it("pairs the neighbours of a stage's values file with the one chart that has their keys", async () => {

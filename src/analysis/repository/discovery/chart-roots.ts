@@ -9,7 +9,7 @@ import { environmentOfValues, isOfEnvironment, isValuesFile } from "./names.js";
 import { chartField, type FoundFolder, type Scan } from "./scan.js";
 
 /** Such a file is not an environment, but applies to all of them. */
-export const COMMON = /^(?:common|shared|global|base|defaults?|all)$/i;
+export const COMMON = /^(?:common|shared|global|defaults?|all)$/i;
 /** Such a file holds only a part of the values, or made-up ones. */
 export const INCOMPLETE = /(?:^|[-_.])(?:secret|schema|example|sample|template)s?[-_.]/i;
 const PRODUCTION = /(?<!non-?|pre-?)(?:prod(?:uction)?|prd|(?<![a-z])live)(?![a-z])/i;

@@ -6,6 +6,7 @@ import { omittedPath } from "../../../kube/read/omissions.js";
 import type { Tree } from "../expand.js";
 import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
 import { isPassedOver } from "./discover.js";
+import { environmentOfValues } from "./names.js";
 import type { Scan } from "./scan.js";
 import { isInside } from "./walk.js";
 
@@ -32,6 +33,9 @@ export function unusedFiles(
   const spare = scanned.charts
     .filter(({ folder }) => sources.some((source) => source.kind === "chart" && source.chart === folder))
     .flatMap((chart) => paired.filter((file) => isInside(file, chart.folder) && !named.has(file)));
+  const bases = trees
+    .flatMap(({ releases }) => releases.slice(0, 1).flatMap(({ source }) => valuesFilesIn(source)))
+    .filter((file) => environmentOfValues(posix.basename(file)) === "base");
   const deployed = trees.flatMap(({ releases }) => releases.filter(({ deployer }) => deployer));
   const deployedFolders = new Set(deployed.flatMap(({ files }) => [...files].map(posix.dirname)));
   return [
@@ -48,6 +52,12 @@ export function unusedFiles(
       (INCOMPLETE.test(posix.basename(file)) ? remarkOn : omittedPath)(
         file,
         "no source uses these values; if they are deployed, list them with their chart in seatrial.yaml",
+      ),
+    ),
+    ...bases.map((file) =>
+      omittedPath(
+        file,
+        "it is checked as an environment, and not beneath the other values; list the sources in seatrial.yaml if that is wrong",
       ),
     ),
     ...unused(scanned.values)
