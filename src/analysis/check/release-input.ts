@@ -10,7 +10,7 @@ import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import { isManifest, readWithGroups } from "../../scenario/init/manifests.js";
 import { textAt } from "../repository/deployers/context.js";
 import { readerOf } from "../repository/deployers/registry.js";
-import { isCompanionKind, sourceFolder } from "../repository/environments.js";
+import { sourceFolder } from "../repository/environments.js";
 import { type Blocked, uncheckedDeployer } from "../repository/expand.js";
 import type { Release } from "../repository/types.js";
 import { keyOfManifest } from "./fixes/edits.js";
@@ -71,14 +71,6 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       notes: problems.list().flatMap((problem) => (problem.omissions ? [] : formatProblem(problem))),
     };
   }
-}
-
-/** Names the objects that could matter among those of an environment without workloads, which is not simulated. */
-export function strayObjects(documents: readonly YamlDocument[]): Unchecked[] {
-  const reason = "it is not known which workloads it is deployed with; list the sources in seatrial.yaml";
-  return documents
-    .filter(({ data }) => isCompanionKind(textAt(data, "kind")))
-    .map((document) => omissionAt(nameOf(document), reason, typeOf(document)));
 }
 
 function gapsOf({ failure, gaps, deployer, source }: Release): readonly Unchecked[] {

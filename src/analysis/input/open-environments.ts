@@ -9,7 +9,8 @@ import { omittedPath } from "../../kube/read/omissions.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { CheckConfig } from "../check/config.js";
 import { ConflictingFolders, noWorkloadError, readCheckInput } from "../check/input.js";
-import { readReleases, strayObjects } from "../check/release-input.js";
+import { readReleases } from "../check/release-input.js";
+import { misplacedObjects, strayObjects } from "../check/stray-objects.js";
 import type { CheckInput } from "../check/types.js";
 import { unreadFiles } from "../check/unread.js";
 import { openCheckout } from "../repository/checkout.js";
@@ -179,7 +180,11 @@ function inputsOf(
   const read = all.filter(
     ({ hasWorkload, unread }) => hasWorkload || unread.some(({ affectsVerdict }) => affectsVerdict),
   );
-  const strays = all.flatMap((one) => (read.includes(one) ? [] : strayObjects(one.documents)));
+  const strays = all.flatMap((one) => {
+    if (!read.includes(one)) return strayObjects(one.documents);
+    const elsewhere = () => all.flatMap((other) => (other === one ? [] : other.documents));
+    return one.name === name ? misplacedObjects(one.documents, elsewhere()) : [];
+  });
   // A lone kustomization is refused like a folder of manifests, because its errors hold up nothing else.
   const isLone =
     read.length === 1 &&

@@ -19,13 +19,17 @@ import { commonFolder, isInside } from "./discovery/walk.js";
 import type { Tree } from "./expand.js";
 import type { Environment, Release, Source } from "./types.js";
 
+const EXAMPLES_FOLDER = /(?:^|\/)(?:docs?|examples?|samples?)(?:\/|$)/i;
+
 /** Releases that stay together. */
 interface Unit {
   readonly releases: readonly Release[];
   /** From the most general to the most specific. "" is the environment of everything without a name. */
   readonly names: readonly string[];
-  /** False if it is known to have an environment to itself: the user or a deployer names it, or it is a lone chart. */
+  /** False if it is known to have an environment to itself: the user or a deployer names it, or it is a chart or an example. */
   readonly isOpen: boolean;
+  /** The environment in the path of plain manifests. */
+  readonly stage?: string | undefined;
 }
 
 /** `root` is the folder at which names start, and `unnamed` the name for what follows no convention. */
@@ -68,7 +72,8 @@ function withCompanions(groups: Groups, unnamed: string): Groups {
       const fits = (name: string): boolean =>
         occupied.get(name)?.some((one) => needed.includes(one) || needed.includes("")) === true &&
         (name === own || isWelcome(unit, groups.get(name) ?? []));
-      const candidates = own === unnamed ? [...groups.keys()] : [fits(own) ? own : unnamed];
+      const others = unit.stage === undefined ? [...groups.keys()] : [...new Set([own, unit.stage])];
+      const candidates = own === unnamed ? others : [fits(own) ? own : unnamed];
       const names = candidates.filter(fits);
       return (names.length === 0 ? [own] : names).map((name) => ({ name, unit }));
     }),
@@ -112,10 +117,12 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
     }));
   const { source } = first;
   const path = sourcePath(source, root);
+  const [stage, isExample] = [environmentOfPath(path), EXAMPLES_FOLDER.test(path)];
   // Manifests that were always checked together stay so, whatever their folders are called.
   if (source.kind === "manifests" && releases.length === 1)
-    return [{ releases, names: ["", environmentOfPath(path) ?? path, path], isOpen: true }];
+    return [{ releases, names: ["", stage ?? path, path], isOpen: !isExample, stage }];
   const lastFile = valuesFilesIn(source)
+    .filter((file) => !COMMON.test(environmentOfValues(posix.basename(file)) ?? ""))
     .slice(-1)
     .map((file) => posix.relative(root, file));
   return [...groupedBy(releases, (release) => nameOf(release, root))].map(([name, own]) => {
@@ -124,8 +131,8 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
     // Unrelated charts, as in a collection of them, would otherwise share one namespace.
     return {
       releases: own,
-      names: source.kind === "chart" ? [path, ...lastFile] : ["", path],
-      isOpen: source.kind !== "chart",
+      names: source.kind === "chart" ? [lastFile[0] ?? path] : ["", path],
+      isOpen: source.kind !== "chart" && !isExample,
     };
   });
 }

@@ -8,12 +8,10 @@ import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import {
   type DeployerContext,
   type Deployment,
-  listAt,
   mappingAt,
   namespaceOf,
   type Obstacle,
   type RepositoryLayout,
-  repositoryName,
   textAt,
 } from "./deployers/context.js";
 import { readerOf } from "./deployers/registry.js";
@@ -49,7 +47,6 @@ export async function expand(
   const blocked: Blocked[] = [];
   const objects = new Map<string, YamlDocument>();
   let waiting: Waiting[] = [];
-  let isRecognised = false;
   const add = (release: Release): void => {
     releases.push(release);
     for (const document of release.documents) {
@@ -57,7 +54,6 @@ export async function expand(
       const key = keyOf(release, textAt(data, "kind"), namespaceOf(data), textAt(data, "metadata", "name"));
       const earlier = objects.get(key);
       objects.set(key, document);
-      isRecognised ||= urlsOf(data).some((url) => files.names.includes(repositoryName(url)));
       if (readerOf(data) === undefined) continue;
       const own = { document, parent: release };
       if (earlier === undefined) waiting.push(own);
@@ -75,7 +71,7 @@ export async function expand(
   while (waiting.length > 0) {
     const read = waiting.map((one) => ({
       ...one,
-      ...readDeployer(one, objects, { ...files, isRecognised }),
+      ...readDeployer(one, objects, files),
     }));
     // An object that a deployer lacks may still come from another deployer, but hardly from a HelmRelease.
     const ready =
@@ -102,13 +98,6 @@ function deploysItself({ file }: YamlDocument, result: Deployment | Obstacle): b
   return "source" in result && result.source.kind === "kustomization" && isInside(file, result.source.folder);
 }
 
-/** The Git repositories that a source of Flux or an Application names. */
-function urlsOf(data: unknown): string[] {
-  if (textAt(data, "kind") === "GitRepository") return [textAt(data, "spec", "url")];
-  const sources = [mappingAt(data, "spec", "source"), ...listAt(data, "spec", "sources")];
-  return sources.flatMap((source) => textAt(source, "repoURL") || []);
-}
-
 const TOO_LARGE: Obstacle = {
   reason: `a check follows at most ${RELEASES_MAX} sources, nested ${DEPTH_MAX} deep; check its source by itself`,
 };
@@ -129,7 +118,7 @@ function depthOf({ deployer }: Release): number {
 function readDeployer(
   { document, parent }: Waiting,
   objects: ReadonlyMap<string, YamlDocument>,
-  files: Omit<DeployerContext, "file" | "find" | "all">,
+  files: RepositoryLayout,
 ) {
   let lacksObject = false;
   const context: DeployerContext = {

@@ -1,6 +1,7 @@
 /** Renders what a repository deploys, and accounts for the rest. */
 import { posix } from "node:path";
 import type { Unchecked } from "../../base/check/result.js";
+import { repositoriesIn } from "./deployers/registry.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
 import type { Scan } from "./discovery/scan.js";
@@ -39,7 +40,10 @@ export interface RenderedRepository extends Repository {
 export async function renderRepository(options: RepositoryOptions): Promise<RenderedRepository> {
   const { checkout, scanned, folders, given, name, render } = options;
   const { root, from, names } = checkout;
-  const files = { from, names, roots: [...new Set([root, ...folders])] };
+  const isRecognised = [...scanned.manifests, ...scanned.accounted]
+    .filter((file) => /\.ya?ml$/.test(file))
+    .some((file) => repositoriesIn(from.readFile(file) ?? "").some((one) => names.includes(one)));
+  const files = { from, names, isRecognised, roots: [...new Set([root, ...folders])] };
   const treeOf = (id: string, source: Source, edited?: EditedTexts): Promise<Tree> =>
     expand({ id, source }, (one) => render(one, edited), files);
   const { kept, skipped } = withoutTestData(scanned, folders);

@@ -62,7 +62,8 @@ it("does not take a folder of its own for the same path in another repository", 
       },
     });
   const { read, reasons } = await openedOnDisk({
-    "shop/argo.yaml": application("shop") + application("payments"),
+    "shop/argo/shop.yaml": application("shop"),
+    "shop/argo/payments.yaml": application("payments"),
     "shop/deploy/web.yaml": app("web", 1, ""),
   });
   expect(read).not.toContain("payments");

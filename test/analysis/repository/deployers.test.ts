@@ -77,11 +77,15 @@ describe("Flux", () => {
     const { reasons } = await opened({
       "flux/apps.yaml": kustomization("apps", { path: "apps", postBuild }),
       "apps/a.yaml": app("web", variable("COUNT:=1")),
+      "apps/c.yaml": object("v1", "ConfigMap", "values", {
+        data: { "values.yaml": `tag: ${variable("TAG")}\nreplicas: ${variable("SIZE:=1")}\n` },
+      }),
       "apps/b.yaml": app("cart")
         .replace("registry.example", variable("REGISTRY"))
         .replace(/image: (\S+),/, 'image: "$1",'),
     });
     expect(reasons).toEqual({
+      "configmap/ops/values": expect.stringContaining("it uses SIZE, which a missing"),
       "deployment/shop/web": expect.stringContaining("it uses COUNT, which a missing"),
     });
   });
@@ -298,6 +302,16 @@ describe("Argo CD", () => {
     expect(reasons).toEqual({});
   });
 
+  it("keeps apart the clusters that two selectors stand for", async () => {
+    const generator = (env: string) => ({ clusters: { selector: { matchLabels: { env } } } });
+    const spec = {
+      generators: [generator("dev"), generator("prod")],
+      template: template("web", "apps/web", "{{name}}"),
+    };
+    const { sources } = await opened({ "apps/web/app.yaml": app("web"), "set.yaml": applicationSet(spec) });
+    expect(Object.keys(sources)).toEqual(["env=dev", "env=prod"]);
+  });
+
   it("does not check a file that its Application leaves out, nor follow a pattern that could take hours", async () => {
     const files = (include: string) => ({
       "argo/web.yaml": application("web", { source: { repoURL: URL, path: "k8s", directory: { include } } }),
@@ -322,7 +336,7 @@ describe("Argo CD", () => {
       "a condition, a loop or a function",
     ],
     [{ template: template("a", "apps/{{ .missing }}", "east") }, "a parameter that the generator lacks"],
-  ])("does not guess what the ApplicationSet %j generates", async (change, reason) => {
+  ])("does not guess what the ApplicationSet %j generates", async (change: object, reason) => {
     const spec = {
       goTemplate: true,
       generators: [list],

@@ -122,6 +122,29 @@ describe("the search for what a repository deploys", () => {
     expect(reasons["poddisruptionbudget/other/web"]).toContain("not known which workloads");
   });
 
+  it("gives a budget only to the stage in its path, and that of an example to none", async () => {
+    const stages = { ...base("base", "web"), ...overlay("envs/live"), ...overlay("envs/qa") };
+    const { sources } = await opened({
+      ...stages,
+      "policies/live/a.yaml": budget("shop"),
+      "docs/a.yaml": budget("shop"),
+    });
+    expect(sources).toEqual({ live: expect.arrayContaining(["policies/live/a.yaml"]), qa: ["envs/qa"] });
+    expect(sources.live).toHaveLength(2);
+  });
+
+  it("names an autoscaler whose workload is only in another environment", async () => {
+    const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, maxReplicas: 5 };
+    const { reasons } = await opened({
+      ...base("base", "web"),
+      ...overlay("envs/live"),
+      ...overlay("envs/qa"),
+      "shared/all.yaml":
+        app("worker") + object("autoscaling/v2", "HorizontalPodAutoscaler", "web", { spec }, "shop"),
+    });
+    expect(reasons["horizontalpodautoscaler/shop/web"]).toContain("not known which workloads");
+  });
+
   it("checks everything together if only one environment is named", async () => {
     const { sources } = await opened({ ...base("prod", "web"), ...base("database", "postgres") });
     expect(sources).toEqual({ prod: expect.arrayContaining(["prod", "database"]) });
@@ -130,8 +153,10 @@ describe("the search for what a repository deploys", () => {
   it("names an overlay of a stage that another one includes", async () => {
     const { reasons } = await opened({
       ...base("overlays/prod", "web"),
-      "overlays/standby/kustomization.yaml": "resources: [../prod]",
+      "overlays/standby/kustomization.yaml": "resources: [../prod]\ncomponents: [../../variants/prod]",
+      "variants/prod/kustomization.yaml": "kind: Component",
     });
+    expect(reasons["variants/prod"]).toBeUndefined();
     expect(reasons["overlays/prod"]).toContain("it counts as a base");
   });
 
@@ -167,7 +192,11 @@ describe("the search for what a repository deploys", () => {
       "config/prod.yaml": "replicas: 3",
       "config/helsinki.yaml": "replicas: 2",
     });
-    expect(sources).toMatchObject({ prod: ["web config/prod.yaml"], web: ["web config/helsinki.yaml"] });
+    expect(sources).toMatchObject({
+      prod: ["web config/prod.yaml"],
+      "config/helsinki.yaml": ["web config/helsinki.yaml"],
+      web: ["web"],
+    });
   });
 
   it("names the values files of a deployed chart that no deployer uses", async () => {
@@ -179,6 +208,11 @@ describe("the search for what a repository deploys", () => {
       "argo.yaml": object("argoproj.io/v1alpha1", "Application", "web", { spec: { source } }),
     });
     expect(Object.keys(reasons)).toEqual(["application/ops/web", "charts/web/values-production.yaml"]);
+  });
+
+  it("checks a kustomization that only a test includes", async () => {
+    const { sources } = await opened({ ...base("base", "web"), ...overlay("tests/smoke") });
+    expect(sources).toEqual({ repo: ["base"] });
   });
 
   it("skips test data, unless it is the checked folder or an environment", async () => {

@@ -3,6 +3,7 @@
  * (https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators/).
  */
 import { posix } from "node:path";
+import { sortTexts } from "../../../base/units/lists.js";
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { Problems } from "../../../kube/read/problems.js";
@@ -25,6 +26,8 @@ import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
 
 /** A matrix multiplies its generators, so a small file could otherwise ask for millions of Applications. */
 const APPLICATIONS_MAX = 2_000;
+/** Every registered cluster has this label. */
+const CLUSTER_LABEL = "argocd.argoproj.io/secret-type";
 const WAY_OUT = "list its sources in seatrial.yaml";
 
 interface Generation extends DeployerContext {
@@ -54,7 +57,10 @@ export const readApplicationSet: DeployerReader = (document, context) => {
     };
     // Which clusters there are is not in the repository, but all of them get the same.
     if (kindOf(generator) === "clusters" && !hasParameters(template)) {
-      const destination = { namespace: textAt(template, "spec", "destination", "namespace") };
+      const destination = {
+        namespace: textAt(template, "spec", "destination", "namespace"),
+        name: selectedClusters(mappingAt(generator, "clusters", "selector"), document.data),
+      };
       const name = textAt(template, "metadata", "name");
       const metadata = { name: name.includes("{{") ? textAt(document.data, "metadata", "name") : name };
       return deploymentsOf({ metadata, spec: { ...needed.spec, destination } }, at, context);
@@ -70,6 +76,15 @@ export const readApplicationSet: DeployerReader = (document, context) => {
     }
   });
 };
+
+/** Names the clusters that a selector stands for, such as `env=prod`. It is "" for all of them. */
+function selectedClusters(selector: Mapping, set: unknown): string {
+  if (listAt(selector, "matchExpressions").length > 0) return textAt(set, "metadata", "name");
+  const labels = Object.entries(mappingAt(selector, "matchLabels"));
+  return sortTexts(labels.flatMap(([key, value]) => (key === CLUSTER_LABEL ? [] : `${key}=${value}`))).join(
+    ",",
+  );
+}
 
 function sourcesOf(template: Mapping): unknown[] {
   return [mappingAt(template, "spec", "source"), ...listAt(template, "spec", "sources")];

@@ -14,11 +14,11 @@ export interface RepositoryLayout {
   readonly roots: readonly string[];
   /** The names of the repository, as in the last part of its URLs. */
   readonly names: readonly string[];
+  /** True if a deployer has a URL with the name of this repository, so that it is no fork under another name. */
+  readonly isRecognised: boolean;
 }
 
 export interface DeployerContext extends RepositoryLayout {
-  /** True if a URL among the objects has the name of this repository, so that it is no fork under another name. */
-  readonly isRecognised: boolean;
   /** The file that the deployer comes from. */
   readonly file: string;
   /** Finds another object of the same cluster. */
@@ -49,7 +49,7 @@ export interface Obstacle {
 
 export type DeployerReader = (document: YamlDocument, context: DeployerContext) => (Deployment | Obstacle)[];
 
-export const OTHER_REPOSITORY = "its source is not in this repository; run the check in the one that has it";
+export const OTHER_REPOSITORY = "its source is not in this repository; run the check where its files are";
 
 /** Returns the folder or file that a path from the repository's root names, if it exists. */
 export function localPath(path: string, { from, roots }: RepositoryLayout): string | undefined {
@@ -89,7 +89,7 @@ export function obstacleOfChart(
 }
 
 export function repositoryName(url: string): string {
-  return posix.basename(url.replace(/(?:\.git)?\/*$/, "")).toLowerCase();
+  return posix.basename(url.replace(/(?:\.git)?\/*$/, "").replaceAll(":", "/")).toLowerCase();
 }
 
 export function exists(path: string, from: FileSource): boolean {

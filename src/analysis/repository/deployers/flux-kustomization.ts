@@ -18,7 +18,9 @@ const SUBSTITUTE_KEY = "kustomize.toolkit.fluxcd.io/substitute";
 /** `${name}` and its forms with a default. `$${name}` is the escape. Other string functions stay as they are. */
 const VARIABLE = /(\$?)\$\{(\w+)(?:(?::?[=-])([^}]*))?\}/g;
 const DECIDING_KINDS = /^(?:HelmRelease|PodDisruptionBudget|HorizontalPodAutoscaler)$/;
-const IDLE_FIELDS = /^(?:env|annotations|hosts?|hostnames)$/;
+const IDLE_FIELDS = /^(?:env|annotations|hosts?|hostnames|image|repository|tag)$/;
+/** A key whose whole value is a variable, in JSON or in YAML. */
+const WHOLE_FIELD = /\b(\w+)"?: ?"?\$\{(\w+)[^}]{0,200}\}(?="|$)/gm;
 
 export const readFluxKustomization: DeployerReader = (document, context) => {
   const { data } = document;
@@ -69,11 +71,18 @@ function variablesOf(data: unknown, context: DeployerContext): Variables {
 
 /** The variables without a known value that make up a whole field, such as `replicas`, which may decide a finding. */
 function unknownIn(manifest: unknown, { values, isComplete }: Variables): string[] {
-  const kind = textAt(manifest, "kind");
-  if (isComplete || isDisabled(manifest) || !(DECIDING_KINDS.test(kind) || workloadKindOf(kind))) return [];
-  const text = JSON.stringify(manifest, (key, value: unknown) => (IDLE_FIELDS.test(key) ? undefined : value));
-  const names = Array.from(text.matchAll(/"\$\{(\w+)[^}]*\}"/g), ([, name = ""]) => name);
+  if (isComplete || isDisabled(manifest)) return [];
+  const fields = decidingTexts(manifest).flatMap((text) => [...text.matchAll(WHOLE_FIELD)]);
+  const names = fields.flatMap(([, key = "", name = ""]) => (IDLE_FIELDS.test(key) ? [] : name));
   return [...new Set(names)].filter((name) => !values.has(name));
+}
+
+function decidingTexts(manifest: unknown): string[] {
+  const kind = textAt(manifest, "kind");
+  if (DECIDING_KINDS.test(kind) || workloadKindOf(kind) !== undefined)
+    return [JSON.stringify(manifest, (key, value: unknown) => (IDLE_FIELDS.test(key) ? undefined : value))];
+  const keys = kind === "ConfigMap" ? Object.keys(mappingAt(manifest, "data")) : [];
+  return keys.filter((key) => key.includes("values")).map((key) => textAt(manifest, "data", key));
 }
 
 function isDisabled(manifest: unknown): boolean {

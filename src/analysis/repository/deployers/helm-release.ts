@@ -29,7 +29,9 @@ export const readHelmRelease: DeployerReader = (document, context) => {
     ...listAt(data, "spec", "valuesFrom").flatMap((reference) => storedValues(reference, data, context)),
   ];
   // Flux then replaces the chart's values.yaml, whereas Helm always applies it.
-  if (valuesFiles.length > 0 && !valuesFiles.some((file) => posix.basename(file) === "values.yaml"))
+  const isDefaults = (file: string): boolean =>
+    typeof chart === "string" && localPath(file, context) === posix.join(chart, "values.yaml");
+  if (valuesFiles.length > 0 && !valuesFiles.some((file) => file === "values.yaml" || isDefaults(file)))
     layers.push({
       reason: "its valuesFiles leave out the chart's values.yaml, which Helm cannot do; add it",
     });

@@ -2,7 +2,7 @@
 import { groupOf } from "../../../kube/read/unmodelled.js";
 import { readApplication } from "./application.js";
 import { readApplicationSet } from "./application-set.js";
-import { type DeployerReader, textAt } from "./context.js";
+import { type DeployerReader, repositoryName, textAt } from "./context.js";
 import { readFluxKustomization } from "./flux-kustomization.js";
 import { readHelmRelease } from "./helm-release.js";
 
@@ -26,4 +26,11 @@ export function deployersIn(text: string): "argo" | "flux" | "helmRelease" | und
   if (has("apiVersion", "kustomize\\.toolkit\\.fluxcd\\.io/")) return "flux";
   if (has("apiVersion", "argoproj\\.io/") && has("kind", "Application(?:Set)?\\b")) return "argo";
   return has("apiVersion", "helm\\.toolkit\\.fluxcd\\.io/") ? "helmRelease" : undefined;
+}
+
+/** Returns the names of the Git repositories in its Applications and GitRepositories, also without parsing it. */
+export function repositoriesIn(text: string): string[] {
+  const key = /\bkind"?:\s*["']?GitRepository\b/.test(text) ? "(?:repoURL|url)" : "repoURL";
+  const urls = text.matchAll(new RegExp(`\\b${key}"?:\\s*["']?([^\\s"',}]+)`, "g"));
+  return Array.from(urls, ([, url = ""]) => repositoryName(url));
 }

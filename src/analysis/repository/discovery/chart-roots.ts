@@ -12,7 +12,7 @@ import { chartField, type FoundFolder, type Scan } from "./scan.js";
 export const COMMON = /^(?:common|shared|global|defaults?|all)$/i;
 /** Such a file holds only a part of the values, or made-up ones. */
 export const INCOMPLETE = /(?:^|[-_.])(?:secret|schema|example|sample|template)s?[-_.]/i;
-const PRODUCTION = /(?<!non-?|pre-?)(?:prod(?:uction)?|prd|(?<![a-z])live)(?![a-z])/i;
+const PRODUCTION = /(?<!non-?|pre-?)(?:prod(?!uc(?!tion))|prd|(?<![a-z])live(?![a-z]))/i;
 /** Among many charts, keys such as `image` match one of them by chance. */
 const GUESSED_CHARTS_MAX = 5;
 const NOT_VALUES = /^(?:templates|charts|crds|ci|tests?|unittests|files)\//;
@@ -26,7 +26,9 @@ export function chartSources(chart: FoundFolder, scanned: Scan, from: FileSource
   const common = named.filter(({ name }) => COMMON.test(name)).map(({ file }) => file);
   const own = named.filter(({ name }) => !COMMON.test(name));
   const lists = own.map(({ file }) => [...common, file]);
-  if (!own.some(({ name }) => PRODUCTION.test(name))) lists.unshift(common);
+  // A file that is only known by its keys may be the settings of another program.
+  if (!own.some(({ file, name }) => PRODUCTION.test(name) && !scanned.settings.includes(file)))
+    lists.unshift(common);
   return lists.map((files) => ({
     ...chartDefaults(chart.folder, from),
     values: files.map((file) => ({ type: "file", file })),

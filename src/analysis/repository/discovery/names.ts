@@ -1,11 +1,14 @@
 /** Reads the name of an environment from the conventions of paths, such as overlays/production or values-prod.yaml. */
 import { posix } from "node:path";
+import { isInside } from "./walk.js";
 
 /** The folders whose sub-folders are environments. */
 export const ENVIRONMENTS_FOLDER = /^(?:overlays?|envs?|environments?|clusters?|stages|instances)$/i;
 const STAGE =
   "prod(?:uction)?|prd|live|stag(?:e|ing)|stg|pre-?prod|dev(?:el(?:opment)?)?|qa|uat|integration|sandbox";
 const STAGE_WORD = new RegExp(`(?:^|[-_.])(${STAGE})(?:$|[-_.])`, "i");
+/** `test` alone is too often the name of an environment. */
+const TEST_FOLDER = /(?:^|\/)(?:tests|e2e|fixtures|starters|__snapshots__|test\/(?:data|integration))(?=\/)/;
 const VALUES_FILE = /^values[-_.](.+)\.ya?ml$|^(.+)[-_.]values\.ya?ml$/i;
 
 /** `path` starts at the root of the repository. */
@@ -21,6 +24,13 @@ export function environmentOfPath(path: string): string | undefined {
 
 export function isStageName(name: string): boolean {
   return STAGE_WORD.exec(name)?.[1] === name;
+}
+
+/** Such as overlays/prod-eu, but not overlays/prod-base or apps/production-tools. */
+export function isOverlayOfStage(folder: string): boolean {
+  const [parent, name] = [posix.basename(posix.dirname(folder)), posix.basename(folder)];
+  const isOverlay = ENVIRONMENTS_FOLDER.test(parent) && !/base|common|shared/i.test(name);
+  return isStageName(name) || (isOverlay && STAGE_WORD.test(name));
 }
 
 export function environmentOfValues(file: string): string | undefined {
@@ -44,4 +54,14 @@ export function isValuesFile(path: string): boolean {
     folder === "values" ||
     ENVIRONMENTS_FOLDER.test(folder)
   );
+}
+
+/** Returns the folder of test data that has `path` in it. Only the part below the nearest of `checked` counts. */
+export function testFolderOf(path: string, checked: readonly string[]): string | undefined {
+  const start = checked.toSorted((a, b) => b.length - a.length).find((one) => isInside(path, one)) ?? path;
+  const below = `${posix.relative(start, path)}/`;
+  const match = TEST_FOLDER.exec(below);
+  if (match === null || ENVIRONMENTS_FOLDER.test(posix.basename(below.slice(0, match.index))))
+    return undefined;
+  return posix.join(start, below.slice(0, match.index + match[0].length));
 }

@@ -8,7 +8,7 @@ import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { ignoredFolderOf } from "../../../scenario/init/manifests.js";
 import { parseValues, textAt, withStrings } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
-import { isOfEnvironment, isStageName, isValuesFile } from "./names.js";
+import { isOfEnvironment, isOverlayOfStage, isValuesFile, testFolderOf } from "./names.js";
 import { filesIn, foldersAbove } from "./walk.js";
 
 export interface FoundFolder {
@@ -58,7 +58,7 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
   const kustomizations = all.filter(
     (file) => isKustomization(posix.basename(file)) && !/(?:^|\/)templates\//.test(chartOf(file) ? file : ""),
   );
-  const { tops, named } = includesOf(kustomizations, from);
+  const { tops, included, named } = includesOf(kustomizations, given, from);
   const kustomized = new Set(kustomizations.map(posix.dirname));
   const besideNamed = new Set(all.filter((file) => named.has(file)).map(posix.dirname));
   const others = (byChart.get(undefined) ?? []).filter(
@@ -91,9 +91,7 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
         !isValuesFile(file) &&
         hasNoKind(file),
     ),
-    includedOverlays: [...kustomized].filter(
-      (folder) => named.has(folder) && isStageName(posix.basename(folder)),
-    ),
+    includedOverlays: included.filter(isOverlayOfStage),
     accounted: [...named, ...charts.flatMap(({ files }) => files)],
     ignoredFolders: [...byIgnored].flatMap(
       ([folder, files]) => (files.some((file) => /\.ya?ml$/.test(file)) && folder) || [],
@@ -127,10 +125,12 @@ function isManifest(file: string, from: FileSource): boolean {
 }
 
 /** Finds the kustomizations that no other one includes, and all paths that any of them names. */
-function includesOf(kustomizations: readonly string[], from: FileSource) {
+function includesOf(kustomizations: readonly string[], given: readonly string[], from: FileSource) {
   const fileIn = new Map(kustomizations.map((file) => [posix.dirname(file), file]));
   const read = new Map(kustomizations.map((file) => [file, readPaths(file, from)]));
   const named = new Set([...read.values()].flatMap(({ paths }) => paths));
+  // What only a test includes is deployed as it is.
+  const bases = new Set([...read].flatMap(([file, { paths }]) => (testFolderOf(file, given) ? [] : paths)));
   const closure = (file: string, seen: Set<string>): Set<string> => {
     for (const path of [file, ...(read.get(file)?.paths ?? [])]) {
       const included = seen.has(path) ? undefined : fileIn.get(path);
@@ -140,9 +140,13 @@ function includesOf(kustomizations: readonly string[], from: FileSource) {
     return seen;
   };
   const tops = kustomizations
-    .filter((file) => !named.has(posix.dirname(file)) && read.get(file)?.isComponent === false)
+    .filter((file) => !bases.has(posix.dirname(file)) && read.get(file)?.isComponent === false)
     .map((file) => ({ folder: posix.dirname(file), files: [...closure(file, new Set())] }));
-  return { tops, named };
+  const included = kustomizations
+    .filter((file) => read.get(file)?.isComponent === false)
+    .map(posix.dirname)
+    .filter((folder) => bases.has(folder));
+  return { tops, included, named };
 }
 
 /** Many fields of a kustomization hold paths, so every string that names a file or another folder counts. */
