@@ -114,6 +114,23 @@ export interface BlockedPods {
   readonly hasMatchConditions: boolean;
 }
 
+/**
+ * What must be true of the application for a finding to hold, if the input does not say whether it is. The field
+ * `timing` in an entry of `spec.workload.timings` in seatrial.yaml settles it.
+ */
+export interface Condition {
+  /**
+   * - `listen`: after its start, the container needs more than `thresholdSeconds` to answer requests.
+   * - `stop`: after SIGTERM, it answers requests for less than `thresholdSeconds`.
+   */
+  readonly timing: "listen" | "stop";
+  readonly thresholdSeconds: number;
+  /** The value of that timing behind the finding's figures, its replay and its fix. */
+  readonly simulatedSeconds: number;
+  /** The workload whose timing it is, as the `of` of that entry. */
+  readonly of: string;
+}
+
 /** One root cause. `trial` and `figures` are those of the trial that did the most harm. */
 export interface Finding extends TrialOutcome, Location {
   /**
@@ -143,6 +160,8 @@ export interface Finding extends TrialOutcome, Location {
   readonly title: string;
   /** Why it happens, in full sentences. */
   readonly why: string;
+  /** Without it, the finding holds for every plausible timing of the application. With it, it is never critical. */
+  readonly condition?: Condition;
   /** Set if the finding describes the cluster as it is now. Such findings come first, unless they are info. */
   readonly present?: PresentState;
   /** The setting at `file` and `line` whose change alters the outcome, such as `nodeSelector`. */
