@@ -41,6 +41,8 @@ export const TRIAL_NOUNS: Readonly<Record<Trial["kind"], string>> = {
 export interface Figures {
   /** The total time in which no request succeeded. */
   readonly downSeconds: number;
+  /** The least and the most that `downSeconds` can be, if it depends on timings that the input does not give. */
+  readonly downRange?: { readonly minSeconds: number; readonly maxSeconds: number };
   /** The total time in which any requests failed. */
   readonly degradedSeconds: number;
   /** From 0 to 1. */
@@ -70,6 +72,11 @@ export const NO_HARM: Figures = {
 export interface TrialOutcome {
   readonly trial: Trial;
   readonly figures: Figures;
+  /**
+   * Without it, the harm occurs for every plausible timing of the application. A finding with it is never critical.
+   * Each of a finding's `otherTrials` has its own.
+   */
+  readonly condition?: Condition;
 }
 
 /** A position in the user's files. `file` is `-` for standard input. */
@@ -115,7 +122,7 @@ export interface BlockedPods {
 }
 
 /**
- * What must be true of the application for a finding to hold, if the input does not say whether it is. The field
+ * What must be true of the application for a trial to do its harm, if the input does not say whether it is. The field
  * `timing` in an entry of `spec.workload.timings` in seatrial.yaml settles it.
  */
 export interface Condition {
@@ -160,8 +167,6 @@ export interface Finding extends TrialOutcome, Location {
   readonly title: string;
   /** Why it happens, in full sentences. */
   readonly why: string;
-  /** Without it, the finding holds for every plausible timing of the application. With it, it is never critical. */
-  readonly condition?: Condition;
   /** Set if the finding describes the cluster as it is now. Such findings come first, unless they are info. */
   readonly present?: PresentState;
   /** The setting at `file` and `line` whose change alters the outcome, such as `nodeSelector`. */
