@@ -89,6 +89,7 @@ export function mergeSymptoms(
       trial,
       figures,
       otherTrials: worstOfEachKind(ranked).filter((one) => one.trial.kind !== trial.kind),
+      ...(main.isAvoidable && { isAvoidable: main.isAvoidable }),
       ...(likelihood && { likelihood }),
     };
     return [{ finding, main, written }];

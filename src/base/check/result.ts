@@ -181,6 +181,8 @@ export interface Finding extends TrialOutcome, Location {
   readonly stages?: readonly { readonly stage: string; readonly seconds: number }[];
   /** The worst trial of each other kind that has the same cause. */
   readonly otherTrials: readonly TrialOutcome[];
+  /** Set if it takes bad luck: an unlucky placement, or an unlucky order of drains. */
+  readonly isAvoidable?: true;
   /** How many of the sampled placements have the weakness. It is undefined if the placement is known or does not matter. */
   readonly likelihood?: { readonly placements: number; readonly of: number };
   /**
