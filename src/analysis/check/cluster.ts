@@ -27,7 +27,7 @@ import { BadInput, stopOnErrors } from "../input/bad-input.js";
 import { cloudEntryPointsPart, proxyClassDocuments } from "./entry-points.js";
 import { nodePoolOmissions } from "./node-pools.js";
 import { estimatedNodes, spareNodeDocuments, withSpareNodes } from "./nodes.js";
-import { waitingWorkloads } from "./operator-drains.js";
+import { selfProtectingWorkloads } from "./operator-drains.js";
 import { type OtherSchedulers, otherSchedulersOf } from "./other-schedulers.js";
 import { type OwnFields, ownFieldsOf, withOwnFields } from "./own-fields.js";
 import { ownerFinder } from "./owners.js";
@@ -49,7 +49,7 @@ export interface CheckedCluster {
   readonly addOns: ReadonlyMap<string, string>;
   readonly otherSchedulers: OtherSchedulers;
   readonly poolSizes: TrialJob["poolSizes"];
-  readonly waiting: TrialJob["waiting"];
+  readonly selfProtecting: TrialJob["selfProtecting"];
   readonly assumptions: readonly Assumption[];
   /** What the compilation found to be not simulated. */
   readonly omissions: readonly Unchecked[];
@@ -92,7 +92,7 @@ export function describeCluster(input: CheckInput, changed: readonly string[]): 
     own: ownFieldsOf(facts),
     addOns: addOnsOf(input.isDeployedByUser ? [] : facts.objects),
     poolSizes: facts.knowsNodes ? poolSizes(whole.model) : {},
-    waiting: waitingWorkloads(whole.model),
+    selfProtecting: selfProtectingWorkloads(whole.model),
     ...whole,
   };
 }

@@ -167,7 +167,7 @@ function jobFor(
   ]);
   const workloads = topLevelObjects(facts.objects).map(subjectOf);
   const relevant = fieldsFor(own.fields, workloads);
-  const waiting = cluster.waiting.filter((name) => workloads.includes(name));
+  const selfProtecting = cluster.selfProtecting.filter((name) => workloads.includes(name));
   const full = mergedFields(
     fixedSettings(scope),
     standInProfiles(cluster.otherSchedulers),
@@ -182,7 +182,15 @@ function jobFor(
   const meshGaps = (cluster.model.mesh?.gaps ?? []).filter(({ service }) =>
     objects.some((one) => one.kind === "Service" && subjectOf(one) === service),
   );
-  const rest = { ...settings, spec, knowsNodes, poolSizes: cluster.poolSizes, waiting, meshGaps, parts };
+  const rest = {
+    ...settings,
+    spec,
+    knowsNodes,
+    poolSizes: cluster.poolSizes,
+    selfProtecting,
+    meshGaps,
+    parts,
+  };
   return {
     key: JSON.stringify([rest, raw, more], (_, value: unknown) =>
       typeof value === "bigint" ? String(value) : value,

@@ -21,7 +21,7 @@ export function isSwitchoverBudget(object: KubernetesObject, model: Model): bool
 }
 
 /** Returns the workloads whose evicted pods wait for the other members, although no budget in a trial says so. */
-export function waitingWorkloads(model: Model): string[] {
+export function selfProtectingWorkloads(model: Model): string[] {
   const names = model.objects.flatMap((object) => {
     if (object.kind === "PodDisruptionBudget") return keepsPrimary(object) ? switchedOver(object, model) : [];
     return waitsForQuorum(object) ? subjectOf(object) : [];

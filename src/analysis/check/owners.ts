@@ -3,9 +3,17 @@ import { missingControllers } from "../../kube/rules/snapshot/controllers.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 
-/** Returns a function that names an object's topmost controller, even if the input lacks it, or else the object. */
-export function ownerFinder(given: readonly KubernetesObject[]): (object: KubernetesObject) => string {
+/** Returns a function that finds an object's topmost controller, even if the input lacks it, or else the object. */
+export function ownerObjectFinder(
+  given: readonly KubernetesObject[],
+): (object: KubernetesObject) => KubernetesObject {
   const { added, adopt } = missingControllers(given);
   const controllerAbove = topControllers([...given, ...added]);
-  return (object) => subjectOf(controllerAbove(adopt(object)) ?? object);
+  return (object) => controllerAbove(adopt(object)) ?? object;
+}
+
+/** Like {@link ownerObjectFinder}, but the function returns the name. */
+export function ownerFinder(given: readonly KubernetesObject[]): (object: KubernetesObject) => string {
+  const ownerOf = ownerObjectFinder(given);
+  return (object) => subjectOf(ownerOf(object));
 }

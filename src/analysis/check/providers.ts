@@ -30,7 +30,7 @@ export function spotNodeCount({ model }: CheckedCluster): number {
   return presentNodes(model).filter(({ labels }) => spotNodesOf(labels)).length;
 }
 
-export function providerAssumptions({ model, facts, waiting }: CheckedCluster): Guess[] {
+export function providerAssumptions({ model, facts, selfProtecting }: CheckedCluster): Guess[] {
   const nodes = presentNodes(model);
   const poolOf = poolFinder(model);
   const pools = model.provider === undefined ? [] : nodes.map(({ labels }) => poolOf(labels));
@@ -39,12 +39,15 @@ export function providerAssumptions({ model, facts, waiting }: CheckedCluster): 
   const needsSize = !facts.knowsNodes && pools.some(({ provider }) => "percent" in provider.upgrade.atOnce);
   const notices = new Set(nodes.flatMap(({ labels }) => spotNodesOf(labels) ?? []).map(spotAssumption));
   const unknown = model.provider === undefined ? unknownProviderText(facts.nodes) : undefined;
-  const size: Guess = { text: `an upgrade meets pools of ${ASSUMED_POOL_SIZE} nodes`, field: "topology" };
+  const size: Guess = {
+    text: `a node pool has ${ASSUMED_POOL_SIZE} nodes, which decides how many an upgrade drains at once`,
+    field: "topology",
+  };
   const spotPools = facts.knowsNodes ? [] : spotNodePools(model);
   const others = [
     pools.some(expires) && `${EXPIRING_AT_ONCE} nodes that Karpenter launched together can expire together`,
-    waiting.length > 0 &&
-      `an operator or a preStop hook keeps drains from stopping too many pods of ${listText(waiting.map(nameText))}`,
+    selfProtecting.length > 0 &&
+      `an operator or a preStop hook keeps drains from stopping too many pods of ${listText(selfProtecting.map(nameText))}`,
     spotPools.length > 0 &&
       `only pods that ask for spot nodes run on them, although NodePool ${listText(spotPools)} launches them for any pod (a snapshot shows where pods run)`,
     ...notices,

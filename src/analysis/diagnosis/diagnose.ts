@@ -121,6 +121,8 @@ function chainOf(
     (kind === "nodeFailure" || kind === "allReplicasLost") &&
     conditions.some(({ condition, of }) => condition === "noLeader" && of !== "kube-scheduler");
   const chain: Root[] = staysListed ? [{ kind: "noLeader" }] : [];
+  // No rule can spread one pod.
+  if (facts.hadOnePod && !(placement && isConfined(placement))) return [...chain, { kind: "lastPod" }];
   if (placement !== undefined) return [...chain, rootOfLoss(replicas, placement, autoscaler)];
   const isOnly = replicas === 1 && (kind === "allReplicasLost" || kind === "drain");
   return isOnly ? [...chain, { kind: "oneReplica", autoscaler }] : chain;
@@ -132,8 +134,11 @@ export function rootOfLoss(
   placement: PlacementCause,
   autoscaler?: string,
 ): Root {
-  const isConfined = ["pinned", "nowhereElse", "drawnTogether"].includes(placement.kind);
-  return replicas === 1 && !isConfined ? { kind: "oneReplica", autoscaler } : placement;
+  return replicas === 1 && !isConfined(placement) ? { kind: "oneReplica", autoscaler } : placement;
+}
+
+function isConfined({ kind }: PlacementCause): boolean {
+  return ["pinned", "nowhereElse", "drawnTogether"].includes(kind);
 }
 
 function pendingChain(

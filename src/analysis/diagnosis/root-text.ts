@@ -47,6 +47,8 @@ export function rootText(root: Root): string {
   switch (root.kind) {
     case "oneReplica":
       return `it has one replica${root.autoscaler ? " at the minimum of its autoscaler" : ""}`;
+    case "lastPod":
+      return "its other replicas had no pod before the failure";
     case "nowhereElse":
       return "the cluster has no worker node outside the failure";
     case "pinned":

@@ -21,6 +21,7 @@ export interface Period {
 export type Root =
   | PlacementCause
   | { readonly kind: "oneReplica"; readonly autoscaler: string | undefined }
+  | { readonly kind: "lastPod" }
   | { readonly kind: "maxReplicas"; readonly autoscaler: string; readonly maxReplicas: number }
   | ({ readonly kind: "rejected" } & Binding)
   | { readonly kind: "cordoned"; readonly nodes: number }

@@ -57,6 +57,7 @@ const ROOT_REMEDIES: {
   readonly [Kind in Root["kind"]]: (root: Root & { readonly kind: Kind }, words: Words) => string;
 } = {
   oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
+  lastPod: (_, words) => `remove what keeps ${words.object} from having all its pods`,
   nowhereElse: () => "add nodes that do not fail together with these",
   pinned: (root, words) => thenReplicate(unpin(root, words), words),
   drawnTogether: (_, words) =>

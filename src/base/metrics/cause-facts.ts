@@ -14,6 +14,8 @@ export interface CauseFacts {
   readonly isControlPlaneManaged?: true;
   /** The number of replicas that the object had when a failure took all of them, or when one was evicted. */
   readonly replicas?: number | undefined;
+  /** Only one of those replicas had a pod. */
+  readonly hadOnePod?: true;
   readonly placement?: PlacementCause;
   /** Why the scheduler found no node for the pods. */
   readonly pending?: PendingReasons;

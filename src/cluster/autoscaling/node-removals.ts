@@ -8,6 +8,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { TAINT_DISRUPTED } from "../../kube/api/karpenter.js";
 import { gracePeriodUs, isTerminal } from "../../kube/api/pods.js";
 import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
+import { TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.js";
 import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
@@ -16,7 +17,7 @@ import type { Group, NodeGroups } from "./node-groups.js";
 import { protectedUntilUs } from "./rules/karpenter/pods.js";
 
 const TO_BE_DELETED: Taint = {
-  key: "ToBeDeletedByClusterAutoscaler",
+  key: TAINT_KEY_TO_BE_DELETED,
   value: "",
   effect: "NoSchedule",
 };

@@ -156,9 +156,9 @@ export class TargetGroup {
       this.#update(target);
       this.#changed(sinceUs);
     };
-    const isListed = this.#isListed(id);
-    const isInUse = isListed && this.#needsNoWait(id) && this.#responseOf(id, node, centre) === "passes";
-    const registered = views.add(onObserved, isListed && this.#needsNoWait(id));
+    const isRegistered = this.#isListed(id) && this.#needsNoWait(id);
+    const isInUse = isRegistered && this.#responseOf(id, node, centre) === "passes";
+    const registered = views.add(onObserved, isRegistered);
     const target: Target = {
       id,
       node,
@@ -168,8 +168,10 @@ export class TargetGroup {
       isNew: !isInUse,
     };
     this.#targets.set(id, target);
+    // A load balancer that fails open may also use a target that fails its health checks.
+    const mayGetRequests = isInUse || (isRegistered && this.#rules.failsOpen !== undefined);
     // The new target is announced in an event of its own, because the store may be in the middle of a write.
-    if (isInUse && core.sim.now > 0) views.suspend(registered, 0);
+    if (mayGetRequests && core.sim.now > 0) views.suspend(registered, 0);
   }
 
   #update(target: Target): void {

@@ -69,7 +69,7 @@ interface Workload {
   /** By the key of their condition. */
   readonly obstacles: Map<string, Reason>;
   /** The latest failure that took all of the workload's pods. */
-  lostAll: { readonly failure: RecentFailure; readonly pods: number } | undefined;
+  lostAll: { readonly failure: RecentFailure; readonly pods: number; readonly wanted: number } | undefined;
 }
 
 export class PodLosses {
@@ -141,7 +141,12 @@ export class PodLosses {
     const pods = [...nodes].flatMap((node) => [...(store.nodes[node]?.pods ?? [])].filter(isActive));
     for (const [name, lost] of groupedBy(pods, ({ workload }) => workload)) {
       const workload = this.#workloads.get(name);
-      if (workload?.active.size === lost.length) workload.lostAll = { failure: begun, pods: lost.length };
+      if (workload?.active.size !== lost.length) continue;
+      workload.lostAll = {
+        failure: begun,
+        pods: lost.length,
+        wanted: workload.spec?.replicas ?? lost.length,
+      };
     }
   }
 
@@ -299,14 +304,10 @@ export class PodLosses {
     const { lostAll } = this.#workload(workload);
     if (lostAll?.failure !== failure)
       return { kind: "nodeFailure", detail: failure.place, failure: failure.name };
-    const pods =
-      lostAll.pods === 1
-        ? "its only replica"
-        : lostAll.pods === 2
-          ? "both replicas"
-          : `all ${lostAll.pods} replicas`;
-    const facts = { replicas: lostAll.pods };
-    return { kind: "allReplicasLost", detail: `${pods} ${failure.place}`, failure: failure.name, facts };
+    const detail = `${allReplicasText(lostAll.pods, lostAll.wanted)} ${failure.place}`;
+    const replicas = Math.max(lostAll.pods, lostAll.wanted);
+    const facts = { replicas, ...(lostAll.pods === 1 && replicas > 1 && { hadOnePod: true as const }) };
+    return { kind: "allReplicasLost", detail, failure: failure.name, facts };
   }
 
   #nodeText({ node }: PodRecord): string {
@@ -486,4 +487,11 @@ function newWorkload(spec: Workload["spec"]): Workload {
     obstacles: new Map(),
     lostAll: undefined,
   };
+}
+
+/** A workload can have fewer pods than replicas, for example while a Terminating pod holds its name. */
+function allReplicasText(pods: number, wanted: number): string {
+  const replica = pods < wanted ? "remaining replica" : "replica";
+  if (pods === 1) return `its only ${replica}`;
+  return pods === 2 ? `both ${replica}s` : `all ${pods} ${replica}s`;
 }

@@ -4,12 +4,13 @@ import type { NodeSelectorRequirement } from "./affinity.js";
 import type { IntOrPercent } from "./int-or-percent.js";
 import type { Labels, ObjectMeta, ResourceList } from "./metadata.js";
 import type { Taint } from "./tolerations.js";
+import { TAINT_KEY_DISRUPTED } from "./well-known.js";
 
 export const LABEL_NODE_POOL = "karpenter.sh/nodepool";
 export const LABEL_CAPACITY_TYPE = "karpenter.sh/capacity-type";
 export const DO_NOT_DISRUPT = "karpenter.sh/do-not-disrupt";
 /** Karpenter puts this taint on a node before it drains it. */
-export const TAINT_DISRUPTED: Taint = { key: "karpenter.sh/disrupted", value: "", effect: "NoSchedule" };
+export const TAINT_DISRUPTED: Taint = { key: TAINT_KEY_DISRUPTED, value: "", effect: "NoSchedule" };
 
 export interface NodePoolRequirement {
   readonly key: string;

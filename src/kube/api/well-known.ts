@@ -52,8 +52,10 @@ export const ANNOTATION_STUCK = "seatrial.dev/stuck";
 /** Marks a node that is still joining in a reduced snapshot, for the same reason. */
 export const ANNOTATION_JOINING = "seatrial.dev/joining";
 
-/** The taints with which the Cluster Autoscaler and Karpenter mark a node that they are removing. */
-export const REMOVAL_TAINTS = ["ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"];
+/** The keys of the taints with which the Cluster Autoscaler and Karpenter mark a node that they are removing. */
+export const TAINT_KEY_TO_BE_DELETED = "ToBeDeletedByClusterAutoscaler";
+export const TAINT_KEY_DISRUPTED = "karpenter.sh/disrupted";
+export const REMOVAL_TAINTS = [TAINT_KEY_TO_BE_DELETED, TAINT_KEY_DISRUPTED];
 
 /**
  * The priority of system-cluster-critical (types.SystemCriticalPriority). The kubelet does not evict pods at

@@ -17,7 +17,7 @@ import {
   ANNOTATION_STUCK,
 } from "../api/well-known.js";
 import { missingControllers } from "../rules/snapshot/controllers.js";
-import { type PresentState, presentState } from "../rules/snapshot/present-state.js";
+import { presentState, type SnapshotHealth } from "../rules/snapshot/present-state.js";
 import { topControllers } from "../rules/snapshot/workloads.js";
 import { isWorkload, type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.js";
 import type { Field } from "./field.js";
@@ -207,7 +207,7 @@ function fileNameOf(kind: string): string {
 function keptObjectTest(
   objects: readonly KubernetesObject[],
   owned: boolean,
-  { faults }: PresentState,
+  { faults }: SnapshotHealth,
 ): (object: KubernetesObject) => boolean {
   const isLive = (object: KubernetesObject): boolean =>
     object.kind !== "Pod" || !isTerminal(object.status) || faults.has(object);
@@ -228,7 +228,7 @@ function cleaned(
   object: KubernetesObject,
   written: Readonly<Plain>,
   owned: boolean,
-  state: PresentState,
+  state: SnapshotHealth,
 ): Plain {
   const raw = reducedManifest(written);
   const { status, metadata, ...rest } = raw;
@@ -271,7 +271,7 @@ function cleaned(
 function keptStatus(
   object: KubernetesObject,
   status: Plain,
-  { faults, starting }: PresentState,
+  { faults, starting }: SnapshotHealth,
 ): Plain | undefined {
   if (object.kind === "Node") return nodeStatus(object, status);
   if (object.kind === "NodePool" && !object.ready)

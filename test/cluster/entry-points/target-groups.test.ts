@@ -66,6 +66,23 @@ describe("a cloud load balancer with pods as targets", () => {
       { workload: [ROLLOUT] },
     );
 
+  it("fails open to pods that never pass their health checks, and names why they do not serve", () => {
+    const result = behind(
+      "kind: cloudLoadBalancer, provider: aws, type: application, targets: pods",
+      {},
+      {
+        objects: [
+          ...app("web", { replicas: 4 }),
+          "{ apiVersion: v1, kind: ResourceQuota, metadata: { name: two }, spec: { hard: { pods: 2 } } }",
+        ],
+        spec: [
+          "applications: { rules: [{ of: deployment/default/web, serves: majority, clients: direct }] }",
+        ],
+      },
+    );
+    expect(result.causes?.map(({ kind }) => kind)).toEqual(["noQuorum"]);
+  });
+
   it("sends to a terminating pod until it is deregistered", () => {
     const taking = (deregistration: string): Replication =>
       rollout(`readinessGate: true, deregistration: ${deregistration}`, {

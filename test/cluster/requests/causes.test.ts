@@ -103,6 +103,18 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
     { objects: ONE, spec: [fail("power", WEB_NODE)] },
   ],
   [
+    "the loss of the only pod while another replica cannot be created",
+    "allReplicasLost",
+    /^(?!.*(at least 2 replicas|Spread))Deployment web had its only remaining replica.*from having all its pods/,
+    {
+      objects: [
+        ...app("web", { replicas: 2 }),
+        "{ apiVersion: v1, kind: ResourceQuota, metadata: { name: one }, spec: { hard: { pods: 1 } } }",
+      ],
+      spec: [fail("power", WEB_NODE)],
+    },
+  ],
+  [
     "the loss of an ingress controller",
     "allReplicasLost",
     /^Deployment edge had its only replica.*depend on Service edge/,

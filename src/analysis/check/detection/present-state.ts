@@ -1,15 +1,16 @@
 /** Finds the pods of a snapshot that do not serve now, and stay so. */
+
 import { groupedBy } from "../../../base/units/lists.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { NOT_READY, type PodFault, UNSCHEDULABLE } from "../../../kube/api/pod-faults.js";
 import { isTerminal, type Pod } from "../../../kube/api/pods.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import type { Service } from "../../../kube/api/services.js";
-import { controllerOf, missingControllers } from "../../../kube/rules/snapshot/controllers.js";
+import { controllerOf } from "../../../kube/rules/snapshot/controllers.js";
 import { isHealthy, presentState } from "../../../kube/rules/snapshot/present-state.js";
-import { topControllers } from "../../../kube/rules/snapshot/workloads.js";
 import { isScalable, managedBy, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { blockedPodsFinder } from "../blocked-pods.js";
+import { ownerObjectFinder } from "../owners.js";
 
 /** The reason of a pod that only its node keeps from serving. */
 export const NODE_NOT_READY = "NodeNotReady";
@@ -31,9 +32,7 @@ export function brokenWorkloads(given: readonly KubernetesObject[]): BrokenWorkl
   const { faults, unscheduled } = presentState(given);
   const down = new Set(given.flatMap((one) => (one.kind === "Node" && !one.ready ? one.metadata.name : [])));
   if (faults.size + unscheduled.size + down.size === 0 && !pods.some(isEvicted)) return [];
-  const { added, adopt } = missingControllers(given);
-  const controllerAbove = topControllers([...given, ...added]);
-  return [...groupedBy(pods, (pod) => controllerAbove(adopt(pod)) ?? pod)].flatMap(([owner, own]) => {
+  return [...groupedBy(pods, ownerObjectFinder(given))].flatMap(([owner, own]) => {
     const live = own.filter(({ status }) => !isTerminal(status));
     const faulty = own.flatMap((pod) => {
       const fault = faults.get(pod);

@@ -42,7 +42,7 @@ function unprotectedPods(impact: Outage): Explanation | undefined {
   const [workload = ""] = workloads;
   const [budget] = budgetsOf(setup, workload);
   const order = unluckyOrder(impact);
-  if (order !== "" && setup.job.waiting.includes(workload)) return undefined;
+  if (order !== "" && setup.job.selfProtecting.includes(workload)) return undefined;
   const assumesGap = !setup.managedPools.has(timed.trial.target) && ({ assumesGap: true } as const);
   const worst = order !== "" && ({ isWorstCase: true, ...assumesGap } as const);
   if (budget !== undefined) {

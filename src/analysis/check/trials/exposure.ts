@@ -27,7 +27,7 @@ export function unluckyUpgrades(
 ): PlannedTrial[][] {
   const nodesOf = ({ backends }: TrialTarget) => [...holdings(setup, placement, backends, "node").keys()];
   const isUnprotected = (workload: string, { application }: TrialTarget): boolean => {
-    if (workloadKindOfSubject(workload)?.size === "nodes" || setup.job.waiting.includes(workload))
+    if (workloadKindOfSubject(workload)?.size === "nodes" || setup.job.selfProtecting.includes(workload))
       return false;
     const pods = placement.pods.get(workload)?.length ?? 0;
     // One pod suffices for any other Service, and `budget-allows-all` reports the budgets that keep none.

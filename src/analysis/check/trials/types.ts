@@ -39,7 +39,7 @@ export interface TrialJob {
   /** The number of nodes in each pool of the whole cluster, by its key. It is empty if the nodes are estimated. */
   readonly poolSizes: Readonly<Record<string, number>>;
   /** The workloads whose operator or preStop hook stands in for a PodDisruptionBudget. */
-  readonly waiting: readonly string[];
+  readonly selfProtecting: readonly string[];
   /** The number of jobs among which the trials are divided. */
   readonly parts: number;
   /** Runs every trial, each by itself. Tests compare this with the pruned set. */

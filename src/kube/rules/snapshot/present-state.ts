@@ -22,7 +22,7 @@ const JOIN_MAX_SECONDS = 300;
 /** The pods of a StatefulSet or DaemonSet have this label, which tells their templates apart. */
 const LABEL_REVISION_HASH = "controller-revision-hash";
 
-export interface PresentState {
+export interface SnapshotHealth {
   readonly faults: ReadonlyMap<Pod, PodFault>;
   /** The pods that are Running and have had too little time to become Ready. */
   readonly starting: ReadonlySet<Pod>;
@@ -39,7 +39,7 @@ interface Clock {
 }
 
 /** The pods on a node that is not Ready have no fault of their own, and their status is out of date. */
-export function presentState(objects: readonly KubernetesObject[]): PresentState {
+export function presentState(objects: readonly KubernetesObject[]): SnapshotHealth {
   const pods = objects.filter((object) => object.kind === "Pod");
   const nodes = objects.filter((object) => object.kind === "Node");
   const down = new Set(nodes.flatMap(({ ready, metadata }) => (ready ? [] : metadata.name)));

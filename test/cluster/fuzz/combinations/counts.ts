@@ -167,10 +167,11 @@ const CLAIMS: readonly Claim[] = [
       count <= podsOf(run, name).filter(({ outcome }) => outcome === "Terminating").length,
   ],
   [
-    /(\w+ \S+) had (its only|both|all (\d+)) replicas?/,
-    ([, few, many], [name = ""], { run }) =>
-      run.failures.some(
-        ({ workload, atUs }) => workload === subjectOf(name) && activeAt(run, name, atUs) === (many || few),
+    /(\w+ \S+) had (its only|both|all (\d+)) (?:remaining )?replicas?/,
+    ([, few, many], [name = ""], evidence) =>
+      evidence.run.failures.some(
+        ({ workload, atUs }) =>
+          workload === subjectOf(name) && activeAt(evidence, name, atUs) === (many || few),
       ),
   ],
   [
@@ -303,12 +304,18 @@ function isPending({ node, endedUs }: PodRow): boolean {
 }
 
 /** Counts the pods that existed at a time and were not Terminating. */
-function activeAt(run: Replication, name: string, atUs: number): number {
+function activeAt({ run, model }: Evidence, name: string, atUs: number): number {
   const deleted = run.events.filter((one) => one.kind === "Pod/deleting" && one.atUs < atUs);
+  const deletedAtStart = model.objects.flatMap(({ kind, metadata }) =>
+    kind === "Pod" && metadata.deletionTimestamp !== undefined
+      ? `${metadata.namespace}/${metadata.name}`
+      : [],
+  );
   return podsOf(run, name).filter(
     ({ pod, createdUs, endedUs }) =>
       createdUs <= atUs &&
       (endedUs ?? atUs) >= atUs &&
+      !(createdUs === 0 && deletedAtStart.includes(pod)) &&
       !deleted.some((one) => one.subject.endsWith(pod) && one.atUs >= createdUs),
   ).length;
 }
