@@ -2,20 +2,20 @@
  * Finds Service ports that lead to no container.
  *
  * A named `targetPort` that no pod declares gets no endpoints, which is certain. A number is used whether or not a
- * container declares it, so a mismatch is only evidence, and a pod that declares no ports gives none.
+ * container declares it, and many containers listen on ports that they do not declare, so a number shows nothing.
  */
 import type { Severity } from "../../base/check/result.js";
 import type { Service, ServicePort } from "../api/services.js";
 import { isManagedByOperator } from "./operator-managed.js";
 import type { PodIndex, PodSource } from "./pod-index.js";
 import { isMetricsPort, type ServiceClients } from "./service-clients.js";
-import { runningContainers, targetContainer } from "./target-ports.js";
+import { targetContainer } from "./target-ports.js";
 
 export interface MissedPorts {
   readonly missed: readonly ServicePort[];
   /** The one that matters most. */
   readonly main: ServicePort;
-  /** `critical` if certainly no request arrives, and `info` if the evidence is weak or no client needs the ports. */
+  /** `critical` if certainly no request arrives, and `info` if no client needs the ports. */
   readonly severity: Severity;
   readonly pods: readonly PodSource[];
 }
@@ -33,23 +33,13 @@ export function missedPorts(
   const missed = service.ports.filter((port) => isMissed(port, pods));
   const used = clients === "metrics" ? [] : service.ports.filter((port) => !isMetricsPort(port));
   const lost = missed.filter((port) => used.includes(port));
-  const main = lost.find(isNamed) ?? lost[0] ?? missed[0];
+  const main = lost[0] ?? missed[0];
   if (main === undefined) return undefined;
   return { missed, main, severity: severityOf(lost, used, pods), pods };
 }
 
 function isMissed(port: ServicePort, pods: readonly PodSource[]): boolean {
-  if (pods.some(({ spec }) => targetContainer(spec, port) !== undefined)) return false;
-  if (isNamed(port)) return true;
-  const number = port.targetPort ?? port.port;
-  return pods.every(({ spec }) => {
-    const containers = runningContainers(spec);
-    const isProbed = containers.some((one) =>
-      [one.readinessProbe, one.livenessProbe, one.startupProbe].some((probe) => probe?.port === number),
-    );
-    // Many pods declare only the port that Prometheus has to discover.
-    return !isProbed && containers.some(({ ports }) => ports.some((one) => !isMetricsPort(one)));
-  });
+  return typeof port.targetPort === "string" && pods.every(({ spec }) => targetContainer(spec, port) === undefined);
 }
 
 /** `used` are the ports that clients use, and `lost` those of them that lead to no container. */
@@ -59,15 +49,7 @@ function severityOf(
   pods: readonly PodSource[],
 ): Severity {
   if (lost.length === 0) return "info";
-  const isComplete = lost.length === used.length;
-  if (lost.some(isNamed))
-    return isComplete && lost.every(isNamed) && !getsSidecar(pods) ? "critical" : "warning";
-  const allDeclare = pods.every(({ spec }) => runningContainers(spec).every(({ ports }) => ports.length > 0));
-  return isComplete && allDeclare ? "warning" : "info";
-}
-
-export function isNamed({ targetPort }: ServicePort): boolean {
-  return typeof targetPort === "string";
+  return lost.length === used.length && !getsSidecar(pods) ? "critical" : "warning";
 }
 
 /** Whether an admission webhook is asked to add a container. A running pod already has it. */

@@ -4,7 +4,7 @@ import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { PodIndex } from "../../kube/rules/pod-index.js";
-import { isNamed, missedPorts } from "../../kube/rules/unreachable-ports.js";
+import { missedPorts } from "../../kube/rules/unreachable-ports.js";
 import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, type Place } from "../shape.js";
 import type { ServiceUsers } from "../traffic.js";
@@ -33,11 +33,7 @@ export function warnOfUnreachablePorts(
     if (path === undefined || pods.behind(service).length === 0) continue;
     const found = missedPorts(service, "inCluster", pods);
     if (found === undefined || found.severity === "info") continue;
-    const { port, targetPort = port } = found.main;
-    const effect = isNamed(found.main)
-      ? "gets no endpoints"
-      : "refuses connections unless a container listens on it";
-    const message = `Service ${name} forwards to port ${JSON.stringify(targetPort)}, which none of its containers declares; in a real cluster that port ${effect}, but the simulation ignores ports and counts its requests as answered`;
+    const message = `Service ${name} forwards to port ${JSON.stringify(found.main.targetPort)}, which none of its containers declares; in a real cluster that port gets no endpoints, but the simulation ignores ports and counts its requests as answered`;
     addProblem(place, ["workload", ...path], { message, severity: "warning" }, problems);
   }
 }

@@ -55,21 +55,8 @@ describe("a Service's target port", () => {
     ],
     ["an unknown name for metrics", "info", withPorts([to("http"), to("stats", 81, "metrics")])],
     ["an unknown name of a headless Service", undefined, withPorts([to("web")], {}, { clusterIP: "None" })],
-    ["an undeclared number", "warning", withPorts([to(3000)])],
-    ["an undeclared number by default", "warning", withPorts([{ port: 80 }])],
-    ["an undeclared number beside a working port", "info", withPorts([to(8080), to(3000, 81)])],
-    ["a number beside a container without ports", "info", withPorts([to(3000)], sidecar({}))],
-    ["a number without declared ports", undefined, withPorts([to(3000)], { container: { ports: [] } })],
-    [
-      "a number that a probe uses",
-      undefined,
-      withPorts([to(3000)], { container: { livenessProbe: { tcpSocket: { port: 3000 } } } }),
-    ],
-    [
-      "a number beside a declared port for metrics",
-      undefined,
-      withPorts([to(3000)], { container: { ports: [{ name: "metrics", containerPort: 9090 }] } }),
-    ],
+    ["an undeclared number", undefined, withPorts([to(3000)])],
+    ["an undeclared number by default", undefined, withPorts([{ port: 80 }])],
   ])("that is %s has the severity %s", (_, severity, manifests) => {
     expect(defects(manifests)).toEqual(severity === undefined ? [] : [`${severity} unreachable-port`]);
   });

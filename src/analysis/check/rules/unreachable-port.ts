@@ -4,7 +4,7 @@ import { listText, subjectText } from "../../../base/words.js";
 import type { Service, ServicePort } from "../../../kube/api/services.js";
 import { ownersOf, type PodSource } from "../../../kube/rules/pod-index.js";
 import { runningContainers } from "../../../kube/rules/target-ports.js";
-import { getsSidecar, isNamed, missedPorts } from "../../../kube/rules/unreachable-ports.js";
+import { getsSidecar, missedPorts } from "../../../kube/rules/unreachable-ports.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { Defect } from "../trials/types.js";
 import type { Detected, Inspection, Rule } from "./rule.js";
@@ -13,9 +13,8 @@ export const unreachablePort: Rule = {
   summary: "A Service port that leads to no container",
   help: {
     description:
-      "The `targetPort` of a Service, which defaults to its `port`, matches no port of the selected pods. A name that no container declares gets no endpoints. That is critical if it concerns every port that clients use, and otherwise a warning. A number works even if it is not declared, so it is only reported if the pods declare other ports and no probe uses it. It is a warning if no port of the Service matches and every container declares ports, and otherwise info. A port for metrics is always info.",
-    remedy:
-      "Set `targetPort` to the port on which the container listens. If the container does listen on that port, declare it in the container's `ports`.",
+      "The `targetPort` of a Service is a name that no container of the selected pods declares, so that port gets no endpoints. That is critical if it concerns every port that clients use, and otherwise a warning. A port for metrics is always info. A number is never reported, because it works even if no container declares it.",
+    remedy: "Set `targetPort` to the port on which the container listens, or give that port the name in the container's `ports`.",
     example: `containers:
   - name: example
     ports:
@@ -51,7 +50,7 @@ function unreachablePorts(service: Service, { clientsOf, index }: Inspection): D
       workloads,
       why: explanation(missed, workloads, pods),
       field: { object: name, setting: "targetPort" },
-      path: ["spec", "ports", service.ports.indexOf(main), main.targetPort ? "targetPort" : "port"],
+      path: ["spec", "ports", service.ports.indexOf(main), "targetPort"],
     },
   ];
 }
@@ -61,10 +60,7 @@ function explanation(
   workloads: readonly string[],
   pods: readonly PodSource[],
 ): string {
-  const targets = missed.map(
-    ({ port, protocol, targetPort = port }) =>
-      `${typeof targetPort === "string" ? `"${targetPort}"` : targetPort}${protocolText(protocol)}`,
-  );
+  const targets = missed.map(({ protocol, targetPort }) => `"${targetPort}"${protocolText(protocol)}`);
   const declared = new Set(
     pods
       .flatMap(({ spec }) => runningContainers(spec).flatMap(({ ports }) => ports))
@@ -76,10 +72,8 @@ function explanation(
   const ports = declared.size === 0 ? "no ports" : `only ${listText([...declared])}`;
   return [
     `The Service forwards to ${targets.length === 1 ? "port" : "ports"} ${listText(targets)}, but the containers of ${listText(workloads.map(subjectText))} declare ${ports}.`,
-    missed.some(isNamed) && "A port name that no container declares gets no endpoints.",
-    missed.some(isNamed) && getsSidecar(pods) && "An injected sidecar may declare it.",
-    !missed.every(isNamed) &&
-      "Connections are refused unless a container listens on a port that it does not declare.",
+    "A port name that no container declares gets no endpoints.",
+    getsSidecar(pods) && "An injected sidecar may declare it.",
   ]
     .filter(Boolean)
     .join(" ");
