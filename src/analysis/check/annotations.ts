@@ -1,14 +1,18 @@
 /** Reads the annotations that accept a finding, such as `seatrial.dev/accept-single-replica: REASON`. */
+
+import { IMPORTANCE_LEVELS } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { Field, formatPath } from "../../kube/read/field.js";
 import { identityOf } from "../../kube/read/omissions.js";
-import { closestOf, Problems } from "../../kube/read/problems.js";
+import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import { groupOf, isCustomGroup } from "../../kube/read/unmodelled.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { stopOnErrors } from "../input/bad-input.js";
+import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { stopOnErrors, type Warn } from "../input/bad-input.js";
 import { readObjects } from "./cluster.js";
 import { type AcceptedPattern, oneLine } from "./config.js";
+import { ANNOTATED_PLACES, ANNOTATION_IMPORTANCE } from "./importance/stated.js";
 import { ownerFinder } from "./owners.js";
 import { RULE_NAMES } from "./rules/list.js";
 import { manifestsIn } from "./unread.js";
@@ -16,16 +20,16 @@ import { manifestsIn } from "./unread.js";
 const PREFIX = "seatrial.dev/accept-";
 /** Also matches the likely misspellings, so that they are errors instead of having no effect. */
 const INTENDED = /^(?=.*seatrial)(?=.*(?:^|[./])(?:accept|ignore))/i;
-/** Many charts have a value only for the annotations of their pods. */
-const PLACES = [["metadata"], ["spec", "template", "metadata"]];
+const INTENDED_IMPORTANCE = /^(?=.*seatrial)(?=.*(?:^|[./])(?:impor|critical|auxiliary))/i;
 
-/** Throws `BadInput` if an annotation is invalid. */
-export function annotatedAcceptances(documents: readonly YamlDocument[]): AcceptedPattern[] {
+/** Throws `BadInput` if an annotation of the check is invalid, also that of the importance. */
+export function annotatedAcceptances(documents: readonly YamlDocument[], warn?: Warn): AcceptedPattern[] {
   const problems = new Problems();
   const annotated = documents
     .flatMap((document) => manifestsIn(Field.root(document, problems)))
     .flatMap((manifest) => acceptancesIn(manifest).map((entry) => ({ entry, ...identityOf(manifest) })));
   stopOnErrors(problems);
+  for (const problem of problems.list()) warn?.(formatProblem(problem));
   if (annotated.length === 0) return [];
   const targetsOf = targetFinder(documents);
   const entries = annotated.flatMap(({ entry, subject }): AcceptedPattern[] => {
@@ -38,12 +42,13 @@ export function annotatedAcceptances(documents: readonly YamlDocument[]): Accept
 }
 
 function acceptancesIn(manifest: Field): Omit<AcceptedPattern, "field" | "patterns">[] {
-  return PLACES.flatMap((place) => {
+  return ANNOTATED_PLACES.flatMap((place) => {
     // The manifest reader reports annotations that are not a mapping.
     const { value: annotations } = manifest
       .in(...place, "annotations")
       .collectProblems((all) => all.entries());
     return annotations.flatMap(([key]) => {
+      if (INTENDED_IMPORTANCE.test(key)) validateImportance(manifest, [...place, "annotations"], key);
       if (!INTENDED.test(key)) return [];
       const field = manifest.in(...place, "annotations", key);
       const rule = RULE_NAMES.find((name) => key === PREFIX + name);
@@ -60,6 +65,24 @@ function acceptancesIn(manifest: Field): Omit<AcceptedPattern, "field" | "patter
       return [];
     });
   });
+}
+
+function validateImportance(manifest: Field, annotations: readonly string[], key: string): void {
+  const field = manifest.in(...annotations, key);
+  const { kind } = identityOf(manifest);
+  const mayHavePods =
+    ["Service", "Pod"].includes(kind) ||
+    workloadKindOf(kind) !== undefined ||
+    isCustomGroup(groupOf(manifest.at("apiVersion").value));
+  if (key !== ANNOTATION_IMPORTANCE)
+    field.problem(`expected the annotation ${ANNOTATION_IMPORTANCE}`, { hideValue: true });
+  else if (mayHavePods) field.oneOf(IMPORTANCE_LEVELS);
+  // A chart can give all its objects the same annotations, so this is no error.
+  else
+    field.problem("it has an effect only on a Service or a workload", {
+      severity: "warning",
+      hideValue: true,
+    });
 }
 
 /**

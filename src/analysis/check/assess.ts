@@ -11,13 +11,14 @@ import { dependentFinder } from "./dependents.js";
 import { inspectManifests } from "./detection/inspect.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
+import { weigher } from "./importance/weigh.js";
 import { jobsOf, type PendingJob } from "./jobs.js";
 import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.js";
 import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
 import { detectAll } from "./rules/list.js";
 import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.js";
 import type { Assess, Assessment, CheckInput } from "./types.js";
-import { listUnchecked } from "./unchecked.js";
+import { listUnchecked } from "./unchecked/list.js";
 
 export interface AssessorOptions {
   /** The results folder, for the commands that replay trials. */
@@ -46,11 +47,12 @@ export function createAssessor(options: AssessorOptions): Assess {
       }),
     );
     const observations = results.flatMap((part) => part.observations);
-    const symptoms = results.flatMap((part) => part.symptoms);
+    const weigh = weigher(input, cluster, grouping);
+    const symptoms = results.flatMap((part) => part.symptoms).map(weigh);
     const withDependents = dependentFinder(cluster, grouping);
     const all = { observations, symptoms, objectives: input.settings.objectives, withDependents };
     const missed = detectAll(({ inOutcomes }) => inOutcomes?.(all));
-    const defects = inspectManifests(cluster, grouping, symptoms, input.unread);
+    const defects = inspectManifests(cluster, grouping, symptoms, input.unread).map(weigh);
     const merged = mergeSymptoms([...symptoms, ...missed, ...defects], cluster, withDependents, input);
     const replayOf = (finding: Finding, fields: ScenarioFields | undefined, folder: string): Replay[] => {
       if (fields === undefined) return [];
@@ -130,6 +132,7 @@ function coverageOf(
     name,
     services: sortTexts(results.flatMap(({ checked }) => checked)),
     workloads: sortTexts([...new Set(results.flatMap(({ workloads }) => workloads))]),
+    workers: sortTexts(results.flatMap(({ workers }) => workers)),
     trials: {
       zoneOutage: zones,
       zonePartition: zones,

@@ -64,6 +64,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
       for (const old of related) gone.delete(old);
       return { state: "worse", change };
     }
+    if (finding.isWorker && wasSkipped(finding.subject, baseline)) return { state: "known" };
     const sameTrial = related.filter((old) => outcomeIn(old, finding.trial.kind) !== undefined);
     const origin = sameTrial.find((old) => isRemainder(old, finding));
     // A weakness that has moved to another rule is not fixed.
@@ -74,9 +75,14 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
   const lost = lostSubjects(result, baseline);
   const checked = new Set(result.services);
   const lostNames = new Set(lost.map(({ subject }) => subject));
+  const skipped = new Set(
+    result.unchecked.flatMap(({ type, subject }) =>
+      type === "workload" && baseline.workers?.includes(subject) ? subject : [],
+    ),
+  );
   const isRechecked = ({ subject, workloads }: BaselineFinding): boolean =>
     (parseSubject(subject).kind !== "service" || checked.has(subject)) &&
-    !workloads.some((one) => lostNames.has(one));
+    !workloads.some((one) => lostNames.has(one) || skipped.has(one));
   const former = (findings: readonly BaselineFinding[]): FormerFinding[] =>
     findings.map(({ id, severity, subject, title }) => ({ id, severity, subject, title }));
   return {
@@ -89,6 +95,14 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
       notRechecked: former([...gone].filter((finding) => !isRechecked(finding))),
     },
   };
+}
+
+/** Whether the worker was there, but the release did not check it. The earliest ones wrote no list of workloads. */
+function wasSkipped(worker: string, { predatesWorkers, workloads, unchecked }: Baseline): boolean {
+  return (
+    predatesWorkers === true &&
+    (workloads.length === 0 || unchecked.some(({ subject }) => subject === worker))
+  );
 }
 
 /**

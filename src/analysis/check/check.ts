@@ -44,9 +44,19 @@ export async function runCheck(
   });
   const assessment = await assess(input);
   hasFindings = true;
-  const { name, services, workloads, unchecked, trials, runs, assumptions } = assessment;
+  const { name, services, workloads, workers = [], unchecked, trials, runs, assumptions } = assessment;
   const { findings: unfixed } = assessment;
-  const result = { name, findings: unfixed, services, workloads, unchecked, trials, runs, assumptions };
+  const result = {
+    name,
+    findings: unfixed,
+    services,
+    workloads,
+    workers,
+    unchecked,
+    trials,
+    runs,
+    assumptions,
+  };
   onFindings?.(result);
   const { findings, files, edits, stages, without, fixed } = await findFixes(input, assessment, assess, {
     out,

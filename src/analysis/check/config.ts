@@ -65,7 +65,7 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
   const {
     apiVersion,
     metadata,
-    spec: { objectives = [], accepted = [], sources = [], ...cluster } = {},
+    spec: { objectives = [], importance = [], accepted = [], sources = [], ...cluster } = {},
   } = written;
   // The cluster's fields must follow the same rules as in a Scenario. The trials add a horizon and traffic.
   const spec = {
@@ -91,6 +91,7 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
       cluster,
       document,
       from,
+      importance: importance.map((entry, index) => ({ ...entry, ...at("importance", index) })),
       objectives: objectives.map(({ of, atMost, severity }, index) => ({
         of: of ?? CHECK_OBJECTIVE_DEFAULTS.of,
         atMostUs: durationUs(atMost),

@@ -172,6 +172,7 @@ function joined(parts: readonly Part[]): Omit<Part, "unchecked"> {
   return {
     services: parts.flatMap(({ services }) => services),
     workloads: parts.flatMap(({ workloads }) => workloads),
+    workers: parts.flatMap(({ workers = [] }) => workers),
     findings: parts.flatMap(({ findings }) => findings),
   };
 }
@@ -214,6 +215,7 @@ function inNamespacesOf(result: CheckResult, part: Part): Part {
     unchecked: part.unchecked,
     services: part.services.map(moved),
     workloads: part.workloads.map(moved),
+    workers: part.workers?.map(moved),
     findings: part.findings.map((one) => ({
       ...one,
       id: moved(one.id),

@@ -18,6 +18,7 @@ import { blockedPodsFinder, blockedPodsText } from "./blocked-pods.js";
 import type { CheckedCluster } from "./cluster.js";
 import { callingProbesText, type Dependents } from "./dependents.js";
 import { keyOfManifest, type ObjectField } from "./fixes/edits.js";
+import { importanceText } from "./importance/text.js";
 import { RULES } from "./rules/list.js";
 import { distinctTitle, titleParts } from "./titles.js";
 import { type Defect, findingId, type Symptom } from "./trials/types.js";
@@ -52,6 +53,7 @@ export function mergeSymptoms(
     const [main] = ranked;
     if (main === undefined) return [];
     const { rule, severity, workloads, trial, figures, object, likelihood, field, cause, stages } = main;
+    const { isWorker, importance } = main;
     const subject = main.service ?? workloads[0] ?? object ?? "cluster";
     const harmed = ranked.flatMap((one) => one.alsoDown ?? (isHarmed(one) ? (one.service ?? []) : []));
     // The requests that a rollout drops also fail in the callers, but that does not take them down.
@@ -81,7 +83,9 @@ export function mergeSymptoms(
       ...(blockedPods && { blockedPods }),
       ...location,
       title: RULES[rule].title({ ...titleParts(subject, main, isAnywhere), blocksItself }),
-      why: `${main.why}${needs}${probes}${blockedPods ? blockedPodsText(blockedPods, workloads) : ""}`,
+      why: `${main.why}${needs}${probes}${blockedPods ? blockedPodsText(blockedPods, workloads) : ""}${importance ? importanceText(importance) : ""}`,
+      ...(isWorker && { isWorker }),
+      ...(importance && { importance }),
       ...("present" in main && { present: main.present }),
       ...(field && { setting: field.setting }),
       ...(cause && { cause }),
@@ -98,6 +102,7 @@ export function mergeSymptoms(
     const { figures, affected, likelihood } = finding;
     const users =
       (finding.blockedPods?.workloads.length ?? 0) +
+      Number(finding.isWorker === true) +
       affected.length +
       affected.filter((service) => outside.has(service)).length;
     return (

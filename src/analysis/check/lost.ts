@@ -7,21 +7,31 @@ import type { CheckResult, Unchecked } from "../../base/check/result.js";
 import type { CheckReview, LostSubject } from "../../base/check/review.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { nameText } from "../../base/words.js";
+import { nameText, subjectText } from "../../base/words.js";
 import type { Baseline, BaselineEnvironment } from "../../scenario/check/baseline.js";
 
 export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubject[] {
   const checked = new Set([...result.services, ...result.workloads]);
+  const [workers, formerWorkers] = [new Set(result.workers), new Set(baseline.workers)];
+  const serving = new Set(result.workloads.filter((one) => !workers.has(one)));
   const entries = groupedBy(result.unchecked, ({ subject }) => subject);
   const added = addedGaps(result, baseline);
   return [...baseline.services, ...baseline.workloads].flatMap((subject): LostSubject[] => {
+    // No request was lost with a worker, so scaling it to zero does not fail the check.
+    if (formerWorkers.has(subject)) return [];
+    if (workers.has(subject)) return [{ subject, reason: "no checked Service selects it any more" }];
     if (checked.has(subject)) return [];
     const entry = entries.get(subject)?.find(({ type }) => type === "service" || type === "workload");
-    if (entry !== undefined) return isLoss(entry, checked) ? [lossAt(entry, subject, entry.reason)] : [];
+    if (entry !== undefined) return isLoss(entry, serving) ? [lossAt(entry, subject, entry.reason)] : [];
     // A deletion is deliberate, unless the Service may only have moved to where it is not checked.
     if (parseSubject(subject).kind !== "service") return [];
     // A baseline of an earlier release names a Service's workloads only in its findings.
     const backends = baseline.findings.flatMap((one) => (one.subject === subject ? one.workloads : []));
+    const orphan = [...workers].find(
+      (one) => !formerWorkers.has(one) && (backends.includes(one) || nameText(one) === nameText(subject)),
+    );
+    if (orphan !== undefined)
+      return [{ subject, reason: `it is no longer in the input, but ${subjectText(orphan)} still is` }];
     const namesake = added.find(
       (one) => one.type !== "source" && (backends.includes(one.subject) || isNamesake(one, subject)),
     );

@@ -55,6 +55,7 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
     }),
     services,
     workloads: sortTexts(all((review) => review.workloads)),
+    workers: sortTexts(all(({ workers = [] }) => workers)),
     unchecked: all(
       (review) => review.unchecked,
       ({ type, subject, reason }) => `${type} ${subject} ${reason}`,
@@ -93,7 +94,8 @@ function summaryOf({ name, sources, review }: EnvironmentReview): CheckedEnviron
     return { id, severity, subject, title, workloads, affected, ...outcome, ...accepted };
   });
   const unchecked = review.unchecked.map(({ subject, kind }) => ({ subject, ...(kind && { kind }) }));
-  return { name, sources, services: review.services, workloads: review.workloads, unchecked, findings };
+  const { services, workloads, workers = [] } = review;
+  return { name, sources, services, workloads, workers, unchecked, findings };
 }
 
 /**

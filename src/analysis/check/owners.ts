@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { missingControllers } from "../../kube/rules/snapshot/controllers.js";
+import { controllerOf, missingControllers } from "../../kube/rules/snapshot/controllers.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
 
 /** Returns a function that finds an object's topmost controller, even if the input lacks it, or else the object. */
 export function ownerObjectFinder(
@@ -16,4 +16,9 @@ export function ownerObjectFinder(
 export function ownerFinder(given: readonly KubernetesObject[]): (object: KubernetesObject) => string {
   const ownerOf = ownerObjectFinder(given);
   return (object) => subjectOf(ownerOf(object));
+}
+
+/** Whether it is a DaemonSet or a static pod. */
+export function belongsToNodes(workload: KubernetesObject): boolean {
+  return managedBy("DaemonSet", workload) !== undefined || controllerOf(workload.metadata)?.kind === "Node";
 }

@@ -46,7 +46,7 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
   }
   const hasFailures = findings.some(({ fails }) => fails) || (comparison?.changes.lost.length ?? 0) > 0;
   // The fields are named, because `result` may be an assessment, whose other fields are not part of the output.
-  const { name, services, workloads, unchecked, trials, runs, assumptions } = result;
+  const { name, services, workloads, workers = [], unchecked, trials, runs, assumptions } = result;
   return {
     name,
     passed: failOn === "never" || (services.length > 0 && !hasFailures),
@@ -57,6 +57,7 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
     ...(comparison && { baseline: comparison.changes }),
     services,
     workloads,
+    workers,
     unchecked,
     trials,
     runs,
@@ -77,10 +78,15 @@ function namesOf({ subject, workloads, object }: Finding, { field }: AcceptedPat
   return field === "subject" ? [subject] : workloads;
 }
 
-/** Warns about the accepted findings and the objectives that match nothing. */
+/** Warns about the entries and annotations that match nothing. */
 export function unusedEntries(
   { accepted, settings }: CheckConfig,
-  { findings, services }: Pick<CheckResult, "findings" | "services">,
+  {
+    findings,
+    services,
+    workloads,
+    unchecked,
+  }: Pick<CheckResult, "findings" | "services" | "workloads" | "unchecked">,
 ): string[] {
   // An annotation of a base or a chart has a copy in each environment, and one that needs it is enough.
   const originOf = ({ file, line, path, reason }: AcceptedPattern): string =>
@@ -105,7 +111,13 @@ export function unusedEntries(
     const message = `no checked Service matches ${of}, so this objective was not evaluated`;
     return [{ file, line, path: `spec.objectives[${index}]`, message, meant: closestOf(of, services) }];
   });
-  return [...unusedAccepted, ...unusedObjectives].map(({ meant, ...problem }) =>
+  const subjects = [...services, ...workloads, ...unchecked.map(({ subject }) => subject)];
+  const unusedImportance = (settings.importance ?? []).flatMap(({ file, line, of }, index) => {
+    if (subjects.some((subject) => namePattern(of).test(subject))) return [];
+    const message = `no Service or workload matches ${of}, so this entry has no effect`;
+    return [{ file, line, path: `spec.importance[${index}]`, message, meant: closestOf(of, subjects) }];
+  });
+  return [...unusedAccepted, ...unusedObjectives, ...unusedImportance].map(({ meant, ...problem }) =>
     formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),
   );
 }

@@ -7,7 +7,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { nameText, subjectText } from "../../base/words.js";
 import type { Defect, Symptom } from "./trials/types.js";
 
-export interface TitleParts extends TrialOutcome, Pick<Symptom, "subset"> {
+export interface TitleParts extends TrialOutcome, Pick<Symptom, "subset" | "isWorker"> {
   readonly severity: Severity;
   readonly present: Finding["present"];
   /** The names of the finding's subject and of its object, such as `shop/cart`. */
@@ -37,11 +37,12 @@ export function titleParts(subject: string, symptom: Symptom | Defect, isSampled
     limit,
     isAvoidable,
     isSampled,
+    ...(symptom.isWorker && { isWorker: true }),
     ...(symptom.subset && { subset: symptom.subset }),
   };
 }
 
-/** The title of every rule whose findings lose requests. */
+/** The title of every rule whose findings are outages. */
 export function outageTitle(parts: TitleParts): string {
   const { trial, figures, name, when, isAvoidable, isSampled, subset } = parts;
   const isPassing = ["drain", "rollout", "spotInterruption"].includes(trial.kind);
@@ -52,7 +53,10 @@ export function outageTitle(parts: TitleParts): string {
       ? `${fails} and does not recover ${when}`
       : `${fails} for as long as ${lastingText(trial, isSampled)}`;
   }
-  const isDown = isAvoidable ? "can be down" : "is down";
+  const [certain, possible] = parts.isWorker
+    ? ["has no running pod", "can be without a running pod"]
+    : ["is down", "can be down"];
+  const isDown = isAvoidable ? possible : certain;
   if (figures.untilRepair && (isPassing || parts.blocksItself))
     return `${name} ${isAvoidable ? "can be down and not" : "goes down and does not"} come back ${when}`;
   if (figures.untilRepair) return `${name} ${isDown} for as long as ${lastingText(trial, isSampled)}`;

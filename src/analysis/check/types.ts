@@ -1,5 +1,13 @@
 /** The input of a check, and the interface between the trials and the search for fixes. */
-import type { CheckResult, Finding, Severity, TrialOutcome, Unchecked } from "../../base/check/result.js";
+import type {
+  CheckResult,
+  Finding,
+  ImportanceLevel,
+  Location,
+  Severity,
+  TrialOutcome,
+  Unchecked,
+} from "../../base/check/result.js";
 import type { Micros } from "../../base/units/time.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
@@ -20,8 +28,15 @@ export interface CheckInput {
 /** What seatrial.yaml says about the cluster and its objectives. */
 export interface CheckSettings extends OwnSettings {
   readonly objectives: readonly CheckObjective[];
+  readonly importance?: readonly StatedImportance[];
   /** Nodes that are added to every zone, to try spare capacity as a fix. Each is a copy of the zone's largest node. */
   readonly spareNodesPerZone?: number;
+}
+
+export interface StatedImportance extends Location {
+  /** A Service or workload as `KIND/NAMESPACE/NAME`, in which `*` matches any text. */
+  readonly of: string;
+  readonly level: ImportanceLevel;
 }
 
 export interface CheckObjective {

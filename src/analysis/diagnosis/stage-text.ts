@@ -50,13 +50,16 @@ export function outageText({ stages, atEnd, field }: OutageDiagnosis): string {
   const open = stages.find(({ isOpen }) => isOpen);
   if (open !== undefined) return atEnd === undefined ? "" : waitText(open, atEnd, field);
   if (stages.every(({ stage }) => stage === "recovered")) return "";
+  return stagesText(stages);
+}
+
+export function stagesText(stages: readonly Stage[]): string {
   return `The outage lasts ${shownStages(stages).map(stageText).join(", then ")}.`;
 }
 
 /** `blamed` is the field that began the outage, whose role the reader already knows. */
 function waitText({ stage }: Stage, atEnd: Diagnosis, blamed: BlamedField | undefined): string {
   const { cause, chain } = atEnd;
-  const controller = workloadKindOfSubject(cause.object)?.controller;
   const isKnown = blamed !== undefined && blamed.setting === atEnd.field?.setting;
   const reason = chain.length === 0 || isKnown ? "" : `: ${chainText(chain)}`;
   const webhook = chain.find((root) => root.kind === "webhook");
@@ -70,6 +73,12 @@ function waitText({ stage }: Stage, atEnd: Diagnosis, blamed: BlamedField | unde
   if (stage === "tainted") return "Kubernetes does not taint the lost nodes, so their pods are not evicted.";
   if (stage !== "evicted" && stage !== "created")
     return chain.length > 0 ? "" : `At the end, ${causeText(cause)}.`;
+  return notReplacedText(cause.object, stage);
+}
+
+/** Says why a lost pod has no replacement. `stage` is the event that has not come. */
+export function notReplacedText(workload: string, stage: "evicted" | "created"): string {
+  const controller = workloadKindOfSubject(workload)?.controller;
   if (controller === undefined) return "No controller replaces a bare pod.";
   if (controller === "StatefulSet")
     return "A StatefulSet does not replace a pod on an unreachable node until the node returns or is deleted.";

@@ -8,7 +8,7 @@
  */
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
-import { type Milestone, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
+import { type Milestone, spansUpTo, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow, StageName } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
@@ -254,4 +254,15 @@ function lastStage(
 
 function inOrder(milestones: readonly Milestone<OutageStage>[]): Milestone<OutageStage>[] {
   return milestones.toSorted((a, b) => a.atUs - b.atUs);
+}
+
+/** Splits the time from a fault until a workload has a Ready pod again. It needs no requests. */
+export function replacementStages(row: FailureRow | undefined, readyUs: Micros): Stage[] {
+  const milestones = REPLACEMENT.flatMap(([stage, column]) => {
+    const atUs = row?.stages[column] ?? readyUs;
+    return atUs < readyUs ? [{ stage, atUs }] : [];
+  });
+  return spansUpTo<OutageStage>([...milestones, { stage: "podsReady", atUs: readyUs }], readyUs).map(
+    ({ stage, fromUs, toUs }) => ({ stage, durationUs: toUs - fromUs }),
+  );
 }

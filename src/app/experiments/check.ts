@@ -162,7 +162,7 @@ export async function checkOnce(
   const opened = await openEnvironments(paths, from, { ...options, name, config: written, warn });
   try {
     const annotated = new Map(
-      opened.environments.map((one) => [one.name, annotatedAcceptances(one.input.documents)]),
+      opened.environments.map((one) => [one.name, annotatedAcceptances(one.input.documents, warn)]),
     );
     const configOf = (...names: string[]): CheckConfig => ({
       ...written,
@@ -194,7 +194,7 @@ export async function checkOnce(
         baseline,
         !options.environment?.length,
       );
-      const all = { findings: results.flatMap(({ findings }) => findings), services: merged.services };
+      const all = { ...merged, findings: results.flatMap(({ findings }) => findings) };
       const unused = unusedEntries(configOf(...names), all);
       return {
         ...merged,

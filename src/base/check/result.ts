@@ -138,6 +138,22 @@ export interface Condition {
   readonly of: string;
 }
 
+/** What the user can say about a Service or workload. */
+export const IMPORTANCE_LEVELS = ["critical", "auxiliary"] as const;
+
+export type ImportanceLevel = (typeof IMPORTANCE_LEVELS)[number];
+
+/** What the input shows about the users of a Service or worker. docs/concepts/check.md lists the evidence. */
+export type Importance =
+  | ({ readonly level: ImportanceLevel; readonly evidence: "stated" } & Location)
+  /** `by` is the object that needs the worker's `service`, which otherwise looks like one for metrics. */
+  | { readonly level: "critical"; readonly evidence: "used"; readonly service: string; readonly by: string }
+  | { readonly level: "background"; readonly evidence: "noService" | "metricsService" }
+  | {
+      readonly level: "auxiliary";
+      readonly evidence: "ignoredWebhooks" | "monitoringPorts" | "telemetry" | "tool";
+    };
+
 /** One root cause. `trial` and `figures` are those of the trial that did the most harm. */
 export interface Finding extends TrialOutcome, Location {
   /**
@@ -163,6 +179,10 @@ export interface Finding extends TrialOutcome, Location {
   /** The Services that lose requests: the workload's own, followed by those that depend on them. */
   readonly affected: readonly string[];
   readonly blockedPods?: BlockedPods;
+  /** Set if it is the outage of one of the `workers`. `figures.downSeconds` is then the time without a Ready pod. */
+  readonly isWorker?: true;
+  /** Set if it has decided the severity. */
+  readonly importance?: Importance;
   /** What happens, as a sentence without its full stop: "shop/cart is down for 6m 27s if zone-b fails". */
   readonly title: string;
   /** Why it happens, in full sentences. */
@@ -271,6 +291,8 @@ export interface CheckResult {
   readonly services: readonly string[];
   /** The workloads that were checked, as `KIND/NAMESPACE/NAME`. */
   readonly workloads: readonly string[];
+  /** Those of them that get no requests, and were checked for the time in which they have no pod. */
+  readonly workers?: readonly string[];
   /** Every other Service and workload, the sources that were not read, and what is not simulated. */
   readonly unchecked: readonly Unchecked[];
   /** How many zones, nodes or workloads the trials of each kind cover, including the equivalent ones that were skipped. */

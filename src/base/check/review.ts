@@ -77,7 +77,7 @@ export interface RenderedSource {
 }
 
 /** What was checked together, with as much of its own result as a baseline needs. */
-export interface CheckedEnvironment extends Pick<CheckResult, "name" | "services" | "workloads"> {
+export interface CheckedEnvironment extends Pick<CheckResult, "name" | "services" | "workloads" | "workers"> {
   readonly sources: readonly RenderedSource[];
   readonly unchecked: readonly Pick<Unchecked, "subject" | "kind">[];
   /** They include the accepted ones. */

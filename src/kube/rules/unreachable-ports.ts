@@ -39,7 +39,9 @@ export function missedPorts(
 }
 
 function isMissed(port: ServicePort, pods: readonly PodSource[]): boolean {
-  return typeof port.targetPort === "string" && pods.every(({ spec }) => targetContainer(spec, port) === undefined);
+  return (
+    typeof port.targetPort === "string" && pods.every(({ spec }) => targetContainer(spec, port) === undefined)
+  );
 }
 
 /** `used` are the ports that clients use, and `lost` those of them that lead to no container. */

@@ -1,4 +1,5 @@
 /** Decides which findings a text shows in full, so that it stays readable with hundreds of Services. */
+import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
@@ -35,9 +36,21 @@ function groupsOf(findings: readonly ReviewedFinding[]): FindingGroup[] {
   );
 }
 
-/** For example `shop/cart, shop/web and 12 more`. */
-export function subjectsText(group: readonly ReviewedFinding[], max: number): string {
-  return listText([...new Set(group.map(({ subject }) => nameText(subject)))], max);
+/** The line that stands for a group, such as `SUMMARY (RULE): shop/cart, shop/web and 12 more`. */
+export function briefText(group: FindingGroup, max: number): string {
+  const [{ rule }] = group;
+  const names = [...new Set(group.map(({ subject }) => nameText(subject)))];
+  return hintText(group) ?? `${ruleOf({ rule }).summary} (${rule}): ${listText(names, max)}`;
+}
+
+/** Counts the Services of a hint that applies to several. It is undefined for any other group. */
+export function hintText(group: FindingGroup): string | undefined {
+  const [first] = group;
+  const text = ruleOf(first).hintText;
+  const { size } = new Set(group.map(({ subject }) => subject));
+  return text === undefined || isSerious(first) || size < 2
+    ? undefined
+    : `${size} Services ${text} (${first.rule})`;
 }
 
 /** Keeps the first `max` texts, and counts the others in a last one. */

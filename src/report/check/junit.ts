@@ -1,5 +1,5 @@
 /**
- * A check as JUnit XML. Each finding is a test case, and so is each Service without one. GitLab identifies a case
+ * A check as JUnit XML. Each finding is a test case, and so is each Service and worker without one. GitLab identifies a case
  * by its suite, `classname` and `name`, so these hold no figures, and it shows only the text of an element, so
  * the text repeats the `message`.
  */
@@ -39,7 +39,7 @@ export function checkJunit(review: CheckReview, pathOf: (file: string) => string
 }
 
 function testCases(review: CheckReview, pathOf: (file: string) => string): TestCase[] {
-  const { findings, accepted, addOns = [], services, passed, failOn } = review;
+  const { findings, accepted, addOns = [], services, workers = [], passed, failOn } = review;
   const { lost, gaps, harmless } = uncheckedParts(review);
   const fileOf = ({ file = "-" }: Partial<Location>) => file !== "-" && { file: pathOf(file) };
   const caseOf = (finding: Finding, element: "failure" | "skipped", message: string): TestCase => ({
@@ -73,7 +73,7 @@ function testCases(review: CheckReview, pathOf: (file: string) => string): TestC
     ),
     ...accepted.map((one) => caseOf(one, "skipped", `Accepted: ${one.accepted.reason}`)),
     ...addOns.map((one) => caseOf(one, "skipped", `An add-on of the provider: ${one.title}`)),
-    ...services
+    ...[...services, ...workers]
       .filter((service) => !involved.has(service))
       .map((classname) => ({ classname, name: "no findings" })),
     // An object can have several reasons, but a test case must be unique.

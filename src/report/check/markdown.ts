@@ -1,9 +1,7 @@
-/** A check as Markdown, for a comment on a pull request or a job summary. GitHub and GitLab both render it. */
-import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "./environments.js";
-import { type FindingGroup, groupFindings, shortened, subjectsText } from "./groups.js";
+import { briefText, type FindingGroup, groupFindings, shortened } from "./groups.js";
 import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.js";
 import {
   ADD_ONS_TITLE,
@@ -47,7 +45,10 @@ export function checkMarkdown(review: CheckReview, details = false): string {
     ),
     list(
       review.baseline === undefined ? "Info" : "Already in the baseline",
-      brief.map((group) => briefText(group, max, review.baseline !== undefined)),
+      brief.map(
+        (group) =>
+          `${review.baseline === undefined ? "" : `${group[0].severity.toUpperCase()}: `}${briefText(group, max)}`,
+      ),
     ),
     list(
       "Fixed since the baseline",
@@ -90,11 +91,6 @@ function shortFixText({ fix, noFix }: ReviewedFinding): string {
 
 function severityText(finding: ReviewedFinding): string {
   return `${finding.severity.toUpperCase()}${isChanged(finding) ? ` (${finding.baseline?.state})` : ""}`;
-}
-
-function briefText(group: FindingGroup, max: number, showsSeverity: boolean): string {
-  const [{ severity, rule }] = group;
-  return `${showsSeverity ? `${severity.toUpperCase()}: ` : ""}${ruleOf({ rule }).summary} (${rule}): ${subjectsText(group, max)}`;
 }
 
 function withinLength(blocks: readonly string[], lengthMax: number): string[] {

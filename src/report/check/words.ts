@@ -79,9 +79,14 @@ function findingsAnswer({ findings, accepted, addOns = [], services }: CheckRevi
     return `No critical finding or warning for ${total}${others}`;
   }
   const affected = affectedServices(shown, services).length;
+  const ofWorkers = shown.filter(({ isWorker }) => isWorker);
   // A Service that is down now is usually not among the checked ones, so a count would leave it out.
   if (affected === 0 || presentAnswer(findings) !== "") return `The check found ${severityCounts(shown)}`;
-  return `${severityCounts(shown)} ${shown.length === 1 ? "affects" : "affect"} ${affected} of ${total}`;
+  const others =
+    ofWorkers.length === 0
+      ? ""
+      : ` and ${counted(new Set(ofWorkers.map(({ subject }) => subject)).size, "other workload")}`;
+  return `${severityCounts(shown)} ${shown.length === 1 ? "affects" : "affect"} ${affected} of ${total}${others}`;
 }
 
 function baselineAnswer({ findings }: CheckReview, lost: readonly LostSubject[]): string {
@@ -122,7 +127,13 @@ function severityCounts(findings: readonly Pick<Finding, "severity">[]): string 
 }
 
 /** Says what was tried, and with which commit it was compared. Returns "" if no Service was checked. */
-export function coverageText({ services, trials, baseline, environments = [] }: CheckReview): string {
+export function coverageText({
+  services,
+  workers = [],
+  trials,
+  baseline,
+  environments = [],
+}: CheckReview): string {
   const tried = TRIAL_KINDS.filter((kind) => trials[kind] > 0).map((kind) =>
     counted(trials[kind], TRIAL_NOUNS[kind]),
   );
@@ -132,7 +143,8 @@ export function coverageText({ services, trials, baseline, environments = [] }: 
   const base = baseline?.commit
     ? ` The baseline is commit ${baseline.commit.slice(0, COMMIT_LENGTH)}, the merge base with ${baseline.file}.`
     : "";
-  return `Checked ${counted(services.length, "Service")}${where} against ${listText(tried, tried.length)}.${base}`;
+  const others = workers.length === 0 ? "" : ` and ${counted(workers.length, "other workload")}`;
+  return `Checked ${counted(services.length, "Service")}${others}${where} against ${listText(tried, tried.length)}.${base}`;
 }
 
 export const NEWLY_ACCEPTED_TITLE = "Accepted by this change";

@@ -12,6 +12,7 @@ import type { CheckReview } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
+import { groupFindings, hintText } from "../check/groups.js";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
@@ -37,6 +38,13 @@ export interface CheckReport extends ReportBase {
   readonly kind: "check";
   readonly review: CheckReview;
   readonly matrix: ServiceMatrix;
+  /** The findings that the list shows as one line until the reader opens it. */
+  readonly hints: readonly Hint[];
+}
+
+export interface Hint {
+  readonly text: string;
+  readonly findingIds: readonly string[];
 }
 
 /** What each kind of trial does to each Service. */
@@ -65,6 +73,11 @@ export function checkReport(review: CheckReview): CheckReport {
   // Without a baseline, the worst finding tells a reader more than the number of findings does.
   const first = findings.find(({ severity }) => severity === "critical") ?? findings.find(isSerious);
   const worst = review.baseline === undefined && (services.length > 0 || first?.present) ? first : undefined;
+  const hints = groupFindings(review, false).brief.flatMap((group): Hint[] => {
+    const text = hintText(group);
+    return text === undefined ? [] : [{ text, findingIds: group.map(({ id }) => id) }];
+  });
+  const folded = new Set(hints.flatMap(({ findingIds }) => findingIds));
   return {
     kind: "check",
     name,
@@ -79,9 +92,12 @@ export function checkReport(review: CheckReview): CheckReport {
     },
     text: [
       ...lostTexts(lost).map((text) => `${LOST_TITLE}: ${text}`),
-      ...findings.map(({ severity, title, why, fix, noFix = "" }) =>
-        `${severity.toUpperCase()}: ${title}. ${why} ${fix ? `Fix: ${fixText(fix)}.` : noFix}`.trim(),
-      ),
+      ...findings
+        .filter(({ id }) => !folded.has(id))
+        .map(({ severity, title, why, fix, noFix = "" }) =>
+          `${severity.toUpperCase()}: ${title}. ${why} ${fix ? `Fix: ${fixText(fix)}.` : noFix}`.trim(),
+        ),
+      ...hints.map(({ text }) => `INFO: ${text}.`),
       ...accepted.map((finding) => `Accepted: ${finding.title}. ${finding.accepted.reason}`),
       ...addOnTexts(review).map((text) => `${ADD_ONS_TITLE}: ${text}`),
       ...uncheckedTexts(gaps, Number.POSITIVE_INFINITY).map((text) => `${GAPS_TITLE}: ${text}`),
@@ -89,6 +105,7 @@ export function checkReport(review: CheckReview): CheckReport {
     ],
     review,
     matrix: matrixOf(review),
+    hints,
   };
 }
 

@@ -1,9 +1,7 @@
-/** The text output of `seatrial check`. */
-import { ruleOf } from "../../analysis/check/rules/list.js";
 import type { Severity } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
-import { type FindingGroup, groupFindings, shortened, subjectsText } from "../check/groups.js";
+import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
@@ -146,11 +144,9 @@ function severityLabel(severity: Severity) {
 }
 
 function briefLines(groups: readonly FindingGroup[], hasBaseline: boolean, { width, max }: Layout): Line[] {
-  const lines = groups.flatMap((group) => {
-    const [{ severity, rule }] = group;
-    const text = `${ruleOf({ rule }).summary} (${rule}): ${subjectsText(group, max)}`;
-    return labelledLines(severityLabel(severity), { text }, width);
-  });
+  const lines = groups.flatMap((group) =>
+    labelledLines(severityLabel(group[0].severity), { text: briefText(group, max) }, width),
+  );
   return hasBaseline && lines.length > 0
     ? [...styledLines(["Already in the baseline:"], "bold"), ...lines]
     : lines;

@@ -47,6 +47,7 @@ const environment = z.object({
   findings: z.array(finding).readonly(),
   services: z.array(z.string()).readonly(),
   workloads: z.array(z.string()).readonly(),
+  workers: z.array(z.string()).readonly().optional(),
   unchecked: z.array(unchecked).readonly(),
 });
 
@@ -56,6 +57,7 @@ const output = z.object({
   accepted: z.array(finding).readonly().optional(),
   services: z.array(z.string()).readonly().optional(),
   workloads: z.array(z.string()).readonly().optional(),
+  workers: z.array(z.string()).readonly().optional(),
   unchecked: z.array(unchecked).readonly().optional(),
 });
 
@@ -77,6 +79,9 @@ export interface Baseline {
   /** What was checked. Earlier releases wrote no list of workloads. */
   readonly services: readonly string[];
   readonly workloads: readonly string[];
+  readonly workers?: readonly string[] | undefined;
+  /** True if a release wrote it that did not check workers. */
+  readonly predatesWorkers?: boolean;
   readonly unchecked: readonly z.infer<typeof unchecked>[];
   /** It is undefined if the manifests were read as they are. */
   readonly environments?: readonly BaselineEnvironment[] | undefined;
@@ -108,6 +113,23 @@ export function baselineOf(
   check: z.infer<typeof output>,
   origin: Pick<Baseline, "file" | "commit">,
 ): Baseline {
-  const { findings, accepted = [], services = [], workloads = [], unchecked = [], environments } = check;
-  return { ...origin, findings: [...findings, ...accepted], services, workloads, unchecked, environments };
+  const {
+    findings,
+    accepted = [],
+    services = [],
+    workloads = [],
+    workers,
+    unchecked = [],
+    environments,
+  } = check;
+  return {
+    ...origin,
+    findings: [...findings, ...accepted],
+    services,
+    workloads,
+    workers,
+    predatesWorkers: workers === undefined,
+    unchecked,
+    environments,
+  };
 }

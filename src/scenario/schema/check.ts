@@ -1,6 +1,6 @@
 /** The schema of seatrial.yaml, the optional settings of `seatrial check`. */
 import { z } from "zod";
-import { SEVERITIES } from "../../base/check/result.js";
+import { IMPORTANCE_LEVELS, SEVERITIES } from "../../base/check/result.js";
 import { oneOf, optional, withExactlyOneOf } from "../fields.js";
 import { duration, name } from "../scalars.js";
 import { nodeAutoscaler } from "./autoscaling.js";
@@ -12,6 +12,8 @@ import { workload } from "./workload.js";
 export const CHECK_OBJECTIVE_DEFAULTS = { of: "service/*", severity: "critical" } as const;
 
 const SERVICE_EXPECTED = 'expected "service/namespace/name", in which * matches any characters';
+const SUBJECT_EXPECTED =
+  'expected a Service or workload such as "deployment/namespace/name", in which * matches any characters';
 const REASON_EXPECTED = "expected the reason why the finding is accepted";
 
 const objective = z.strictObject({
@@ -33,6 +35,16 @@ const objective = z.strictObject({
     oneOf(SEVERITIES),
     "The severity of the finding if the objective is missed.",
     CHECK_OBJECTIVE_DEFAULTS.severity,
+  ),
+});
+
+const importance = z.strictObject({
+  of: z
+    .string({ error: SUBJECT_EXPECTED })
+    .regex(/^(?:[a-z]+|\*)\/./, { error: SUBJECT_EXPECTED })
+    .describe("The Services or workloads, such as `service/shop/admin` or `deployment/shop/*`."),
+  level: oneOf(IMPORTANCE_LEVELS).describe(
+    "`critical`: a long outage is critical, even without a Service. `auxiliary`: it is at most a warning, or info without a Service.",
   ),
 });
 
@@ -138,13 +150,18 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
           ),
           ...CLUSTER_FIELDS,
           objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),
+          importance: optional(
+            z.array(importance),
+            "How much an outage matters. The last entry that matches counts, and replaces the annotation `seatrial.dev/importance`.",
+            [],
+          ),
           accepted: optional(
             z.array(accepted(rules)),
             "Findings that do not fail the check and get no fix. Each entry needs `subject` or `workload`.",
             [],
           ),
         }),
-        "The sources, the cluster, the objectives and the accepted findings.",
+        "The sources, the cluster, the objectives, the importance of workloads and the accepted findings.",
       ),
     })
     .describe("The settings of seatrial check.");

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { describeCluster } from "../../../src/analysis/check/cluster.js";
 import { groupsOf } from "../../../src/analysis/check/groups.js";
-import { listUnchecked } from "../../../src/analysis/check/unchecked.js";
+import { listUnchecked } from "../../../src/analysis/check/unchecked/list.js";
 import { readManifests } from "../../../src/kube/read/manifests.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { readYaml } from "../../../src/kube/read/yaml-reader.js";

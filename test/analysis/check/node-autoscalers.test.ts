@@ -78,7 +78,7 @@ function snapshot(
 const assumed = ({ assumptions }: Assessment): string => assumptions.map(({ text }) => text).join("\n");
 
 function expectLaunches(result: Assessment): void {
-  expect(verdicts(result)).toEqual([SINGLE_REPLICA]);
+  expect(verdicts(result)).toEqual([SINGLE_REPLICA, "warning single-replica:deployment/default/worker"]);
   expect(result.findings[0]?.figures.untilRepair).toBe(false);
   expect(result.findings[0]?.why).toContain("until a new node is launched");
   expect(assumed(result)).toContain("a new node starts");

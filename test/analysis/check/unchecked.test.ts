@@ -117,11 +117,11 @@ const PIECES: Readonly<Record<string, Piece>> = {
     text: application("stuck", { pod: { schedulingGates: [{ name: "example.com/wait" }] } }),
     expected: { "service/stuck": "gap", "deployment/stuck": "gap" },
   },
-  "a worker": { text: workload("Deployment", "worker"), expected: { "deployment/worker": "gap" } },
+  "a worker": { text: workload("Deployment", "worker"), expected: { "deployment/worker": "checked" } },
   "a node agent": { text: workload("DaemonSet", "agent"), expected: { "daemonset/agent": "harmless" } },
   "a bare pod": {
     text: object("v1", "Pod", { name: "bare" }, { spec: template("bare").spec }),
-    expected: { "pod/bare": "gap" },
+    expected: { "pod/bare": "checked" },
   },
   "a Helm test": {
     text: object(
@@ -199,7 +199,7 @@ const PIECES: Readonly<Record<string, Piece>> = {
         scaleTargetRef: { name: "consumer" },
         triggers: [{ type: "kafka" }],
       }),
-    expected: { "deployment/consumer": "gap", "scaledobject/lag": "gap" },
+    expected: { "deployment/consumer": "checked", "scaledobject/lag": "gap" },
   },
   ...Object.fromEntries(
     Object.entries({
@@ -269,7 +269,8 @@ describe("the coverage of a check", () => {
   it.each(Object.entries(PIECES))("accounts for %s", async (_, piece) => {
     const review = await reviewOf([piece]);
     expect(outcomesOf(review)).toEqual({ ...PLAIN_OUTCOMES, ...piece.expected });
-    expect(checkVerdict(review).label).toBe(Object.values(piece.expected).includes("gap") ? "WARN" : "PASS");
+    const isClean = !Object.values(piece.expected).includes("gap") && review.workers?.length === 0;
+    expect(checkVerdict(review).label).toBe(isClean ? "PASS" : "WARN");
     expect(review.passed).toBe(true);
     expect(review.warnings.filter((line) => !line.includes("deciding nothing"))).toEqual([]);
   });

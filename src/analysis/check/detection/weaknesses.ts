@@ -14,6 +14,7 @@ import type { ClusterImpact, Impact } from "../rules/rule.js";
 import { downPeriods, FIGURE_STEP_US } from "../trials/measure.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { Symptom, Weakness } from "../trials/types.js";
+import { workerOutage } from "../trials/workers.js";
 import { isChange } from "./outages.js";
 import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.js";
 
@@ -60,6 +61,10 @@ function explained(
   if (found === undefined) return [];
   const severity = found.isWorstCase ? "warning" : byLength;
   const why = `${preface}${found.why}`;
+  if (impact.target.isWorker) {
+    const outage = workerOutage(impact);
+    return [{ ...found, ...outage, why: `${why} ${outage.why}`.trim(), severity, isWorker: true }];
+  }
   if (diagnosis === undefined) return [{ ...found, why, severity }];
   const { cause, chain, field, stages } = diagnosis;
   const measured = {

@@ -180,6 +180,8 @@ function resultText(finding: Finding, figures: Figures): string {
   const { downSeconds, degradedSeconds, lowestSuccessRate, untilRepair } = figures;
   const lasting = (seconds: number): string =>
     untilRepair ? "until the repair" : `for ${secondsText(seconds)}`;
+  if (finding.isWorker)
+    return downSeconds > 0 ? `it has no running pod ${lasting(downSeconds)}` : "a pod keeps running";
   const requests =
     downSeconds > 0
       ? `it is down ${lasting(downSeconds)}`

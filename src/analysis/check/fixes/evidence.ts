@@ -9,6 +9,7 @@ import type { ServicePort } from "../../../kube/api/services.js";
 import { ANNOTATION_APPLICATION } from "../../../kube/api/well-known.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isMetricsPort, serviceClients } from "../../../kube/rules/service-clients.js";
+import { workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { imageName } from "../../../scenario/applications/data-stores.js";
 import { isInterchangeable, signOfLocalData } from "./replication.js";
 import { autoscalerOf, type FixTarget, servicesOf } from "./targets.js";
@@ -37,6 +38,13 @@ export interface ServedPort {
 export function questionAboutSecondPod(target: FixTarget): string | undefined {
   const doubt = isInterchangeable(target) ? undefined : doubtAboutSecondPod(target);
   return doubt && `Can two pods of ${target.name} run at once? ${doubt} ${DECLARE_INTERCHANGEABLE}`;
+}
+
+/** A pod on a node that is cut off keeps running beside its replacement, and a worker then does its work twice. */
+export function questionAboutOverlap(target: FixTarget): string | undefined {
+  const isOnlyWorker =
+    workloadSize(target.workload) === 1 && servedPorts(target).every((one) => one.isForMetrics);
+  return isOnlyWorker ? questionAboutSecondPod(target) : undefined;
 }
 
 function doubtAboutSecondPod(target: FixTarget): string | undefined {

@@ -11,7 +11,7 @@ import { subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { dataStoreOf, imageName } from "../../../scenario/applications/data-stores.js";
 import type { FoundApplication } from "../../../scenario/applications/detect.js";
 import { entryFor } from "../../../scenario/applications/detect.js";
-import type { FixTarget } from "./targets.js";
+import { type FixTarget, servicesOf } from "./targets.js";
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
 const SINGLE_INSTANCE = /^(dex|external-dns|prometheus-operator)$/;
@@ -33,6 +33,8 @@ export function whyNotScalable(target: FixTarget): string | undefined {
   if (isInterchangeable(target) || votersOf(target) !== undefined) return undefined;
   const singleton = whySingleton(target);
   if (singleton !== undefined || workload.kind !== "StatefulSet") return singleton;
+  if (!hasClaimTemplate(target) && servicesOf(workload, target.neighbours).length === 0)
+    return `A StatefulSet without volumes or a Service is often meant to run only once. If two pods of ${name} may briefly overlap, make it a Deployment, which replaces a lost pod. ${DECLARE}`;
   return `A second pod of ${name} would not have the data of the first. Only a second copy that the application itself replicates helps. ${DECLARE}`;
 }
 

@@ -55,7 +55,8 @@ function missingCapacity({ setup, run, timed, outcomes }: ClusterImpact): Cluste
   if (first === undefined) return undefined;
   const workloads = new Set(pending.map(({ workload }) => workload));
   const down = outcomes.filter(
-    ({ target, figures }) => figures.untilRepair && target.backends.some((one) => workloads.has(one)),
+    ({ target, figures }) =>
+      figures.untilRepair && !target.isWorker && target.backends.some((one) => workloads.has(one)),
   );
   const { text } = whyPending(run, first, timed.untilUs);
   const reason = job.spec.autoscaling === undefined ? `(${text}), ${UNLESS_AUTOSCALED}` : `(${text})`;

@@ -25,6 +25,7 @@ export const missingPrestop: Rule = {
   },
   detect: { inTrial: (impact, isOutage) => (isOutage ? [] : rated("info", earlyExit(impact))) },
   title: outageTitle,
+  hintText: "can drop requests in a rollout",
   treatment: {
     candidates: PRE_STOP,
     advice:

@@ -6,7 +6,7 @@ import { brokenPodsText } from "../trials/broken-pods.js";
 import type { Explanation, Outage, Rule } from "./rule.js";
 
 export const serviceDown: Rule = {
-  summary: "A Service that a failure takes down for a reason without a rule of its own",
+  summary: "A Service or worker that a failure takes down for a reason without a rule of its own",
   help: {
     description:
       "A zone or node failure takes the Service completely down for longer than failure detection and the application's own failover take. None of the more specific rules explains it.",

@@ -9,10 +9,10 @@ import { ZONE_SPREAD } from "./examples.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
 
 export const singleReplica: Rule = {
-  summary: "A Service that depends on one pod",
+  summary: "A workload that depends on one pod",
   help: {
     description:
-      "One pod answers all requests of the Service. If its node or zone fails, the Service is down until the node is marked NotReady, the pod's toleration of 5 minutes runs out, and a replacement is Ready. The pod of a StatefulSet is not replaced at all while its node is unreachable. A drain also takes the Service down.",
+      "One pod answers all requests of the Service. If its node or zone fails, the Service is down until the node is marked NotReady, the pod's toleration of 5 minutes runs out, and a replacement is Ready. The pod of a StatefulSet is not replaced at all while its node is unreachable. A drain also takes the Service down. A worker, scheduler or controller without a Service does no work for the same time.",
     remedy:
       "Run two replicas, spread over zones. If the application cannot run twice, a shorter `tolerationSeconds` for the taints `node.kubernetes.io/unreachable` and `node.kubernetes.io/not-ready` shortens the outage of a Deployment.",
     example: `spec:\n  replicas: 2\n${ZONE_SPREAD}`,

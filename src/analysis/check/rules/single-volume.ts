@@ -7,7 +7,7 @@ import { outageTitle } from "../titles.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
 
 export const singleVolume: Rule = {
-  summary: "A Service whose pods all depend on one volume that attaches to one node",
+  summary: "A workload whose pods all depend on one volume that attaches to one node",
   help: {
     description:
       "The pods of the Service need one volume that attaches to one node at a time. A zonal disk cannot move to another zone, so the Service is down for as long as that zone is. After a node failure, the replacement pod waits until the volume is detached from the lost node.",

@@ -14,7 +14,8 @@ export const unreachablePort: Rule = {
   help: {
     description:
       "The `targetPort` of a Service is a name that no container of the selected pods declares, so that port gets no endpoints. That is critical if it concerns every port that clients use, and otherwise a warning. A port for metrics is always info. A number is never reported, because it works even if no container declares it.",
-    remedy: "Set `targetPort` to the port on which the container listens, or give that port the name in the container's `ports`.",
+    remedy:
+      "Set `targetPort` to the port on which the container listens, or give that port the name in the container's `ports`.",
     example: `containers:
   - name: example
     ports:

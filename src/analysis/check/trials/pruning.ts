@@ -39,7 +39,7 @@ export function nodeFailureRuns(
   if (job.exhaustive) return candidates.map((node) => [planned(node, targets)]);
   const chosen = new Map<string, TrialTarget[]>();
   const touchedBy = new Map<string, TrialTarget[]>(candidates.map((node) => [node, []]));
-  for (const target of targets.filter(({ service }) => service !== undefined)) {
+  for (const target of targets.filter(({ service, isWorker }) => service !== undefined || isWorker)) {
     const held = [...holdings(setup, placement, target.involved, "node")].filter(([node]) =>
       touchedBy.has(node),
     );

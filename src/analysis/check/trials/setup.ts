@@ -9,13 +9,14 @@ import { Placements } from "../../../cluster/results/placement.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { Pod } from "../../../kube/api/pods.js";
 import { type ProviderPool, poolFinder } from "../../../kube/providers/pools.js";
-import { ownersOf, PodIndex } from "../../../kube/rules/pod-index.js";
+import { keepsRunning, ownersOf, PodIndex } from "../../../kube/rules/pod-index.js";
 import { selectsOnePod } from "../../../kube/rules/service-clients.js";
 import { topLevelObjects } from "../../../kube/rules/snapshot/workloads.js";
 import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { warmUpFor } from "../../../scenario/init/facts.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { frozenWorkloads } from "../detection/present-state.js";
+import { belongsToNodes } from "../owners.js";
 import { brokenPodsByWorkload } from "./broken-pods.js";
 import { causeSentence } from "./causes.js";
 import type { Simulator, TrialRun } from "./simulator.js";
@@ -35,6 +36,8 @@ export interface TrialTarget {
   readonly route?: MeshRouteModel;
   /** True if the Service selects a pod of a StatefulSet by its name or ordinal. */
   readonly isForOnePod?: boolean;
+  /** True for a workload that gets no requests, and whose outage is the time in which it has no pod. */
+  readonly isWorker?: boolean;
   readonly application?: ApplicationModel;
   /** Every workload whose pods decide the outcome: the backends, the other members and the operator. */
   readonly involved: readonly string[];
@@ -117,7 +120,8 @@ export function coverageOf(
   { job, start, workloads, targets, unchecked }: TrialSetup,
   part: number,
 ): Coverage {
-  if (part > 0 || !coversServices(job)) return { checked: [], unchecked: [], started: [], workloads: [] };
+  if (part > 0 || !coversServices(job))
+    return { checked: [], unchecked: [], started: [], workloads: [], workers: [] };
   const unknown = new Set(unchecked.map(({ service }) => service));
   const measured = targets.filter(({ service }) => service !== undefined && !unknown.has(service));
   // A gap in a mesh's routes is listed once, for the Service.
@@ -129,11 +133,13 @@ export function coverageOf(
     ]),
   );
   const started = [...workloads.keys()].filter((name) => hasStarted(start, name));
+  const workers = targets.flatMap(({ isWorker, backends }) => (isWorker ? backends : []));
   return {
     checked: measured.flatMap(({ service }) => service ?? []),
     unchecked,
     started,
-    workloads: started.filter((name) => serving.has(name)),
+    workloads: [...started.filter((name) => serving.has(name)), ...workers],
+    workers,
   };
 }
 
@@ -227,7 +233,20 @@ function targetsOf(
   const others = [...workloads.keys()].filter(
     (name) => !covered.has(name) && (hasStarted(start, name) || broken.has(name)),
   );
-  return { targets: [...targets, ...others.map((name) => targetFor([name]))], unchecked };
+  const selected = new Set([...Object.values(result.backends ?? {}), ...pinned.values()].flat());
+  const withoutService = others.map((name): TrialTarget => {
+    const target = targetFor([name]);
+    const isWorker =
+      !selected.has(name) && hasStarted(start, name) && needsOnePod(workloads.get(name), target);
+    return { ...target, isWorker };
+  });
+  return { targets: [...targets, ...withoutService], unchecked };
+}
+
+/** The pods of a DaemonSet and static pods work only for their node, and a quorum needs more than one member. */
+function needsOnePod(object: KubernetesObject | undefined, { application }: TrialTarget): boolean {
+  if (object === undefined || !keepsRunning({ object, owner: object })) return false;
+  return !belongsToNodes(object) && application === undefined;
 }
 
 function hasStarted({ pods }: TrialRun, workload: string): boolean {

@@ -8,13 +8,13 @@ import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
 import { RULES } from "../rules/list.js";
 import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.js";
 import { spotTrials, unluckyUpgrades } from "./exposure.js";
-import { measure } from "./measure.js";
 import type { Placement } from "./placement.js";
 import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } from "./plans.js";
 import { busiestNodes, nodeFailureRuns, nodesToDrain, zonesToFail } from "./pruning.js";
 import { podsAt, type TrialSetup, type TrialTarget } from "./setup.js";
 import type { Simulator, TrialRun } from "./simulator.js";
 import { coversServices, type Observation, type Symptom } from "./types.js";
+import { measureTarget } from "./workers.js";
 
 export interface Evidence {
   readonly symptoms: readonly Symptom[];
@@ -54,12 +54,12 @@ export class Trials {
     }
     if (job.scope === "capacity") return found;
     const harmed = new Set(
-      found.symptoms.flatMap(({ severity, service, trial }) =>
-        severity === "info" ? [] : `${service} ${trial.target}`,
+      found.symptoms.flatMap(({ severity, service, involved, trial }) =>
+        severity === "info" ? [] : `${service ?? involved} ${trial.target}`,
       ),
     );
-    const isAtRisk = ({ service }: TrialTarget, zone: string): boolean =>
-      hasOneZone || harmed.has(`${service} ${zone}`);
+    const isAtRisk = ({ service, involved }: TrialTarget, zone: string): boolean =>
+      hasOneZone || harmed.has(`${service ?? involved} ${zone}`);
     for (const trials of nodeFailureRuns(setup, placement, zones, isAtRisk))
       this.#run(placement, trials, found);
     return found;
@@ -175,7 +175,7 @@ export class Trials {
   #observe(run: TrialRun, timed: TimedTrial, found: Collected): void {
     const setup = this.#setup;
     const { trial, replay } = timed;
-    const outcomes = timed.targets.map((target) => ({ target, figures: measure(run, timed, target) }));
+    const outcomes = timed.targets.map((target) => ({ target, figures: measureTarget(run, timed, target) }));
     found.symptoms.push(...clusterSymptoms({ setup, run, timed, outcomes }));
     const isCovered = coversServices(setup.job);
     for (const { target, figures } of outcomes) {

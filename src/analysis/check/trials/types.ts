@@ -59,7 +59,10 @@ export interface Observation extends TrialOutcome {
 
 /** A root cause, as far as one trial shows it. */
 export interface Weakness
-  extends Pick<Finding, "severity" | "workloads" | "why" | "object" | "cause" | "stages"> {
+  extends Pick<
+    Finding,
+    "severity" | "workloads" | "why" | "object" | "cause" | "stages" | "isWorker" | "importance"
+  > {
   readonly rule: RuleName;
   /** The setting to change. Without one, the finding points to `object`, or else to the first workload. */
   readonly field?: BlamedField | undefined;
@@ -103,8 +106,9 @@ export interface Coverage {
   readonly unchecked: readonly UncheckedService[];
   /** The workloads that have Ready pods without a failure. */
   readonly started: readonly string[];
-  /** Those of them whose outages are measured, because they serve one of the `checked` Services. */
+  /** Those of them whose outages are measured, because they serve one of the `checked` Services or are `workers`. */
   readonly workloads: readonly string[];
+  readonly workers: readonly string[];
 }
 
 export interface TrialResults extends Coverage {

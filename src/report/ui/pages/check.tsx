@@ -34,7 +34,7 @@ interface CheckViewProps extends FindingActions {
 }
 
 export function CheckView({ data, openingId, onSelect, ...actions }: CheckViewProps) {
-  const { review, verdict, matrix } = data;
+  const { review, verdict, matrix, hints } = data;
   const { lost, gaps } = uncheckedParts(review);
   const findings = [...review.findings, ...review.accepted, ...(review.addOns ?? [])];
   const [selectedId, setSelectedId] = useState(openingId);
@@ -54,7 +54,7 @@ export function CheckView({ data, openingId, onSelect, ...actions }: CheckViewPr
       {selected && (
         <>
           <div class="check-findings no-print">
-            <FindingList findings={findings} selectedId={selected.id} onSelect={select} />
+            <FindingList findings={findings} hints={hints} selectedId={selected.id} onSelect={select} />
             <div ref={detail}>
               <FindingDetail key={selected.id} finding={selected} {...actions} />
             </div>

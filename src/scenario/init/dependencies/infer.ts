@@ -21,7 +21,7 @@ export interface InferredCalls {
   readonly leftOut: readonly InferredCall[];
 }
 
-const TELEMETRY_KEY =
+export const TELEMETRY_KEY =
   /otel|otlp|jaeger|zipkin|trac(?:e|ing)|statsd|metric|telemetry|sentry|datadog|(?<![a-z])(?:apm|dd|logs?|logging)(?![a-z])|collector|alertmanager/i;
 const TELEMETRY_SERVICE =
   /otel|opentelemetry|jaeger|zipkin|statsd|datadog|fluent|grafana|logstash|pushgateway|collector|prometheus|alertmanager|loki|tempo(?!r)|mimir/;

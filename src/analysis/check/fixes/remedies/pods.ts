@@ -4,7 +4,7 @@ import { valueAt } from "../../../../base/units/plain-data.js";
 import { preStopSeconds } from "../../../../kube/api/pods.js";
 import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../../../kube/api/well-known.js";
 import { type Edit, keyOfManifest } from "../edits.js";
-import { addedProbe, questionAboutPort, servedPorts } from "../evidence.js";
+import { addedProbe, questionAboutOverlap, questionAboutPort, servedPorts } from "../evidence.js";
 import { holdsData, whyVolumeIsExclusive } from "../replication.js";
 import { longerProxyDrain } from "./mesh-proxy.js";
 import { itemsAt, type Remedy, setMembers } from "./remedy.js";
@@ -107,7 +107,7 @@ export const shorterTolerations: Remedy = (target) => {
     edits: setMembers(source, paths.pod, { tolerations }),
     question: written.some(isChosenDelay)
       ? `May the pods of ${target.name} leave a lost node after ${TOLERATION_SECONDS}s? Their own toleration asks to stay longer.`
-      : undefined,
+      : questionAboutOverlap(target),
     isAdvice,
     caveat: isAdvice
       ? "Even a short network problem then replaces the pod, and its data is lost."
