@@ -106,6 +106,21 @@ export interface EtcdModel {
    * are the same, except that those heartbeats are not sent.
    */
   readonly skips?: boolean;
+  readonly backgroundTraffic?: BackgroundTraffic;
+}
+
+/**
+ * Traffic between the members that is not simulated as messages, in bytes per second. It matters only on a stalled
+ * stream, where it fills the send buffer. The member then gives up the stream, instead of waiting for a
+ * retransmission that may be two minutes away.
+ */
+export interface BackgroundTraffic {
+  /** The leader's additional heartbeats, which confirm linearizable reads. */
+  readonly heartbeats: number;
+  /** The requests that a follower forwards while it has a leader. */
+  readonly forwarded: number;
+  /** The entries that the leader appends to its log. */
+  readonly entries: number;
 }
 
 /**

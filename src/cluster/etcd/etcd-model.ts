@@ -3,10 +3,17 @@
  * and the links between the hosts.
  */
 
-import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../etcd/model.js";
+import { type BackgroundTraffic, ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../etcd/model.js";
 import type { Model } from "../model/model.js";
 import type { NetworkState } from "../network/network.js";
 import { locationName } from "../network/rules/locations.js";
+
+/**
+ * Lease renewals, reads and the bodies of objects are not simulated as etcd messages. These estimates of their volume
+ * come from the etcd logs of a cluster with 60 nodes (tools/recordings/three-centres-1.36). There, a stalled stream
+ * filled its send buffer in 13 to 32 s with heartbeats, in 2 to 4 s with forwarded requests, and in 8 s with entries.
+ */
+const API_SERVER_TRAFFIC: BackgroundTraffic = { heartbeats: 1500, forwarded: 14_000, entries: 7000 };
 
 /**
  * Builds the etcd model for a cluster. Only the network and the disk add latency to a request here, because
@@ -35,6 +42,7 @@ export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, s
     preVote: etcd.preVote,
     checkQuorum: etcd.checkQuorum,
     tickPhase: etcd.tickPhase,
+    backgroundTraffic: API_SERVER_TRAFFIC,
     costs: {
       requestUs: { kind: "constant", value: 0 },
       fsyncUs: etcd.fsyncUs,

@@ -27,7 +27,7 @@ export interface HttpPeersSetup {
   readonly network: Network;
   /** The transport timers, which all members of the group share. */
   readonly timers: PeerTimers;
-  readonly model: Pick<EtcdModel, "electionUs">;
+  readonly model: Pick<EtcdModel, "heartbeatUs" | "electionUs" | "backgroundTraffic">;
   readonly self: MemberNumber;
   readonly host: HostId;
   readonly upcalls: PeerUpcalls;
@@ -67,6 +67,7 @@ export class HttpPeers implements PeerTransport {
         return timers.nowUs;
       },
       self,
+      model,
       upcalls,
       after: (delayUs, action) =>
         timers.after(delayUs, self, () => {

@@ -2,7 +2,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { Message } from "../../raft/messages.js";
-import type { HostId, MemberNumber } from "../model.js";
+import type { EtcdModel, HostId, MemberNumber } from "../model.js";
 import type { HeartbeatId, Network, Redialler, Socket, SocketOwner } from "../tcp/types.js";
 import type { PeerUpcalls } from "./types.js";
 
@@ -47,6 +47,7 @@ export const RESPONSE_HEADER_BYTES = 150;
 export interface PeerContext {
   readonly nowUs: Micros;
   readonly self: MemberNumber;
+  readonly model: Pick<EtcdModel, "heartbeatUs" | "backgroundTraffic">;
   readonly upcalls: PeerUpcalls;
   /** Runs `action` after the delay, unless the process has exited by then. */
   after(delayUs: Micros, action: () => void): void;

@@ -44,6 +44,14 @@ const REFUSALS_BEFORE_SKIPPING = 2;
 /** How often a blocked writer retries. */
 const BLOCKED_POLL_US: Micros = 50 * MILLISECOND;
 
+/** The background traffic that has entered the send buffer during the stall that began at `sinceUs`. */
+interface BufferedBackground {
+  readonly sinceUs: Micros;
+  lastHeartbeatUs: Micros;
+  heartbeatBytes: number;
+  entryBytes: number;
+}
+
 /** The sending side of one stream. */
 export class StreamWriter {
   readonly #context: PeerContext;
@@ -57,6 +65,7 @@ export class StreamWriter {
   #socket: Socket | undefined;
   #blocked: OutgoingMessage[] = [];
   #blockedSinceUs: Micros = 0;
+  #background: BufferedBackground | undefined;
 
   constructor(context: PeerContext, member: MemberNumber, status: PeerStatus) {
     this.#context = context;
@@ -93,6 +102,7 @@ export class StreamWriter {
 
   /** Returns false if the buffer is full. Call it only while `isWorking` is true. */
   send(message: Message, bytes: number, heartbeatId: HeartbeatId | undefined): boolean {
+    if (this.#socket?.isStalled === true) this.#addBackground(message, this.#socket.stalledSinceUs);
     if (this.#blocked.length === 0 && !this.#isFull()) {
       this.#socket?.send(message, bytes + FRAME_BYTES, heartbeatId);
       return true;
@@ -119,7 +129,30 @@ export class StreamWriter {
 
   #isFull(): boolean {
     const socket = this.#socket;
-    return socket?.isStalled === true && socket.unacknowledgedBytes > SEND_BUFFER_BYTES;
+    if (socket?.isStalled !== true) return false;
+    const background = this.#background;
+    const backgroundBytes =
+      background?.sinceUs === socket.stalledSinceUs ? background.heartbeatBytes + background.entryBytes : 0;
+    return socket.unacknowledgedBytes + backgroundBytes > SEND_BUFFER_BYTES;
+  }
+
+  /**
+   * A heartbeat or its response stands for the background traffic since the previous one, but for at most one
+   * heartbeat interval. An append carries all entries that the follower has missed since the stall began.
+   */
+  #addBackground({ type }: Message, sinceUs: Micros): void {
+    const { nowUs, model } = this.#context;
+    const rates = model.backgroundTraffic;
+    if (rates === undefined) return;
+    if (this.#background?.sinceUs !== sinceUs)
+      this.#background = { sinceUs, lastHeartbeatUs: sinceUs, heartbeatBytes: 0, entryBytes: 0 };
+    const background = this.#background;
+    if (type === "AppendEntries") background.entryBytes = (rates.entries * (nowUs - sinceUs)) / SECOND;
+    if (type !== "Heartbeat" && type !== "HeartbeatResponse") return;
+    const rate = type === "Heartbeat" ? rates.heartbeats : rates.forwarded;
+    background.heartbeatBytes +=
+      (rate * Math.min(nowUs - background.lastHeartbeatUs, model.heartbeatUs)) / SECOND;
+    background.lastHeartbeatUs = nowUs;
   }
 
   #retryBlockedLater(socket: Socket | undefined): void {

@@ -104,6 +104,7 @@ export class TcpEndpoint implements Socket {
   #lastArrivalUs: Micros = Number.NEGATIVE_INFINITY;
   /** Whether unacknowledged data may have been lost, so that the retransmission timer is running. */
   #isStalled = false;
+  #stalledSinceUs: Micros = 0;
   #packetsBehindHole = 0;
 
   constructor(id: number, kernel: Kernel, path: TcpPath, reversePath: TcpPath, isDialler: boolean) {
@@ -135,6 +136,10 @@ export class TcpEndpoint implements Socket {
 
   get isStalled(): boolean {
     return this.#isStalled;
+  }
+
+  get stalledSinceUs(): Micros {
+    return this.#stalledSinceUs;
   }
 
   /** Whether both endpoints are open and both paths are up. */
@@ -331,6 +336,7 @@ export class TcpEndpoint implements Socket {
     if (this.#isStalled) return;
     const now = this.#kernel.clock.now;
     this.#isStalled = true;
+    this.#stalledSinceUs = now;
     this.#packetsBehindHole = 0;
     this.#retransmission.start(sinceUs, now);
     this.pings.startSending(now);

@@ -39,6 +39,8 @@ export interface Socket {
    * succeed.
    */
   readonly isStalled: boolean;
+  /** When the current or latest stall began. */
+  readonly stalledSinceUs: Micros;
   /**
    * Whether both endpoints are open, both directions are up and no data may have been lost. A message sent
    * now arrives after the path's delay and is acknowledged, unless it is randomly lost.

@@ -28,6 +28,7 @@ class FakeSocket implements Socket {
   isOpen = false;
   isClosed = false;
   readonly isStalled = false;
+  readonly stalledSinceUs = 0;
   readonly isClean = true;
   readonly unacknowledgedBytes = 0;
   readonly bytes: number[] = [];

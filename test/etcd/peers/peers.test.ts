@@ -213,6 +213,20 @@ describe("a partitioned member", () => {
     expect(appended).toBeLessThan(heartbeats[0] as number);
   });
 
+  it("loses a stalled stream sooner if background traffic fills its buffer", () => {
+    const lostMs = (heartbeats: number): number | undefined => {
+      const rig = new PeersRig(2, { oneWayMs: 15 }, { heartbeats, forwarded: 0, entries: 0 });
+      rig.at(1000, () => rig.partitionBoth(0, 1));
+      for (let n = 0; n < 200; n++) rig.at(1000 + 100 * n, () => rig.send(heartbeat(0, 1), 84));
+      rig.until(21_000);
+      return rig.process(0).unreachables[0]?.at;
+    };
+    expect(lostMs(0)).toBeUndefined();
+    // With the 1,000 bytes per second of the heartbeats themselves, the buffer is full after 5 s.
+    expect(lostMs(10_000)).toBeGreaterThan(1000 + 4800 + 5000);
+    expect(lostMs(10_000)).toBeLessThan(1000 + 5200 + 5000);
+  });
+
   it("loses a stream five seconds after writes to it start to block", () => {
     const rig = new PeersRig(2, { oneWayMs: 15 });
     rig.at(1000, () => rig.partitionBoth(0, 1));

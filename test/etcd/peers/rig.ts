@@ -2,7 +2,7 @@
  * A test harness that runs etcd peer transports on a simulated network and records the callbacks that they
  * make.
  */
-import type { MemberNumber } from "../../../src/etcd/model.js";
+import type { BackgroundTraffic, MemberNumber } from "../../../src/etcd/model.js";
 import { HttpPeers } from "../../../src/etcd/peers/peers.js";
 import type { PeerUpcalls } from "../../../src/etcd/peers/types.js";
 import type { HeartbeatId } from "../../../src/etcd/tcp/types.js";
@@ -28,7 +28,7 @@ class Process implements PeerUpcalls {
     this.peers = new HttpPeers({
       network,
       timers,
-      model: { electionUs: 1_000_000 },
+      model: { heartbeatUs: 100_000, electionUs: 1_000_000, ...rig.background },
       self: member,
       host: member,
       upcalls: this,
@@ -61,8 +61,11 @@ class Process implements PeerUpcalls {
 export class PeersRig extends Rig {
   readonly processes: Process[] = [];
 
-  constructor(members: number, options: RigOptions = {}) {
+  readonly background: { readonly backgroundTraffic?: BackgroundTraffic };
+
+  constructor(members: number, options: RigOptions = {}, backgroundTraffic?: BackgroundTraffic) {
     super({ hosts: members, ...options });
+    this.background = backgroundTraffic === undefined ? {} : { backgroundTraffic };
     for (let member = 0; member < members; member++) this.start(member);
   }
 

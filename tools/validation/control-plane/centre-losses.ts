@@ -31,12 +31,13 @@ const BURST_MS = 4000;
 /** How much varying watch latency can distort the observed time between two events. */
 const WATCH_JITTER_MS = 50;
 /**
- * After the partition heals, the reconnected centre's watches resume within 17 s. Its nodes usually become
- * Ready at the kubelets' next status update. That can take up to a minute if the centre's etcd member is slow
- * to recover, which `DEGRADED_MS` allows for.
+ * After the partition heals, the reconnected centre's watches resume within 17 s, and each node becomes Ready at its
+ * kubelet's next status update. Both limits are from the recordings' documentation.
  */
 const WATCH_RESUME_MS = 17_000;
-const DEGRADED_MS = 60_000 + WATCH_RESUME_MS;
+const STATUS_LOOP_MS = 11_000;
+/** The recovery takes one write timeout of etcd's transport more or less, depending on which streams have stalled. */
+const STREAM_TIMEOUT_MS = 5000;
 
 export function centreLossQuantities(
   recording: CentresRecording,
@@ -121,14 +122,14 @@ export function centreLossQuantities(
     {
       quantity: "heal → the centre writes again",
       values: backMs === undefined ? [] : [backMs - healMs],
-      tolerance: { between: [0, WATCH_RESUME_MS] },
+      tolerance: { between: [0, WATCH_RESUME_MS], median: STREAM_TIMEOUT_MS },
     },
     {
       quantity: "heal → nodes Ready",
       values: after
         .filter(({ kind, name, what }) => kind === "node" && what === "Ready=True" && isLost(name))
         .map(({ ms }) => ms - healMs),
-      tolerance: { between: [0, DEGRADED_MS], count: 0 },
+      tolerance: { between: [0, WATCH_RESUME_MS + STATUS_LOOP_MS], median: STREAM_TIMEOUT_MS, count: 0 },
     },
   ];
 }
