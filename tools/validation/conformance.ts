@@ -22,7 +22,7 @@ import { readObject, recordingOf, UnreadableRecording } from "./decisions/record
 import { replayOwn, replayStepwise } from "./decisions/replay.js";
 import { deviceRecordingOf } from "./devices/recording.js";
 import { replayDevices } from "./devices/replay.js";
-import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP } from "./known-misses.js";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "./known-misses.js";
 import { kueueRecordingOf, replayKueue } from "./kueue/replay.js";
 import { RUNNING_SCHEDULER, runningRecordingOf } from "./running-scheduler/recording.js";
 import { replayRunning } from "./running-scheduler/replay.js";
@@ -132,14 +132,14 @@ export function conformance(
     err(`${file}: ${message}`);
   };
   const tallies = new Map(TABLES.map((table) => [table, new Map<string, Tally>()]));
-  const found = new Map<string, readonly string[]>();
+  const found = new Map<string, Misses>();
   for (const file of paths.flatMap((path) => corpusFiles(path, reportError))) {
     try {
       const misses = replaysOf(readFileSync(file), referenceScan).flatMap((replay) => {
         const count = addTo(tallies.get(replay.table), file, replay);
-        return count === 0 ? [] : [`${replay.table}: ${counted(count, "difference")}`];
+        return count === 0 ? [] : [[`${replay.table}: differences`, count] as const];
       });
-      found.set(file, misses);
+      found.set(file, Object.fromEntries(misses));
     } catch (error) {
       if (!(error instanceof UnreadableRecording) && !isFileError(error)) throw error;
       reportError(file, error.message);
@@ -149,7 +149,7 @@ export function conformance(
     if (tally.size > 0) for (const line of report(table, tally)) out(line);
   if (unreadable > 0) return EXIT.badInput;
   if (knownMisses) return checkKnownMisses(found, out);
-  return [...found.values()].some((misses) => misses.length > 0) ? EXIT.missed : EXIT.success;
+  return [...found.values()].some((misses) => Object.keys(misses).length > 0) ? EXIT.missed : EXIT.success;
 }
 
 /** Returns a folder's recordings sorted by name, or the path itself if it is a file. */

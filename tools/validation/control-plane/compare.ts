@@ -20,6 +20,8 @@ export interface Check {
   /** The deviation between the measured and simulated values. */
   readonly off: string;
   readonly pass: boolean;
+  /** If the check fails, the deviation from each condition that does not hold. The keys name the units. */
+  readonly deviations?: Readonly<Record<string, number>>;
 }
 
 /** The settings of the recorded controllers. */
@@ -374,6 +376,7 @@ function zoneChecks({ recording, measured, simulated, rules }: Runs): Check[] {
         simulated: mostCommon(found.map((times) => gapPattern(times.slice(0, Math.max(sure, 1)), rules))),
         off: `the same in ${same} of ${found.length} seeds`,
         pass: same >= SAME_ORDER_SEEDS * found.length,
+        deviations: { "fraction of seeds": 1 - same / found.length },
       },
       ...tokenGaps(zone, recorded, found, rules),
     ];

@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { listLines } from "../../../src/base/text-table.js";
 import { parseDuration } from "../../../src/base/units/time.js";
-import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP } from "../known-misses.js";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.js";
 import { centreLossQuantities } from "./centre-losses.js";
 import { readCentres, rebuildCentres, simulateCentres } from "./centres-run.js";
 import { type Check, type ControllerSettings, compare } from "./compare.js";
@@ -172,7 +172,7 @@ function main(args: readonly string[]): number {
     process.stderr.write(`${USAGE}\n`);
     return EXIT_UNUSABLE;
   }
-  const found = new Map<string, readonly string[]>();
+  const found = new Map<string, Misses>();
   let isUnusable = false;
   for (const file of files.flatMap(recordingsIn)) {
     const misses = validateFile(file, seeds);
@@ -181,7 +181,7 @@ function main(args: readonly string[]): number {
   }
   if (isUnusable) return EXIT_UNUSABLE;
   if (args.includes(KNOWN_MISSES_FLAG)) return checkKnownMisses(found, print);
-  return [...found.values()].some((misses) => misses.length > 0) ? EXIT_MISSED : EXIT_FINE;
+  return [...found.values()].some((misses) => Object.keys(misses).length > 0) ? EXIT_MISSED : EXIT_FINE;
 }
 
 /** Expands a folder to its JSON files. */
@@ -192,8 +192,8 @@ function recordingsIn(path: string): string[] {
   return files.length === 0 ? [path] : files.sort().map((name) => join(path, name));
 }
 
-/** Prints the comparison and returns the names of the failed checks, or undefined if the file cannot be compared. */
-function validateFile(file: string, wanted: number | undefined): string[] | undefined {
+/** Prints the comparison and returns the misses, or undefined if the file cannot be compared. */
+function validateFile(file: string, wanted: number | undefined): Misses | undefined {
   try {
     const text = readFileSync(file, "utf8");
     let seeds = wanted ?? SEEDS;
@@ -212,12 +212,17 @@ function validateFile(file: string, wanted: number | undefined): string[] | unde
         ? `${name}: all ${checks.length} passed\n`
         : `${name}: ${missed} of ${checks.length} MISSED\n`,
     );
-    return checks.filter(({ pass }) => !pass).map(({ quantity }) => quantity);
+    return Object.fromEntries(checks.filter(({ pass }) => !pass).flatMap(missesOf));
   } catch (error) {
     if (!(error instanceof UnusableRecording) && !isFileError(error)) throw error;
     process.stderr.write(`${file}: ${error.message}\n`);
     return undefined;
   }
+}
+
+function missesOf({ quantity, deviations }: Check): [string, number][] {
+  if (deviations === undefined) return [[quantity, Number.POSITIVE_INFINITY]];
+  return Object.entries(deviations).map(([condition, size]) => [`${quantity} (${condition})`, size]);
 }
 
 function missedOf({ checks }: Validation): number {

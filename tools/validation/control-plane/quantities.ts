@@ -81,13 +81,16 @@ function textCheck(
 ): Check {
   const outcomes = found.map((one) => ("outcome" in one ? one.outcome : ""));
   const same = outcomes.filter((outcome) => outcome === recorded.outcome).length;
+  const simulated = mostCommon(outcomes);
   return {
     quantity: recorded.quantity,
     tolerance: `as recorded in ${Math.round(100 * recorded.seeds)} % of the seeds`,
     measured: recorded.outcome,
-    simulated: mostCommon(outcomes),
+    simulated,
     off: `the same in ${same} of ${seeds} seeds`,
     pass: same > 0 && same >= recorded.seeds * seeds,
+    // A text has no distance from another, so the name includes it. A different wrong outcome is a new miss.
+    deviations: { [`fraction of seeds, mostly "${simulated}"`]: 1 - same / seeds },
   };
 }
 
@@ -101,44 +104,46 @@ function numericCheck(
     plain === true ? String(Math.round(100 * value) / 100) : seconds(value);
   const conditions: string[] = [];
   const off: string[] = [];
-  let pass = true;
-  const requireWithin = (what: string, distance: number, limit: number): void => {
+  const deviations: Record<string, number> = {};
+  const requireWithin = (condition: keyof Tolerance, what: string, distance: number, limit: number): void => {
     conditions.push(what);
     off.push(unit(distance));
-    pass &&= distance <= limit;
+    if (!(distance <= limit)) deviations[plain === true ? condition : `${condition}, ms`] = distance;
   };
   const { near, ranks, between, count, relative } = tolerance;
   if (near !== undefined) {
     const distances = values.map((value) => Math.min(...all.map((other) => Math.abs(other - value))));
-    requireWithin(`each within ${unit(near)} of a simulated value`, Math.max(0, ...distances), near);
+    requireWithin("near", `each within ${unit(near)} of a simulated value`, Math.max(0, ...distances), near);
   }
   if (tolerance.median !== undefined) {
     requireWithin(
+      "median",
       `median ±${unit(tolerance.median)}`,
       Math.abs(median(all) - median(values)),
       tolerance.median,
     );
   }
   if (ranks !== undefined)
-    requireWithin(`±${unit(ranks)}, rank by rank`, ranksApart(values, found, "every rank"), ranks);
+    requireWithin("ranks", `±${unit(ranks)}, rank by rank`, ranksApart(values, found, "every rank"), ranks);
   if (between !== undefined) {
     const [low, high] = between;
     const outside = [...values, ...all].map((value) => Math.max(low - value, value - high, 0));
-    requireWithin(`each in ${unit(low)} to ${unit(high)}`, Math.max(0, ...outside), 0);
+    requireWithin("between", `each in ${unit(low)} to ${unit(high)}`, Math.max(0, ...outside), 0);
     // Without any simulated value, the range would hold for the recorded values alone.
-    pass &&= all.length > 0 || values.length === 0;
+    if (all.length === 0) deviations["values not simulated"] = values.length;
   }
   if (relative !== undefined) {
     const apart = Math.abs(median(all) / median(values) - 1);
     conditions.push(`median ±${Math.round(100 * relative)} %`);
     off.push(`${(100 * apart).toFixed(1)} %`);
-    pass &&= apart <= relative;
+    if (!(apart <= relative)) deviations.relative = apart;
   }
   if (count !== undefined) {
     const same = found.filter((list) => Math.abs(list.length - values.length) <= count).length;
     conditions.push(count === 0 ? "same count" : `count ±${count}`);
     off.push(`in ${same} of ${found.length} seeds`);
-    pass &&= same >= SAME_COUNT_SEEDS * found.length;
+    if (same < SAME_COUNT_SEEDS * found.length)
+      deviations["count, fraction of seeds"] = 1 - same / found.length;
   }
   return {
     quantity,
@@ -146,7 +151,8 @@ function numericCheck(
     measured: text(values),
     simulated: text(all),
     off: off.join("; "),
-    pass,
+    pass: Object.keys(deviations).length === 0,
+    deviations,
   };
 }
 

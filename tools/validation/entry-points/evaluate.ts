@@ -2,9 +2,10 @@
  * Compares recorded and simulated trials, using the tolerances in the recordings' documentation.
  *
  * A recording has only about a dozen trials, so its median can be off by about 15 % of the range of the
- * values, while the tolerance is 10 %. A correct model therefore sometimes fails a median check. The check is
- * still reported as failed, with the probability that sampling error alone causes such a deviation.
+ * values, while the tolerance is 10 %. A median outside the tolerance therefore fails only if a
+ * Kolmogorov-Smirnov test also shows that the recorded trials are not a sample of the simulated ones.
  */
+import { bisectLeft, bisectRight } from "d3-array";
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
 import type { ClientResult, RandomSource } from "./client.js";
 import type { EntryPointModel, SimulatedTrial } from "./model.js";
@@ -28,8 +29,8 @@ const COUNT_SLACK = 2;
  */
 const MANY = 12;
 /**
- * The probability below which something counts as rare. It is used for outliers, and for the chance that a
- * simulated outcome is missing from all recorded trials.
+ * The probability below which something counts as rare. It is used for outliers, for the chance that a
+ * simulated outcome is missing from all recorded trials, and as the significance level of the tests.
  */
 const RARE = 0.01;
 const RESAMPLES = 2000;
@@ -45,10 +46,9 @@ export interface EntryPointCheck {
   readonly recorded: string;
   readonly simulated: string;
   readonly pass: boolean;
-  /**
-   * For a failed median check, the probability that sampling error alone causes such a deviation. It is
-   * estimated by resampling the simulated trials.
-   */
+  /** How far the recorded value is from the simulated one, if the check compares numbers. */
+  readonly size?: number;
+  /** The result of the Kolmogorov-Smirnov test, if the medians differ by more than the tolerance. */
   readonly pValue?: number;
 }
 
@@ -181,16 +181,18 @@ function checkTimes(
   random: RandomSource,
 ): EntryPointCheck[] {
   if (simulated.length === 0) {
-    return [{ what, recorded: shownRange(recorded), simulated: "never", pass: false }];
+    const size = Math.max(...recorded);
+    return [{ what: `${what}, ms`, recorded: shownRange(recorded), simulated: "never", pass: false, size }];
   }
   const low = Math.min(...simulated);
   const high = Math.max(...simulated);
-  const inside = recorded.every((ms) => ms >= low - RANGE_SLACK_MS && ms <= high + RANGE_SLACK_MS);
+  const size = Math.max(0, ...recorded.map((ms) => Math.max(low - ms, ms - high)));
   const range = {
     what: `${what}, range ms`,
     recorded: shownRange(recorded),
     simulated: shownRange(simulated),
-    pass: inside,
+    pass: size <= RANGE_SLACK_MS,
+    size,
   };
   const slack = Math.max(MEDIAN_SLACK_MS, MEDIAN_SLACK_FRACTION * usualSpan(simulated));
   return [range, checkMedian(`${what}, median ms`, recorded, simulated, slack, random, 0)];
@@ -213,16 +215,39 @@ function checkMedian(
 ): EntryPointCheck {
   const theirs = median(recorded);
   const ours = median(simulated);
-  const pass = Math.abs(theirs - ours) <= slack;
-  const shown = { what, recorded: theirs.toFixed(digits), simulated: ours.toFixed(digits), pass };
-  if (pass || simulated.length === 0) return shown;
-  const off = Math.abs(theirs - ours);
-  let misses = 0;
+  const size = Math.abs(theirs - ours);
+  const shown = { what, recorded: theirs.toFixed(digits), simulated: ours.toFixed(digits), size };
+  if (size <= slack || simulated.length === 0) return { ...shown, pass: size <= slack };
+  const pValue = kolmogorovSmirnov(recorded, simulated, random);
+  return { ...shown, pValue, pass: pValue >= RARE };
+}
+
+/**
+ * Returns the p-value of the Kolmogorov-Smirnov test for the recorded values being a sample of the simulated ones. It
+ * detects trials that cluster as well as trials that are shifted. The p-value is estimated by resampling, which
+ * allows for ties.
+ */
+export function kolmogorovSmirnov(
+  recorded: readonly number[],
+  simulated: readonly number[],
+  random: RandomSource,
+): number {
+  const sorted = Float64Array.from(simulated).sort();
+  const distanceOf = (sample: readonly number[]): number =>
+    Float64Array.from(sample)
+      .sort()
+      .reduce((largest, value, rank) => {
+        const below = bisectLeft(sorted, value) / sorted.length - rank / sample.length;
+        const above = (rank + 1) / sample.length - bisectRight(sorted, value) / sorted.length;
+        return Math.max(largest, below, above);
+      }, 0);
+  const observed = distanceOf(recorded);
+  let extreme = 0;
   for (let n = 0; n < RESAMPLES; n++) {
-    const sample = recorded.map(() => simulated[Math.floor(random() * simulated.length)] ?? 0);
-    if (Math.abs(median(sample) - ours) >= off) misses++;
+    if (distanceOf(recorded.map(() => sorted[Math.floor(random() * sorted.length)] ?? 0)) >= observed)
+      extreme++;
   }
-  return { ...shown, pValue: misses / RESAMPLES };
+  return (extreme + 1) / (RESAMPLES + 1);
 }
 
 function shownRange(values: readonly number[]): string {

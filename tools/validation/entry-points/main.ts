@@ -20,6 +20,7 @@ import {
   KNOWN_MISSES_FLAG,
   KNOWN_MISSES_HELP,
   type KnownMisses,
+  type Misses,
   readKnownMisses,
 } from "../known-misses.js";
 import { checkReferenceModel, checkSimulator, SIMULATOR } from "./check.js";
@@ -39,12 +40,6 @@ Compares recorded failures of real load balancers, routers and resolvers (*.json
   --skip-simulator  compare only the reference model, which saves about a minute
   --all             print every check, not only the failed ones
   ${KNOWN_MISSES_FLAG}    ${KNOWN_MISSES_HELP}`;
-
-/**
- * A failed check is labelled "within sampling error" if its p-value is at least this. It still counts as
- * failed.
- */
-const SAMPLING_ERROR_LEVEL = 0.01;
 
 interface Options {
   readonly help: boolean;
@@ -77,18 +72,22 @@ function main(args: readonly string[]): number {
     print(`${misses.length === 0 ? "ok    " : "MISSED"}  ${basename(path)}${notes.join("")}`);
     const shown = options.all ? checks : misses;
     if (shown.length > 0) for (const line of listLines(shown.map(rowOf))) print(`    ${line}`);
-    return { path, simulator, reference, missed: misses.map(({ what }) => what) };
+    return { path, simulator, reference, misses };
   });
   print("");
   if (!options.skipsSimulator) print(`Simulator: ${tally(results.map(({ simulator }) => simulator))}`);
   print(`Reference model: ${tally(results.map(({ reference }) => reference))}`);
   if (options.knownMisses)
     return checkKnownMisses(
-      new Map(results.map(({ path, missed }) => [path, missed])),
+      new Map(results.map(({ path, misses }) => [path, sizesOf(misses)])),
       print,
       knownMissesFor(options),
     );
-  return results.every(({ missed }) => missed.length === 0) ? EXIT.success : EXIT.missed;
+  return results.every(({ misses }) => misses.length === 0) ? EXIT.success : EXIT.missed;
+}
+
+function sizesOf(misses: readonly EntryPointCheck[]): Misses {
+  return Object.fromEntries(misses.map(({ what, size = Number.POSITIVE_INFINITY }) => [what, size]));
 }
 
 function knownMissesFor({ skipsSimulator }: Options): KnownMisses {
@@ -96,15 +95,14 @@ function knownMissesFor({ skipsSimulator }: Options): KnownMisses {
   return Object.fromEntries(
     Object.entries(readKnownMisses()).map(([file, miss]) => [
       file,
-      { ...miss, checks: miss.checks.filter(isRun) },
+      { ...miss, checks: Object.fromEntries(Object.entries(miss.checks).filter(([check]) => isRun(check))) },
     ]),
   );
 }
 
-/** Whether checks have failed, but only on medians and by an amount that the few recorded trials can explain. */
+/** Whether all checks pass, but a median does so only because its deviation is not significant. */
 function isSamplingError(checks: readonly EntryPointCheck[]): boolean {
-  const misses = checks.filter(({ pass }) => !pass);
-  return misses.length > 0 && misses.every(({ pValue = 0 }) => pValue >= SAMPLING_ERROR_LEVEL);
+  return checks.every(({ pass }) => pass) && checks.some(({ pValue }) => pValue !== undefined);
 }
 
 function tally(checksByCase: readonly (readonly EntryPointCheck[])[]): string {
@@ -112,7 +110,7 @@ function tally(checksByCase: readonly (readonly EntryPointCheck[])[]): string {
   const passed = compared.filter((checks) => checks.every(({ pass }) => pass)).length;
   const sampled = compared.filter(isSamplingError).length;
   const rest = sampled === 0 ? "" : `, and ${sampled} more within sampling error`;
-  return `${passed} of ${compared.length} cases within the tolerances${rest}`;
+  return `${passed - sampled} of ${compared.length} cases within the tolerances${rest}`;
 }
 
 function rowOf({ what, recorded, simulated, pass, pValue }: EntryPointCheck): string[] {

@@ -16,7 +16,7 @@ import picomatch from "picomatch";
 import { runJobs } from "../../../src/analysis/runner/pool.js";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
-import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP } from "../known-misses.js";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.js";
 import type { MeasuredCase } from "./case.js";
 import { evaluate } from "./evaluate.js";
 import { UnusableFile } from "./fields.js";
@@ -196,7 +196,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (reading.unknown.length > 0) return EXIT.missed;
   if (!options.knownMisses) return all === 0 ? EXIT.success : EXIT.missed;
   const pathOf = (name: string): string => files.find((path) => basename(path) === name) ?? name;
-  const found = new Map(reports.map((report) => [pathOf(report.file), missesOf(report)]));
+  const found = new Map(reports.map((report) => [pathOf(report.file), sizesOf(report)]));
   return checkKnownMisses(found, options.json ? terminal.err : terminal.out);
 }
 
@@ -280,6 +280,20 @@ function missesOf(report: FileReport): string[] {
   if (report.errors.length > 0)
     misses.push(`${report.errors.length} runs failed with an error. The first was: ${report.errors[0]}`);
   return misses;
+}
+
+/** The size of a miss is the distance from the measured value to the range that the simulation allows. */
+function sizesOf({ judgements, errors }: FileReport): Misses {
+  const sizes = judgements.flatMap(({ name, checks }) =>
+    checks
+      .filter(({ pass }) => !pass)
+      .map(({ figure, measured, low, high }) => {
+        const size = Math.max(low - measured, measured - high);
+        // If the measured value is within the range, simulated values have violated an invariant.
+        return [`${labelOf(name)} (${figure})`, size > 0 ? size : Number.POSITIVE_INFINITY];
+      }),
+  );
+  return Object.fromEntries([...sizes, ...errors.map((error) => [error, Number.POSITIVE_INFINITY])]);
 }
 
 function briefOf(report: FileReport): string {
