@@ -67,6 +67,7 @@ const NO_CALLS: CallsResult = { outcome: INSTANT, sent: [], meanUs: 0, blockedUs
 export class ResponseOutcomes {
   readonly #core: ClusterCore;
   readonly #routes: CallRoutes | undefined;
+  readonly #isReference: boolean;
   #queues = new Map<PodRecord, QueueState>();
   readonly #ofQueues = new WeakMap<QueueState | RequestCost, Outcome>();
   readonly #ofCallers = new Map<Caller, CallsResult>();
@@ -75,8 +76,9 @@ export class ResponseOutcomes {
   readonly #open = new Set<Caller>();
   readonly #estimates = new Map<Caller, CallsResult>();
 
-  constructor(core: ClusterCore, routes: CallRoutes | undefined) {
+  constructor(core: ClusterCore, routes: CallRoutes | undefined, isReference: boolean) {
     this.#core = core;
+    this.#isReference = isReference;
     this.#routes = routes;
   }
 
@@ -89,6 +91,7 @@ export class ResponseOutcomes {
   /**
    * Takes the current state of the queues as the basis of all results from now on. A queue that is nearly as before,
    * or nearly like that of another pod of its workload, is represented by that state, and so shares its results.
+   * The reference implementation evaluates every queue as it is.
    */
   observe(pods: Iterable<PodLoad>): void {
     const queues = new Map<PodRecord, QueueState>();
@@ -97,8 +100,8 @@ export class ResponseOutcomes {
     for (const { pod, queue } of pods) {
       if (queue === undefined) continue;
       const before = this.#queues.get(pod);
-      const state =
-        [latest.get(pod.workload), before].find((one) => one && isSimilarState(one, queue)) ?? queue;
+      const candidates = this.#isReference ? [] : [latest.get(pod.workload), before];
+      const state = candidates.find((one) => one && isSimilarState(one, queue)) ?? queue;
       queues.set(pod, state);
       latest.set(pod.workload, state);
       hasChanged ||= state !== before;

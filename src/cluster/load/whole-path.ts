@@ -54,7 +54,7 @@ export class WholePath {
   #diagnosis: TimeoutDiagnosis | undefined;
   #previousDiagnosis: TimeoutDiagnosis | undefined;
 
-  /** With `isReference`, nothing is kept from one step to the next. */
+  /** With `isReference`, nothing is kept from one step to the next, and no two queues share their results. */
   constructor(
     core: ClusterCore,
     traffic: Pick<Traffic, "outcomes" | "requests" | "onPathsChanged">,
@@ -70,7 +70,7 @@ export class WholePath {
       Number.isFinite(users.timeoutUs) ? [service] : [],
     );
     const routes = discovery && new CallRoutes(core, traffic.outcomes, discovery, hops, timed);
-    const outcomes = new ResponseOutcomes(core, routes);
+    const outcomes = new ResponseOutcomes(core, routes, isReference);
     this.callees = new SlowCallees(core, pods, outcomes);
     this.#parts = { core, requests, pods, outcomes, routes, callees: this.callees };
     this.#calls =

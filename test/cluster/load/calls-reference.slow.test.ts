@@ -1,4 +1,7 @@
-/** Checks that keeping call routes and outcomes between load steps changes no result. */
+/**
+ * Checks the shortcuts of the load model against a reference that has none of them: keeping call routes and outcomes
+ * between load steps, and sharing them between queues that differ by less than 0.1 %.
+ */
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -9,6 +12,11 @@ import { compiledOf } from "../scenarios.js";
 const FEATURES = ["callCycle", "calleeLoad", "dnsLoad", "blockingCall", "greyZone", "shift-traffic"];
 /** The number of combinations with each feature. `npm run nightly` raises it. */
 const SEEDS_EACH = Number(process.env.SEATRIAL_CASES ?? 1);
+/**
+ * The allowed error of a count, as a fraction of the requests sent. If an exponential response time is off by 0.1 %,
+ * the fraction that exceeds a timeout changes by at most 0.1 % / e, whatever the timeout is.
+ */
+const TOLERANCE = 1e-3 / Math.E;
 const seedsWith = (feature: string): number[] => {
   const seeds: number[] = [];
   for (let seed = 1; seeds.length < SEEDS_EACH; seed++) {
@@ -25,6 +33,13 @@ describe("the load of calls", () => {
     const policy = present(policies[0], "a scenario has a policy");
     const run = simulate(model, policy, 0, { events: true });
     for (const [name, property] of Object.entries(PROPERTIES)) expect(property(run, model), name).toEqual([]);
-    expect(run.requests).toEqual(simulate(model, policy, 0, { reference: true }).requests);
+    const { requests: exact = [] } = simulate(model, policy, 0, { reference: true });
+    expect(run.requests?.map(({ of }) => of)).toEqual(exact.map(({ of }) => of));
+    for (const [index, expected] of exact.entries()) {
+      for (const count of ["sent", "answered", "failed", "waiting"] as const) {
+        const error = Math.abs((run.requests?.[index]?.[count] ?? Number.NaN) - expected[count]);
+        expect(error, `${count} of ${expected.of}`).toBeLessThanOrEqual(TOLERANCE * expected.sent);
+      }
+    }
   });
 });
