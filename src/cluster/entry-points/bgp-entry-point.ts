@@ -5,6 +5,9 @@
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { Topology } from "../../topology/topology.js";
+import type { EndpointGroup } from "../traffic/endpoint-selection.js";
+import { AnnouncingNodes } from "./announcing-nodes.js";
+import type { NoTarget } from "./entry-point.js";
 import {
   type CentreFraction,
   type EntryPoint,
@@ -13,15 +16,21 @@ import {
   reaches,
 } from "./entry-point.js";
 import { errorWaitMs, routeRecoveryMs, routeWithdrawalMs } from "./rules/bgp.js";
-import { checkDetectionMs, checkRecoveryMs, type HostFailureMode, refuses } from "./rules/host-failures.js";
+import {
+  checkDetectionMs,
+  checkRecoveryMs,
+  checkTimingOf,
+  type HostFailureMode,
+  refuses,
+} from "./rules/host-failures.js";
 import type { BgpEntryPointModel } from "./rules/model.js";
-import { checkTimingOf } from "./vrrp-entry-point.js";
 
 type LossCause = HostFailureMode | "checkFailed";
 
 export class BgpEntryPoint implements EntryPoint {
   readonly #model: BgpEntryPointModel;
   readonly #context: EntryPointContext;
+  readonly #announcers: AnnouncingNodes;
   /**
    * For each centre and host, an index into `context.views`. That entry records whether the centre's routers
    * currently have a route to the host.
@@ -41,6 +50,7 @@ export class BgpEntryPoint implements EntryPoint {
   constructor(model: BgpEntryPointModel, context: EntryPointContext) {
     this.#model = model;
     this.#context = context;
+    this.#announcers = new AnnouncingNodes(model, context);
     this.#lossCauses = model.hosts.map(() => "powerLoss");
     const { topology } = context.core.model;
     this.#routes = topology.centres.map(() =>
@@ -58,15 +68,9 @@ export class BgpEntryPoint implements EntryPoint {
     return this.#model.hosts.some((host) => host.centre === centre);
   }
 
-  forward(centre: number): readonly CentreFraction[] {
+  forward(centre: number, service: number): readonly CentreFraction[] {
     const { hosts } = this.#model;
-    const lengths = this.#pathLengths[centre] ?? [];
-    const routes = this.#routes[centre] ?? [];
-    const routed = hosts.flatMap((_, hostIndex) =>
-      this.#context.views.isObservedUp(routes[hostIndex] ?? 0) ? [hostIndex] : [],
-    );
-    const shortest = Math.min(...routed.map((hostIndex) => lengths[hostIndex] ?? 0));
-    const used = routed.filter((hostIndex) => lengths[hostIndex] === shortest);
+    const used = this.#usedHosts(centre, service);
     const reachable = used.filter((hostIndex) => this.#isReachable(centre, hostIndex));
     return fractionsByCentre(
       reachable.map((hostIndex) => hosts[hostIndex]?.centre ?? -1),
@@ -74,11 +78,28 @@ export class BgpEntryPoint implements EntryPoint {
     );
   }
 
+  withoutTarget(_: number, service: number): readonly NoTarget[] {
+    return this.#announcers.withoutTarget(service);
+  }
+
+  groupsAt(service: number, centre: number): readonly EndpointGroup[] | undefined {
+    return this.#announcers.groupsAt(service, centre, () =>
+      this.#routes.flatMap((_, from) =>
+        this.#usedHosts(from, service).filter((host) => this.#isReachable(from, host)),
+      ),
+    );
+  }
+
+  get hasTargetGroups(): boolean {
+    return this.#announcers.services.length > 0;
+  }
+
   refresh(): void {
-    const { hosts, check } = this.#model;
+    this.#announcers.refresh();
+    const { hosts } = this.#model;
     const { views } = this.#context;
     for (const [hostIndex, host] of hosts.entries()) {
-      const passesCheck = check === undefined || this.#context.hasBackendFrom(host.centre);
+      const passesCheck = this.#announcers.passesCheck(host);
       for (const [centre, routes] of this.#routes.entries()) {
         const index = routes[hostIndex] ?? 0;
         const isReachable = this.#isReachable(centre, hostIndex);
@@ -98,6 +119,16 @@ export class BgpEntryPoint implements EntryPoint {
       this.#routes.some((routes) => this.#context.views.isObservedUp(routes[hostIndex] ?? 0)),
     );
     return `routes to ${announced.map(({ name }) => name).join(", ") || "nowhere"}`;
+  }
+
+  /** Returns the hosts over which the centre's routers spread the Service's connections. */
+  #usedHosts(centre: number, service: number): number[] {
+    const lengths = this.#pathLengths[centre] ?? [];
+    const routed = (this.#routes[centre] ?? []).flatMap((route, host) =>
+      this.#context.views.isObservedUp(route) && this.#announcers.announces(service, host) ? [host] : [],
+    );
+    const shortest = Math.min(...routed.map((host) => lengths[host] ?? 0));
+    return routed.filter((host) => lengths[host] === shortest);
   }
 
   #isReachable(centre: number, hostIndex: number): boolean {

@@ -8,10 +8,9 @@ import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { REMOVAL_TAINTS } from "../../kube/api/well-known.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
 import type { CentreFraction, EntryPoint, EntryPointContext, NoTarget } from "./entry-point.js";
-import { checkDetectionMs, checkRecoveryMs } from "./rules/host-failures.js";
+import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
 import type { CloudLoadBalancerModel, CloudSettings } from "./rules/model.js";
 import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.js";
-import { checkTimingOf } from "./vrrp-entry-point.js";
 
 /** Cached DNS answers expire evenly over the TTL. The simulation approximates this in this many steps. */
 const DNS_STEPS = 6;

@@ -7,9 +7,8 @@
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { distance } from "./bgp-entry-point.js";
 import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
-import { checkDetectionMs, checkRecoveryMs } from "./rules/host-failures.js";
+import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
 import type { DnsEntryPointModel } from "./rules/model.js";
-import { checkTimingOf } from "./vrrp-entry-point.js";
 
 /** The number of steps in which users move to a changed DNS record during one TTL. */
 const STEPS = 50;

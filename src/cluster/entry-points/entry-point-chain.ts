@@ -284,6 +284,8 @@ export class EntryPointChain {
       isUp: (host) => this.#isUp(host),
       isNodeUp: (node) => this.#machines.isNodeUp(node),
       isOutermost: position === 0,
+      isLastBeforeCluster: this.#models.slice(position + 1).every(({ kind }) => kind === "ingress"),
+      checkedService: this.#paths.nextService(position, -1),
       failureModeOf: (host) => this.#failureModeOf(host),
       hasBackendFrom: (centre) => this.#route(position + 1, centre, -1).length > 0,
       randomFor: (subject) => {

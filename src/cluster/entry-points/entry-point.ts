@@ -75,6 +75,10 @@ export interface EntryPointContext {
   isNodeUp(node: number): boolean;
   /** True for the first entry point of the chain. */
   readonly isOutermost: boolean;
+  /** True if the entry point passes requests to the cluster's nodes, and not to another entry point outside it. */
+  readonly isLastBeforeCluster: boolean;
+  /** The Service that a health check of the inner entry points reaches: that of an ingress controller, or -1. */
+  readonly checkedService: number;
   /** Returns why an unreachable host is unreachable. */
   failureModeOf(host: EntryPointHost): HostFailureMode;
   /** Whether any request from this centre gets through the inner entry points. */

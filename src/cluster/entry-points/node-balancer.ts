@@ -14,10 +14,9 @@ import {
   type NoTarget,
   reaches,
 } from "./entry-point.js";
-import { checkRecoveryMs, haproxyDetectionMs } from "./rules/host-failures.js";
+import { checkRecoveryMs, checkTimingOf, haproxyDetectionMs } from "./rules/host-failures.js";
 import type { LoadBalancerModel, NginxModel, NodePortModel } from "./rules/model.js";
 import { type CheckResponse, isForwardedPerNode, TargetGroup, type TargetRules } from "./target-group.js";
-import { checkTimingOf } from "./vrrp-entry-point.js";
 
 interface NodeCounts {
   /**

@@ -266,23 +266,38 @@ export class TargetGroup {
         upInRotation: up.length,
         groups: [{ pods: up.map(({ id }) => id), fraction: 1, ...balancer }],
       };
-    const { selection } = this.#context;
-    const byNode = selection.byNode(this.#service, centre);
-    const lists = up
-      .map(({ node }) => {
-        const { ready = [], terminating = [] } = byNode.get(node) ?? {};
-        return ready.length > 0 || !this.#isLocal ? ready : terminating;
-      })
-      .filter((pods) => pods.length > 0 || !(redispatches && this.#isLocal));
-    const elsewhere = this.#isLocal ? [] : selection.ofKubeProxy(this.#service, centre, true, -1);
-    // The pods of nodes that have equally many get equal fractions, so they form one group.
-    const groups = [...groupedBy(lists, ({ length }) => length)].map(([podCount, nodes]) => ({
-      pods: podCount === 0 ? elsewhere : nodes.flat(),
-      fraction: nodes.length / lists.length,
-      ...balancer,
-    }));
-    return { upInRotation: lists.length, groups: groups.length === 0 ? undefined : groups };
+    const nodes = up.map(({ node }) => node);
+    return podsBehindNodes(this.#context, this.#service, centre, nodes, { ...balancer, redispatches });
   }
+}
+
+/**
+ * Returns the pods to which the kube-proxies of some nodes of a centre forward external requests, if that depends on
+ * the node. With `redispatches`, a node that drops them does not count.
+ */
+export function podsBehindNodes(
+  { core, selection }: EntryPointContext,
+  service: number,
+  centre: number,
+  nodes: readonly number[],
+  { balancer, redispatches }: { balancer?: EndpointGroup["balancer"]; redispatches?: boolean | undefined },
+): Pick<CentreTargets, "upInRotation" | "groups"> {
+  const isLocal = core.store.service(service).routing?.externalLocal === true;
+  const byNode = selection.byNode(service, centre);
+  const lists = nodes
+    .map((node) => {
+      const { ready = [], terminating = [] } = byNode.get(node) ?? {};
+      return ready.length > 0 || !isLocal ? ready : terminating;
+    })
+    .filter((pods) => pods.length > 0 || !(redispatches && isLocal));
+  const elsewhere = isLocal ? [] : selection.ofKubeProxy(service, centre, true, -1);
+  // The pods of nodes that have equally many get equal fractions, so they form one group.
+  const groups = [...groupedBy(lists, ({ length }) => length)].map(([podCount, equal]) => ({
+    pods: podCount === 0 ? elsewhere : equal.flat(),
+    fraction: equal.length / lists.length,
+    ...(balancer && { balancer }),
+  }));
+  return { upInRotation: lists.length, groups: groups.length === 0 ? undefined : groups };
 }
 
 /** Whether the pods that get an external request depend on the node at which it arrives. */

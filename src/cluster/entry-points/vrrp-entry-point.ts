@@ -5,9 +5,17 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { EndpointGroup } from "../traffic/endpoint-selection.js";
+import { AnnouncingNodes } from "./announcing-nodes.js";
+import type { NoTarget } from "./entry-point.js";
 import { type CentreFraction, type EntryPoint, type EntryPointContext, reaches } from "./entry-point.js";
-import { checkDetectionMs, checkRecoveryMs, type HostFailureMode } from "./rules/host-failures.js";
-import type { HealthCheck, VrrpEntryPointModel } from "./rules/model.js";
+import {
+  checkDetectionMs,
+  checkRecoveryMs,
+  checkTimingOf,
+  type HostFailureMode,
+} from "./rules/host-failures.js";
+import type { VrrpEntryPointModel } from "./rules/model.js";
 import {
   preemptMs,
   priorityOf,
@@ -39,6 +47,7 @@ type LossCause = HostFailureMode | "checkFailed";
 export class VrrpEntryPoint implements EntryPoint {
   readonly #model: VrrpEntryPointModel;
   readonly #context: EntryPointContext;
+  readonly #announcers: AnnouncingNodes;
   readonly #centres: readonly CentreState[];
   /** The cause of each host's most recent failure. */
   readonly #lossCauses: LossCause[];
@@ -46,6 +55,7 @@ export class VrrpEntryPoint implements EntryPoint {
   constructor(model: VrrpEntryPointModel, context: EntryPointContext) {
     this.#model = model;
     this.#context = context;
+    this.#announcers = new AnnouncingNodes(model, context);
     this.#lossCauses = model.hosts.map(() => "powerLoss");
     const { views, core } = context;
     this.#centres = core.model.topology.centres.map(({ id }) => {
@@ -61,18 +71,32 @@ export class VrrpEntryPoint implements EntryPoint {
     return this.#model.hosts.some((host) => host.centre === centre);
   }
 
-  forward(centre: number): readonly CentreFraction[] {
+  forward(centre: number, service: number): readonly CentreFraction[] {
     const state = this.#centres[centre];
-    const owner = state && this.#model.hosts[state.owner];
-    if (owner === undefined || !this.#context.views.isObservedUp(state?.arpView ?? 0)) return [];
-    return this.#isReachable(centre, state?.owner ?? 0) ? [{ centre: owner.centre, fraction: 1 }] : [];
+    const holder = state && this.#model.hosts[this.#reachedHolder(state, service) ?? -1];
+    return holder === undefined ? [] : [{ centre: holder.centre, fraction: 1 }];
+  }
+
+  withoutTarget(_: number, service: number): readonly NoTarget[] {
+    return this.#announcers.withoutTarget(service);
+  }
+
+  groupsAt(service: number, centre: number): readonly EndpointGroup[] | undefined {
+    return this.#announcers.groupsAt(service, centre, () =>
+      this.#centres.flatMap((state) => this.#reachedHolder(state, service) ?? []),
+    );
+  }
+
+  get hasTargetGroups(): boolean {
+    return this.#announcers.services.length > 0;
   }
 
   refresh(): void {
-    const { hosts, check } = this.#model;
+    this.#announcers.refresh();
+    const { hosts } = this.#model;
     const { views, core } = this.#context;
     for (const [hostIndex, host] of hosts.entries()) {
-      const passesCheck = check === undefined || this.#context.hasBackendFrom(host.centre);
+      const passesCheck = this.#announcers.passesCheck(host);
       for (const state of this.#centres) {
         const isReachable = this.#isReachable(state.centre, hostIndex);
         const index = state.hosts[hostIndex] ?? 0;
@@ -91,8 +115,28 @@ export class VrrpEntryPoint implements EntryPoint {
   }
 
   get description(): string {
-    const owners = new Set(this.#centres.map(({ owner }) => this.#model.hosts[owner]?.name));
-    return `the address is at ${[...owners].join(" and ")}`;
+    const holders = this.#centres.flatMap((state) =>
+      this.hasTargetGroups
+        ? this.#context.services.map((service) => this.#holder(state, service))
+        : state.owner,
+    );
+    const names = new Set(holders.map((holder) => this.#model.hosts[holder]?.name ?? "no host"));
+    return `the address is at ${[...names].join(" and ")}`;
+  }
+
+  /** Returns the host that holds the Service's address, or -1. It is the owner, unless that has no pod for it. */
+  #holder(state: CentreState, service: number): number {
+    if (this.#announcers.announces(service, state.owner)) return state.owner;
+    return state.hosts.findIndex(
+      (view, host) => this.#context.views.isObservedUp(view) && this.#announcers.announces(service, host),
+    );
+  }
+
+  /** Returns the holder, if the packets of the centre's users reach it. */
+  #reachedHolder(state: CentreState, service: number): number | undefined {
+    const holder = this.#holder(state, service);
+    if (holder === state.owner && !this.#context.views.isObservedUp(state.arpView)) return undefined;
+    return this.#isReachable(state.centre, holder) ? holder : undefined;
   }
 
   /**
@@ -175,7 +219,7 @@ export class VrrpEntryPoint implements EntryPoint {
     const stays =
       isAvailable(state.owner) && !this.#model.preempt && this.#lossCauses[hostIndex] !== "partitioned";
     const owner = stays || first < 0 ? state.owner : first;
-    if (owner === state.owner) return;
+    if (owner === state.owner && !this.hasTargetGroups) return;
     state.owner = owner;
     this.#notify(sinceUs);
   }
@@ -184,9 +228,4 @@ export class VrrpEntryPoint implements EntryPoint {
     const atUs = this.#context.core.sim.now;
     this.#context.changed({ sinceUs, milestones: [{ stage: "door", atUs }] });
   }
-}
-
-/** Converts a health check's times to ms. */
-export function checkTimingOf({ everyUs, timeoutUs, failures, successes }: HealthCheck) {
-  return { everyMs: everyUs / MILLISECOND, timeoutMs: timeoutUs / MILLISECOND, failures, successes };
 }

@@ -3,6 +3,7 @@ import type { z } from "zod";
 import { MILLISECOND } from "../../base/units/time.js";
 import type { EntryPointHost, EntryPointModel, HealthCheck } from "../../cluster/entry-points/rules/model.js";
 import type { PassiveHealth } from "../../cluster/entry-points/rules/passive.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { Service } from "../../kube/api/services.js";
 import type { ProviderName } from "../../kube/providers/table.js";
@@ -10,6 +11,7 @@ import type { Problems } from "../../kube/read/problems.js";
 import { directServices } from "../../kube/rules/exposure.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
+import { addAssumption } from "../assumptions.js";
 import { cloudSettings } from "../cloud-load-balancer.js";
 import { ENTRY_POINT_DEFAULTS } from "../defaults.js";
 import { keysGiven } from "../fields.js";
@@ -24,8 +26,8 @@ type Kind = EntryPointInput["kind"];
 /** The fields that each kind of entry point accepts, in addition to `name` and `kind`. */
 const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
   dns: ["in", "check", "ttl"],
-  vrrp: ["in", "nodes", "check", "advert", "preempt", "hostCapacity"],
-  bgp: ["in", "nodes", "check", "hold", "bfd", "paths", "hostCapacity"],
+  vrrp: ["in", "nodes", "check", "advert", "preempt", "followsEndpoints", "hostCapacity"],
+  bgp: ["in", "nodes", "check", "hold", "bfd", "paths", "followsEndpoints", "hostCapacity"],
   loadBalancer: ["in", "nodes", "check", "to", "redispatch", "connectTimeout", "hostCapacity"],
   cloudLoadBalancer: [
     "in",
@@ -71,6 +73,12 @@ export function compileEntryPoints(
     }
     if (one.in !== undefined && one.nodes !== undefined)
       report(["nodes"], "expected at most one of in and nodes");
+    if (one.followsEndpoints !== undefined && FIELDS[one.kind].includes("followsEndpoints")) {
+      if (one.nodes === undefined)
+        report(["followsEndpoints"], "expected nodes, because dedicated hosts have no pods");
+      if (one.check !== undefined)
+        report(["followsEndpoints"], "expected at most one of check and followsEndpoints");
+    }
     if (one.kind === "loadBalancer" && one.connectTimeout !== undefined && one.redispatch !== true)
       report(["connectTimeout"], "expected redispatch: true, because no other node is tried without it");
     return compileEntryPoint(
@@ -129,9 +137,19 @@ function compileEntryPoint(
       const hosts = entryPointHosts(one, centres("in"), topology, at, problems);
       const check =
         one.check === undefined ? {} : { check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.check) };
+      const follows = one.followsEndpoints === false && { followsEndpoints: false };
+      if (
+        one.nodes !== undefined &&
+        (one.check ?? one.followsEndpoints) === undefined &&
+        kind !== "loadBalancer" &&
+        objects.objects.some(isLocalService)
+      ) {
+        const text = `${name} announces a Service with externalTrafficPolicy: Local only from nodes that have one of its pods, as MetalLB does`;
+        addAssumption(at, ["followsEndpoints"], text, problems);
+      }
       if (kind === "vrrp") {
         const advertUs = durationUs(one.advert ?? ENTRY_POINT_DEFAULTS.advert);
-        return [{ ...base, kind, hosts, advertUs, preempt: one.preempt ?? true, ...check }];
+        return [{ ...base, kind, hosts, advertUs, preempt: one.preempt ?? true, ...check, ...follows }];
       }
       if (kind === "bgp") {
         const {
@@ -140,7 +158,7 @@ function compileEntryPoint(
         } = one.bfd ?? {};
         const bfd = one.bfd === undefined ? {} : { bfd: { intervalUs: durationUs(interval), multiplier } };
         const holdUs = durationUs(one.hold ?? ENTRY_POINT_DEFAULTS.hold);
-        return [{ ...base, kind, hosts, holdUs, paths: one.paths ?? "equal", ...bfd, ...check }];
+        return [{ ...base, kind, hosts, holdUs, paths: one.paths ?? "equal", ...bfd, ...check, ...follows }];
       }
       return [
         {
@@ -188,6 +206,10 @@ function compileEntryPoint(
       return [{ ...base, kind, ...service, ...settings, ...passive, ...bypass }];
     }
   }
+}
+
+function isLocalService(object: KubernetesObject): boolean {
+  return object.kind === "Service" && object.routing?.externalLocal === true;
 }
 
 function passiveHealthOf({

@@ -94,6 +94,11 @@ export const entryPoint = z.strictObject({
     "For `vrrp`: whether a host with a higher priority takes the address back. `false` corresponds to keepalived's `nopreempt`.",
     true,
   ),
+  followsEndpoints: optional(
+    flag,
+    "For `vrrp` and `bgp` on `nodes`: whether only nodes with a pod announce the address of a Service that has `externalTrafficPolicy: Local`, as with MetalLB and kube-vip. Set `false` for keepalived or BIRD without a `check`, whose nodes without a pod drop the requests.",
+    true,
+  ),
   hold: optional(
     positiveDuration,
     "For `bgp`: the hold time, after which a silent peer's routes are withdrawn.",

@@ -2,6 +2,8 @@
  * The ways in which an entry point's host can fail, and how long health checks take to detect failure and
  * recovery. Times are in ms, and random numbers are uniform in [0, 1).
  */
+import { MILLISECOND } from "../../../base/units/time.js";
+import type { HealthCheck } from "./model.js";
 
 /**
  * How a host has failed:
@@ -54,4 +56,9 @@ export function haproxyDetectionMs(
 ): number {
   const checkMs = refuses(mode) ? 0 : Math.min(everyMs, timeoutMs);
   return random * everyMs + (failures * checkMs + (failures - 1) * everyMs);
+}
+
+/** Converts a health check's times to ms. */
+export function checkTimingOf({ everyUs, timeoutUs, failures, successes }: HealthCheck): HealthCheckTiming {
+  return { everyMs: everyUs / MILLISECOND, timeoutMs: timeoutUs / MILLISECOND, failures, successes };
 }

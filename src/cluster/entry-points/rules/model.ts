@@ -57,6 +57,8 @@ export interface VrrpEntryPointModel extends EntryPointBase {
    * responds.
    */
   readonly check?: HealthCheck;
+  /** If false, a node without a pod of a Local Service announces its address too, unless `check` fails. */
+  readonly followsEndpoints?: boolean;
 }
 
 /** An anycast address that all hosts announce (BIRD). Routers spread the connections over them. */
@@ -71,6 +73,8 @@ export interface BgpEntryPointModel extends EntryPointBase {
   readonly paths: "equal" | "nearest";
   /** A script that withdraws the route when no backend behind the host responds. */
   readonly check?: HealthCheck;
+  /** If false, a node without a pod of a Local Service announces its address too, unless `check` fails. */
+  readonly followsEndpoints?: boolean;
 }
 
 /**

@@ -3,6 +3,7 @@
  * builds on. Any combination of the entries must give a valid scenario.
  */
 import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../../src/base/failures/failure-kinds.js";
+import { ANNOUNCING_NODES } from "./announcing-nodes.js";
 import { addBrokenPods } from "./broken-pods.js";
 import { DISKS_AND_CLASSES } from "./disks-and-classes.js";
 import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.js";
@@ -598,6 +599,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
         ...d.sometimes({ targets: "pods", readinessGate: d.chance(0.5) }),
       }),
   },
+  ...ANNOUNCING_NODES,
   ingress: {
     chance: 0.15,
     apply: (d) =>

@@ -1,0 +1,20 @@
+/** An address that the cluster's nodes announce for a Service that keeps external requests on the node. */
+import type { Mapping } from "./draft.js";
+import type { Feature } from "./features.js";
+
+export const ANNOUNCING_NODES: Readonly<Record<string, Feature>> = {
+  announcedLocalService: {
+    chance: 0.15,
+    excludes: ["loadBalancer", "cloudLoadBalancer"],
+    apply: (d) => {
+      Object.assign(d.web.service, { type: "LoadBalancer", externalTrafficPolicy: "Local" });
+      const following = d.pick<Mapping>([{}, {}, { check: {} }, { followsEndpoints: false }]);
+      d.add("network.entryPoints", {
+        name: "address",
+        kind: d.pick(["vrrp", "bgp"]),
+        nodes: d.nodes,
+        ...following,
+      });
+    },
+  },
+};
