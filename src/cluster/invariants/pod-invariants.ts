@@ -356,9 +356,10 @@ export class PodInvariants {
     if (store.service(service).publishNotReadyAddresses) return;
     for (const { name, ready, readyUs } of pods)
       assert(ready || readyUs >= 0, `endpoint ${name} must have been Ready`);
-    // If a Service has only terminating pods left, proxies route to those that are still serving.
-    const isLastResort = pods.every(({ ready, deletingUs }) => ready && deletingUs >= 0);
-    if (!isLastResort) for (const pod of pods) this.#checkEndpoint(pod);
+    // If a Service has only terminating pods left, proxies route to those that are still serving. One of them can
+    // stop being Ready while the write is under way, which says nothing about the others.
+    const isLastResort = pods.every(({ deletingUs }) => deletingUs >= 0);
+    for (const pod of pods) if (!(isLastResort && pod.ready)) this.#checkEndpoint(pod);
   }
 
   /**

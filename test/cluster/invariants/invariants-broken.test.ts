@@ -417,3 +417,14 @@ describe("a violated invariant", () => {
     expect(() => violate(subject)).toThrow(message);
   });
 });
+
+it("terminating endpoints are accepted if one has just stopped being Ready, but not a minute later", () => {
+  const { cluster, emit, later } = fixture();
+  const web = cluster.store.pods.filter(({ workload }) => workload.endsWith("/web"));
+  const publish = () => emit({ type: "endpoints", service: 0, pods: web.map(({ id }) => id) });
+  for (const [index, pod] of web.entries())
+    Object.assign(pod, { deletingUs: 0, ready: index > 0, readyChangedUs: cluster.sim.now });
+  expect(publish).not.toThrow();
+  later(MINUTE);
+  expect(publish).toThrow(/still listed long after it stopped being Ready/);
+});
