@@ -49,6 +49,8 @@ describe("the provider of a cluster", () => {
     ["gke", "gce://shop/europe-west1-b/gke-shop-apps-1a2b-c3d4"],
     ["aks", "azure:///providers/Microsoft.Compute/virtualMachineScaleSets/aks-apps-1-vmss/virtualMachines/0"],
     [undefined, "gce://shop/europe-west1-b/worker-1"],
+    [undefined, "gce://gke-playground/europe-west1-b/worker-1"],
+    ["self-managed", "k3s://gke-replacement-1"],
   ])("is %s for the providerID %s", (expected, providerId) => {
     expect(ofNodes({ ...node({}), providerId })).toBe(expected);
   });

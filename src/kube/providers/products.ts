@@ -15,7 +15,7 @@ export interface Product {
   /** The prefixes of node labels that only this product sets. */
   readonly labels?: readonly string[];
   /** Text in `kubeletVersion`, `osImage` or `providerID` that only this product writes. */
-  readonly marks?: readonly string[];
+  readonly marks?: readonly (string | RegExp)[];
 }
 
 const PRODUCTS: readonly Product[] = [
@@ -31,7 +31,8 @@ const PRODUCTS: readonly Product[] = [
     isManaged: true,
     provider: "gke",
     labels: ["cloud.google.com/gke-"],
-    marks: ["-gke.", "/gke-"],
+    // The providerID is gce://PROJECT/ZONE/INSTANCE, and any project can be named gke-something.
+    marks: ["-gke.", /^gce:\/\/[^/]+\/[^/]+\/gke-/],
   },
   {
     name: "AKS",
@@ -76,8 +77,9 @@ export function namesWithRole(nodes: readonly Node[], roles: readonly string[]):
 }
 
 function hasMark({ marks = [] }: Product, node: Node): boolean {
-  const texts = [node.kubeletVersion, node.osImage, node.providerId];
-  return marks.some((mark) => texts.some((text) => text?.includes(mark)));
+  return [node.kubeletVersion, node.osImage, node.providerId].some((text = "") =>
+    marks.some((mark) => (typeof mark === "string" ? text.includes(mark) : mark.test(text))),
+  );
 }
 
 function hasLabel({ labels: prefixes = [] }: Product, labels: Labels): boolean {
