@@ -12,6 +12,7 @@ const HARMLESS: Readonly<Record<string, string>> = {
   extensions: "PodSecurityPolicy",
   "apiextensions.k8s.io": "*",
   "apiregistration.k8s.io": "*",
+  "autoscaling.k8s.io": "VerticalPodAutoscalerCheckpoint",
   "certificates.k8s.io": "*",
   "coordination.k8s.io": "*",
   "discovery.k8s.io": "*",

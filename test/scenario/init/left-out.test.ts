@@ -42,6 +42,11 @@ describe("the copy of a snapshot", () => {
     expect(load(init([...SNAPSHOT, vertical("Off")])).unmodelled).toBeUndefined();
     expect(load(init([...SNAPSHOT, vertical("Initial")])).unmodelled?.[0]?.text).toMatch(/in the manifests$/);
   });
+
+  it("does not name the VerticalPodAutoscaler for the checkpoints of its recommender", () => {
+    const checkpoint = object("autoscaling.k8s.io/v1", "VerticalPodAutoscalerCheckpoint", {});
+    expect(load(init([...SNAPSHOT, vertical("Off"), checkpoint])).unmodelled).toBeUndefined();
+  });
 });
 
 describe("the provider's add-ons", () => {
