@@ -80,6 +80,14 @@ export function singlePoint(impact: Impact): { workload: string; sharedClaim?: s
   return sharedClaim === undefined ? undefined : { workload, sharedClaim };
 }
 
+/** Returns a sentence to append if a workload has one Ready pod although it has more replicas, or else "". */
+export function lastPodText({ setup }: Impact, workload: string): string {
+  const object = setup.workloads.get(workload);
+  const replicas = object !== undefined && isScalable(object) ? object.replicas : 1;
+  if (replicas <= 1 || initialPods(setup, workload).length !== 1) return "";
+  return ` Only one of its ${replicas} replicas is Ready to begin with.`;
+}
+
 /** Explains the outage of a workload with one pod. `more` continues the first clause. */
 export function onlyPod(impact: Impact, workload: string, more = ""): Explanation {
   const autoscaler = autoscalerOf(impact.setup, workload);

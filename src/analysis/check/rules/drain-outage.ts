@@ -3,7 +3,7 @@ import { subjectText } from "../../../base/words.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
-import { causeSentence } from "../detection/outages.js";
+import { causeSentence, lastPodText } from "../detection/outages.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { preferSpread } from "../fixes/remedies/placement.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
@@ -51,7 +51,7 @@ function unprotectedPods(impact: Outage): Explanation | undefined {
   }
   const object = setup.workloads.get(workload);
   if (object !== undefined && isManagedByOperator(object) && setup.job.scope !== "snapshot") return undefined;
-  const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.${order}`;
+  const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.${lastPodText(impact, workload)}${order}`;
   return { workloads, why, field: { object: workload, setting: "PodDisruptionBudget" }, ...worst };
 }
 

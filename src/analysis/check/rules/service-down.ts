@@ -1,4 +1,4 @@
-import { causeSentence, isChange, lostPods } from "../detection/outages.js";
+import { causeSentence, isChange, lastPodText, lostPods } from "../detection/outages.js";
 import { ANY_OUTAGE } from "../fixes/remedies/candidates.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
 import { outageTitle } from "../titles.js";
@@ -28,6 +28,7 @@ function otherOutage(impact: Outage): Explanation | undefined {
   const lost = lostPods(impact);
   if (lost === undefined) return { workloads: impact.target.backends, why: causeSentence(impact) };
   const broken = impact.setup.broken.get(lost.main);
-  const others = broken === undefined ? "" : ` It also has ${brokenPodsText(broken)}.`;
+  const others =
+    broken === undefined ? lastPodText(impact, lost.main) : ` It also has ${brokenPodsText(broken)}.`;
   return { workloads: lost.workloads, why: `${lost.pods} runs there.${others}` };
 }
