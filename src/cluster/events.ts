@@ -125,6 +125,8 @@ export const EVENT_NAMES = [
   "pod-listening",
   /** The proxy of a mesh exits before the application of its terminating pod. */
   "proxy-exited",
+  /** The application of a terminating pod closes its port before it exits. */
+  "pod-closed",
   /**
    * A pod's containers finish their work and exit. The event's subject is the pod, and its detail is the
    * timer's generation.

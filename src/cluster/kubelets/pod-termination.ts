@@ -103,6 +103,7 @@ export class PodTermination {
     this.#deps.images?.forget(worker.pod);
     this.#workers.cancelTimers(worker);
     if (meshProxy?.outlivesApplication === false) this.#workers.setTimer(worker, "proxy-exited", drainUs);
+    if (times.closeUs < containersUs) this.#workers.setTimer(worker, "pod-closed", times.closeUs);
     this.#workers.setTimer(worker, "kubelet-terminated", containersUs);
     return totalUs;
   }
@@ -110,13 +111,14 @@ export class PodTermination {
   /**
    * Returns how long termination takes. `containersUs` covers the regular containers, or the init container
    * that is running. `totalUs` also includes the sidecars that have started, which stop afterwards.
+   * `closeUs` is the time until the application refuses new connections.
    */
   #terminationTimes(
     worker: PodWorker,
     graceUs: Micros,
-  ): { readonly containersUs: Micros; readonly totalUs: Micros } {
+  ): { readonly containersUs: Micros; readonly totalUs: Micros; readonly closeUs: Micros } {
     const { spec } = worker.pod.template;
-    const { terminationUs } = this.#workers.timingsOf(worker);
+    const { terminationUs, closeUs: close } = this.#workers.timingsOf(worker);
     const isInitialising = worker.stage === "initialising";
     const exitUs =
       worker.running || isInitialising ? this.#workers.sampleUs(worker, "termination", terminationUs) : 0;
@@ -130,7 +132,11 @@ export class PodTermination {
     const totalUs = sidecarsTerminationUs(sidecars, graceUs, containersUs, ({ name }) =>
       this.#workers.sampleUs(worker, `termination/${name}`, terminationUs),
     );
-    return { containersUs, totalUs };
+    const closeUs =
+      close === undefined
+        ? containersUs
+        : containersTerminationUs(own, graceUs, this.#workers.sampleUs(worker, "close", close));
+    return { containersUs, totalUs, closeUs };
   }
 
   terminated(pod: number, generation: number): void {

@@ -77,6 +77,10 @@ export class PodWorkers {
         this.#workers.setProxyListening(worker, false);
         this.#workers.setListening(worker, false);
       },
+      "pod-closed": (pod, generation) => {
+        const worker = this.#workers.current(pod, generation);
+        if (worker !== undefined) this.#workers.setListening(worker, false);
+      },
       "pod-completed": (pod, generation) => {
         const worker = this.#workers.current(pod, generation);
         if (worker !== undefined) this.#termination.exited(worker, "Succeeded");

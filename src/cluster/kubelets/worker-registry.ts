@@ -24,6 +24,7 @@ export type PodTimer =
   | "kubelet-terminated"
   | "pod-listening"
   | "proxy-exited"
+  | "pod-closed"
   | "pod-completed";
 
 export class WorkerRegistry {

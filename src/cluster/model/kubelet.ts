@@ -59,4 +59,6 @@ export interface KubeletModel {
 export interface PodTimings extends Pick<KubeletModel, "start" | "terminationUs"> {
   /** The time from the start of the containers until the pod is Ready, in µs. If set, it replaces the probes. */
   readonly readyUs?: Variate;
+  /** The time from SIGTERM until the application closes its port, in µs. Without it, it serves until it exits. */
+  readonly closeUs?: Variate;
 }

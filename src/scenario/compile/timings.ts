@@ -41,8 +41,9 @@ export function compileTimings(
   return { timings };
 }
 
-function overridden(base: PodTimings, { start, ready, listen, stop }: TimingsInput): PodTimings {
+function overridden(base: PodTimings, { start, ready, listen, stop, close }: TimingsInput): PodTimings {
   const readyUs = ready === undefined ? (listen === undefined ? base.readyUs : undefined) : variateUs(ready);
+  const closeUs = close === undefined ? base.closeUs : variateUs(close);
   return {
     start: {
       ...base.start,
@@ -57,5 +58,6 @@ function overridden(base: PodTimings, { start, ready, listen, stop }: TimingsInp
     },
     ...(readyUs && { readyUs }),
     terminationUs: stop === undefined ? base.terminationUs : variateUs(stop),
+    ...(closeUs && { closeUs }),
   };
 }

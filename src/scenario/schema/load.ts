@@ -115,6 +115,10 @@ export const timings = z
       distribution,
       "The time from SIGTERM until the containers exit, up to the pod's grace period. It replaces `kubelet.termination`.",
     ),
+    close: optional(
+      distribution,
+      "The time from SIGTERM until the application of a terminating pod refuses new connections. Default: it accepts them until it exits.",
+    ),
   })
   .refine(({ ready, listen }) => ready === undefined || listen === undefined, {
     error: "expected at most one of ready and listen",

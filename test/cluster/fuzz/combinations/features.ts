@@ -10,6 +10,7 @@ import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.js";
 import { MESH_FEATURES } from "./meshes.js";
 import { NODE_POOL_FEATURES } from "./node-pools.js";
 import { PROVIDER_FEATURES } from "./providers.js";
+import { SHUTDOWNS } from "./shutdowns.js";
 
 export interface Feature {
   /** The probability that a scenario has the feature, if it has all those in `needs`. */
@@ -148,6 +149,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     },
   },
   ...DISKS_AND_CLASSES,
+  ...SHUTDOWNS,
   kubernetesVersion: {
     chance: 0.3,
     apply: (d) => d.set("", { kubernetesVersion: d.pick(["1.35", "1.36"]) }),
