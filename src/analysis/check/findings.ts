@@ -4,6 +4,7 @@ import {
   type Location,
   SEVERITIES,
   TRIAL_KINDS,
+  type Trial,
   type TrialOutcome,
 } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -92,7 +93,7 @@ export function mergeSymptoms(
       ...(stages && { stages }),
       trial,
       figures,
-      otherTrials: worstOfEachKind(ranked).filter((one) => one.trial.kind !== trial.kind),
+      otherTrials: otherTrialsOf(main, ranked),
       ...(main.isAvoidable && { isAvoidable: main.isAvoidable }),
       ...(likelihood && { likelihood }),
     };
@@ -143,8 +144,18 @@ export function worstOfEachKind(outcomes: readonly TrialOutcome[]): TrialOutcome
       .filter(({ trial }) => trial.kind === kind)
       .sort(compareHarm)
       .slice(0, 1)
-      .map(({ trial, figures }) => ({ trial, figures })),
+      .map(({ trial, figures, isAvoidable }) => ({ trial, figures, ...(isAvoidable && { isAvoidable }) })),
   );
+}
+
+/** What an unlucky order of drains can do must not hide what every drain does. */
+function otherTrialsOf(main: TrialOutcome, all: readonly TrialOutcome[]): TrialOutcome[] {
+  const worst = worstOfEachKind(all);
+  const usual = worstOfEachKind(all.filter(({ isAvoidable }) => !isAvoidable)).filter(({ trial }) =>
+    worst.some((one) => one.isAvoidable && one.trial.kind === trial.kind),
+  );
+  const others = worst.filter(({ trial }) => trial.kind !== main.trial.kind);
+  return [...others, ...usual.filter(({ trial }) => main.isAvoidable || trial.kind !== main.trial.kind)];
 }
 
 function isHarmed({ figures, rule }: Symptom | Defect): boolean {
@@ -158,13 +169,24 @@ function severityRank({ severity }: Symptom | Defect): number {
 /** Outages of about the same length tie, so that chance does not choose between a zone and one of its nodes. */
 const SAME_OUTAGE_FACTOR = 1.25;
 
+/** A rollout replaces every pod and a drain only some, so the rollout stands for the requests that both drop. */
+const ORDER_WITHOUT_OUTAGE: readonly Trial["kind"][] = [
+  "zoneOutage",
+  "zonePartition",
+  "nodeFailure",
+  "rollout",
+  "drain",
+  "spotInterruption",
+];
+
 export function compareHarm(
   { figures: a, trial: first }: TrialOutcome,
   { figures: b, trial: second }: TrialOutcome,
 ): number {
   const open = Number(b.untilRepair || b.neverEnds) - Number(a.untilRepair || a.neverEnds);
   if (open !== 0) return open;
-  const order: readonly string[] = TRIAL_KINDS;
+  const order: readonly string[] =
+    a.downSeconds < 1 && b.downSeconds < 1 ? ORDER_WITHOUT_OUTAGE : TRIAL_KINDS;
   const kinds = order.indexOf(first.kind) - order.indexOf(second.kind);
   const isClose =
     Math.max(a.downSeconds, b.downSeconds) <= SAME_OUTAGE_FACTOR * Math.min(a.downSeconds, b.downSeconds);

@@ -7,7 +7,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { nameText, subjectText } from "../../base/words.js";
 import type { Defect, Symptom } from "./trials/types.js";
 
-export interface TitleParts extends TrialOutcome, Pick<Symptom, "subset" | "isWorker"> {
+export interface TitleParts extends Omit<TrialOutcome, "isAvoidable">, Pick<Symptom, "subset" | "isWorker"> {
   readonly severity: Severity;
   readonly present: Finding["present"];
   /** The names of the finding's subject and of its object, such as `shop/cart`. */

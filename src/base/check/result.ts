@@ -77,6 +77,8 @@ export interface TrialOutcome {
    * Each of a finding's `otherTrials` has its own.
    */
   readonly condition?: Condition;
+  /** Set if the harm takes bad luck: an unlucky placement, or an unlucky order of drains. */
+  readonly isAvoidable?: true;
 }
 
 /** A position in the user's files. `file` is `-` for standard input. */
@@ -199,10 +201,8 @@ export interface Finding extends TrialOutcome, Location {
   readonly cause?: { readonly kind: string; readonly object: string; readonly roots: readonly string[] };
   /** The measured stages of the outage, in order. They add up to `figures.downSeconds`. */
   readonly stages?: readonly { readonly stage: string; readonly seconds: number }[];
-  /** The worst trial of each other kind that has the same cause. */
+  /** The worst trial of each other kind that has the same cause. If that takes bad luck, also the worst that does not. */
   readonly otherTrials: readonly TrialOutcome[];
-  /** Set if it takes bad luck: an unlucky placement, or an unlucky order of drains. */
-  readonly isAvoidable?: true;
   /** How many of the sampled placements have the weakness. It is undefined if the placement is known or does not matter. */
   readonly likelihood?: { readonly placements: number; readonly of: number };
   /**

@@ -189,7 +189,7 @@ export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, li
     ["Budget", finding.present?.budgets.map(budgetStateText).join(" ")],
     ["Chance", likelihoodText(finding)],
     ["Affects", others.some((name) => !named.has(name)) && `${listText(others, listMax)}.`],
-    ["Also", otherTrials.length > 0 && outcomesText(otherTrials)],
+    ["Also", otherTrials.length > 0 && outcomesText(finding)],
     ["Fix", fix && `${locationText(fix)}: ${fixText(fix)}`],
     ["Edits", fix && placesText(fix)],
     ["By hand", fix?.obstacle ?? fix?.omitted],
@@ -242,8 +242,11 @@ function likelihoodText({ likelihood }: Finding): string | undefined {
   return `${placements} of ${of} sampled placements have this weakness.`;
 }
 
-function outcomesText(outcomes: readonly TrialOutcome[]): string {
-  const parts = [...groupedBy(outcomes, ({ figures }) => harmText(figures))].map(
+function outcomesText(finding: Finding): string {
+  // The title already says "can" if the whole finding takes bad luck.
+  const textOf = ({ figures, isAvoidable }: TrialOutcome): string =>
+    `${isAvoidable && !finding.isAvoidable ? "at worst, " : ""}${harmText(figures)}`;
+  const parts = [...groupedBy(finding.otherTrials, textOf)].map(
     ([harm, alike]) =>
       `${harm} in ${listText(
         alike.map(({ trial }) => `a ${TRIAL_NOUNS[trial.kind]}`),

@@ -1,9 +1,11 @@
-/** Facts about a drain or a rollout that several rules read. */
+/** Facts about drains, rollouts and other replacements of pods that several rules read. */
 import type { CauseRow } from "../../../base/metrics/causes.js";
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { lacksCapacity } from "../../../base/metrics/pending-reasons.js";
+import type { Micros } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import { isWorkload, managedBy } from "../../../kube/rules/workload-kinds.js";
+import { largestFirst } from "../../diagnosis/main-cause.js";
 import type { Explanation, Impact } from "../rules/rule.js";
 import { causesBetween } from "../trials/causes.js";
 import { podsAt } from "../trials/setup.js";
@@ -17,11 +19,26 @@ export function rolledOutDeployment({ setup, timed: { trial } }: Impact) {
   return object && isWorkload(object) ? managedBy("Deployment", object) : undefined;
 }
 
-/** Returns why requests fail in a rollout. The clients of a database or broker reconnect by themselves. */
-export function causesOfDrops({ run, timed, target }: Impact): Set<CauseRow["kind"]> {
+/** Returns why requests fail in a trial. The clients of a database or broker reconnect by themselves. */
+function dropsIn({ run, timed, target }: Impact): CauseRow[] {
   const { service, application } = target;
-  if (timed.trial.kind !== "rollout" || service === undefined || application !== undefined) return new Set();
-  return new Set(causesBetween(run.result, service, timed.fromUs, timed.untilUs).map(({ kind }) => kind));
+  if (service === undefined || application !== undefined) return [];
+  return causesBetween(run.result, service, timed.fromUs, timed.untilUs);
+}
+
+export function causesOfDrops(impact: Impact): Set<CauseRow["kind"]> {
+  return new Set(dropsIn(impact).map(({ kind }) => kind));
+}
+
+/** Returns the workload whose pods failed the most requests for one of these causes, and for how long in a row. */
+export function dropsOf(
+  impact: Impact,
+  kinds: readonly CauseRow["kind"][],
+): { readonly workload: string; readonly longestUs: Micros } | undefined {
+  const all = dropsIn(impact).filter(({ kind }) => kinds.includes(kind));
+  const [rows = []] = largestFirst(all, ({ object }) => object);
+  const longestUs = Math.max(...rows.map(({ fromUs, untilUs }) => untilUs - fromUs));
+  return rows[0] && { workload: rows[0].object, longestUs };
 }
 
 type NewPodProblem = { readonly text: string } & Partial<

@@ -1,16 +1,16 @@
-import { durationText } from "../../../base/units/duration-text.js";
 import { subjectText } from "../../../base/words.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
+import { allowedDisruptions, budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
+import { causesOfDrops } from "../detection/changes.js";
+import { unluckyOrder } from "../detection/drain-order.js";
 import { causeSentence, lastPodText } from "../detection/outages.js";
+import { initialPods } from "../detection/workload-facts.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { preferSpread } from "../fixes/remedies/placement.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
 import { oddMembers, secondReplica } from "../fixes/remedies/replicas.js";
 import { outageTitle } from "../titles.js";
-import { startedAt } from "../trials/setup.js";
-import { fastestPaceOf, paceOf } from "../trials/upgrades.js";
 import { ONE_DISRUPTION } from "./examples.js";
 import type { Explanation, Outage, Rule } from "./rule.js";
 
@@ -41,11 +41,13 @@ function unprotectedPods(impact: Outage): Explanation | undefined {
   const workloads = target.backends;
   const [workload = ""] = workloads;
   const [budget] = budgetsOf(setup, workload);
-  const order = unluckyOrder(impact);
+  const { why: order = "", ...worst } = unluckyOrder(impact) ?? {};
   if (order !== "" && setup.job.selfProtecting.includes(workload)) return undefined;
-  const assumesGap = !setup.managedPools.has(timed.trial.target) && ({ assumesGap: true } as const);
-  const worst = order !== "" && ({ isWorstCase: true, ...assumesGap } as const);
   if (budget !== undefined) {
+    // No budget can wait for a pod that is Ready before it listens.
+    const replicas = initialPods(setup, workload).length;
+    const keepsPods = allowedDisruptions(budget, replicas) < replicas;
+    if (keepsPods && causesOfDrops(impact).has("noReadinessProbe")) return undefined;
     const why = `${budgetTitle(budget)} does not keep enough pods Ready. ${causeSentence(impact)}${order}`;
     return { workloads, why, object: subjectOf(budget), field: limitField(budget), ...worst };
   }
@@ -53,25 +55,4 @@ function unprotectedPods(impact: Outage): Explanation | undefined {
   if (object !== undefined && isManagedByOperator(object) && setup.job.scope !== "snapshot") return undefined;
   const why = `${subjectText(workload)} has no PodDisruptionBudget, so drains evict its pods without waiting for Ready replacements.${lastPodText(impact, workload)}${order}`;
   return { workloads, why, field: { object: workload, setting: "PodDisruptionBudget" }, ...worst };
-}
-
-/** Says under which condition the drains of several nodes add up to the outage. It is "" if one drain suffices. */
-function unluckyOrder(impact: Outage): string {
-  const { setup, timed, target, figures } = impact;
-  const nodes = new Set(podsAtStart(impact, target.backends).map(({ node }) => node));
-  const [first = ""] = nodes;
-  const pool = setup.managedPools.get(first);
-  if (nodes.size < 2 || figures.untilRepair || (pool ?? timed.nodes) === undefined) return "";
-  const { atOnce, gapUs } = paceOf(setup, first);
-  const gap = durationText(gapUs);
-  if (pool === undefined)
-    return ` It happens if their nodes are drained ${gap} apart, as a script without reboots can; \`provider\` in seatrial.yaml sets another pace.`;
-  if (timed.nodes !== undefined && fastestPaceOf(setup, first).atOnce > atOnce)
-    return ` ${pool.provider.title} drains expired nodes together, whatever the NodePool's budgets say.`;
-  const pace = atOnce > 1 ? `drains ${atOnce} nodes at once` : `can start a drain ${gap} after the last`;
-  return ` ${pool.provider.title} ${pace}, and may pick theirs together.`;
-}
-
-function podsAtStart({ setup, run }: Outage, workloads: readonly string[]) {
-  return workloads.flatMap((workload) => startedAt(run.pods.get(workload), setup.warmUpUs));
 }

@@ -4,7 +4,8 @@ import { subjectText } from "../../../base/words.js";
 import { isProxyContainer } from "../../../kube/api/meshes.js";
 import { preStopSeconds } from "../../../kube/api/pods.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { causesOfDrops } from "../detection/changes.js";
+import { causesOfDrops, dropsOf } from "../detection/changes.js";
+import { isChange } from "../detection/outages.js";
 import { specOf } from "../detection/workload-facts.js";
 import { PRE_STOP } from "../fixes/remedies/candidates.js";
 import { outageTitle } from "../titles.js";
@@ -34,10 +35,9 @@ export const missingPrestop: Rule = {
 };
 
 function earlyExit(impact: Impact): Explanation | undefined {
-  const kinds = causesOfDrops(impact);
-  if (!kinds.has("exitedEarly") && !kinds.has("lateDeregistration")) return undefined;
-  const { setup, timed, target } = impact;
-  const workload = timed.trial.target;
+  const { workload } = dropsOf(impact, ["exitedEarly", "lateDeregistration"]) ?? {};
+  if (workload === undefined || !isChange(impact)) return undefined;
+  const { setup, target } = impact;
   const name = subjectText(workload);
   const { containers: all, meshProxy } = specOf(setup, workload);
   const containers = meshProxy ? all.filter((container) => !isProxyContainer(container.name)) : all;
@@ -46,7 +46,7 @@ function earlyExit(impact: Impact): Explanation | undefined {
   const isHeadless = setup.objects
     .get("Service")
     ?.some((one) => one.kind === "Service" && one.headless && subjectOf(one) === target.service);
-  const sender = kinds.has("lateDeregistration")
+  const sender = causesOfDrops(impact).has("lateDeregistration")
     ? "the load balancer has"
     : isHeadless
       ? "clients with cached DNS answers have"

@@ -1,14 +1,22 @@
+import { percentText } from "../../../base/metrics/metric-text.js";
+import { secondsText } from "../../../base/units/duration-text.js";
+import { SECOND } from "../../../base/units/time.js";
 import { subjectText } from "../../../base/words.js";
-import { causesOfDrops } from "../detection/changes.js";
+import { dropsOf } from "../detection/changes.js";
+import { unluckyOrder } from "../detection/drain-order.js";
+import { isChange } from "../detection/outages.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
-import { outageTitle } from "../titles.js";
-import { type Explanation, type Impact, type Rule, rated } from "./rule.js";
+import { outageTitle, type TitleParts } from "../titles.js";
+import { type Explanation, type Impact, type Rated, type Rule, rated } from "./rule.js";
+
+/** An estimate of how long a new pod can refuse requests before a client's retries no longer hide it. */
+const LONG_FAILURE_US = 10 * SECOND;
 
 export const missingReadinessProbe: Rule = {
   summary: "New pods that get requests before they can answer",
   help: {
     description:
-      "A container without a readiness probe counts as Ready as soon as it has started. The Service sends it requests while the application is still starting, and a rollout stops the old pods too early.",
+      "A container without a readiness probe counts as Ready as soon as it has started. The Service sends it requests while the application is still starting, in every rollout and drain, and whenever a lost pod is replaced. A rollout also stops the old pods too early, and a PodDisruptionBudget allows the next eviction too early.",
     remedy: "Add a readiness probe that succeeds only when the application can answer requests.",
     example: `containers:
   - name: example
@@ -17,18 +25,35 @@ export const missingReadinessProbe: Rule = {
   },
   detect: {
     outage: unprobedPods,
-    inTrial: (impact, isOutage) => (isOutage ? [] : rated("info", unprobedPods(impact))),
+    inTrial: (impact, isOutage) => (isOutage ? [] : partialFailure(impact)),
   },
-  title: outageTitle,
+  title: (parts) =>
+    parts.severity === "info" || parts.figures.downSeconds >= 1 ? outageTitle(parts) : partialTitle(parts),
   treatment: {
     candidates: [[readinessProbe]],
     advice: "Add a readinessProbe to the container that serves the requests.",
   },
 };
 
+function partialTitle({ name, figures, when, isAvoidable }: TitleParts): string {
+  const fraction = percentText(1 - figures.lowestSuccessRate);
+  return `${name} ${isAvoidable ? "can fail" : "fails"} up to ${fraction} of its requests for ${secondsText(figures.degradedSeconds)} ${when}`;
+}
+
 function unprobedPods(impact: Impact): Explanation | undefined {
-  if (!causesOfDrops(impact).has("noReadinessProbe")) return undefined;
-  const workload = impact.timed.trial.target;
-  const why = `${subjectText(workload)} has no readiness probe, so its new pods get requests before they listen.`;
-  return { workloads: [workload], why, field: { object: workload, setting: "readinessProbe" } };
+  const { workload } = dropsOf(impact, ["noReadinessProbe"]) ?? {};
+  if (workload === undefined) return undefined;
+  const { why: order = "", ...worst } = unluckyOrder(impact) ?? {};
+  const why = `${subjectText(workload)} has no readiness probe, so its new pods get requests before they listen.${order}`;
+  return { workloads: [workload], why, field: { object: workload, setting: "readinessProbe" }, ...worst };
+}
+
+/**
+ * The replacements for lost pods fail in the same way as those in a drain. That never decides the severity, because
+ * the figures of a failure include the dip until its nodes are marked NotReady, which no probe prevents.
+ */
+function partialFailure(impact: Impact): Rated[] {
+  const isLong = (dropsOf(impact, ["noReadinessProbe"])?.longestUs ?? 0) >= LONG_FAILURE_US;
+  if (!isChange(impact)) return isLong ? rated("info", unprobedPods(impact)) : [];
+  return rated(isLong ? "warning" : "info", unprobedPods(impact));
 }

@@ -1,10 +1,10 @@
 /** Finds the drains in the run of an upgrade, and the period in which each of them decides a Service's fate. */
-import { isDown } from "../../../base/metrics/down.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { intervalsOf } from "../../../cluster/requests/success-history.js";
-import type { TrialTarget } from "./setup.js";
+import { isDegraded } from "./measure.js";
+import { podsAt, type TrialTarget } from "./setup.js";
 import type { TrialRun } from "./simulator.js";
 
 /** The time after a drain until the proxies know that its pods are gone. */
@@ -37,20 +37,24 @@ export function firstTimeoutUs({ result }: TrialRun): Micros {
 
 /**
  * A drain's period ends when a later drain begins. Drains can overlap or follow each other within seconds, so it must
- * be one that neither begins during this drain nor cuts an outage in two.
+ * be one that neither begins during this drain nor cuts a period of failed requests in two.
  */
 export function periodEndUs(
-  { histories, model: { horizonUs } }: TrialRun,
+  { histories, pods, model: { horizonUs } }: TrialRun,
   drains: readonly Drain[],
-  { untilUs }: Drain,
-  { service = "" }: TrialTarget,
+  drain: Drain,
+  { service = "", involved }: TrialTarget,
 ): Micros {
   const history = histories.get(service);
-  const isDownAt = (atUs: Micros): boolean =>
+  const failsAt = (atUs: Micros): boolean =>
     [...(history ? intervalsOf(history, atUs, atUs + 1, horizonUs) : [])].some(({ successRate }) =>
-      isDown(successRate),
+      isDegraded(successRate),
     );
-  return (
-    drains.find(({ fromUs }) => fromUs >= untilUs + PROPAGATION_US && !isDownAt(fromUs))?.fromUs ?? horizonUs
-  );
+  // The next drain follows at once on one that timed out, long after the pods of other Services have left.
+  const leftUs = involved
+    .flatMap((workload) => podsAt(pods.get(workload), drain.fromUs))
+    .filter(({ node }) => node === drain.node)
+    .map(({ endedUs }) => Math.min(endedUs ?? drain.untilUs, drain.untilUs));
+  const earliestUs = Math.max(drain.untilUs, ...leftUs.map((atUs) => atUs + PROPAGATION_US));
+  return drains.find(({ fromUs }) => fromUs >= earliestUs && !failsAt(fromUs))?.fromUs ?? horizonUs;
 }

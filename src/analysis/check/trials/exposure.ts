@@ -3,7 +3,7 @@ import { SECOND } from "../../../base/units/time.js";
 import { spotNodesOf } from "../../../kube/providers/detect.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { allowedDisruptions, budgetsOf } from "../detection/budgets.js";
-import { templateOf } from "../detection/workload-facts.js";
+import { specOf, templateOf } from "../detection/workload-facts.js";
 import { holdings, type Placement } from "./placement.js";
 import { type PlannedTrial, startUs } from "./plans.js";
 import { inRuns } from "./pruning.js";
@@ -29,6 +29,9 @@ export function unluckyUpgrades(
   const isUnprotected = (workload: string, { application }: TrialTarget): boolean => {
     if (workloadKindOfSubject(workload)?.size === "nodes" || setup.job.selfProtecting.includes(workload))
       return false;
+    // Without a probe, a budget counts a new pod as healthy before it listens.
+    const isProbed = specOf(setup, workload).containers.some((one) => one.readinessProbe ?? one.startupProbe);
+    if (application === undefined && !isProbed) return true;
     const pods = placement.pods.get(workload)?.length ?? 0;
     // One pod suffices for any other Service, and `budget-allows-all` reports the budgets that keep none.
     return budgetsOf(setup, workload).every((budget) => application && allowedDisruptions(budget, pods) > 1);

@@ -24,7 +24,7 @@ export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): 
     const lengthUs = interval.toUs - interval.fromUs;
     last = interval.successRate;
     if (isDown(last)) downUs += lengthUs;
-    if (last < FULL_RATE) degradedUs += lengthUs;
+    if (isDegraded(last)) degradedUs += lengthUs;
     lowest = Math.min(lowest, last);
     failed += interval.failed;
   }
@@ -38,6 +38,10 @@ export function measure(run: TrialRun, timed: TimedTrial, target: TrialTarget): 
     neverEnds,
     missingPods: target.backends.reduce((sum, workload) => sum + missingPods(run, timed, workload), 0),
   };
+}
+
+export function isDegraded(successRate: number): boolean {
+  return successRate < FULL_RATE;
 }
 
 /** Returns the periods that make up `downSeconds`. */

@@ -102,7 +102,11 @@ export class Trials {
 
   /** Drains the nodes of each unprotected Service as fast as an upgrade can, unless `known` has its outage. */
   unluckyDrains(placement: Placement, known: Evidence): Evidence {
-    const down = new Set(known.symptoms.flatMap(({ rule, service }) => (RULES[rule].isStall ? [] : service)));
+    const outages = known.symptoms.filter(
+      ({ rule, severity, subset, figures }) =>
+        !RULES[rule].isStall && severity !== "info" && (subset ?? figures).downSeconds >= 1,
+    );
+    const down = new Set(outages.map(({ service }) => service));
     const targets = this.#setup.targets.filter(({ service }) => !down.has(service));
     const found = new Collected();
     for (const trials of unluckyUpgrades(this.#setup, placement, targets))

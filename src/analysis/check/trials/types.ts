@@ -53,8 +53,6 @@ export interface Observation extends TrialOutcome {
   readonly involved: readonly string[];
   /** The fields that repeat the trial when they are added to the job's `spec`. */
   readonly replay: ScenarioFields;
-  /** Set if the hard constraints also allow a placement without this outcome. */
-  readonly isAvoidable?: true;
 }
 
 /** A root cause, as far as one trial shows it. */
