@@ -9,7 +9,7 @@ import { userFiles } from "../../../src/analysis/input/files.js";
 import type { CheckResult } from "../../../src/base/check/result.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { withTexts } from "../../../src/kube/read/texts.js";
-import { isWorkload, managedBy, podSpecOf, subjectOf } from "../../../src/kube/rules/workload-kinds.js";
+import { isWorkload, managedBy, subjectOf } from "../../../src/kube/rules/workload-kinds.js";
 import { findManifests } from "../../../src/scenario/init/manifests.js";
 import { type Recording, recordingFolders, type StandIns, subfolders } from "./recording.js";
 
@@ -67,11 +67,13 @@ export function manifestsOf({ folder, snapshot }: Pick<Recording, "folder" | "sn
 }
 
 function trueTimings({ namespace, workloads }: StandIns): CheckSettings["cluster"] {
-  const timings = Object.entries(workloads).map(([name, { start, listen, sigterm }]) => ({
+  const timings = Object.entries(workloads).map(([name, { start, listen, sigterm, stop }]) => ({
     of: `*/${namespace}/${name}`,
     start: `${start}s`,
     listen: `${listen}s`,
-    stop: sigterm === "ignore" ? NEVER_STOPS : "0s",
+    ...{ exit: { stop: "0s" }, graceful: { close: "0s", stop: `${stop}s` }, ignore: { stop: NEVER_STOPS } }[
+      sigterm
+    ],
   }));
   return { workload: { timings } };
 }
@@ -94,5 +96,8 @@ function settingsOf(object: KubernetesObject): object[] {
     return [{ min: object.minAvailable, max: object.maxUnavailable }];
   if (!isWorkload(object)) return [];
   const replicas = "replicas" in object ? object.replicas : undefined;
-  return [{ replicas, strategy: managedBy("Deployment", object)?.strategy, spec: podSpecOf(object) }];
+  // The API server adds a pull policy and an empty securityContext.
+  const { security, containers, ...rest } = object.template.spec;
+  const spec = { ...rest, containers: containers.map(({ imagePullPolicy, ...container }) => container) };
+  return [{ replicas, strategy: managedBy("Deployment", object)?.strategy, spec }];
 }

@@ -32,7 +32,7 @@ export function claimsAbout(
     .filter(({ affected }) => affected.includes(subject))
     .flatMap((finding) =>
       outcomesFor(finding, recording).map((outcome): Claim => {
-        const isCertain = !finding.isAvoidable && !outcome.condition && recording.incident.kind !== "apply";
+        const isCertain = !outcome.isAvoidable && !outcome.condition && recording.incident.kind !== "apply";
         const isSame = isSameTrial(recording, finding, outcome.trial, knowsPlacement);
         const strength = !isSame ? "related" : isCertain ? "certain" : "possible";
         return { finding, strength, isOwn: finding.subject === subject, ...harmOf(outcome) };

@@ -102,15 +102,21 @@ export function subfolders(folder: string): string[] {
 export function readRecording(folder: string): Recording {
   const truth = readJson(folder, "truth.json", truthSchema);
   const snapshot = readText(folder, "snapshot.json");
+  const incident = incidentOf(folder, truth);
+  const zoneByNode = zonesOfNodes(join(folder, "snapshot.json"), snapshot);
+  if ("target" in incident && ![...zoneByNode].flat().includes(incident.target))
+    throw new BadInput([
+      `${join(folder, "truth.json")}: expected a node or zone of the snapshot, got "${incident.target}"`,
+    ]);
   return {
     folder,
-    incident: incidentOf(folder, truth),
+    incident,
     truth,
     events: readJson(folder, "events.json", eventsSchema),
     requests: readRequests(folder),
     standIns: readStandIns(folder, truth),
     snapshot,
-    zoneByNode: zonesOfNodes(join(folder, "snapshot.json"), snapshot),
+    zoneByNode,
   };
 }
 

@@ -90,10 +90,18 @@ function compare(claim: Claim, { recorded, seconds }: Evidence): Verdict {
 
 /** Whether the recorded harm is at most the claimed one. A total outage must be claimed for this very incident. */
 function isBound(claim: Claim, recorded: RecordedHarm): boolean {
-  if (recorded.downSeconds > 0 && (claim.strength === "related" || !isDown(claim, recorded))) return false;
-  if (claim.strength === "related" && isDown(claim, recorded)) return false;
-  return (["downSeconds", "degradedSeconds"] as const).every(
-    (time) => claim[time] >= recorded[time] - toleranceOf(recorded[time]),
+  const isTotal = isDown(claim, recorded);
+  if (
+    claim.strength === "related" ? isTotal || recorded.downSeconds > 0 : !isTotal && recorded.downSeconds > 0
+  )
+    return false;
+  const reaches = (claimed: number, seconds: number): boolean => claimed >= seconds - toleranceOf(seconds);
+  // Drains in an unlucky order fail the same requests in less time.
+  const stretch =
+    claim.strength === "possible" ? Math.max(1, claim.failedFraction / recorded.failedFraction) : 1;
+  return (
+    reaches(claim.downSeconds, recorded.downSeconds) &&
+    reaches(claim.degradedSeconds * stretch, recorded.degradedSeconds)
   );
 }
 
