@@ -182,6 +182,8 @@ export class NodeLifecycle implements Controller {
     if (change.type === "nodeRemoved") this.#nodeRemoved(change.node);
     if (change.type === "nodeReady" || change.type === "nodeTaints") this.#unhealthy.add(change.node);
     if (change.type === "nodeReady") {
+      if (this.#ready[change.node] === "Unknown" && change.ready !== "Unknown")
+        this.#probes.returned(change.node, this.#core.sim.now);
       this.#ready[change.node] = change.ready;
       this.#noSchedule.add(change.node);
     } else if (change.type === "nodeTaints") {

@@ -21,6 +21,8 @@ export class NodeProbes {
    * timestamps.
    */
   #passesUs: Micros[] = [];
+  /** When the controller last observed each node's return from Unknown. */
+  readonly #returnedUs = new Map<number, Micros>();
 
   constructor(leases: NodeLeases) {
     this.#leases = leases;
@@ -34,6 +36,15 @@ export class NodeProbes {
     this.#seenUs = new Float64Array(nodes).fill(Number.NEGATIVE_INFINITY);
     this.#probeUs = new Float64Array(nodes).fill(-1);
     this.#passesUs = [];
+    this.#returnedUs.clear();
+  }
+
+  /**
+   * A transition of the Ready condition restarts the grace period (tryUpdateNodeHealth). The status report itself
+   * counts only once its kubelet has the response, and a pass may run before that.
+   */
+  returned(node: number, now: Micros): void {
+    this.#returnedUs.set(node, now);
   }
 
   /** Restarts the grace period of every node. */
@@ -88,7 +99,7 @@ export class NodeProbes {
    */
   #isOverdue(node: number, now: Micros): boolean {
     const probeUs = this.#probeUs[node] as number;
-    if (now <= probeUs + this.#graceUs) return false;
+    if (now <= Math.max(probeUs, this.#returnedUs.get(node) ?? probeUs) + this.#graceUs) return false;
     const passes = this.#passesUs;
     const probing = passes.findLastIndex((passUs) => passUs <= probeUs);
     const [beforeUs, afterUs] = [passes[probing - 1], passes[probing + 1]];

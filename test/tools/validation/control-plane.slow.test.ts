@@ -1,6 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import {
+  readCentres,
+  rebuildCentres,
+  simulateCentres,
+} from "../../../tools/validation/control-plane/centres-run.js";
 import { validate } from "../../../tools/validation/control-plane/main.js";
 import { UnusableRecording } from "../../../tools/validation/control-plane/recording.js";
 import { median, quantileOf, ranksApart, spread } from "../../../tools/validation/control-plane/samples.js";
@@ -63,6 +68,16 @@ describe("control plane recordings", () => {
     const { checks } = validate(text, 3);
     expect(checks.length).toBeGreaterThan(10);
     expect(checks.filter((check) => !check.pass)).toEqual([]);
+  });
+
+  it("a node that returns during a monitor pass is not marked Unknown again", () => {
+    const recording = readCentres(
+      JSON.parse(readFileSync("tools/recordings/three-centres-1.36/remote-loss.json", "utf8")),
+    );
+    // In this replication, a pass sees a node's status before its kubelet has the response.
+    const { rows } = simulateCentres(recording, rebuildCentres(recording, "validation"), 6);
+    const conditions = rows.filter(({ ms, kind }) => ms > recording.healMs && kind === "node");
+    expect(conditions.map(({ what }) => what)).toEqual(Array.from({ length: 20 }, () => "Ready=True"));
   });
 
   it("an unknown injected action is reported by name", () => {

@@ -93,6 +93,8 @@ export function centreLossQuantities(
           controllersMs === undefined
             ? [graceMs - 10_500, graceMs + periodMs + 1500]
             : [graceMs, graceMs + periodMs + 1500],
+        // The range alone would accept nodes that are marked two passes early or late.
+        median: periodMs / 2,
         count: 0,
       },
     },
@@ -104,7 +106,7 @@ export function centreLossQuantities(
     {
       quantity: "Unknown → endpoint removed",
       values: endpointsOut(during, unknown),
-      tolerance: { between: [0, BURST_MS] },
+      tolerance: { between: [0, BURST_MS], median: BURST_MS / 4 },
     },
     {
       quantity: "first Unknown → first NoExecute",

@@ -45,7 +45,7 @@ export function lostWorkloadQuantities(
     {
       quantity: "crash → Unknown",
       values: detectionDelays,
-      tolerance: { between: [graceMs - 10_500, graceMs + periodMs + 500], count: 0 },
+      tolerance: { between: [graceMs - 10_500, graceMs + periodMs + 500], median: periodMs / 2, count: 0 },
     },
     {
       quantity: "out-of-service taint → deleted pods gone",
