@@ -150,7 +150,7 @@ export type Importance =
   | ({ readonly level: ImportanceLevel; readonly evidence: "stated" } & Location)
   /** `by` is the object that needs the worker's `service`, which otherwise looks like one for metrics. */
   | { readonly level: "critical"; readonly evidence: "used"; readonly service: string; readonly by: string }
-  | { readonly level: "background"; readonly evidence: "noService" | "metricsService" }
+  | { readonly level: "background"; readonly evidence: "noService" | "metricsService" | "uncalledWorker" }
   | {
       readonly level: "auxiliary";
       readonly evidence: "ignoredWebhooks" | "monitoringPorts" | "telemetry" | "tool";

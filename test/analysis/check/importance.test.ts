@@ -79,6 +79,8 @@ const CONVERSION = object("apiextensions.k8s.io/v1", "CustomResourceDefinition",
 });
 const ROUTE = object("route.openshift.io/v1", "Route", "www", { spec: { to: { name: "app" } } });
 const COLLECTOR = running("otel/opentelemetry-collector:1") + service(["grpc"]);
+const CONSOLE = running("dpage/pgadmin4:9");
+const OTHER = (APP + service(["http"])).replaceAll(':"app"', ':"mail-worker"');
 
 /** One assessor simulates each group only once. */
 const assess = createAssessor({ out: "out", runner: { workers: 0 } });
@@ -106,8 +108,14 @@ describe("the importance of an outage", () => {
     ["ports for metrics and health checks", APP + service(["metrics", "healthz"]), "warning monitoringPorts"],
     ["a collector of traces", COLLECTOR + caller("OTEL_EXPORTER_OTLP_ENDPOINT"), "warning telemetry"],
     ["a collector without known clients", COLLECTOR, "critical"],
-    ["a console", running("dpage/pgadmin4:9") + service(["http"]), "warning tool"],
-    ["an exposed console", running("dpage/pgadmin4:9") + service(["http"], { type: "NodePort" }), "critical"],
+    ["a console", CONSOLE + service(["http"]) + OTHER, "warning tool"],
+    ["a console by itself", CONSOLE + service(["http"]), "critical"],
+    ["an exposed console", CONSOLE + service(["http"], { type: "NodePort" }) + OTHER, "critical"],
+    [
+      "a controller whose name begins the host of a route",
+      SCRAPED + ROUTE.replace('"to":{"name":"app"}', '"host":"app.example.com"'),
+      "warning metricsService",
+    ],
     ["a worker", APP, "warning noService"],
     ["a controller with a Service for metrics", SCRAPED, "warning metricsService"],
     [
@@ -136,6 +144,18 @@ describe("the importance of an outage", () => {
     expect(await outageOf(IGNORED, [stated("service/default/app", "critical")])).toBe("critical");
     expect(await outageOf(SCRAPED, [stated("service/default/app", "critical")])).toBe("critical stated");
     expect(await outageOf(APP, [stated("deployment/default/app", "auxiliary")])).toBe("info stated");
+  });
+
+  it("is lower for a queue worker whose Service nothing calls", async () => {
+    const { findings } = await assess(inputOf(APP + service(["https"]) + OTHER));
+    expect(findings.filter(({ rule }) => rule === "single-replica")).toMatchObject([
+      { subject: "service/default/app", severity: "critical" },
+      {
+        subject: "service/default/mail-worker",
+        severity: "warning",
+        importance: { evidence: "uncalledWorker" },
+      },
+    ]);
   });
 
   it("does not hide a missed objective", async () => {

@@ -6,10 +6,11 @@ import { ANNOTATION_IMPORTANCE } from "./stated.js";
 const CLAUSES: Readonly<Record<Exclude<Importance["evidence"], "stated" | "used">, string>> = {
   noService: "no Service sends it requests",
   metricsService: "its Service only serves metrics",
+  uncalledWorker: "it is named like a queue worker, and nothing exposes or calls its Service",
   ignoredWebhooks: "its only known client is the API server, which skips the webhook (failurePolicy: Ignore)",
   monitoringPorts: "its Service only has ports for metrics, health checks or debugging",
   telemetry: "nothing exposes it, and applications only send it traces, metrics or logs",
-  tool: "its image is that of an exporter, a console, a test tool or a placeholder, and nothing exposes or needs it",
+  tool: "it runs an exporter, a console, a test tool or a placeholder, and nothing exposes or needs it",
 };
 
 /** The text starts with a space. */

@@ -34,57 +34,60 @@ const API_EXTENSIONS = new Map([
 ]);
 /** The kinds of the Gateway API, OpenShift, Traefik, Istio, Contour and Emissary that send requests to Services. */
 const ROUTE_KIND = /Route(?:TCP|UDP)?$|^(?:VirtualService|HTTPProxy|Mapping)$/;
+/** The fields in which they name a Service, and the forms of its address in the cluster. */
+const BACKEND_KEYS = ["name", "host", "service"];
+const BACKEND = /^(?:\w+:\/\/)?([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\..*)?)?)?(?::\d+)?$/;
+
+interface Reference {
+  readonly namespace: unknown;
+  readonly name: unknown;
+}
 
 export function usesByService(
   documents: readonly YamlDocument[],
   cluster: CheckedCluster,
 ): Map<string, Use[]> {
-  const services = cluster.facts.objects.flatMap((one) => (one.kind === "Service" ? one.metadata : []));
+  const { objects } = cluster.facts;
+  const services = new Set(objects.flatMap((one) => (one.kind === "Service" ? subjectOf(one) : [])));
+  // A Service whose manifest leaves the namespace to the installation is read as one of `default`.
+  const serviceOf = ({ namespace, name }: Reference): string =>
+    `service/${services.has(`service/${namespace}/${name}`) ? namespace : "default"}/${name}`;
   const ofManifests = documents
     .flatMap((document) => manifestsIn(Field.root(document, new Problems())))
     .flatMap(({ value: manifest }) => {
       const kind = String(valueAt(manifest, ["kind"]));
-      const names = serviceNamesIn(manifest, kind);
       const by = `${kind} ${valueAt(manifest, ["metadata", "name"])}`;
-      // A chart's Service often has no namespace yet, so any Service with the name counts.
-      return services
-        .filter(({ name }) => names.includes(name))
-        .map((metadata): Use => ({ service: subjectOf({ kind: "Service", metadata }), by, kind: "needed" }));
+      return referencesOf(manifest, kind).map(
+        (one): Use => ({ service: serviceOf(one), by, kind: "needed" }),
+      );
     });
-  return groupedBy([...ofManifests, ...webhookUses(cluster), ...calls(cluster)], ({ service }) => service);
-}
-
-/** Each kind of route has its own fields, so any text in it counts that is a name or begins a host with one. */
-function serviceNamesIn(manifest: unknown, kind: string): unknown[] {
-  const path = API_EXTENSIONS.get(kind);
-  if (path !== undefined) return [valueAt(manifest, [...path, "name"])];
-  return ROUTE_KIND.test(kind)
-    ? textsIn(valueAt(manifest, ["spec"])).map((text) => /^(?:\w+:\/\/)?([\w-]+)/.exec(text)?.[1])
-    : [];
-}
-
-function textsIn(data: unknown): string[] {
-  if (typeof data === "string") return [data];
-  return Array.isArray(data) || isMapping(data) ? Object.values(data).flatMap(textsIn) : [];
-}
-
-function webhookUses({ facts: { objects } }: CheckedCluster): Use[] {
-  const known = new Set(objects.flatMap((one) => (one.kind === "Service" ? subjectOf(one) : [])));
-  return objects
+  const ofWebhooks = objects
     .flatMap((object) => ("webhooks" in object ? object.webhooks : []))
     .flatMap(({ name, service, failurePolicy }): Use[] => {
-      if (service === undefined) return [];
-      const written = subjectOf({ kind: "Service", metadata: service });
       const kind = failurePolicy === "Ignore" ? "ignoredWebhook" : "needed";
-      // A Service without a namespace is read as one of `default`.
-      return [
-        {
-          service: known.has(written) ? written : `service/default/${service.name}`,
-          by: `the admission webhook ${name}`,
-          kind,
-        },
-      ];
+      return service ? [{ service: serviceOf(service), by: `the admission webhook ${name}`, kind }] : [];
     });
+  return groupedBy([...ofManifests, ...ofWebhooks, ...calls(cluster)], ({ service }) => service);
+}
+
+function referencesOf(manifest: unknown, kind: string): Reference[] {
+  const path = API_EXTENSIONS.get(kind);
+  if (path !== undefined)
+    return [
+      { namespace: valueAt(manifest, [...path, "namespace"]), name: valueAt(manifest, [...path, "name"]) },
+    ];
+  if (!ROUTE_KIND.test(kind)) return [];
+  return backendsIn(valueAt(manifest, ["spec"]), valueAt(manifest, ["metadata", "namespace"]));
+}
+
+function backendsIn(data: unknown, routeNamespace: unknown): Reference[] {
+  if (!Array.isArray(data) && !isMapping(data)) return [];
+  return Object.entries(data).flatMap(([key, value]) => {
+    const [, name, namespace] =
+      (BACKEND_KEYS.includes(key) && typeof value === "string" && BACKEND.exec(value)) || [];
+    if (name === undefined) return backendsIn(value, routeNamespace);
+    return [{ name, namespace: namespace ?? valueAt(data, ["namespace"]) ?? routeNamespace }];
+  });
 }
 
 /** Unlike the simulated calls, these include the uncertain ones and those of workers. */

@@ -34,7 +34,8 @@ export function weigher(input: CheckInput, cluster: CheckedCluster, { backends }
     const services = symptom.alsoDown ?? (symptom.service === undefined ? [] : [symptom.service]);
     const all = services.map(ofService);
     const [importance] = all;
-    if (importance === undefined || all.some((one) => one?.level !== "auxiliary")) return symptom;
+    if (importance === undefined || all.some((one) => one === undefined || one.level === "critical"))
+      return symptom;
     return { ...symptom, importance, severity: "warning" };
   };
 }
