@@ -79,12 +79,21 @@ export function writeCheckFolder(folder: string, review: CheckReview, extra: rea
     return { files, writeErrors: [] };
   } catch (error) {
     if (!isSystemError(error)) throw error;
+    try {
+      for (const { path } of extra) removeEmptyFolders(folder, path);
+    } catch {
+      // The first error is the one to report.
+    }
     return { files: [], writeErrors: [`${folder} could not be written: ${error.message}`] };
   }
 }
 
 function removeWithEmptyFolders(folder: string, file: string): void {
   rmSync(join(folder, file), { force: true });
+  removeEmptyFolders(folder, file);
+}
+
+function removeEmptyFolders(folder: string, file: string): void {
   for (let parent = posix.dirname(file); parent !== "."; parent = posix.dirname(parent)) {
     const path = join(folder, parent);
     if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path);
