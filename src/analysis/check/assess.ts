@@ -16,6 +16,7 @@ import { jobsOf, type PendingJob } from "./jobs.js";
 import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.js";
 import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
 import { detectAll } from "./rules/list.js";
+import { timingAssumptions } from "./timings/ranges.js";
 import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.js";
 import type { Assess, Assessment, CheckInput } from "./types.js";
 import { listUnchecked } from "./unchecked/list.js";
@@ -42,18 +43,22 @@ export function createAssessor(options: AssessorOptions): Assess {
     const jobByReplay = new Map<Observation["replay"], PendingJob>();
     const results = jobs.flatMap((job) =>
       (known.get(job.key) ?? []).map((part) => {
-        for (const { replay } of [...part.symptoms, ...part.observations]) jobByReplay.set(replay, job);
+        for (const { replay } of [...part.symptoms, ...part.observations, ...part.verifications])
+          jobByReplay.set(replay, job);
         return part;
       }),
     );
     const observations = results.flatMap((part) => part.observations);
+    // Of trials with equal harm, the first one stands for its kind, and that should be the one with a slow start.
+    const measured = [...results.flatMap((part) => part.verifications), ...observations];
     const weigh = weigher(input, cluster, grouping);
     const symptoms = results.flatMap((part) => part.symptoms).map(weigh);
     const withDependents = dependentFinder(cluster, grouping);
     const all = { observations, symptoms, objectives: input.settings.objectives, withDependents };
     const missed = detectAll(({ inOutcomes }) => inOutcomes?.(all));
     const defects = inspectManifests(cluster, grouping, symptoms, input.unread).map(weigh);
-    const merged = mergeSymptoms([...symptoms, ...missed, ...defects], cluster, withDependents, input);
+    const rated = [...symptoms, ...missed].map(withinCertainty);
+    const merged = mergeSymptoms([...rated, ...defects], cluster, withDependents, input);
     const replayOf = (finding: Finding, fields: ScenarioFields | undefined, folder: string): Replay[] => {
       if (fields === undefined) return [];
       const job = jobByReplay.get(fields) ?? fail("every trial comes from a job");
@@ -69,7 +74,7 @@ export function createAssessor(options: AssessorOptions): Assess {
         return listUnchecked(cluster, grouping, results, input.unread ?? []);
       },
       findings: merged.map(({ finding }) => withReplay(finding, scenarios[finding.id], options.out)),
-      outcomes: outcomesOf(observations),
+      outcomes: outcomesOf(measured),
       fields: new Map(merged.map(({ finding, written }) => [finding.id, written])),
       sharedCauses: new Set(symptoms.filter(hasSharedCause).map(findingId)),
       relatedTo: (workloads) => relatedTo(grouping.groups, workloads),
@@ -78,7 +83,7 @@ export function createAssessor(options: AssessorOptions): Assess {
         const repeated = earlier.flatMap((finding) => {
           if (finding.scenario === undefined) return [];
           const remaining = merged.find((one) => one.finding.id === finding.id);
-          const trial = remaining?.main ?? worstRepetition(finding, observations);
+          const trial = remaining?.main ?? worstRepetition(finding, measured);
           return replayOf(finding, trial?.replay, "fixed-trials");
         });
         const files = replayFiles(repeated, "after the fix, is it still true");
@@ -143,7 +148,10 @@ function coverageOf(
     },
     runs: sum(({ runs }) => runs),
     assumptions: [
-      ...ownAssumptions(facts).map((one): Assumption => ({ ...one, file, isKey: true })),
+      ...[
+        ...ownAssumptions(facts),
+        ...timingAssumptions(results.flatMap(({ openTimings }) => openTimings)),
+      ].map((one): Assumption => ({ ...one, file, isKey: true })),
       ...[
         ...providerAssumptions(cluster),
         ...paceAssumptions(results.flatMap(({ symptoms }) => symptoms)),
@@ -155,22 +163,19 @@ function coverageOf(
   };
 }
 
-function ownAssumptions({ zones, knowsNodes, isSnapshot, own }: ClusterFacts) {
+function ownAssumptions({ zones, knowsNodes, isSnapshot }: ClusterFacts) {
   return [
     ...(knowsNodes
       ? []
       : [{ text: `${zones.length} zones with enough nodes for all pods`, field: "topology" }]),
     ...(zones.length > 1 ? [] : [{ text: `the only zone, ${zones[0]}, does not fail`, field: "topology" }]),
     ...(isSnapshot ? [] : [{ text: "other pods fill the nodes unevenly, which decides where replicas go" }]),
-    ...(own.cluster.workload?.timings
-      ? []
-      : [
-          {
-            text: "containers listen 3s after they start, and exit at once on SIGTERM",
-            field: "workload.timings",
-          },
-        ]),
   ];
+}
+
+/** What may not be true of the application at all must not fail a check by default. */
+function withinCertainty(symptom: Symptom): Symptom {
+  return symptom.condition && symptom.severity === "critical" ? { ...symptom, severity: "warning" } : symptom;
 }
 
 function hasSharedCause({ workloads, needsWholeCluster }: Symptom): boolean {

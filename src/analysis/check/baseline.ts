@@ -57,6 +57,9 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
     const finding = { ...whole, affected: whole.affected.filter((service) => wasChecked.has(service)) };
     const related = (recededByWorkload.get(finding.workloads[0]) ?? []).filter(({ id }) => id !== finding.id);
     const earlier = before.get(finding.id);
+    // An earlier release did not try a slow start, so it reported less harm, or none in a drain.
+    const wasUntried = baseline.predatesWorkers && needsSlowStart(finding) && wasChecked.has(finding.subject);
+    if (wasUntried && (earlier !== undefined || finding.trial.kind === "drain")) return { state: "known" };
     if (earlier !== undefined) {
       const otherTrials = [earlier, ...related].flatMap(outcomesOf);
       const change = worsening({ ...earlier, otherTrials }, finding);
@@ -130,14 +133,26 @@ export function worsening(before: BaselineFinding, after: BaselineFinding): stri
   // Whether an unlucky placement also shares a node is luck too, so only the trials of both are compared.
   const isUnlucky =
     after.severity === "warning" && before.likelihood !== undefined && after.likelihood !== undefined;
-  for (const { trial, figures } of outcomesOf(after)) {
-    const earlier = outcomeIn(before, trial.kind);
+  for (const outcome of outcomesOf(after)) {
+    const { trial, figures } = outcome;
+    const sameKind = outcomesOf(before).filter((one) => one.trial.kind === trial.kind);
+    const earlier = sameKind.find((one) => needsSlowStart(one) === needsSlowStart(outcome)) ?? sameKind[0];
     if (earlier === undefined && isUnlucky) continue;
-    const change = moreHarm(earlier?.figures ?? NO_HARM, figures);
+    // The figures of a slow start compare only with those of another one.
+    if (needsSlowStart(outcome) && !needsSlowStart(earlier)) continue;
+    const isNowCertain =
+      needsSlowStart(earlier) && outcome.condition === undefined && figures.downSeconds >= 1;
+    const change = isNowCertain
+      ? "it is now down even after a fast start"
+      : moreHarm(earlier?.figures ?? NO_HARM, figures);
     const noun = Object.entries(TRIAL_NOUNS).find(([kind]) => kind === trial.kind)?.[1];
     if (change !== undefined) return noun === undefined ? change : `in a ${noun}, ${change}`;
   }
   return undefined;
+}
+
+function needsSlowStart(outcome: BaselineOutcome | undefined): boolean {
+  return outcome?.condition?.timing === "listen";
 }
 
 function isMoreSevere(a: BaselineFinding, b: BaselineFinding): boolean {

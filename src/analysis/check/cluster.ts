@@ -50,6 +50,7 @@ export interface CheckedCluster {
   readonly otherSchedulers: OtherSchedulers;
   readonly poolSizes: TrialJob["poolSizes"];
   readonly selfProtecting: TrialJob["selfProtecting"];
+  readonly slowStarts: TrialJob["slowStarts"];
   readonly assumptions: readonly Assumption[];
   /** What the compilation found to be not simulated. */
   readonly omissions: readonly Unchecked[];
@@ -93,6 +94,7 @@ export function describeCluster(input: CheckInput, changed: readonly string[]): 
     addOns: addOnsOf(input.isDeployedByUser ? [] : facts.objects),
     poolSizes: facts.knowsNodes ? poolSizes(whole.model) : {},
     selfProtecting: selfProtectingWorkloads(whole.model),
+    slowStarts: settings.slowStarts ?? [],
     ...whole,
   };
 }

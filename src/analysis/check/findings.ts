@@ -84,6 +84,7 @@ export function mergeSymptoms(
       ...(blockedPods && { blockedPods }),
       ...location,
       title: RULES[rule].title({ ...titleParts(subject, main, isAnywhere), blocksItself }),
+      ...(main.condition && { condition: main.condition }),
       why: `${main.why}${needs}${probes}${blockedPods ? blockedPodsText(blockedPods, workloads) : ""}${importance ? importanceText(importance) : ""}`,
       ...(isWorker && { isWorker }),
       ...(importance && { importance }),
@@ -124,6 +125,7 @@ export function mergeSymptoms(
     (a, b) =>
       Number(isBrokenNow(b)) - Number(isBrokenNow(a)) ||
       severityRank(a.main) - severityRank(b.main) ||
+      Number(a.main.condition !== undefined) - Number(b.main.condition !== undefined) ||
       weight(b) - weight(a) ||
       (a.finding.id < b.finding.id ? -1 : 1),
   );
@@ -144,18 +146,24 @@ export function worstOfEachKind(outcomes: readonly TrialOutcome[]): TrialOutcome
       .filter(({ trial }) => trial.kind === kind)
       .sort(compareHarm)
       .slice(0, 1)
-      .map(({ trial, figures, isAvoidable }) => ({ trial, figures, ...(isAvoidable && { isAvoidable }) })),
+      .map(({ trial, figures, isAvoidable, condition }) => ({
+        trial,
+        figures,
+        ...(isAvoidable && { isAvoidable }),
+        ...(condition && { condition }),
+      })),
   );
 }
 
-/** What an unlucky order of drains can do must not hide what every drain does. */
+/** What an unlucky order of drains or a slow start can do must not hide what happens every time. */
 function otherTrialsOf(main: TrialOutcome, all: readonly TrialOutcome[]): TrialOutcome[] {
+  const isCertain = ({ isAvoidable, condition }: TrialOutcome): boolean => !isAvoidable && !condition;
   const worst = worstOfEachKind(all);
-  const usual = worstOfEachKind(all.filter(({ isAvoidable }) => !isAvoidable)).filter(({ trial }) =>
-    worst.some((one) => one.isAvoidable && one.trial.kind === trial.kind),
+  const usual = worstOfEachKind(all.filter(isCertain)).filter(({ trial }) =>
+    worst.some((one) => !isCertain(one) && one.trial.kind === trial.kind),
   );
   const others = worst.filter(({ trial }) => trial.kind !== main.trial.kind);
-  return [...others, ...usual.filter(({ trial }) => main.isAvoidable || trial.kind !== main.trial.kind)];
+  return [...others, ...usual.filter(({ trial }) => !isCertain(main) || trial.kind !== main.trial.kind)];
 }
 
 function isHarmed({ figures, rule }: Symptom | Defect): boolean {
@@ -179,12 +187,13 @@ const ORDER_WITHOUT_OUTAGE: readonly Trial["kind"][] = [
   "spotInterruption",
 ];
 
-export function compareHarm(
-  { figures: a, trial: first }: TrialOutcome,
-  { figures: b, trial: second }: TrialOutcome,
-): number {
+export function compareHarm(one: TrialOutcome, other: TrialOutcome): number {
+  const [{ figures: a, trial: first }, { figures: b, trial: second }] = [one, other];
   const open = Number(b.untilRepair || b.neverEnds) - Number(a.untilRepair || a.neverEnds);
   if (open !== 0) return open;
+  // An outage with fewer assumptions comes before a conditional one, however long that is.
+  const doubt = doubtOf(one) - doubtOf(other);
+  if (doubt !== 0 && a.downSeconds >= 1 && b.downSeconds >= 1) return doubt;
   const order: readonly string[] =
     a.downSeconds < 1 && b.downSeconds < 1 ? ORDER_WITHOUT_OUTAGE : TRIAL_KINDS;
   const kinds = order.indexOf(first.kind) - order.indexOf(second.kind);
@@ -194,6 +203,10 @@ export function compareHarm(
   return (
     b.downSeconds - a.downSeconds || b.missingPods - a.missingPods || b.degradedSeconds - a.degradedSeconds
   );
+}
+
+function doubtOf({ condition, isAvoidable }: TrialOutcome): number {
+  return condition === undefined ? 0 : isAvoidable ? 2 : 1;
 }
 
 /** Of Services that suffer alike, the main one has users outside the cluster, or else the shortest name. */

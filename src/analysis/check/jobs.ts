@@ -27,6 +27,7 @@ import { estimatedNodes, namedNodes, withNodesFor, withoutSurplusNodes } from ".
 import { isSwitchoverBudget } from "./operator-drains.js";
 import { standInProfiles } from "./other-schedulers.js";
 import { withOwnFields } from "./own-fields.js";
+import { USUAL_TIMINGS } from "./timings/ranges.js";
 import { fixedSettings } from "./trials/fixed-settings.js";
 import type { TrialJob, TrialScope } from "./trials/types.js";
 
@@ -44,11 +45,7 @@ const PARTS: readonly Part[] = [
   // The estimated nodes have capacity for every pod, so none would be launched.
   (facts) => (facts.knowsNodes ? nodeAutoscalerPart(facts) : {}),
   // Fixed times keep the findings about probes and preStop hooks independent of chance.
-  () => ({
-    spec: {
-      workload: { manifests: [MANIFESTS_FOLDER], timings: [{ of: "*/*/*", listen: "3s", stop: "0s" }] },
-    },
-  }),
+  () => ({ spec: { workload: { manifests: [MANIFESTS_FOLDER], timings: [USUAL_TIMINGS] } } }),
   timingsPart,
   outerEntryPointsPart,
   trafficPart,
@@ -182,15 +179,12 @@ function jobFor(
   const meshGaps = (cluster.model.mesh?.gaps ?? []).filter(({ service }) =>
     objects.some((one) => one.kind === "Service" && subjectOf(one) === service),
   );
-  const rest = {
-    ...settings,
-    spec,
-    knowsNodes,
-    poolSizes: cluster.poolSizes,
-    selfProtecting,
-    meshGaps,
-    parts,
+  const timings = {
+    givenTimings: (spec.workload?.timings ?? []).filter((entry) => entry !== USUAL_TIMINGS),
+    slowStarts: cluster.slowStarts.filter(({ of }) => workloads.includes(of)),
   };
+  const { poolSizes } = cluster;
+  const rest = { ...settings, ...timings, spec, knowsNodes, poolSizes, selfProtecting, meshGaps, parts };
   return {
     key: JSON.stringify([rest, raw, more], (_, value: unknown) =>
       typeof value === "bigint" ? String(value) : value,

@@ -89,7 +89,14 @@ function summaryOf({ name, sources, review }: EnvironmentReview): CheckedEnviron
   const findings = [...review.findings, ...review.accepted].map((finding) => {
     const { id, severity, subject, title, workloads, affected, trial, figures, otherTrials, likelihood } =
       finding;
-    const outcome = { trial, figures, otherTrials, ...(likelihood && { likelihood }) };
+    const { condition } = finding;
+    const outcome = {
+      trial,
+      figures,
+      otherTrials,
+      ...(likelihood && { likelihood }),
+      ...(condition && { condition }),
+    };
     const accepted = "accepted" in finding && { accepted: finding.accepted };
     return { id, severity, subject, title, workloads, affected, ...outcome, ...accepted };
   });

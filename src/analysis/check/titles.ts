@@ -1,4 +1,5 @@
 /** The first line of a finding. */
+import { conditionText } from "../../base/check/condition-text.js";
 import type { Finding, Severity, Trial, TrialOutcome } from "../../base/check/result.js";
 import type { DrainLimit } from "../../base/metrics/conditions.js";
 import { percentText } from "../../base/metrics/metric-text.js";
@@ -13,7 +14,7 @@ export interface TitleParts extends Omit<TrialOutcome, "isAvoidable">, Pick<Symp
   /** The names of the finding's subject and of its object, such as `shop/cart`. */
   readonly name: string;
   readonly object: string;
-  /** The trial as a clause, such as "if zone-a fails". */
+  /** The trial as a clause, such as "if zone-a fails", followed by the condition if there is one. */
   readonly when: string;
   /** True if the hard constraints also allow a placement without this outcome. */
   readonly isAvoidable: boolean;
@@ -26,6 +27,8 @@ export interface TitleParts extends Omit<TrialOutcome, "isAvoidable">, Pick<Symp
 
 export function titleParts(subject: string, symptom: Symptom | Defect, isSampled: boolean): TitleParts {
   const { trial, figures, severity, object = subject, isAvoidable = false, isWorstCase, limit } = symptom;
+  const { condition } = symptom;
+  const when = isWorstCase && trial.kind === "drain" ? "in a node upgrade" : whenText(trial, isSampled);
   const names = { name: nameText(subject), object: nameText(object) };
   return {
     trial,
@@ -33,7 +36,8 @@ export function titleParts(subject: string, symptom: Symptom | Defect, isSampled
     severity,
     present: "present" in symptom ? symptom.present : undefined,
     ...names,
-    when: isWorstCase && trial.kind === "drain" ? "in a node upgrade" : conditionText(trial, isSampled),
+    when: condition ? `${when} ${when.startsWith("if ") ? "and" : "if"} ${conditionText(condition)}` : when,
+    ...(condition && { condition }),
     limit,
     isAvoidable,
     isSampled,
@@ -60,6 +64,8 @@ export function outageTitle(parts: TitleParts): string {
   if (figures.untilRepair && (isPassing || parts.blocksItself))
     return `${name} ${isAvoidable ? "can be down and not" : "goes down and does not"} come back ${when}`;
   if (figures.untilRepair) return `${name} ${isDown} for as long as ${lastingText(trial, isSampled)}`;
+  // The length of such an outage only says which start was simulated.
+  if (figures.downSeconds >= 1 && parts.condition?.timing === "listen") return `${name} ${isDown} ${when}`;
   if (figures.downSeconds >= 1) return `${name} ${isDown} for ${secondsText(figures.downSeconds)} ${when}`;
   return `${name} drops ${figures.failedRequests > 1 ? counted(figures.failedRequests, "request") : "requests"} ${when}`;
 }
@@ -82,7 +88,7 @@ function lastingText({ kind, target }: Trial, isSampled: boolean): string {
   return `${place} is ${kind === "zonePartition" ? "cut off" : "down"}`;
 }
 
-function conditionText({ kind, target }: Trial, isSampled: boolean): string {
+function whenText({ kind, target }: Trial, isSampled: boolean): string {
   const [zone, node] = isSampled ? ["one zone", "one node"] : [target, target];
   switch (kind) {
     case "zoneOutage":

@@ -13,6 +13,7 @@ import type { TextFile } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { ClusterFacts, OwnSettings } from "../../scenario/init/facts.js";
 import type { ObjectField } from "./fixes/edits.js";
+import type { SlowStart } from "./trials/types.js";
 
 export interface CheckInput {
   readonly name: string;
@@ -31,6 +32,7 @@ export interface CheckSettings extends OwnSettings {
   readonly importance?: readonly StatedImportance[];
   /** Nodes that are added to every zone, to try spare capacity as a fix. Each is a copy of the zone's largest node. */
   readonly spareNodesPerZone?: number;
+  readonly slowStarts?: readonly SlowStart[];
 }
 
 export interface StatedImportance extends Location {

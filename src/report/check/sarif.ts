@@ -87,7 +87,7 @@ function descriptorOf(id: RuleName): object {
 }
 
 function resultOf(finding: Finding | ReviewedFinding | AcceptedFinding, pathOf: PathOf): object {
-  const { id, rule, severity, title, subject, affected, present } = finding;
+  const { id, rule, severity, title, subject, affected, present, condition } = finding;
   const facts = factsOf(finding, LIST_MAX).map(({ label, text }) => `${label}: ${text}`);
   const baseline = "baseline" in finding ? finding.baseline : undefined;
   return {
@@ -99,7 +99,7 @@ function resultOf(finding: Finding | ReviewedFinding | AcceptedFinding, pathOf: 
     ...placeOf(id, subject, finding, pathOf),
     ...(baseline && { baselineState: BASELINE_STATES[baseline.state] }),
     suppressions: suppressionsOf(finding, pathOf),
-    properties: { severity, affected, ...(present && { present }) },
+    properties: { severity, affected, ...(present && { present }), ...(condition && { condition }) },
   };
 }
 

@@ -1,7 +1,9 @@
 /** The phrases that all output formats of a check share. */
 
 import type { Assumption } from "../../base/assumption.js";
+import { conditionText } from "../../base/check/condition-text.js";
 import {
+  type Condition,
   type Figures,
   type Finding,
   type Fix,
@@ -179,13 +181,19 @@ export interface Fact {
 
 /** What the text formats say about a finding after its title. `listMax` limits the names in a list. */
 export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, listMax: number): Fact[] {
-  const { why, subject, affected, otherTrials, baseline, fix, noFix } = finding;
+  const { why, subject, affected, figures, condition, otherTrials, baseline, fix, noFix } = finding;
   const others = affected.filter((service) => service !== subject).map(nameText);
   const named = new Set(why.split(/[.,]?(?: |$)/));
   const facts: readonly (readonly [string, string | false | undefined])[] = [
     ["Worse", baseline?.state === "worse" && `${capitalised(baseline.change)}.`],
     ["In", finding.environments && `${listText(finding.environments, listMax)}.`],
     ["Why", why],
+    [
+      "Range",
+      figures.downRange && `${rangeText(figures.downRange)}, depending on how fast pods start and stop.`,
+    ],
+    ["Depends", condition && dependenceText(condition, figures)],
+    ["Settle", condition && settlingText(condition)],
     ["Budget", finding.present?.budgets.map(budgetStateText).join(" ")],
     ["Chance", likelihoodText(finding)],
     ["Affects", others.some((name) => !named.has(name)) && `${listText(others, listMax)}.`],
@@ -235,6 +243,21 @@ export function ruleText({ rule, value, template, ...location }: Finding): strin
   return `${rule}, at ${locationText(location)}${origin === undefined ? "" : ` (${origin})`}`;
 }
 
+function rangeText({ minSeconds, maxSeconds }: NonNullable<Figures["downRange"]>): string {
+  return `${secondsText(minSeconds)} to ${secondsText(maxSeconds)}`;
+}
+
+function dependenceText({ timing, thresholdSeconds, simulatedSeconds }: Condition, figures: Figures): string {
+  return timing === "listen"
+    ? `With ${secondsText(simulatedSeconds)} to listen: ${harmText(figures)}.`
+    : `Serving for ${secondsText(thresholdSeconds)} after SIGTERM avoids it${figures.downSeconds >= 1 ? ", unless new pods start slowly" : ""}.`;
+}
+
+function settlingText({ timing, of }: Condition): string {
+  const time = timing === "listen" ? "the time it needs to start" : "the time it keeps serving";
+  return `Add ${time} to seatrial.yaml, spec.workload.timings: { of: ${of}, ${timing}: DURATION }`;
+}
+
 function likelihoodText({ likelihood }: Finding): string | undefined {
   if (likelihood === undefined) return undefined;
   const { placements, of } = likelihood;
@@ -244,16 +267,21 @@ function likelihoodText({ likelihood }: Finding): string | undefined {
 
 function outcomesText(finding: Finding): string {
   // The title already says "can" if the whole finding takes bad luck.
-  const textOf = ({ figures, isAvoidable }: TrialOutcome): string =>
-    `${isAvoidable && !finding.isAvoidable ? "at worst, " : ""}${harmText(figures)}`;
-  const parts = [...groupedBy(finding.otherTrials, textOf)].map(
-    ([harm, alike]) =>
-      `${harm} in ${listText(
-        alike.map(({ trial }) => `a ${TRIAL_NOUNS[trial.kind]}`),
-        alike.length,
-      )}`,
-  );
+  const textOf = (outcome: TrialOutcome, where = ""): string =>
+    `${outcome.isAvoidable && !finding.isAvoidable ? "at worst, " : ""}${outcomeText(outcome, where)}`;
+  const parts = [...groupedBy(finding.otherTrials, (one) => textOf(one)).values()].flatMap((alike) => {
+    const trials = alike.map(({ trial }) => `a ${TRIAL_NOUNS[trial.kind]}`);
+    return alike.slice(0, 1).map((one) => textOf(one, ` in ${listText(trials, trials.length)}`));
+  });
   return `${capitalised(parts.join("; "))}.`;
+}
+
+/** The harm, followed by `where` and by its condition. */
+export function outcomeText({ figures, condition }: TrialOutcome, where = ""): string {
+  if (condition === undefined)
+    return `${figures.downRange ? `down for ${rangeText(figures.downRange)}` : harmText(figures)}${where}`;
+  const harm = condition.timing === "listen" && figures.downSeconds > 0 ? "down" : harmText(figures);
+  return `${harm}${where} if ${conditionText(condition)}`;
 }
 
 /** The main harm in a few words, such as `down for 6m 27s`. */

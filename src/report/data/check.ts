@@ -28,9 +28,9 @@ import {
   checkVerdict,
   coverageText,
   fixText,
-  harmText,
   isSerious,
   lostTexts,
+  outcomeText,
 } from "../check/words.js";
 import type { Health, LargeNumber, ReportBase } from "./report.js";
 
@@ -192,8 +192,9 @@ function matrixOf({ findings, accepted, addOns = [], services, trials }: CheckRe
   };
   for (const { service, finding, isOwn } of entries.sort((a, b) => rank(a) - rank(b))) {
     const cells = rowOf(service);
-    for (const { trial, figures } of [finding, ...finding.otherTrials]) {
-      const harm = ruleOf(finding).harmLabel ?? harmText(figures);
+    for (const outcome of [finding, ...finding.otherTrials]) {
+      const { trial } = outcome;
+      const harm = ruleOf(finding).harmLabel ?? outcomeText(outcome);
       const text = isOwn ? harm : `fails with ${nameText(finding.subject)}`;
       // Pods that never start are missing in every trial.
       for (const [column, kind] of kinds.entries())

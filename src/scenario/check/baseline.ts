@@ -16,6 +16,7 @@ const outcome = z.object({
     untilRepair: flag,
     neverEnds: flag,
   }),
+  condition: z.object({ timing: z.string() }).optional(),
 });
 
 const finding = outcome.extend({
@@ -80,7 +81,7 @@ export interface Baseline {
   readonly services: readonly string[];
   readonly workloads: readonly string[];
   readonly workers?: readonly string[] | undefined;
-  /** True if a release wrote it that did not check workers. */
+  /** True if a release wrote it that did not check workers. Those releases did not try slow starts either. */
   readonly predatesWorkers?: boolean;
   readonly unchecked: readonly z.infer<typeof unchecked>[];
   /** It is undefined if the manifests were read as they are. */

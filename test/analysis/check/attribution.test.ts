@@ -70,7 +70,8 @@ describe("a primary without failover", () => {
 describe("the text of a finding", () => {
   it("tells two causes of one trial apart in the title", async () => {
     const container = { readinessProbe: undefined, lifecycle: undefined };
-    const { findings } = await assessed(application("w", { container, spec: { replicas: 3 } }));
+    const cluster = { workload: { timings: [{ of: "*/*/*", listen: "3s", stop: "0s" }] } };
+    const { findings } = await assessed(application("w", { container, spec: { replicas: 3 } }), { cluster });
     const titles = findings.filter(({ trial }) => trial.kind === "rollout").map(({ title }) => title);
     expect(titles.sort()).toEqual([
       expect.stringMatching(/^w .* in a rollout \(missing-prestop\)$/),

@@ -42,6 +42,11 @@ apiVersion: v1
 kind: Service
 metadata: { name: ${name}, namespace: shop }
 spec: { selector: { app: ${name} }, ports: [{ port: 80 }] }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: ${name}, namespace: shop }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: ${name} } } }
 `;
 }
 

@@ -148,7 +148,9 @@ describe("an upgrade", () => {
       assessed([...nodes(count, AKS), ...others, ...running("api", [0, 9], options)]);
     expect(findingOf(await check(21), "drain-outage")).toMatchObject({
       severity: "warning",
-      title: expect.stringMatching(/^shop\/api can be down for .* in a node upgrade$/),
+      title: expect.stringMatching(
+        /^shop\/api can be down for .* in a node upgrade if it exits at once on SIGTERM$/,
+      ),
       why: expect.stringContaining("AKS drains 3 nodes at once"),
     });
     expect(verdicts(await check(10))).toEqual([]);
@@ -165,7 +167,7 @@ describe("an upgrade", () => {
       "drains expired nodes together",
     );
     expect(verdicts(await check(EKS, 45))).toEqual([]);
-    expect(verdicts(await check({}, 5))).toEqual([]);
+    expect((await check({}, 5)).findings).toMatchObject([{ condition: { timing: "listen" } }]);
   });
 
   it.each([[{}], [EKS]])("shows the outage of a drain behind a blocked one (%j)", async (labels) => {

@@ -48,7 +48,11 @@ describe.each(seeds(1))("check, on generated applications with decoy fields (see
     const lines = text.split("\n");
     const keyAt = (line: number) => /^\s*"?([^":]+)/.exec(lines[line - 1] ?? "")?.[1];
     for (const kind of KINDS) {
-      for (const { id, setting, line, why } of findingsOf(kind.toLowerCase()))
+      // Some weaknesses are planted without a budget, which is a weakness of its own if the pods start slowly.
+      const planted = findingsOf(kind.toLowerCase()).filter(
+        ({ rule, condition }) => rule !== "drain-outage" || !condition,
+      );
+      for (const { id, setting, line, why } of planted)
         expect.soft([setting, keyAt(line)], `${id}: ${why}`).toEqual(WEAKNESSES[kind].planted);
     }
   });

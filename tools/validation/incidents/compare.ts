@@ -17,8 +17,7 @@ export interface Check {
   readonly what: string;
   readonly recorded: string;
   readonly simulated: string;
-  /** `stop time` means that the value depends on how long pods take to stop, which a snapshot cannot tell. */
-  readonly verdict: "ok" | "FAILED" | "stop time";
+  readonly verdict: "ok" | "FAILED";
   /** For a time: the median of the runs minus the recorded value. */
   readonly errorSeconds?: number;
 }
@@ -254,7 +253,10 @@ function factCheck(
   return { ...head, recorded, simulated, verdict: matches(value) ? "ok" : "FAILED" };
 }
 
-/** `slowValues` come from the runs with the longest possible stop times. */
+/**
+ * A snapshot does not show how long pods take to stop. The range therefore includes `slowValues`, from the runs with
+ * the longest possible stop times, wherever those move the median.
+ */
 function timeCheck(
   head: Head,
   value: number,
@@ -264,14 +266,15 @@ function timeCheck(
 ): Check {
   const recorded = `${value.toFixed(1)}s`;
   if (values.length === 0) return { ...head, recorded, simulated: "never", verdict: "FAILED" };
-  const [min, max] = [Math.min(...values), Math.max(...values)];
-  const isWithin = value >= min - tolerance && value <= max + tolerance;
   const dependsOnStops = Math.abs(median(slowValues) - median(values)) > TOLERANCE.replacement;
+  const all = dependsOnStops ? [...values, ...slowValues] : values;
+  const [min, max] = [Math.min(...all), Math.max(...all)];
+  const isWithin = value >= min - tolerance && value <= max + tolerance;
   return {
     ...head,
     recorded,
     simulated: `${min.toFixed(1)}s to ${max.toFixed(1)}s (± ${tolerance.toFixed(1)}s)`,
-    verdict: isWithin ? "ok" : dependsOnStops ? "stop time" : "FAILED",
+    verdict: isWithin ? "ok" : "FAILED",
     errorSeconds: median(values) - value,
   };
 }

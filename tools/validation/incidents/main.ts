@@ -89,7 +89,7 @@ function reportLines(checks: readonly Check[], all: boolean): string[] {
       errors.length === 0
         ? ["", ""]
         : [median(errors), Math.max(...errors)].map((one) => `${one.toFixed(1)}s`);
-    return [name, count(group, "ok"), count(group, "stop time"), count(group, "FAILED"), ...sizes];
+    return [name, count(group, "ok"), count(group, "FAILED"), ...sizes];
   });
   const rows = checks
     .filter(({ verdict }) => all || verdict !== "ok")
@@ -103,7 +103,7 @@ function reportLines(checks: readonly Check[], all: boolean): string[] {
     ]);
   const header = ["", "subject", "what", "recorded", "simulated", "error of the median"];
   return [
-    ...tableLines({ header: ["", "ok", "stop time", "failed", "median error", "largest"], rows: totals }),
+    ...tableLines({ header: ["", "ok", "failed", "median error", "largest"], rows: totals }),
     ...(rows.length === 0 ? [] : ["", ...tableLines({ header, rows, labelColumns: 5 })]),
   ];
 }

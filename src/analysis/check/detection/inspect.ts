@@ -22,7 +22,9 @@ export function inspectManifests(
   const services = objects.filter((object) => object.kind === "Service");
   const clientsOf = ({ metadata }: KubernetesObject) => clients.get(`${metadata.namespace}/${metadata.name}`);
   const blamed = new Set(
-    simulated.flatMap(({ rule, object }) => (RULES[rule].isStall ? [] : (object ?? []))),
+    simulated.flatMap(({ rule, object, condition }) =>
+      RULES[rule].isStall || condition ? [] : (object ?? []),
+    ),
   );
   const derived = new Set(
     [...fields].flatMap(([object, field]) => (field.isDerived ? subjectOf(object) : [])),

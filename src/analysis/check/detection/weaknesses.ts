@@ -22,7 +22,7 @@ import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.js";
  * A shorter outage is the time that endpoints need to reach the proxies. It is often just over kube-proxy's
  * minSyncPeriod of 1 s, so the limit keeps clear of that value.
  */
-const OUTAGE_MIN_US = 1.5 * SECOND;
+export const OUTAGE_MIN_US = 1.5 * SECOND;
 /** The time for a changed label or endpoint to reach every client after a failover. */
 const PROPAGATION_US = 10 * SECOND;
 /** An application's own failover time is the one that it stays below in 999 of 1,000 failovers. */

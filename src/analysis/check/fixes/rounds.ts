@@ -4,6 +4,7 @@
  */
 import type { Finding } from "../../../base/check/result.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import type { SlowStart } from "../trials/types.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
 import { applyEdits, changesPods, type Edit } from "./edits.js";
 import type { Change } from "./remedies/candidates.js";
@@ -33,7 +34,10 @@ export interface Lane {
 export function evaluator(input: CheckInput, original: Assessment, assess: Assess): Evaluate {
   return async (changes, { spareNodesPerZone = 0, focus } = {}) => {
     const documents = applyEdits(input.documents, editsOf(changes));
-    const settings = spareNodesPerZone > 0 ? { ...input.settings, spareNodesPerZone } : input.settings;
+    const slowStarts = slowStartsOf(original.findings).filter(({ of }) =>
+      changes.some((one) => one.workload === of),
+    );
+    const settings = { ...input.settings, slowStarts, ...(spareNodesPerZone > 0 && { spareNodesPerZone }) };
     const rescheduled = new Set(
       changes.flatMap(({ edits, workload }) => (edits.some(changesPods) ? workload : [])),
     );
@@ -53,6 +57,15 @@ export function evaluator(input: CheckInput, original: Assessment, assess: Asses
     const findings = withoutChance(original, assessment, new Set(reachable)).filter((one) => !needsUser(one));
     return { changes, assessment, findings, manifests: read };
   };
+}
+
+/** A fix must be simulated under the condition of its finding. An exit at once is what every trial assumes anyway. */
+function slowStartsOf(findings: readonly Finding[]): SlowStart[] {
+  return findings
+    .flatMap((finding) => [finding, ...finding.otherTrials])
+    .flatMap(({ trial: { kind }, condition }) =>
+      condition?.timing === "listen" ? [{ of: condition.of, kind, seconds: condition.simulatedSeconds }] : [],
+    );
 }
 
 /**

@@ -149,7 +149,8 @@ export function regressions(before: readonly Finding[], after: readonly Finding[
 
 /**
  * Returns the regressions that rule a change out. An informational finding does not, if it is what remains of a more
- * severe one: a rollout that drops a few requests is better than one that takes the Service down.
+ * severe one: a rollout that drops a few requests is better than one that takes the Service down. Nor does an outage
+ * that needs a slow start, if it replaces one that is certain.
  */
 export function seriousRegressions(before: readonly Finding[], after: readonly Finding[]): Finding[] {
   const remaining = new Set(after.map(({ id }) => id));
@@ -162,7 +163,10 @@ export function seriousRegressions(before: readonly Finding[], after: readonly F
         old.trial.kind === finding.trial.kind &&
         finding.figures.failedRequests < old.figures.failedRequests,
     );
-  return regressions(before, after).filter((finding) => !isRemainder(finding));
+  const isLessCertain = ({ condition, workloads }: Finding): boolean =>
+    condition?.timing === "listen" &&
+    removed.some((old) => old.workloads[0] === workloads[0] && !old.condition && old.figures.downSeconds > 0);
+  return regressions(before, after).filter((finding) => !isRemainder(finding) && !isLessCertain(finding));
 }
 
 export function isClearlyLower(before: Finding, after: Finding | undefined): boolean {

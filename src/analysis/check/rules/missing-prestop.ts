@@ -58,5 +58,6 @@ function earlyExit(impact: Impact): Explanation | undefined {
     proxy !== undefined && proxy.drainUs < sleepUs
       ? `The ${proxy.mesh} proxy of ${name} is no native sidecar. It exits ${proxy.drainUs === 0 ? "at once" : `after ${secondsText(proxy.drainUs / SECOND)}`}, during the preStop hook and before ${sender} stopped sending to the pod.`
       : `${hook}. ${early}${proxy?.drainUs ? ` Its ${proxy.mesh} proxy runs on and answers with errors.` : ""}`;
-  return { workloads: [workload], why, field: { object: workload, setting: "lifecycle.preStop" } };
+  const field = { object: workload, setting: "lifecycle.preStop" } as const;
+  return { workloads: [workload], why, field, ...(proxy === undefined && { needsEarlyExit: true }) };
 }

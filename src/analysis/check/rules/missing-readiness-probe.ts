@@ -35,9 +35,10 @@ export const missingReadinessProbe: Rule = {
   },
 };
 
-function partialTitle({ name, figures, when, isAvoidable }: TitleParts): string {
+function partialTitle({ name, figures, when, isAvoidable, condition }: TitleParts): string {
   const fraction = percentText(1 - figures.lowestSuccessRate);
-  return `${name} ${isAvoidable ? "can fail" : "fails"} up to ${fraction} of its requests for ${secondsText(figures.degradedSeconds)} ${when}`;
+  const lasting = condition?.timing === "listen" ? "" : ` for ${secondsText(figures.degradedSeconds)}`;
+  return `${name} ${isAvoidable ? "can fail" : "fails"} up to ${fraction} of its requests${lasting} ${when}`;
 }
 
 function unprobedPods(impact: Impact): Explanation | undefined {
@@ -55,5 +56,9 @@ function unprobedPods(impact: Impact): Explanation | undefined {
 function partialFailure(impact: Impact): Rated[] {
   const isLong = (dropsOf(impact, ["noReadinessProbe"])?.longestUs ?? 0) >= LONG_FAILURE_US;
   if (!isChange(impact)) return isLong ? rated("info", unprobedPods(impact)) : [];
-  return rated(isLong ? "warning" : "info", unprobedPods(impact));
+  if (!isLong) return rated("info", unprobedPods(impact));
+  return rated("warning", unprobedPods(impact)).map((one) => ({
+    ...one,
+    needsSeconds: LONG_FAILURE_US / SECOND,
+  }));
 }

@@ -4,6 +4,7 @@ import { spotNodesOf } from "../../../kube/providers/detect.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { allowedDisruptions, budgetsOf } from "../detection/budgets.js";
 import { specOf, templateOf } from "../detection/workload-facts.js";
+import { isProbed, statesListen } from "../timings/ranges.js";
 import { holdings, type Placement } from "./placement.js";
 import { type PlannedTrial, startUs } from "./plans.js";
 import { inRuns } from "./pruning.js";
@@ -11,8 +12,8 @@ import type { TrialSetup, TrialTarget } from "./setup.js";
 import { fastestPaceOf } from "./upgrades.js";
 
 /**
- * Without a provider, the gap between drains is a guess. So is the start of pods that are Ready sooner than this: it is
- * mostly the check's own timings and one period of a probe. A finding must not rest on two guesses.
+ * Without a provider, the gap between drains is a guess. So is the start of pods that are Ready sooner than this,
+ * unless `listen` states it: it is mostly one period of a probe. A finding must not rest on two unstated guesses.
  */
 const GUESSED_START_MAX_US = 20 * SECOND;
 
@@ -26,27 +27,17 @@ export function unluckyUpgrades(
   targets: readonly TrialTarget[],
 ): PlannedTrial[][] {
   const nodesOf = ({ backends }: TrialTarget) => [...holdings(setup, placement, backends, "node").keys()];
-  const isUnprotected = (workload: string, { application }: TrialTarget): boolean => {
-    if (workloadKindOfSubject(workload)?.size === "nodes" || setup.job.selfProtecting.includes(workload))
-      return false;
-    // Without a probe, a budget counts a new pod as healthy before it listens.
-    const isProbed = specOf(setup, workload).containers.some((one) => one.readinessProbe ?? one.startupProbe);
-    if (application === undefined && !isProbed) return true;
-    const pods = placement.pods.get(workload)?.length ?? 0;
-    // One pod suffices for any other Service, and `budget-allows-all` reports the budgets that keep none.
-    return budgetsOf(setup, workload).every((budget) => application && allowedDisruptions(budget, pods) > 1);
-  };
   const trials = targets.flatMap((target): PlannedTrial[] => {
     const { service, backends, application } = target;
-    const nodes =
-      service !== undefined && backends.every((one) => isUnprotected(one, target)) ? nodesOf(target) : [];
+    const nodes = service !== undefined && isUnprotected(setup, placement, target) ? nodesOf(target) : [];
     const [first = ""] = nodes;
     if (nodes.length < 2) return [];
     const { atOnce, gapUs } = fastestPaceOf(setup, first);
     const readyUs = Math.max(...backends.map((workload) => startUs(setup, workload)));
     // An application can stop serving with the loss of its second member.
     const gaps = Math.ceil((application ? 2 : nodes.length) / atOnce) - 1;
-    const isGuess = !setup.managedPools.has(first) && readyUs <= GUESSED_START_MAX_US;
+    const isStated = backends.some((workload) => statesListen(setup, workload));
+    const isGuess = !setup.managedPools.has(first) && !isStated && readyUs <= GUESSED_START_MAX_US;
     if (isGuess || readyUs <= gaps * gapUs) return [];
     return [{ trial: { kind: "drain", target: first }, nodes, targets: [target] }];
   });
@@ -56,6 +47,24 @@ export function unluckyUpgrades(
   return inRuns(trials, ({ nodes = [] }) =>
     held.flatMap((one) => (nodes.some((node) => one.nodes.has(node)) ? one.target : [])),
   );
+}
+
+/** Whether no PodDisruptionBudget makes the drains wait until enough of the target's pods serve. */
+export function isUnprotected(
+  setup: TrialSetup,
+  placement: Placement,
+  { backends, application }: TrialTarget,
+): boolean {
+  return backends.every((workload) => {
+    if (workloadKindOfSubject(workload)?.size === "nodes" || setup.job.selfProtecting.includes(workload))
+      return false;
+    // Without a probe, a budget counts a new pod as healthy before it listens.
+    if (application === undefined && !isProbed(specOf(setup, workload))) return true;
+    const pods = placement.pods.get(workload)?.length ?? 0;
+    // One pod suffices for a Service without an application.
+    const harmless = application ? 1 : pods - 1;
+    return budgetsOf(setup, workload).every((budget) => allowedDisruptions(budget, pods) > harmless);
+  });
 }
 
 /**

@@ -1,6 +1,8 @@
 /** Runs the trials of one group of workloads, in a worker. docs/concepts/check.md explains the method. */
 import { groupedBy } from "../../../base/units/lists.js";
 import { detectAll, RULES } from "../rules/list.js";
+import { type Change, withConditions, withSlowStarts } from "../timings/other-ends.js";
+import { slowestListenSeconds, slowestStopSeconds } from "../timings/ranges.js";
 import {
   bestPlacement,
   concentratedPlacements,
@@ -13,7 +15,7 @@ import {
 import { rollsOut } from "./plans.js";
 import { coverageOf, setupOf, type TrialSetup } from "./setup.js";
 import { Simulator } from "./simulator.js";
-import { type Evidence, Trials } from "./trials.js";
+import { type Evidence, merged, Trials } from "./trials.js";
 import { coversServices, findingId, type Symptom, type TrialJob, type TrialResults } from "./types.js";
 
 /** `part` counts from 0 to `job.parts - 1`. The first two parts are the drains and the rollouts. */
@@ -24,11 +26,24 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
   const trials = new Trials(setup, simulator);
   const isMine = (task: number): boolean => task % job.parts === part;
   const zones = setup.zones.filter((_, index) => isMine(index + 2));
+  const failures = job.scope === "quota" ? [] : [trials.failures(best, zones)];
+  const change = (kind: Change["kind"], usual: Evidence): Change => ({
+    setup,
+    simulator,
+    placement: best,
+    kind,
+    usual,
+  });
+  const changes = [
+    ...(job.scope !== "quota" && isMine(0) ? [change("drain", upgrades(job, trials, best))] : []),
+    ...(isMine(1) ? [change("rollout", trials.rollouts(best))] : []),
+    ...(isMine(1) && coversServices(job) ? [change("spotInterruption", trials.spotInterruption(best))] : []),
+  ];
+  const slow = merged(coversServices(job) ? changes.map(withSlowStarts) : []);
   const onBest = merged([
-    ...(job.scope === "quota" ? [] : [trials.failures(best, zones)]),
-    ...(job.scope !== "quota" && isMine(0) ? upgrades(job, trials, best) : []),
-    ...(isMine(1) ? [trials.rollouts(best)] : []),
-    ...(isMine(1) && coversServices(job) ? [trials.spotInterruption(best)] : []),
+    ...failures,
+    ...changes.map((one) => (coversServices(job) ? withConditions(one) : one.usual)),
+    { symptoms: slow.symptoms, observations: [] },
   ]);
   const evidence =
     job.scope === "sampled" ? withOtherPlacements(setup, simulator, trials, best, onBest) : onBest;
@@ -38,15 +53,20 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
   return {
     symptoms: [...atStart, ...evidence.symptoms],
     observations: evidence.observations,
+    verifications: slow.observations,
+    openTimings: [
+      ...([...workloads].some((one) => slowestListenSeconds(setup, one)) ? ["listen" as const] : []),
+      ...([...workloads].some((one) => slowestStopSeconds(setup, one)) ? ["stop" as const] : []),
+    ],
     ...coverageOf(setup, part),
     rolledOut: [...workloads].filter((name) => rollsOut(setup, name)).length,
     runs: simulator.runs,
   };
 }
 
-function upgrades(job: TrialJob, trials: Trials, best: Placement): Evidence[] {
+function upgrades(job: TrialJob, trials: Trials, best: Placement): Evidence {
   const inOrder = trials.drains(best);
-  return coversServices(job) ? [inOrder, trials.unluckyDrains(best, inOrder)] : [inOrder];
+  return coversServices(job) ? merged([inOrder, trials.unluckyDrains(best, inOrder)]) : inOrder;
 }
 
 /**
@@ -65,9 +85,16 @@ function withOtherPlacements(
   const distinct = [
     ...groupedBy(placements, (one) => signatureOf(setup, one, names, ["zone", "node"])).values(),
   ];
+  const drainsOn = (placement: Placement): Evidence => {
+    const usual = {
+      symptoms: trials.drains(placement).symptoms.filter(dependsOnPlacement),
+      observations: [],
+    };
+    return withConditions({ setup, simulator, placement, kind: "drain", usual });
+  };
   const elsewhere = distinct
     .slice(1)
-    .flatMap(([one]) => (one ? [merged([trials.failures(one), trials.drains(one)])] : []));
+    .flatMap(([one]) => (one ? [merged([trials.failures(one), drainsOn(one)])] : []));
   const tried = [onBest, ...elsewhere];
   // A node can only take down what its zone does too, so by itself it would repeat a finding under another rule.
   const decisive = setup.zones.length > 1 ? "zoneOutage" : "nodeFailure";
@@ -141,11 +168,4 @@ function asAvoidable(symptom: Symptom): Symptom {
 
 function dependsOnPlacement({ rule }: Symptom): boolean {
   return RULES[rule].dependsOnPlacement === true;
-}
-
-function merged(all: readonly Evidence[]): Evidence {
-  return {
-    symptoms: all.flatMap(({ symptoms }) => symptoms),
-    observations: all.flatMap(({ observations }) => observations),
-  };
 }

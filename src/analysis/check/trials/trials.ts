@@ -6,6 +6,7 @@ import type { Micros } from "../../../base/units/time.js";
 import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
 import { RULES } from "../rules/list.js";
+import { sensitivityOf } from "../timings/sensitivity.js";
 import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.js";
 import { spotTrials, unluckyUpgrades } from "./exposure.js";
 import type { Placement } from "./placement.js";
@@ -19,6 +20,13 @@ import { measureTarget } from "./workers.js";
 export interface Evidence {
   readonly symptoms: readonly Symptom[];
   readonly observations: readonly Observation[];
+}
+
+export function merged(all: readonly Evidence[]): Evidence {
+  return {
+    symptoms: all.flatMap(({ symptoms }) => symptoms),
+    observations: all.flatMap(({ observations }) => observations),
+  };
 }
 
 class Collected implements Evidence {
@@ -191,6 +199,7 @@ export class Trials {
           found.symptoms.push({
             ...observation,
             ...weakness,
+            ...sensitivityOf({ setup, run, timed, target, figures }, weakness),
             ...(weakness.isWorstCase && { isAvoidable: true }),
           });
       }

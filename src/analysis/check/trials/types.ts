@@ -1,10 +1,11 @@
 /** What a worker needs to run the trials of one group of workloads, and what it returns. */
-import type { Finding, TrialOutcome } from "../../../base/check/result.js";
+import type { Condition, Finding, Trial, TrialOutcome } from "../../../base/check/result.js";
 import type { DrainLimit } from "../../../base/metrics/conditions.js";
 import type { MeshModel } from "../../../cluster/model/mesh.js";
 import type { ManifestGroup } from "../../../kube/read/snapshot.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import type { TimingsInput } from "../../../scenario/schema/load.js";
 import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { BlamedField } from "../../diagnosis/types.js";
 import type { RuleName } from "../rules/list.js";
@@ -40,10 +41,20 @@ export interface TrialJob {
   readonly poolSizes: Readonly<Record<string, number>>;
   /** The workloads whose operator or preStop hook stands in for a PodDisruptionBudget. */
   readonly selfProtecting: readonly string[];
+  /** The entries of `workload.timings` that come from the user or from a snapshot. */
+  readonly givenTimings: readonly TimingsInput[];
+  readonly slowStarts: readonly SlowStart[];
   /** The number of jobs among which the trials are divided. */
   readonly parts: number;
   /** Runs every trial, each by itself. Tests compare this with the pruned set. */
   readonly exhaustive: boolean;
+}
+
+/** The condition of a finding whose fix is being tried. Its trials run with that start, even if they seem harmless. */
+export interface SlowStart {
+  readonly of: string;
+  readonly kind: Trial["kind"];
+  readonly seconds: number;
 }
 
 /** What a trial did to one Service, or to a workload that has none. */
@@ -72,6 +83,10 @@ export interface Weakness
   readonly isWorstCase?: true;
   /** Set if the outage rests on the gap between drains that is assumed without a provider. */
   readonly assumesGap?: true;
+  /** Set if serving after SIGTERM removes the weakness by its nature, so that no further trial needs to show it. */
+  readonly needsEarlyExit?: true;
+  /** Set if the severity rests on requests failing for at least this long in a row. */
+  readonly needsSeconds?: number;
   /** The provider's limit for a drain that this weakness holds up. */
   readonly limit?: DrainLimit;
   /** Set if only one subset of a mesh is down, which fails this fraction of the Service's requests. */
@@ -84,6 +99,8 @@ export interface Weakness
 export interface Symptom extends Observation, Weakness, Pick<Finding, "likelihood"> {
   /** Other Services that lose requests, for a cause that concerns the whole cluster. */
   readonly alsoDown?: readonly string[];
+  /** The longest uninterrupted period of the harm. */
+  readonly longestSeconds?: number;
 }
 
 /** A root cause that was read from the manifests, so that there is no trial to replay. */
@@ -112,6 +129,10 @@ export interface Coverage {
 export interface TrialResults extends Coverage {
   readonly symptoms: readonly Symptom[];
   readonly observations: readonly Observation[];
+  /** What the trials of the job's `slowStarts` did. */
+  readonly verifications: readonly Observation[];
+  /** The timings that the input leaves open for a workload of the job. */
+  readonly openTimings: readonly Condition["timing"][];
   readonly rolledOut: number;
   readonly runs: number;
 }

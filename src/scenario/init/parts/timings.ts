@@ -1,7 +1,8 @@
 /** Each workload's start and readiness times, as the timestamps of its pods in a snapshot show them. */
+import { durationText } from "../../../base/units/duration-text.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, SECOND } from "../../../base/units/time.js";
-import type { Pod } from "../../../kube/api/pods.js";
+import { gracePeriodUs, type Pod } from "../../../kube/api/pods.js";
 import { missingControllers } from "../../../kube/rules/snapshot/controllers.js";
 import { topControllers } from "../../../kube/rules/snapshot/workloads.js";
 import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
@@ -45,8 +46,14 @@ export function timingsPart({ objects, given }: ClusterFacts): Contribution {
     comments: {
       "workload.timings": "from the pods' timestamps; add `stop` for a workload that is slow to exit",
     },
-    assumptions: [{ text: "pods stop in seconds", field: "workload.timings" }],
+    assumptions: [{ text: stopAssumption(started), field: "workload.timings" }],
   };
+}
+
+/** A snapshot has only the upper bound of a stop time. A drain or a preemption waits for its slowest pod. */
+function stopAssumption(pods: readonly Pod[]): string {
+  const graceUs = pods.reduce((longest, { spec }) => Math.max(longest, gracePeriodUs(spec)), 0);
+  return `pods stop in seconds, or else each drain or preemption takes up to ${durationText(graceUs)} longer`;
 }
 
 function startSecondsOf({ spec, status }: Pod): number[] {

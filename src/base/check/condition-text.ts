@@ -1,0 +1,9 @@
+import { secondsText } from "../units/duration-text.js";
+import type { Condition } from "./result.js";
+
+/** The clause that follows "if" in a title or in a list of trials. */
+export function conditionText({ timing, thresholdSeconds }: Condition): string {
+  return timing === "listen"
+    ? `it needs more than ${secondsText(thresholdSeconds)} to listen`
+    : "it exits at once on SIGTERM";
+}
