@@ -34,3 +34,11 @@ metadata: { name: cart, namespace: shop }
 spec:
   selector: { app: cart }
   ports: [{ port: 80, targetPort: 8080 }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: cart, namespace: shop }
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: cart }
