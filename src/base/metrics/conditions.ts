@@ -108,6 +108,9 @@ export const CAUSES = {
   noOperator: "its operator, which promotes a replica, was not running or could not reach the API",
   noApiAccess: "its members could not write to the Kubernetes API, on which the primary's role depends",
   noSyncReplica: "writes were waiting for a synchronous replica",
+  memberLost: "writes were waiting for a lost member, until the others had removed it",
+  tooFewMasters: "no member reached a majority of the shards' masters",
+  shardLost: "a shard had neither a master nor a replica that could be promoted",
   pullAlways: "the image was on the node, but `imagePullPolicy: Always` needs the registry at every start",
   noCopy: "no replica of the data survived",
   restored:

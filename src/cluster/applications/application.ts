@@ -6,8 +6,10 @@ import type { PodRecord } from "../store/records.js";
 import { createElection, type Election } from "./elections.js";
 import { Leadership } from "./leadership.js";
 import { type Member, Members } from "./members.js";
+import { Removals } from "./removals.js";
 import { Replication } from "./replication.js";
-import type { ApplicationModel } from "./rules/model.js";
+import type { ApplicationModel, Role } from "./rules/model.js";
+import { Shards } from "./shards.js";
 
 const LABEL_RETRY_US = SECOND;
 
@@ -40,12 +42,17 @@ export class Application {
   readonly #election: Election;
   readonly #replication: Replication;
   readonly #leadership: Leadership;
+  readonly #removals: Removals | undefined;
+  /** If there are shards, they take the place of the one leadership and its replication. */
+  readonly #shards: Shards | undefined;
   readonly #client: ApiClient | undefined;
   readonly #onLabelled: () => void;
   #isLabelling = false;
   #labelRetryUs: Micros = Infinity;
   /** For each advertised pod that has stopped serving, when its loss is detected. */
   #dropsUs: ReadonlyMap<number, Micros> = new Map();
+  /** When clients that still use a silent primary find its successor. */
+  #rediscoversUs: Micros = Infinity;
   #hasServed = false;
 
   /** `onLabelled` is called when the API has answered a write of the leader's label. */
@@ -62,22 +69,38 @@ export class Application {
     this.#election = createElection(core, model, this.members, () => [...this.operators].filter(isRunning));
     this.#replication = new Replication(core, model, this.members);
     this.#leadership = new Leadership(core, model, this.members, this.#election, this.#replication);
+    this.#removals = model.removal && new Removals(core, model, this.members);
+    this.#shards = model.shards && new Shards(core, model, model.shards, isRunning);
     const hasLabels = model.services.some(({ endpoints }) => endpoints.endsWith("Label"));
     this.#client = hasLabels ? core.api.client(model.name, () => this.#labellingCentre(), 0, 0) : undefined;
   }
 
   /** When {@link update} must be called even if nothing else changes. */
   get nextUs(): Micros {
-    const { waitsUntilUs } = this.#replication;
-    return Math.min(this.#leadership.nextUs, waitsUntilUs, this.#labelRetryUs, ...this.#dropsUs.values());
+    return Math.min(
+      (this.#shards ?? this.#leadership).nextUs,
+      this.#removals?.nextUs ?? Infinity,
+      this.#replication.waitsUntilUs,
+      this.#labelRetryUs,
+      this.#rediscoversUs,
+      ...this.#dropsUs.values(),
+    );
+  }
+
+  add(pod: PodRecord, role: Role): void {
+    (this.#shards ?? this.members).add(pod, role);
   }
 
   update(): void {
     const { members } = this;
     this.#replication.advance();
     members.refresh();
+    this.#shards?.update();
     const serving =
-      this.model.serves === "quorum" ? members.running.filter((one) => members.hasQuorum(one)) : this.#led();
+      this.#shards?.serving ??
+      (this.model.serves === "quorum"
+        ? members.running.filter((one) => members.hasQuorum(one))
+        : this.#led());
     this.serving = new Set(serving.map(({ pod }) => pod));
     this.#hasServed ||= serving.length > 0;
     this.outage = this.#hasServed && serving.length === 0 ? this.whyNotServing() : undefined;
@@ -93,7 +116,12 @@ export class Application {
   whyNotServing(): Outage {
     const { serves, election } = this.model;
     const condition = serves === "primary" ? "noPrimary" : "noQuorum";
+    if (this.#shards !== undefined) {
+      const cause = this.#shards.whyNotServing();
+      return { condition: cause === "tooFewMasters" ? "noQuorum" : "noPrimary", cause };
+    }
     if (this.serving.size > 0) return { condition, cause: "membersCutOff" };
+    if (this.#removals?.blocksWrites) return { condition: "noPrimary", cause: "memberLost" };
     if (this.#leadership.isInOffice) return { condition: "noPrimary", cause: "noSyncReplica" };
     const obstacle = serves === "quorum" ? "tooFewMembers" : this.#election.obstacle();
     if (obstacle === "tooFewMembers") {
@@ -105,9 +133,8 @@ export class Application {
   }
 
   results(): ReturnType<Replication["results"]> {
-    return this.model.reportsData
-      ? this.#replication.results(this.#leadership.leader)
-      : { metrics: [], conditions: [] };
+    if (!this.model.reportsData) return { metrics: [], conditions: [] };
+    return this.#shards?.results() ?? this.#replication.results(this.#leadership.leader);
   }
 
   /** Advances the failover, and returns the members that reach a leader that accepts writes. */
@@ -115,7 +142,8 @@ export class Application {
     this.#leadership.update();
     const leader = this.#leadership.isInOffice ? this.#leadership.leader : undefined;
     this.primary = leader?.pod;
-    this.#replication.follow(leader);
+    this.#removals?.update(leader);
+    this.#replication.follow(this.#removals?.blocksWrites ? undefined : leader);
     if (leader === undefined && this.model.sharded && this.#hasServed)
       return this.members.running.filter((one) => this.members.hasQuorum(one));
     if (leader === undefined || !this.#replication.isWritable) return [];
@@ -126,11 +154,29 @@ export class Application {
   #advertise(): void {
     const { serves, services } = this.model;
     if (!services.some(({ endpoints }) => endpoints === "direct")) return;
-    if (serves !== "primary") this.#detectLosses();
-    else if (this.primary === undefined) return;
-    const serving = serves === "primary" && this.primary !== undefined ? [this.primary] : [...this.serving];
-    const pods = [...serving.map(({ id }) => id), ...this.#dropsUs.keys()].sort((a, b) => a - b);
+    const used = this.#shards?.masters ?? (serves === "primary" ? this.#discovered() : this.serving);
+    if (used === undefined) return;
+    if (used === this.serving) this.#detectLosses();
+    const pods = [...[...used].map(({ id }) => id), ...this.#dropsUs.keys()].sort((a, b) => a - b);
     if (pods.join() !== this.advertised.join()) this.advertised = pods;
+  }
+
+  /** Returns the primary in office, unless the clients still wait for the previous one. */
+  #discovered(): PodRecord[] | undefined {
+    const { sim, noise, network, store } = this.#core;
+    const { name, rediscoveryUs } = this.model;
+    const { primary } = this;
+    const [former] = this.advertised;
+    const isAwaited =
+      rediscoveryUs !== undefined &&
+      primary !== undefined &&
+      former !== undefined &&
+      !network.nodesConnected(store.pod(former).node, primary.node);
+    if (isAwaited && this.#rediscoversUs === Infinity)
+      this.#rediscoversUs = sim.now + noise.us(`rediscovery/${name}`, rediscoveryUs);
+    if (isAwaited && sim.now < this.#rediscoversUs) return undefined;
+    this.#rediscoversUs = Infinity;
+    return primary && [primary];
   }
 
   #detectLosses(): void {

@@ -187,7 +187,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
 
   #add(pod: PodRecord): void {
     const membership = this.#memberships.get(pod.workload);
-    membership?.entry.application.members.add(pod, membership.role);
+    membership?.entry.application.add(pod, membership.role);
     for (const { application } of this.#managed.get(pod.workload) ?? []) application.operators.add(pod);
   }
 
@@ -228,7 +228,11 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       );
     }
     const hasResumed = now.serving.size > 0 && (before.serving.size === 0 || now.primary !== before.primary);
-    if (hasResumed || now.advertised.length < before.advertised.length)
+    const isDropped = (id: number): boolean => !now.advertised.includes(id);
+    if (
+      hasResumed ||
+      (now.advertised.length <= before.advertised.length && before.advertised.some(isDropped))
+    )
       observer.failedOver([...services.keys()]);
     for (const pod of new Set([...before.serving, ...now.serving])) {
       const isSame = before.serving.has(pod) === now.serving.has(pod) && now.primary === before.primary;

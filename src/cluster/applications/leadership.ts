@@ -4,6 +4,8 @@
  * The application's own protocol is not simulated message by message.
  */
 import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
+import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { Election } from "./elections.js";
 import type { Member, Members } from "./members.js";
@@ -24,6 +26,8 @@ export class Leadership {
   #phaseEndsUs: Micros = Infinity;
   #stepsDownUs: Micros = Infinity;
   #isHandover = false;
+  /** The quantile that the timers of the current loss share. */
+  #timerQuantile: number | undefined;
   #installedUs: Micros = 0;
 
   constructor(
@@ -50,6 +54,12 @@ export class Leadership {
     return this.#bestCandidate() !== undefined;
   }
 
+  /** Whether the members know that they have no leader. A handover leaves no such gap. */
+  get isVacant(): boolean {
+    if (this.leader === undefined || this.#phase === "vacant") return true;
+    return this.#phase === "promoting" && !this.#isHandover;
+  }
+
   update(): void {
     this.#placeFirstLeader();
     const { leader } = this;
@@ -57,7 +67,8 @@ export class Leadership {
     const { now } = this.#core.sim;
     const runs = this.#members.runs(leader);
     const isConfirmed = runs && this.#election.isConfirmed(leader);
-    this.#stepsDownUs = isConfirmed ? Infinity : Math.min(this.#stepsDownUs, now + this.#model.stepDownUs);
+    if (isConfirmed) this.#resetTimers();
+    else if (this.#stepsDownUs === Infinity) this.#stepsDownUs = now + this.#timerUs(this.#model.stepDownUs);
     // Once its loss has been detected, a leader that has left office must be elected like any other member.
     const mayResume = this.isInOffice || this.#phase === "led" || this.#phase === "detecting";
     this.isInOffice = runs && (isConfirmed ? mayResume : this.isInOffice && now < this.#stepsDownUs);
@@ -67,16 +78,18 @@ export class Leadership {
 
   #failOver(leader: Member): void {
     const { sim, noise, network } = this.#core;
-    const { name, handover, detectionUs, promotionUs } = this.#model;
+    const { name, handover, detectionUs, crashDetectionUs = detectionUs, promotionUs } = this.#model;
     if (this.#phase === "led") {
       const { pod } = leader;
-      this.#isHandover =
-        handover &&
-        pod.deletingUs >= 0 &&
-        this.#members.running.some(
-          (other) => other !== leader && network.nodesConnected(pod.node, other.pod.node),
-        );
-      this.#enter("detecting", this.#isHandover ? 0 : noise.us(`detection/${name}`, detectionUs));
+      const isNodeReached = this.#members.running.some(
+        (other) => other !== leader && network.nodesConnected(pod.node, other.pod.node),
+      );
+      this.#isHandover = handover && pod.deletingUs >= 0 && isNodeReached;
+      const hasCrashed = isNodeReached && !this.#members.runs(leader);
+      this.#enter(
+        "detecting",
+        this.#isHandover ? 0 : this.#timerUs(hasCrashed ? crashDetectionUs : detectionUs),
+      );
     }
     if (this.#phase === "detecting" && sim.now < this.#phaseEndsUs) return;
     const candidate = this.#bestCandidate();
@@ -117,8 +130,21 @@ export class Leadership {
     this.leader = leader;
     this.isInOffice = true;
     this.#installedUs = this.#core.sim.now;
-    this.#stepsDownUs = Infinity;
+    this.#resetTimers();
     this.#enter("led", Infinity);
+  }
+
+  #resetTimers(): void {
+    this.#stepsDownUs = Infinity;
+    this.#timerQuantile = undefined;
+  }
+
+  #timerUs(variate: Variate): Micros {
+    const { noise } = this.#core;
+    const purpose = `detection/${this.#model.name}`;
+    if (this.#model.stepDownUs.kind === "constant") return noise.us(purpose, variate);
+    this.#timerQuantile ??= noise.uniform(purpose);
+    return Math.round(quantile(variate, this.#timerQuantile));
   }
 
   /** The most up-to-date member wins. Ties go to a preferred centre, and are then broken at random. */

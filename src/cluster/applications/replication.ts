@@ -40,6 +40,10 @@ export class Replication {
     this.#accountedToUs = core.model.warmUpUs;
   }
 
+  get hasWrites(): boolean {
+    return this.#lastWriteUs >= 0;
+  }
+
   /** Accounts for the time since the last change. It must be called before the state changes. */
   advance(): void {
     const { now } = this.#core.sim;
@@ -114,22 +118,25 @@ export class Replication {
   }
 
   /**
-   * If the leader is still down at the end of the run, the results include what a manual promotion of the best
+   * If the leader is still down at the end of the run, the losses include what a manual promotion of the best
    * surviving replica would lose.
    */
+  losses(leader: Member | undefined): DataLoss[] {
+    if (leader === undefined || this.#members.runs(leader)) return this.#losses;
+    const survivors = this.#members.running.filter(({ holdsData }) => holdsData);
+    return [
+      ...this.#losses,
+      this.#lossAt(survivors.sort((a, b) => this.missingUs(a) - this.missingUs(b))[0]),
+    ];
+  }
+
   results(leader: Member | undefined): { metrics: Measurement[]; conditions: ConditionRow[] } {
     this.advance();
     const { name: of, writesPerSecond } = this.#model;
-    const losses = [...this.#losses];
-    if (leader !== undefined && !this.#members.runs(leader)) {
-      const survivors = this.#members.running.filter(({ holdsData }) => holdsData);
-      losses.push(this.#lossAt(survivors.sort((a, b) => this.missingUs(a) - this.missingUs(b))[0]));
-    }
+    const losses = this.losses(leader);
     const { stoppedUs, writableUs, latency } = this.#totals;
-    // A store that never accepted a write had nothing to lose, which says nothing about its RPO.
-    const metrics = dataLossMetrics(of, writesPerSecond, losses, stoppedUs).map((one) =>
-      this.#lastWriteUs < 0 && one.metric !== "writesStopped" ? { ...one, untouched: true } : one,
-    );
+    const measured = dataLossMetrics(of, writesPerSecond, losses, stoppedUs);
+    const metrics = this.hasWrites ? measured : withoutWrites(measured);
     if (writableUs > 0) metrics.push(measurement("writeLatency", of, latency / writableUs / MILLISECOND));
     const reported = losses.filter(({ missingUs }) => missingUs > 0);
     const { topology } = this.#core.model;
@@ -146,4 +153,9 @@ export class Replication {
       centre: member === undefined ? -1 : this.#members.centreOf(member.pod),
     };
   }
+}
+
+/** A store that never accepted a write had nothing to lose, which says nothing about its RPO. */
+export function withoutWrites(metrics: readonly Measurement[]): Measurement[] {
+  return metrics.map((one) => (one.metric === "writesStopped" ? one : { ...one, untouched: true }));
 }

@@ -98,8 +98,8 @@ export class PodConfiguration {
   }
 
   /**
-   * Returns the configuration of the workload's pods as lines of text: `owner GROUP/KIND`, then `container NAME IMAGE COMMAND`, `port
-   * NUMBER` and `VARIABLE=value` for each container, and then the lines of all mounted ConfigMaps and Secrets
+   * Returns the configuration of the workload's pods as lines of text: `owner GROUP/KIND`, then `container NAME IMAGE COMMAND`, `preStop
+   * COMMAND`, `port NUMBER` and `VARIABLE=value` for each container, and then the lines of all mounted ConfigMaps and Secrets
    * without their comments.
    */
   linesOf(object: KubernetesObject): string[] {
@@ -167,8 +167,13 @@ export class PodConfiguration {
       ({ value }) => value,
     );
     const head = ["container", textAt(container, "name"), textAt(container, "image"), ...command];
+    const preStop = itemsOf(container.in("lifecycle", "preStop", "exec", "command")).map(
+      ({ value }) => value,
+    );
     return [
-      head.join(" ").replace(/\s+/g, " "),
+      ...[head, ...(preStop.length === 0 ? [] : [["preStop", ...preStop]])].map((words) =>
+        words.join(" ").replace(/\s+/g, " "),
+      ),
       ...itemsOf(container.at("ports")).map((port) => `port ${textAt(port, "containerPort")}`),
       ...this.#variables(container, namespace, ["ConfigMap"]).map(({ name, text }) => `${name}=${text}`),
     ];

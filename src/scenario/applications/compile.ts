@@ -5,7 +5,7 @@ import {
   ROLES,
 } from "../../cluster/applications/rules/model.js";
 import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { scaled } from "../../engine/variates.js";
+import { scaled, type Variate } from "../../engine/variates.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { Topology } from "../../topology/topology.js";
@@ -18,7 +18,9 @@ import { addProblem, addUnknown, placeBelow } from "../shape.js";
 import { describeRule } from "./describe.js";
 import { type FoundApplication, settingsOf } from "./detect.js";
 import { type FoundApplications, workloadsMatching } from "./find.js";
+import { type Derived, exactly } from "./mechanism.js";
 import type { ResolvedServices } from "./services.js";
+import { shardLayout } from "./shard-layout.js";
 import { hasImage, keyOfAny, type Workload } from "./workloads.js";
 
 /** The settings that only some serving rules use. */
@@ -52,12 +54,17 @@ export function compileApplications(
   return found.map((application) => {
     const { profile, members, place } = application;
     const { settings, detectionFactor } = settingsOf(application);
-    const { serves, stepDown = APPLICATION_DEFAULTS.stepDown } = settings;
+    const { serves, configuration = {} } = settings;
+    const derived = profile?.mechanism?.derive(configuration, { voters: votersIn(members) }) ?? {};
+    const shards =
+      derived.shards && hasPlainMajority(settings) ? shardLayout(members, derived.shards) : undefined;
+    const isTimed = Object.values(configuration).some((value) => typeof value !== "boolean");
     const quorum = quorumOf(application, settings, problems);
     const firstPrimary = labelledPod(application, settings, objects);
     const election = serves === "quorum" ? "none" : (settings.election ?? "members");
     checkSettings(application, settings, problems);
     checkReplication(application, problems);
+    checkConfiguration(application, problems);
     const model: ApplicationModel = {
       name: (members.find(({ role }) => ROLES[role].canLead) ?? members[0])?.workload.subject ?? "",
       ...(profile === undefined ? {} : { profile: profile.name }),
@@ -70,23 +77,66 @@ export function compileApplications(
       ...(quorum === undefined ? {} : { quorum }),
       election,
       operators: election === "operator" ? operatorsOf(application, settings, workloads, problems) : [],
-      detectionUs: scaled(variateUs(settings.detection ?? APPLICATION_DEFAULTS.detection), detectionFactor),
-      ...(application.own.detection === undefined && detectionFactor === 1 && { hasDefaultDetection: true }),
+      ...detectionOf(settings, derived, detectionFactor),
+      ...(application.own.detection === undefined &&
+        detectionFactor === 1 &&
+        !isTimed && { hasDefaultDetection: true }),
       promotionUs: variateUs(settings.promotion ?? APPLICATION_DEFAULTS.promotion),
-      stepDownUs: stepDown === "never" ? Infinity : durationUs(stepDown),
+      stepDownUs: stepDownOf(settings, serves === "primary" || shards ? derived : {}),
+      ...(derived.rediscoveryUs && { rediscoveryUs: derived.rediscoveryUs }),
+      ...(shards && { shards }),
       handover: settings.handover ?? true,
       failsafe: settings.failsafe ?? false,
       ...(settings.sharded === true && serves === "majority" && { sharded: true }),
       primaryIn: centresOf(application, settings, topology, problems),
       ...(firstPrimary === undefined ? {} : { firstPrimary }),
-      replication: replicationOf(settings),
-      reportsData: serves === "primary",
+      replication: replicationOf(shards ? { serves: "primary" } : settings, derived),
+      reportsData: serves === "primary" || shards !== undefined,
       services: services.get(application) ?? [],
     };
     if (profile !== undefined || settings.detection === undefined)
       addKeyAssumption(place, [], describeRule(model, profile), problems);
     return model;
   });
+}
+
+/** A detection time that the user states applies to every kind of loss. */
+function detectionOf(
+  { serves, detection }: ApplicationSettings,
+  { detectionUs, crashDetectionUs, removal }: Derived,
+  factor: number,
+): Pick<ApplicationModel, "detectionUs" | "crashDetectionUs" | "removal"> {
+  const removes = removal !== undefined && serves === "majority";
+  if (detection === undefined && detectionUs !== undefined)
+    return { detectionUs, ...(crashDetectionUs && { crashDetectionUs }), ...(removes && { removal }) };
+  const statedUs = scaled(variateUs(detection ?? APPLICATION_DEFAULTS.detection), factor);
+  return {
+    detectionUs: statedUs,
+    ...(removes && { removal: removal.afterElectionUs ? { afterElectionUs: statedUs } : {} }),
+  };
+}
+
+function stepDownOf({ stepDown, detection }: ApplicationSettings, derived: Derived): Variate {
+  if (stepDown === "never") return exactly(Infinity);
+  if (stepDown !== undefined) return variateUs(stepDown);
+  // One timeout decides both when a shard's master is replaced and when it steps down.
+  if (derived.shards !== undefined && detection !== undefined) return variateUs(detection);
+  return derived.stepDownUs ?? variateUs(APPLICATION_DEFAULTS.stepDown);
+}
+
+/** A rule that gives the application one leader, or a quorum of its pods, takes the place of its shards. */
+function hasPlainMajority({
+  serves,
+  sharded,
+  quorum,
+  tolerates,
+  primaryLabel,
+}: ApplicationSettings): boolean {
+  return serves === "majority" && sharded === true && (quorum ?? tolerates ?? primaryLabel) === undefined;
+}
+
+function votersIn(members: FoundApplication["members"]): number {
+  return members.reduce((sum, { workload, role }) => sum + (ROLES[role].votes ? workload.replicas : 0), 0);
 }
 
 function checkSettings(
@@ -139,6 +189,26 @@ function checkReplication(
   }
 }
 
+function checkConfiguration({ own, profile, place }: FoundApplication, problems: Problems): void {
+  if (own.configuration === undefined) return;
+  const settings = profile?.mechanism?.settings;
+  if (settings === undefined) {
+    const message =
+      "expected configuration only with a built-in profile that reads settings; set detection instead";
+    addProblem(place, ["configuration"], { message }, problems);
+    return;
+  }
+  const known = Object.keys(settings);
+  for (const [name, value] of Object.entries(own.configuration)) {
+    const at = ["configuration", name];
+    const usual = settings[name]?.default;
+    if (usual === undefined)
+      addUnknown(place, at, { what: `a setting of ${profile?.title}`, value: name, known }, problems);
+    else if (typeof value !== typeof usual)
+      addProblem(place, at, { message: `expected a value such as ${usual}`, value }, problems);
+  }
+}
+
 function quorumOf(
   { own, members, place }: FoundApplication,
   settings: ApplicationSettings,
@@ -146,10 +216,7 @@ function quorumOf(
 ): number | undefined {
   // The user's `tolerates` also overrides the profile's `quorum`.
   const { quorum, tolerates } = own.tolerates === undefined ? settings : own;
-  const voters = members.reduce(
-    (sum, { workload, role }) => sum + (ROLES[role].votes ? workload.replicas : 0),
-    0,
-  );
+  const voters = votersIn(members);
   if (quorum === "half") return Math.ceil(voters / 2);
   if (quorum !== undefined && quorum > voters) {
     const message = `expected at most ${voters}, the number of voting members`;
@@ -207,16 +274,14 @@ function labelledPod(
   )?.metadata.name;
 }
 
-function replicationOf({ serves, replication }: ApplicationSettings): ReplicationModel {
-  const {
-    lag = APPLICATION_DEFAULTS.lag,
-    timeout = APPLICATION_DEFAULTS.timeout,
-    replicas = 1,
-  } = replication ?? {};
+function replicationOf({ serves, replication }: ApplicationSettings, derived: Derived): ReplicationModel {
+  const { lag = APPLICATION_DEFAULTS.lag, timeout, replicas = 1 } = replication ?? {};
+  const usualUs = derived.syncTimeoutUs ?? durationUs(APPLICATION_DEFAULTS.timeout);
+  const timeoutUs = timeout === undefined ? usualUs : durationUs(timeout);
   const mode = serves === "majority" ? "majority" : (replication?.mode ?? "async");
   return {
     confirmations: mode === "majority" ? mode : mode === "async" ? 0 : replicas,
-    timeoutUs: mode === "semiSync" ? durationUs(timeout) : Infinity,
+    timeoutUs: mode === "semiSync" ? timeoutUs : Infinity,
     lagUs: durationUs(lag),
     // Under the rule `majority`, the election itself refuses a candidate that is behind.
     promoteAsync: serves === "majority" || (mode !== "majority" && (replication?.promoteAsync ?? true)),

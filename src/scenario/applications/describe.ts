@@ -4,35 +4,63 @@ import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
 import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.js";
 import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { mean } from "../../engine/variates.js";
+import { mean, type Variate } from "../../engine/variates.js";
 import type { ApplicationProfile } from "../schema/applications.js";
 
 /**
  * The mean time that the application itself needs to replace a silent leader, or undefined if it has no
  * failover. With an operator, the time until Kubernetes marks the pod not Ready comes on top.
  */
-export function meanFailoverUs({ election, detectionUs, promotionUs }: ApplicationModel): Micros | undefined {
-  return election === "none" ? undefined : Math.round(mean(detectionUs) + mean(promotionUs));
+export function meanFailoverUs(model: ApplicationModel): Micros | undefined {
+  return model.election === "none" ? undefined : Math.round(leaderLossUs(model, mean));
+}
+
+/** Adds up the steps from the loss of a silent leader until its clients write again, each as `timeOf` gives it. */
+export function leaderLossUs(model: ApplicationModel, timeOf: (step: Variate) => Micros): Micros {
+  const { members, detectionUs, promotionUs, removal, rediscoveryUs } = model;
+  const leaderHoldsData = members.some(({ role }) => ROLES[role].canLead && ROLES[role].holdsData);
+  const steps = [
+    detectionUs,
+    promotionUs,
+    leaderHoldsData ? removal?.afterElectionUs : undefined,
+    rediscoveryUs,
+  ];
+  return steps.reduce((sum, step) => sum + (step === undefined ? 0 : timeOf(step)), 0);
+}
+
+/** How long writes wait for a silent follower. It is 0 if they need only a quorum. */
+export function removalUs(
+  { removal, detectionUs, promotionUs }: ApplicationModel,
+  timeOf: (step: Variate) => Micros,
+): Micros {
+  return removal === undefined ? 0 : timeOf(removal.detectionUs ?? detectionUs) + timeOf(promotionUs);
 }
 
 /** Returns a phrase such as "coord/keeper is ZooKeeper (needs 2 of 3 members; fails over in 10s)". */
 export function describeRule(model: ApplicationModel, profile: ApplicationProfile | undefined): string {
-  const { name, members, serves, election, operators, replication } = model;
+  const { name, members, serves, election, operators, replication, shards } = model;
   const voters = members.reduce((sum, { role, replicas }) => sum + (ROLES[role].votes ? replicas : 0), 0);
   const quorum = model.quorum ?? majorityOf(voters);
   const candidates = members.reduce(
     (sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0),
     0,
   );
-  const failoverUs = candidates > 1 ? meanFailoverUs(model) : undefined;
-  const time = failoverUs === undefined ? undefined : durationText(failoverUs);
+  const meanUs = candidates > (shards?.pods.length ?? 1) ? meanFailoverUs(model) : undefined;
+  const time = meanUs === undefined ? undefined : durationText(meanUs);
   const facts = [
     serves === "primary" &&
       `one primary, ${replication.confirmations === 0 ? `${durationText(replication.lagUs)} of replication lag` : "synchronous replication"}`,
-    (serves === "quorum" || (election === "members" && quorum > 1)) && `needs ${quorum} of ${voters} members`,
-    serves === "primary" && time === undefined && "no failover",
+    shards === undefined
+      ? (serves === "quorum" || (election === "members" && quorum > 1)) &&
+        `needs ${quorum} of ${voters} members`
+      : `${shards.pods.length} shards on ${candidates} pods, needs ${majorityOf(shards.pods.length)} of their masters`,
+    (serves === "primary" || shards !== undefined) && time === undefined && "no failover",
     time !== undefined &&
       (election === "operator" ? `fails over ${time} after its pod is not Ready` : `fails over in ${time}`),
+    shards !== undefined &&
+      time !== undefined &&
+      `a master that is cut off loses ${durationText(Math.round(mean(model.stepDownUs)))} of writes`,
+    model.removal && `writes wait ${durationText(Math.round(removalUs(model, mean)))} for a lost member`,
     election === "operator" &&
       time !== undefined &&
       operators.length === 0 &&

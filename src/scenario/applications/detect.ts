@@ -4,17 +4,21 @@ import type { Service } from "../../kube/api/services.js";
 import { withDefaults } from "../fields.js";
 import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.js";
 import type { Place } from "../shape.js";
+import { type Profile, readConfiguration } from "./mechanism.js";
 import { hasImage, keyOfAny, search, type Workload } from "./workloads.js";
 
 /** An application whose settings have not been compiled yet. */
 export interface FoundApplication {
-  readonly profile: ApplicationProfile | undefined;
+  readonly profile: Profile | undefined;
   readonly members: readonly { readonly workload: Workload; readonly role: Role }[];
   /** The settings that the user wrote, which override those of the profile. */
   readonly own: ApplicationSettings;
   /** Where the application is declared, or where detection is switched on. */
   readonly place: Place;
 }
+
+/** One sign is not enough: a client has the server's settings, and a proxy has its port. */
+const SIGNS_MIN = 2;
 
 type Detected = Omit<FoundApplication, "place">;
 
@@ -52,10 +56,12 @@ export function entryFor(
   workload: Workload,
 ): ApplicationProfile["workloads"][number] | undefined {
   const matches = (pattern: string): boolean => search(pattern, workload.configuration()) !== null;
+  const hasSigns = (signs: readonly string[]): boolean =>
+    workload.isStateful && signs.filter(matches).length >= SIGNS_MIN;
   return profile.workloads.find(
-    ({ image, when = [], unless = [], deployment = false }) =>
+    ({ image, signs = [], when = [], unless = [], deployment = false }) =>
       (workload.isStateful || (deployment && workload.object.kind !== "Pod")) &&
-      hasImage(workload, image) &&
+      (hasImage(workload, image) || hasSigns(signs)) &&
       when.every(matches) &&
       !unless.some(matches),
   );
@@ -72,7 +78,8 @@ export function settingsOf({ profile, members, own }: Detected): {
   if (profile === undefined) return { settings: own, detectionFactor: 1 };
   const text = members.map(({ workload }) => workload.configuration()).join("\n");
   const overrides = (profile.overrides ?? []).filter(({ when }) => search(when, text) !== null);
-  const settings = [...overrides, own].reduce<ApplicationSettings>(merged, profile.rule);
+  const configuration = profile.mechanism && readConfiguration(profile.mechanism, text);
+  const settings = [...overrides, { configuration }, own].reduce<ApplicationSettings>(merged, profile.rule);
   const scales = own.detection === undefined ? (profile.detectionScales ?? []) : [];
   // As in the applications themselves, a value of 0 selects the default.
   const factors = scales.map(
@@ -82,7 +89,11 @@ export function settingsOf({ profile, members, own }: Detected): {
 }
 
 export function merged(base: ApplicationSettings, changes: ApplicationSettings): ApplicationSettings {
-  return withDefaults(base, changes);
+  const configuration = { ...base.configuration, ...changes.configuration };
+  return withDefaults(base, {
+    ...changes,
+    configuration: Object.keys(configuration).length === 0 ? undefined : configuration,
+  });
 }
 
 function groupKey({ groupBy }: ApplicationProfile, workload: Workload): string {
@@ -106,7 +117,8 @@ function isCluster(application: Detected, services: readonly Service[]): boolean
   const count = (trait: keyof (typeof ROLES)[Role]): number =>
     members.reduce((sum, { workload, role }) => sum + (ROLES[role][trait] ? workload.replicas : 0), 0);
   if (count("votes") === 0 || count("canLead") === 0) return false;
-  if (count("votes") > 1 || count("holdsData") > 1) return true;
+  if (members.reduce((sum, { workload, role }) => sum + (role === "proxy" ? 0 : workload.replicas), 0) > 1)
+    return true;
   const { primaryLabel } = settingsOf(application).settings;
   return services.some(
     ({ metadata, selector }) =>

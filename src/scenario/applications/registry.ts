@@ -4,6 +4,7 @@ import type { ObjectContext } from "../compile/objects.js";
 import { pathBeside } from "../paths.js";
 import { type ApplicationProfile, applicationProfile } from "../schema/applications.js";
 import { addProblem, checkShape } from "../shape.js";
+import type { Profile } from "./mechanism.js";
 import { CASSANDRA } from "./profiles/cassandra.js";
 import { CLOUDNATIVEPG } from "./profiles/cloudnativepg.js";
 import { COCKROACHDB } from "./profiles/cockroachdb.js";
@@ -29,7 +30,7 @@ import { VAULT } from "./profiles/vault.js";
 import { ZOOKEEPER } from "./profiles/zookeeper.js";
 
 /** Detection tries the profiles in this order. */
-export const BUILT_IN_PROFILES: readonly ApplicationProfile[] = [
+export const BUILT_IN_PROFILES: readonly Profile[] = [
   CLOUDNATIVEPG,
   PATRONI,
   REPMGR,

@@ -1,7 +1,9 @@
 /** The workloads that can be part of an application, with the text that profiles are matched against. */
 
+import { groupedBy } from "../../base/units/lists.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Service } from "../../kube/api/services.js";
 import { isUnmanagedPod, type PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { isScalable, podSpecOf, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 
@@ -19,7 +21,7 @@ export interface Workload {
   readonly isStateful: boolean;
   /** The subject of the workload or, for an operator's pod, a name for its owner. */
   readonly owner: string;
-  /** The lines of {@link PodConfiguration.linesOf}, after `label KEY=VALUE` lines. */
+  /** The lines of {@link PodConfiguration.linesOf}, after `label KEY=VALUE` lines and the ports that Services target. */
   configuration(): string;
 }
 
@@ -27,6 +29,10 @@ export function workloadsOf(
   objects: readonly KubernetesObject[],
   configuration: PodConfiguration,
 ): Workload[] {
+  const services = groupedBy(
+    objects.filter((object) => object.kind === "Service"),
+    ({ metadata }) => metadata.namespace,
+  );
   return objects.flatMap((object): Workload[] => {
     const { namespace, ownerReferences } = object.metadata;
     const isOwn =
@@ -41,6 +47,7 @@ export function workloadsOf(
       ...Object.keys(labels)
         .sort()
         .map((key) => `label ${key}=${labels[key]}`),
+      ...(services.get(namespace) ?? []).flatMap((service) => portLines(service, labels)),
       ...configuration.linesOf(object),
     ];
     return [
@@ -62,6 +69,12 @@ export function workloadsOf(
       },
     ];
   });
+}
+
+function portLines({ selector = {}, ports }: Service, labels: Labels): string[] {
+  const wanted = Object.entries(selector);
+  if (wanted.length === 0 || wanted.some(([key, value]) => labels[key] !== value)) return [];
+  return ports.map(({ port, targetPort }) => `port ${typeof targetPort === "number" ? targetPort : port}`);
 }
 
 /** Patterns ignore case, and `^` and `$` match at every line. */

@@ -8,9 +8,9 @@ const pattern = z.string().min(1).refine(isRegularExpression, { error: "expected
 const patterns = z.array(pattern);
 const labels = z.array(z.string().regex(/^[^=\s]+=[^=\s]*$/, { error: 'expected "key=value"' })).min(1);
 const workloads = z.array(z.string().min(1)).min(1);
-const role = oneOf(["member", "arbiter", "nonVoting", "replica", "proxy"]);
+const role = oneOf(["member", "controller", "arbiter", "nonVoting", "replica", "proxy"]);
 const ROLES_TEXT =
-  "`member` votes, holds data and can lead. `arbiter` only votes. `nonVoting` holds data and can be promoted. `replica` holds data and is never promoted. `proxy` only passes requests on.";
+  "`member` votes, holds data and can lead. `controller` votes and can lead, but holds no data. `arbiter` only votes. `nonVoting` holds data and can be promoted. `replica` holds data and is never promoted. `proxy` only passes requests on.";
 
 const replication = z.strictObject({
   mode: oneOf(["async", "sync", "semiSync", "majority"]).describe(
@@ -110,6 +110,15 @@ const settings = z.strictObject({
     "The centres in which the leader is preferred, best first. The leader moves there during the warm-up. Default: a random member leads.",
   ),
   replication: optional(replication, "For `primary`: how writes reach the replicas. Default: `async`."),
+  configuration: optional(
+    z.record(
+      z.string(),
+      z.union([duration, wholeNumber(0, 1000), flag], {
+        error: "expected a duration, a whole number up to 1000, true or false",
+      }),
+    ),
+    "The application's own settings, such as Patroni's `ttl: 20s`, from which a built-in profile computes its times. Default: what the manifests say, or else the application's defaults.",
+  ),
 });
 
 const profileName = optional(name, "The profile that provides the settings which are not given here.");
@@ -170,6 +179,10 @@ const profileSpec = z.strictObject({
     .array(
       z.strictObject({
         image: pattern.describe("Matches the image of any container, without its tag."),
+        signs: optional(
+          patterns,
+          "Recognises a StatefulSet or an operator's pod with another image if at least two of these match its configuration: usually the server's command, its port for peers and a setting.",
+        ),
         when: optional(patterns, "All of these must match the configuration."),
         unless: optional(patterns, "None of these may match the configuration."),
         role: optional(role, ROLES_TEXT, "member"),

@@ -88,7 +88,7 @@ describe("an improvement that is applied by hand", () => {
     ["PINNED", ["remove the pin in nodeSelector for web", "tolerationSeconds 300 -> 30 for web"]],
     ["FULL", ["1 spare node in 1 pool", "replicas 1 -> 2, spread over nodes for web"]],
     ["PATRONI", ["etcd members 3+0+0 -> 1+1+1", "sync replication to 1 replica for db"]],
-    ["STANDBY", ["failover detection 30s -> 20s for db", "semiSync replication to 1 replica for db"]],
+    ["STANDBY", ["failover detection 27s -> 18s for db", "semiSync replication to 1 replica for db"]],
     ["LINK", ["trafficDistribution: PreferClose for web"]],
     ["DNS", ["faster health checks for www", "a synchronous copy of web in b"]],
   ])("gives the stated result in the scenario %s", async (name, expected) => {

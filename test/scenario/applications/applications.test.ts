@@ -45,7 +45,7 @@ function sentinel(downAfterMs: number) {
 
 describe("detection", () => {
   it("has built-in profiles that are valid profile files", () => {
-    for (const { name, ...spec } of BUILT_IN_PROFILES) {
+    for (const { name, mechanism: _, ...spec } of BUILT_IN_PROFILES) {
       applicationProfile.parse({
         apiVersion: "seatrial.dev/v1alpha1",
         kind: "ApplicationProfile",
@@ -80,6 +80,92 @@ describe("detection", () => {
     expect(profilesOf([object], DETECT)).toEqual([]);
   });
 
+  describe("in another image", () => {
+    const other = (
+      command: string,
+      ports: number[],
+      variables: Record<string, string> = {},
+      kind?: string,
+    ) => {
+      const set = running("corp/platform:1", variables, ["sh", "-c", command], ZONES, kind);
+      const declared = ports.map((containerPort) => ({ containerPort }));
+      Object.assign(set.spec.template.spec.containers[0] ?? {}, { ports: declared });
+      return set;
+    };
+    const servers = { ZOOKEEPER_SERVERS: "db-0,db-1,db-2" };
+
+    it.each([
+      ["zookeeper", other("exec bin/platform zookeeper", [2181], servers)],
+      ["zookeeper", other("run", [2888, 3888], servers)],
+      ["etcd", other("/opt/etcd --name a --initial-cluster a,b,c", [])],
+      ["mongodb", other("mongod --replSet rs0", [])],
+      ["redis-cluster", other("redis-server --cluster-enabled yes", [6379])],
+      ["consul", other("consul agent -server", [8300])],
+    ])("recognises %s by two signs", (name, object) => {
+      expect(profilesOf([object], DETECT)).toEqual([name]);
+    });
+
+    it.each([
+      ["a client", other("bin/wait-for zookeeper; until nc -z zookeeper 2181; do :; done", [8080], servers)],
+      ["an exporter", other("bin/zookeeper-exporter", [9141], servers)],
+      ["a proxy", other("envoy", [2181, 2379, 27_017], servers)],
+      [
+        "a backup of etcd",
+        other("etcdctl --endpoints etcd:2379 snapshot save", [], { ETCD_INITIAL_CLUSTER: "a" }),
+      ],
+      ["a single Redis", other("redis-server", [6379])],
+      ["a Deployment", other("bin/platform zookeeper", [2888], servers, "Deployment")],
+    ])("does not mistake %s for a quorum", (_, object) => {
+      expect(profilesOf([object], DETECT)).toEqual([]);
+    });
+  });
+
+  it.each([
+    ["1.21", [], false],
+    ["1.21", ["-hcl=leave_on_terminate = true"], true],
+    ["1.7.3", ["-hcl=leave_on_terminate = true"], false],
+  ])("knows whether Consul %s with %j hands over", (tag, args, handover) => {
+    const servers = running(`hashicorp/consul:${tag}`, {}, ["agent", "-server", ...args]);
+    expect(compiled([servers], DETECT).model.applications).toMatchObject([{ handover }]);
+  });
+
+  it.each([
+    [
+      "rabbitmq.com/v1beta1",
+      "RabbitmqCluster",
+      {
+        replicas: 3,
+        rabbitmq: { additionalConfig: "a = b\nraft.adaptive_failure_detector.poll_interval = 20000" },
+      },
+      30,
+    ],
+    [
+      "elasticsearch.k8s.elastic.co/v1",
+      "Elasticsearch",
+      {
+        nodeSets: [
+          {
+            name: "all",
+            count: 3,
+            config: { "cluster.fault_detection": { leader_check: { retry_count: 1 } } },
+          },
+        ],
+      },
+      43,
+    ],
+    [
+      "acid.zalan.do/v1",
+      "postgresql",
+      { numberOfInstances: 2, volume: { size: "1Gi" }, patroni: { ttl: 60 } },
+      61,
+    ],
+  ])("reads the timers of the resource %s %s", (apiVersion, kind, spec, seconds) => {
+    const [model] = compiled([{ apiVersion, kind, metadata: { name: "db" }, spec }]).model.applications ?? [];
+    expect(Math.abs((meanFailoverUs(present(model, "it has a rule")) ?? 0) / 1e6 - seconds)).toBeLessThan(
+      1.5,
+    );
+  });
+
   it("recognises OpenSearch's cluster managers", () => {
     const managers = running("opensearchproject/opensearch:3", { "node.roles": "cluster_manager,data" });
     expect(profilesOf([managers], DETECT)).toEqual(["elasticsearch"]);
@@ -92,7 +178,10 @@ describe("detection", () => {
   ])("needs most of the standbys for a failover of %i repmgr nodes", (replicas, quorum) => {
     const set = running("bitnami/postgresql-repmgr");
     set.spec.replicas = replicas;
-    expect(compiled([set], DETECT).model.applications?.[0]).toMatchObject({ quorum, stepDownUs: Infinity });
+    expect(compiled([set], DETECT).model.applications?.[0]).toMatchObject({
+      quorum,
+      stepDownUs: { value: Infinity },
+    });
   });
 
   it.each(["mysql", "mariadb"])("recognises a %s primary whose replicas are never promoted", (image) => {
@@ -164,6 +253,17 @@ describe("declarations", () => {
       { rules: [{ of: DB, replication: { mode: "sync", timeout: "5s" } }] },
       /timeout only with mode: semiSync/,
     ],
+    [
+      [running("patroni")],
+      { rules: [{ of: DB, configuration: { tll: "9s" } }] },
+      /a setting of Patroni.*tll/,
+    ],
+    [
+      [running("patroni")],
+      { rules: [{ of: DB, configuration: { ttl: 9 } }] },
+      /expected a value such as 30s/,
+    ],
+    [[zookeeper()], { rules: [{ of: DB, configuration: { ttl: "9s" } }] }, /set detection instead/],
     [[running("web")], { rules: [{ of: DB, detection: "1s" }] }, /expected serves or profile/],
   ])("rejects invalid input %#", (objects, applications, message) => {
     expect(() => compiled(objects, applications)).toThrow(message);

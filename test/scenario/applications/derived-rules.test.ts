@@ -32,6 +32,7 @@ describe("A scenario with a reduced copy of the manifests", () => {
       ),
       1,
     ],
+    ["an argument sets a timer", statefulSet("", "image: patroni, args: ['ttl: 45']"), 1],
     [
       "a variable rules a profile out",
       statefulSet("", "image: elasticsearch:8, env: [{name: discovery.type, value: single-node}]"),

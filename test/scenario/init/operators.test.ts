@@ -84,7 +84,7 @@ describe("a custom resource in manifests", () => {
 describe("a StatefulSet of several pods", () => {
   it.each([
     ["bitnami/mariadb-galera", [], "is Galera (needs 2 of 3"],
-    ["bitnami/redis-cluster", [], "is Redis Cluster (needs 2 of 3"],
+    ["bitnami/redis-cluster", [], "is Redis Cluster (3 shards on 3 pods"],
     ["cassandra:5", [], "is Cassandra (needs 2 of 3"],
     [
       "confluentinc/cp-kafka",

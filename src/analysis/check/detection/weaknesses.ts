@@ -4,7 +4,8 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import { longestBootUs } from "../../../cluster/failures/node-repairs.js";
-import { quantile } from "../../../engine/variates.js";
+import { quantile, type Variate } from "../../../engine/variates.js";
+import { leaderLossUs, removalUs } from "../../../scenario/applications/describe.js";
 import { diagnoseOutage } from "../../diagnosis/diagnose.js";
 import { outageText } from "../../diagnosis/stage-text.js";
 import { nodeRepairIn, roundedStages } from "../../diagnosis/stages.js";
@@ -12,7 +13,7 @@ import type { OutageDiagnosis, Period } from "../../diagnosis/types.js";
 import { detectAll, detectFirst } from "../rules/list.js";
 import type { ClusterImpact, Impact } from "../rules/rule.js";
 import { downPeriods, FIGURE_STEP_US } from "../trials/measure.js";
-import type { TrialSetup, TrialTarget } from "../trials/setup.js";
+import type { TrialSetup } from "../trials/setup.js";
 import type { Symptom, Weakness } from "../trials/types.js";
 import { workerOutage } from "../trials/workers.js";
 import { isChange } from "./outages.js";
@@ -105,9 +106,9 @@ export function clusterSymptoms(impact: ClusterImpact): Symptom[] {
  * a warning, unless it is that failover, which the application cannot avoid.
  */
 function outageSeverity(impact: Impact): Severity | undefined {
-  const { setup, target, figures } = impact;
+  const { setup, figures } = impact;
   const downUs = figures.downSeconds * SECOND;
-  const failoverUs = failoverTimeUs(setup, target);
+  const failoverUs = failoverTimeUs(impact);
   const detectionUs = detectionTimeUs(setup);
   if (downUs > detectionUs + failoverUs || (isChange(impact) && figures.untilRepair)) return "critical";
   if (failoverUs > 0 && (!isChange(impact) || downUs <= failoverUs)) return undefined;
@@ -122,20 +123,29 @@ function detectionTimeUs({ model }: TrialSetup): Micros {
   return nodeMonitorGracePeriodUs + nodeMonitorPeriodUs + (etcd.members.length > 0 ? electionUs : 0);
 }
 
-/** It is 0 for a target that has no other member to fail over to. */
-function failoverTimeUs({ model }: TrialSetup, { application }: TrialTarget): Micros {
+/** It is 0 for a target that has no other member to fail over to. In a change, no member is lost silently. */
+function failoverTimeUs(impact: Impact): Micros {
+  const { application } = impact.target;
   if (application === undefined) return 0;
-  const { members, serves, election, detectionUs, promotionUs } = application;
+  const {
+    members,
+    serves,
+    election,
+    shards,
+    detectionUs,
+    crashDetectionUs = detectionUs,
+    promotionUs,
+  } = application;
   const candidates = members.reduce(
     (sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0),
     0,
   );
-  if (candidates < 2 || (election === "none" && serves !== "quorum")) return 0;
-  const cacheUs = model.discovery?.dns.cacheUs ?? 0;
-  return (
-    quantile(detectionUs, FAILOVER_QUANTILE) +
-    quantile(promotionUs, FAILOVER_QUANTILE) +
-    cacheUs +
-    PROPAGATION_US
-  );
+  const longest = (step: Variate): Micros => quantile(step, FAILOVER_QUANTILE);
+  const hasFailover = candidates > (shards?.pods.length ?? 1) && (election !== "none" || serves === "quorum");
+  const [leaderUs, followerUs] = isChange(impact)
+    ? [longest(crashDetectionUs) + longest(promotionUs), 0]
+    : [leaderLossUs(application, longest), removalUs(application, longest)];
+  if (!hasFailover && followerUs === 0) return 0;
+  const cacheUs = impact.setup.model.discovery?.dns.cacheUs ?? 0;
+  return Math.max(hasFailover ? leaderUs : 0, followerUs) + cacheUs + PROPAGATION_US;
 }

@@ -24,6 +24,7 @@ import { rolloutOutage } from "./rollout-outage.js";
 import { rolloutStuck } from "./rollout-stuck.js";
 import type { Detection, Rule } from "./rule.js";
 import { serviceDown } from "./service-down.js";
+import { shardLost } from "./shard-lost.js";
 import { sharedVolume } from "./shared-volume.js";
 import { singleReplica } from "./single-replica.js";
 import { singleVolume } from "./single-volume.js";
@@ -36,6 +37,7 @@ import { webhookDown } from "./webhook-down.js";
 export const RULES = {
   "spot-nodes-only": spotNodesOnly,
   "shared-volume": sharedVolume,
+  "shard-lost": shardLost,
   "no-failover": noFailover,
   "quorum-size": quorumSize,
   "pinned-placement": pinnedPlacement,

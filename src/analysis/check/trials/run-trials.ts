@@ -113,7 +113,8 @@ function withOtherPlacements(
       tried.every(hasWeakness) && likelihood.placements === SAMPLES && !isPackedByLaunch(setup, best, seen);
     // The other placements only add what bad luck does on top, such as a shared node within the required zone.
     const shown = isUnavoidable ? seen.filter((one) => onBest.symptoms.includes(one)) : seen.map(asAvoidable);
-    return shown.map((symptom) => ({ ...symptom, likelihood }));
+    // A worst case rests on more than the number of pods in each place, which is all that the samples tell apart.
+    return shown.map((symptom) => (symptom.isWorstCase ? symptom : { ...symptom, likelihood }));
   });
   const others = onBest.symptoms.filter((symptom) => !dependsOnPlacement(symptom));
   return {

@@ -221,7 +221,10 @@ function targetsOf(
       targets.push(target);
       // Its trials still run, because the loss of all pods takes it down whatever else is unknown.
       const gap = meshGaps.find((one) => one.service === service);
-      const reason = uncheckedProfiles.get(target.application?.profile ?? "") ?? gap?.reason;
+      // Without replicas, the roles of the pods in their shards cannot differ from the simulated ones.
+      const hasFixedRoles = target.application?.shards?.pods.every((pods) => pods.length === 1);
+      const reason =
+        (hasFixedRoles ? undefined : uncheckedProfiles.get(target.application?.profile ?? "")) ?? gap?.reason;
       if (reason !== undefined) unchecked.push({ service, reason });
     } else {
       const cause = causeSentence(result, service, model.horizonUs - SECOND, model.horizonUs);

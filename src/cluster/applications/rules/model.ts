@@ -7,6 +7,7 @@ import { majorityOf } from "./quorum.js";
 /** What the pods of a workload do in their application. */
 export const ROLES = {
   member: { votes: true, holdsData: true, canLead: true },
+  controller: { votes: true, holdsData: false, canLead: true },
   arbiter: { votes: true, holdsData: false, canLead: false },
   nonVoting: { votes: false, holdsData: true, canLead: true },
   replica: { votes: false, holdsData: true, canLead: false },
@@ -41,12 +42,23 @@ export interface ApplicationModel {
    * is no longer Ready in the API.
    */
   readonly detectionUs: Variate;
+  /** Takes its place if only the process has ended, so that the node closes and refuses its connections. */
+  readonly crashDetectionUs?: Variate;
   /** Set if neither the scenario nor the manifests state that time. It affects only the assumptions in the output. */
   readonly hasDefaultDetection?: true;
   /** The time from then until the new leader serves, in µs. */
   readonly promotionUs: Variate;
-  /** How long a primary that is cut off keeps accepting writes. Infinity means until it is replaced. */
-  readonly stepDownUs: Micros;
+  /**
+   * How long a primary that is cut off keeps accepting writes. Infinity means until it is replaced. If it varies, it
+   * has the same quantile as the detection time, because both count from the last heartbeat.
+   */
+  readonly stepDownUs: Variate;
+  /** How much longer clients that ask the application keep using a silent primary after it was replaced. */
+  readonly rediscoveryUs?: Variate;
+  /** For `majority`: set if writes wait for every member that holds data, until a lost one has been removed. */
+  readonly removal?: RemovalModel;
+  /** For `majority`: set if each shard has a master of its own, and only the masters vote. */
+  readonly shards?: ShardLayout;
   /** Whether a leader that is shut down gracefully hands over, so that no detection time passes. */
   readonly handover: boolean;
   /** For `lease`: whether the primary stays in office without the API while it reaches all members. */
@@ -63,6 +75,20 @@ export interface ApplicationModel {
   /** The rate of writes from `spec.data`, if it has an item for the application. */
   readonly writesPerSecond?: number;
   readonly services: readonly ApplicationService[];
+}
+
+export interface RemovalModel {
+  /** The time until the leader notices a silent follower, if it differs from the time to notice a silent leader. */
+  readonly detectionUs?: Variate;
+  /** The time that a new leader needs to remove the silent members, unless its election has done so. */
+  readonly afterElectionUs?: Variate;
+}
+
+export interface ShardLayout {
+  /** The names of each shard's pods, beginning with its first master. */
+  readonly pods: readonly (readonly string[])[];
+  /** Whether all shards refuse requests while one is known to have no master. */
+  readonly needsAll: boolean;
 }
 
 export interface MemberWorkload {
@@ -106,7 +132,14 @@ export interface Quorum {
 }
 
 /** Returns undefined for an application that serves without a quorum of its own members. */
-export function quorumOf({ serves, election, members, quorum }: ApplicationModel): Quorum | undefined {
+export function quorumOf({
+  serves,
+  election,
+  members,
+  quorum,
+  shards,
+}: ApplicationModel): Quorum | undefined {
+  if (shards !== undefined) return undefined;
   const voting = members.filter(({ role }) => ROLES[role].votes);
   const count = voting.reduce((sum, { replicas }) => sum + replicas, 0);
   if ((serves === "primary" && election !== "members") || count < 2) return undefined;

@@ -17,6 +17,7 @@ import {
   service,
   spread,
   statefulSet,
+  timerVariables,
   ZONE,
 } from "./manifest.js";
 import type { Operator } from "./operator.js";
@@ -26,6 +27,8 @@ const DATA_VOLUME = "elasticsearch-data";
 const DEFAULT_RESOURCES = { requests: { memory: "2Gi" }, limits: { memory: "2Gi" } };
 /** The hook waits for PRE_STOP_ADDITIONAL_WAIT_SECONDS, which is 50 by default (nodespec/lifecycle_hook.go). */
 const DEFAULT_LIFECYCLE = { preStop: { exec: { command: ["sleep", "50"] } } };
+
+export const ELASTIC_TIMERS = /fault_detection|publish\.timeout/;
 
 export const ECK_ELASTICSEARCH: Operator = {
   group: PREFIX,
@@ -113,11 +116,7 @@ function nodeSet(cluster: string, set: Field, clusterLabels: Labels, isCluster: 
     .at("volumes")
     .list()
     .some((volume) => volume.at("name").value === DATA_VOLUME);
-  const role = hasRole(set, "master")
-    ? listedRoles(set)?.includes("voting_only")
-      ? "arbiter"
-      : "member"
-    : "replica";
+  const role = roleOf(set);
   return statefulSet({
     name,
     replicas: countOf(set),
@@ -137,6 +136,7 @@ function nodeSet(cluster: string, set: Field, clusterLabels: Labels, isCluster: 
           name: "elasticsearch",
           image: "docker.elastic.co/elasticsearch/elasticsearch",
           resources: defaultResources(set, "elasticsearch"),
+          ...timerVariables(ELASTIC_TIMERS, set.at("config")),
           ...(ownContainer(set, "elasticsearch")?.in("lifecycle", "preStop").present !== true && {
             lifecycle: DEFAULT_LIFECYCLE,
           }),
@@ -147,6 +147,12 @@ function nodeSet(cluster: string, set: Field, clusterLabels: Labels, isCluster: 
     claims: claims.length > 0 || hasOwnVolume ? claims : [claim(DATA_VOLUME, "1Gi")],
     application: isCluster ? { profile: "elasticsearch", group: `${cluster}-es`, role } : undefined,
   });
+}
+
+function roleOf(set: Field): string {
+  if (!hasRole(set, "master")) return "replica";
+  if (listedRoles(set)?.includes("voting_only")) return "arbiter";
+  return hasRole(set, "data") ? "member" : "controller";
 }
 
 function ownContainer(parent: Field, container: string): Field | undefined {

@@ -41,6 +41,19 @@ export function placementIn(parent: Field): Mapping {
   );
 }
 
+/**
+ * Returns the variables of a container that let the application's profile read its timers. They hold the lines of the
+ * given configuration that match `timers`, which the operator would write to a file.
+ */
+export function timerVariables(timers: RegExp, ...configuration: readonly Field[]): Mapping {
+  const linesOf = (value: unknown, path: readonly string[]): string[] =>
+    isMapping(value)
+      ? Object.entries(value).flatMap(([key, member]) => linesOf(member, [...path, key]))
+      : `${path.join(".")} ${value}`.split("\n").map((line) => line.replace(/[#%].*/, ""));
+  const lines = configuration.flatMap(({ value }) => linesOf(value, [])).filter((line) => timers.test(line));
+  return lines.length === 0 ? {} : { env: [{ name: "TIMERS", value: lines.join("\n") }] };
+}
+
 /** The lists that a strategic merge patch merges, with the key that identifies an item. */
 const MERGE_KEYS: Labels = {
   containers: "name",

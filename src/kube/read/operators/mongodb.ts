@@ -13,6 +13,7 @@ import {
   patched,
   service,
   statefulSet,
+  timerVariables,
 } from "./manifest.js";
 import type { Operator } from "./operator.js";
 
@@ -54,7 +55,12 @@ export const MONGODB_COMMUNITY: Operator = {
         selector: { app: serviceName },
         pod: {
           containers: [
-            { name: "mongod", image: "mongodb/mongodb-community-server", resources: RESOURCES },
+            {
+              name: "mongod",
+              image: "mongodb/mongodb-community-server",
+              resources: RESOURCES,
+              ...timerVariables(/Millis|Secs/, spec.in("automationConfig", "replicaSet", "settings")),
+            },
             { name: "mongodb-agent", image: "mongodb/mongodb-agent", resources: RESOURCES },
           ],
         },

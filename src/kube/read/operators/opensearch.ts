@@ -1,4 +1,5 @@
 /** The OpenSearch operator, which has two API groups. Source: pkg/builders/cluster.go and pkg/helpers. */
+import { ELASTIC_TIMERS } from "./elastic.js";
 import {
   antiAffinity,
   budget,
@@ -10,6 +11,7 @@ import {
   placementIn,
   service,
   statefulSet,
+  timerVariables,
 } from "./manifest.js";
 import type { Operator } from "./operator.js";
 
@@ -44,6 +46,7 @@ function openSearch(group: string, labelPrefix: string): Operator {
       const objects = pools.flatMap(({ pool, replicas, isManager }) => {
         const component = pool.at("component").string();
         const selector = { ...cluster, [`${labelPrefix}/opensearch-nodepool`]: component };
+        const holdsData = pool.at("roles").strings().includes("data");
         const persistence = pool.at("persistence");
         const hasClaim = !persistence.present || persistence.at("pvc").present;
         const pods = statefulSet({
@@ -55,7 +58,16 @@ function openSearch(group: string, labelPrefix: string): Operator {
             ...placementIn(pool),
             affinity: or(pool.at("affinity"), { podAntiAffinity: antiAffinity(cluster, HOSTNAME, 100) }),
             containers: [
-              { name: "opensearch", image: "opensearchproject/opensearch", resources: pool.at("resources") },
+              {
+                name: "opensearch",
+                image: "opensearchproject/opensearch",
+                resources: pool.at("resources"),
+                ...timerVariables(
+                  ELASTIC_TIMERS,
+                  pool.at("additionalConfig"),
+                  spec.in("general", "additionalConfig"),
+                ),
+              },
             ],
           },
           claims: hasClaim
@@ -65,7 +77,7 @@ function openSearch(group: string, labelPrefix: string): Operator {
             ? {
                 profile: "elasticsearch",
                 group: `${name}-opensearch`,
-                role: isManager ? "member" : "replica",
+                role: isManager ? (holdsData ? "member" : "controller") : "replica",
               }
             : undefined,
         });

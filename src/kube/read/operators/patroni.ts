@@ -8,7 +8,6 @@ import { inItem, placementAt } from "./field-paths.js";
 import {
   addressSecret,
   antiAffinity,
-  betweenSeconds,
   budget,
   COUNT,
   claim,
@@ -250,14 +249,11 @@ function patroniRule(patroni: Field, instances: number, isFailsafe: boolean): Ma
     instances - 1,
     patroni.at("synchronous_node_count").integerOr(1, { min: 0, max: 100 }),
   );
-  const mode = isOn(patroni.at("synchronous_mode_strict"))
-    ? { mode: "sync" }
-    : { mode: "semiSync", timeout: `${ttl}s` };
+  const mode = isOn(patroni.at("synchronous_mode_strict")) ? { mode: "sync" } : { mode: "semiSync" };
   const isSynchronous = isOn(patroni.at("synchronous_mode")) && replicas > 0;
   return {
     profile: "patroni",
-    detection: betweenSeconds(ttl - loopWait, ttl + loopWait),
-    stepDown: `${retryTimeout + Math.round(loopWait / 2)}s`,
+    configuration: { ttl: `${ttl}s`, loopWait: `${loopWait}s`, retryTimeout: `${retryTimeout}s` },
     failsafe: patroni.at("failsafe_mode").booleanOr(isFailsafe),
     ...(isSynchronous && { replication: { ...mode, replicas, promoteAsync: false } }),
   };

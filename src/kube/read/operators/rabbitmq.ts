@@ -10,6 +10,7 @@ import {
   service,
   spread,
   statefulSet,
+  timerVariables,
   ZONE,
 } from "./manifest.js";
 import type { Operator } from "./operator.js";
@@ -53,6 +54,11 @@ export const RABBITMQ_CLUSTER: Operator = {
               name: "rabbitmq",
               image: or(spec.at("image"), "rabbitmq"),
               resources: or(spec.at("resources"), DEFAULT_RESOURCES),
+              ...timerVariables(
+                /poll_interval|net_ticktime/,
+                spec.in("rabbitmq", "additionalConfig"),
+                spec.in("rabbitmq", "advancedConfig"),
+              ),
             },
           ],
         },

@@ -2,7 +2,11 @@
  * A lost node's ranges get new leaseholders after 2 s to 7 s. That is an estimate for recent releases; older ones
  * document up to 9 s. The profile assumes a replica of every range on every node, which is exact for three nodes.
  */
+
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { starts } from "./patterns.js";
+
+const SIGNS = [starts("cockroach start"), "^port 26257$", "--join[= ]"];
 
 export const COCKROACHDB: ApplicationProfile = {
   name: "cockroachdb",
@@ -12,7 +16,9 @@ export const COCKROACHDB: ApplicationProfile = {
     "https://github.com/cockroachdb/helm-charts",
   ],
   assumes: "every range has a replica on every node",
-  workloads: [{ image: "(^|/)cockroach(db)?$", when: ["--join"], unless: ["start-single-node"] }],
+  workloads: [
+    { image: "(^|/)cockroach(db)?$", signs: SIGNS, when: ["--join"], unless: ["start-single-node"] },
+  ],
   rule: {
     serves: "majority",
     sharded: true,

@@ -1,10 +1,15 @@
 /**
- * Consul's servers. Raft's timeout of 1 s is multiplied by `raft_multiplier` (5) and randomised to up to twice
- * that. Stale reads and DNS, which continue without a leader, are not modelled.
+ * Consul's servers. A leader hands over only if it leaves the cluster, which a server does not do on SIGTERM by default,
+ * and only since version 1.10 (Server.Leave). Pre-vote came with version 1.20. The promotion time is an estimate. Stale
+ * reads and DNS, which continue without a leader, are not modelled.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import type { Profile } from "../mechanism.js";
+import { hashicorpRaft } from "./hashicorp-raft.js";
+import { starts } from "./patterns.js";
 
-export const CONSUL: ApplicationProfile = {
+const SIGNS = [starts("consul agent"), "^port 8300$", "bootstrap[-_]expect"];
+
+export const CONSUL: Profile = {
   name: "consul",
   title: "Consul",
   sources: [
@@ -15,13 +20,18 @@ export const CONSUL: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)consul(-enterprise)?$",
+      signs: SIGNS,
       when: ["bootstrap[-_]expect|^container .* -server( |$)|^port 8300$"],
     },
   ],
   rule: {
     serves: "majority",
-    detection: { uniform: { min: "5s", max: "10s" } },
+    handover: false,
     promotion: { uniform: { min: "100ms", max: "1s" } },
   },
-  detectionScales: [{ setting: "raft_multiplier\\W+(\\d+)", default: 5 }],
+  overrides: [
+    { when: "leave_on_terminate\\W+true|^preStop .*consul leave", handover: true },
+    { when: "^container \\S+ \\S*consul(-enterprise)?:v?(0|1\\.\\d)\\.", handover: false },
+  ],
+  mechanism: hashicorpRaft("raft_multiplier", "consul(-enterprise)?:v?(1\\.[2-9]\\d|[2-9])\\."),
 };

@@ -1,35 +1,92 @@
 /**
- * Elasticsearch and OpenSearch. A node gives up a silent master after three checks, each with a timeout of 10 s
- * and a pause of 1 s. A node without `node.roles` is master-eligible.
+ * Elasticsearch and OpenSearch. The nodes check their master, and the master checks them. A silent node is given up
+ * after `retry_count` checks have timed out, and a closed connection counts at once (LeaderChecker, FollowersChecker).
+ *
+ * A write waits for every copy of its shard, until the master has removed a lost node. A new master starts its own checks
+ * of the old one, and removes no node before its first cluster state has been published. That waits for the lost node
+ * until `cluster.publish.timeout`. A node without `node.roles` has every role. The promotion time is an estimate.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import { between, exactly, mechanism, type Profile } from "../mechanism.js";
+import { starts } from "./patterns.js";
 
-export const ELASTICSEARCH: ApplicationProfile = {
+const IMAGE = "(^|/)(elasticsearch(-oss)?|opensearch)$";
+
+/** A setting can be written as one key, as nested keys or as a variable. */
+const check = (side: string, key: string): string =>
+  `${side}_+check[\\W_]+(?:(?:interval|timeout|retry_count)\\W+\\w+\\W+)*?${key}`;
+
+/** The first check starts within one interval, and each further one an interval after the last has timed out. */
+const checksUs = (intervalUs: number, timeoutUs: number, count: number): number =>
+  Math.max(1, count) * (intervalUs + timeoutUs) - intervalUs;
+
+const SIGNS = [
+  starts("bin/(elastic|open)search|eswrapper"),
+  "^port 9300$",
+  "discovery[._]seed_hosts|initial_(master|cluster_manager)_nodes|SEARCH_CLUSTER_MASTER_HOSTS=",
+];
+
+export const ELASTICSEARCH: Profile = {
   name: "elasticsearch",
   title: "Elasticsearch",
   sources: [
     "https://www.elastic.co/docs: Cluster fault detection",
     "https://github.com/elastic/cloud-on-k8s",
     "https://github.com/elastic/helm-charts",
+    "https://github.com/opensearch-project/OpenSearch: server/src/main/java/org/opensearch/cluster/coordination",
   ],
-  assumes: "every shard keeps a copy",
+  assumes: "every shard keeps a copy, and every write involves every data node",
   workloads: [
     {
-      image: "(^|/)(elasticsearch(-oss)?|opensearch)$",
+      image: IMAGE,
+      signs: SIGNS,
       when: [
         "^label elasticsearch.k8s.elastic.co/node-master=false|^node.master=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(master|cluster_manager|\\$))",
       ],
       role: "replica",
       deployment: true,
     },
-    { image: "(^|/)(elasticsearch(-oss)?|opensearch)$", unless: ["discovery[._]type\\W+single-node"] },
+    {
+      image: IMAGE,
+      signs: SIGNS,
+      when: [
+        "^label elasticsearch.k8s.elastic.co/node-data=false|^node.data=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(data|\\$)).*(master|cluster_manager)",
+      ],
+      role: "controller",
+    },
+    { image: IMAGE, signs: SIGNS, unless: ["discovery[._]type\\W+single-node"] },
   ],
   groupBy: [
     "^label (?:elasticsearch.k8s.elastic.co/cluster-name|(?:opster.io|opensearch.org)/opensearch-cluster)=(.*)|^\\s*(?:\\w+SEARCH_)?cluster[._]name\\W+([\\w.-]+)",
   ],
   rule: {
     serves: "majority",
-    detection: { uniform: { min: "32s", max: "33s" } },
     promotion: { uniform: { min: "100ms", max: "1s" } },
   },
+  mechanism: mechanism(
+    {
+      leaderCheckInterval: { pattern: check("leader", "interval"), default: "1s", unit: "ms" },
+      leaderCheckTimeout: { pattern: check("leader", "timeout"), default: "10s", unit: "ms" },
+      leaderCheckRetries: { pattern: check("leader", "retry_+count"), default: 3 },
+      followerCheckInterval: { pattern: check("follower", "interval"), default: "1s", unit: "ms" },
+      followerCheckTimeout: { pattern: check("follower", "timeout"), default: "10s", unit: "ms" },
+      followerCheckRetries: { pattern: check("follower", "retry_+count"), default: 3 },
+      publishTimeout: { pattern: "publish[\\W_]+timeout", default: "30s", unit: "ms" },
+    },
+    (own) => {
+      const leaderUs = checksUs(own.leaderCheckInterval, own.leaderCheckTimeout, own.leaderCheckRetries);
+      const followerUs = checksUs(
+        own.followerCheckInterval,
+        own.followerCheckTimeout,
+        own.followerCheckRetries,
+      );
+      return {
+        detectionUs: between(leaderUs, leaderUs + own.leaderCheckInterval),
+        crashDetectionUs: exactly(0),
+        removal: {
+          detectionUs: between(followerUs, followerUs + own.followerCheckInterval),
+          afterElectionUs: exactly(Math.max(followerUs, own.publishTimeout)),
+        },
+      };
+    },
+  ),
 };

@@ -2,7 +2,15 @@
  * An etcd that runs as a workload. A follower starts an election after one to two election timeouts of 1 s. The
  * promotion time is an estimate.
  */
+
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { starts } from "./patterns.js";
+
+const SIGNS = [
+  starts("etcd(?= +(\\\\ *)?-|\\s*$)"),
+  "^port 2380$",
+  "^ETCD_INITIAL_CLUSTER=|--initial-cluster[= ]|^\\s*initial-cluster:",
+];
 
 export const ETCD: ApplicationProfile = {
   name: "etcd",
@@ -11,6 +19,7 @@ export const ETCD: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)etcd$",
+      signs: SIGNS,
       unless: ["^container .* (grpc-proxy|gateway) start"],
     },
   ],

@@ -1,11 +1,15 @@
 /**
- * MariaDB Galera and Percona XtraDB Cluster. Every member accepts writes while it is in the majority. A silent
- * member is dropped after `evs.suspect_timeout` (5 s). The time to install the new view is an estimate. The
- * loss of any member pauses all writes for that long, but here only the loss of one chosen member does.
+ * MariaDB Galera and Percona XtraDB Cluster. Every member accepts writes while it is in the majority, and every write
+ * goes to all members. The loss of any member therefore stops all writes until the others have dropped it, which they do
+ * after `evs.suspect_timeout`, or at the latest after `evs.inactive_timeout`. Galera has no leader, so the simulated one
+ * costs the same time as any other member. The time to install the new view is an estimate.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import { exactly, mechanism, type Profile } from "../mechanism.js";
+import { starts } from "./patterns.js";
 
-export const GALERA: ApplicationProfile = {
+const SIGNS = [starts("mysqld|mariadbd"), "^port 4567$", "gcomm://"];
+
+export const GALERA: Profile = {
   name: "galera",
   title: "Galera",
   sources: [
@@ -14,8 +18,17 @@ export const GALERA: ApplicationProfile = {
   assumes: "it restarts by itself after it has lost its majority",
   workloads: [
     { image: "galera$|(^|/)percona-xtradb-cluster$" },
-    { image: "(^|/)(mariadb|mysql)$", when: ["gcomm://|wsrep_on\\W+(on|1)|^port 4567$"] },
+    { image: "(^|/)(mariadb|mysql)$", signs: SIGNS, when: ["gcomm://|wsrep_on\\W+(on|1)|^port 4567$"] },
   ],
-  rule: { serves: "majority", detection: "5s", promotion: { uniform: { min: "500ms", max: "2s" } } },
-  detectionScales: [{ setting: "evs\\.suspect_timeout\\W+PT(\\d+)S", default: 5 }],
+  rule: { serves: "majority", promotion: { uniform: { min: "500ms", max: "2s" } } },
+  mechanism: mechanism(
+    {
+      suspectTimeout: { pattern: "evs\\.suspect_timeout", default: "5s", unit: "s" },
+      inactiveTimeout: { pattern: "evs\\.inactive_timeout", default: "15s", unit: "s" },
+    },
+    ({ suspectTimeout, inactiveTimeout }) => ({
+      detectionUs: exactly(Math.min(suspectTimeout, inactiveTimeout)),
+      removal: {},
+    }),
+  ),
 };

@@ -4,7 +4,13 @@
  * promotion time is an estimate.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
-import { CHART_NAME } from "./labels.js";
+import { CHART_NAME, starts } from "./patterns.js";
+
+const SIGNS = [
+  starts("kafka-server-start\\S*|kafka\\.Kafka"),
+  "^port 9092$",
+  "^\\s*(KAFKA_(CFG_)?)?(broker[._]id|advertised[._]listeners)=",
+];
 
 export const KAFKA_ZOOKEEPER: ApplicationProfile = {
   name: "kafka-zookeeper",
@@ -12,7 +18,11 @@ export const KAFKA_ZOOKEEPER: ApplicationProfile = {
   sources: ["https://github.com/apache/kafka: ZK_SESSION_TIMEOUT_MS, before version 4"],
   assumes: "every partition keeps min.insync.replicas",
   workloads: [
-    { image: "kafka$|cp-server$", when: ["zookeeper[._]connect\\W+\\w|^label strimzi.io/name=.*-kafka$"] },
+    {
+      image: "kafka$|cp-server$",
+      signs: SIGNS,
+      when: ["zookeeper[._]connect\\W+\\w|^label strimzi.io/name=.*-kafka$"],
+    },
   ],
   groupBy: ["^label (?:strimzi.io/cluster|app.kubernetes.io/instance|app)=(.*)", CHART_NAME],
   rule: {

@@ -4,7 +4,13 @@
  * partitions wait for the fencing.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
-import { CHART_NAME } from "./labels.js";
+import { CHART_NAME, starts } from "./patterns.js";
+
+const SIGNS = [
+  starts("kafka-server-start\\S*|kafka\\.Kafka"),
+  "^port (9092|9093)$",
+  "controller[._]quorum[._](voters|bootstrap)",
+];
 
 export const KAFKA: ApplicationProfile = {
   name: "kafka",
@@ -18,10 +24,12 @@ export const KAFKA: ApplicationProfile = {
   workloads: [
     {
       image: "kafka$|cp-server$",
+      signs: SIGNS,
       when: ["^label strimzi.io/controller-role=true|process[._]roles\\W+(broker,\\s*)?controller"],
     },
     {
       image: "kafka$|cp-server$",
+      signs: SIGNS,
       when: ["^label strimzi.io/broker-role=true|process[._]roles\\W+broker"],
       role: "replica",
     },

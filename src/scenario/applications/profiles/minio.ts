@@ -3,7 +3,11 @@
  * half of them. The default parity is half of the drives, and at most 4. With several drives per server, a
  * server holds at least two drives of a set, up to eight servers.
  */
+
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { starts } from "./patterns.js";
+
+const SIGNS = [starts("minio server"), "^port 9000$", "https?://\\S*\\{\\d+\\.\\.\\.\\d+\\}"];
 
 export const MINIO: ApplicationProfile = {
   name: "minio",
@@ -15,6 +19,7 @@ export const MINIO: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)minio$",
+      signs: SIGNS,
       when: ["\\{\\d+\\.\\.\\.\\d+\\}|^MINIO_DISTRIBUTED_MODE_ENABLED=yes|^label v1.min.io/tenant="],
     },
   ],

@@ -1,20 +1,38 @@
 /**
- * A replica set. Secondaries call an election after 10 s without the primary, and the documented median for the
- * whole failover is under 12 s. The default write concern is `majority`, except with an arbiter, where it is 1.
+ * A replica set. Each secondary calls an election after `electionTimeoutMillis` plus up to 15 % without the primary.
+ * The winner accepts writes only when a heartbeat to every member has been answered or has failed (CatchupState). A
+ * heartbeat to a silent member fails after `heartbeatTimeoutSecs`. If that has already happened at the election, the
+ * winner sends another one and waits for the whole timeout again (prepareHeartbeatRequestV1).
+ *
+ * The default write concern is `majority`, except with an arbiter, where it is 1. The promotion time is an estimate.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
-import { CHART_NAME } from "./labels.js";
+import { SECOND } from "../../../base/units/time.js";
+import { between, distributionOf, exactly, mechanism, type Profile } from "../mechanism.js";
+import { CHART_NAME, starts } from "./patterns.js";
 
-export const MONGODB: ApplicationProfile = {
+/** The default of replElectionTimeoutOffsetLimitFraction. */
+const ELECTION_OFFSET = 0.15;
+/** The Node.js driver needed this much longer than the replica set (docs/validation/applications.md). */
+const REDISCOVERY_US = between(SECOND, 8 * SECOND);
+
+const SIGNS = [
+  starts("mongod"),
+  "^port 27017$",
+  "--replSet[= ]|replSetName|^MONGODB_REPLICA_SET_MODE=|^MONGODB_INITIAL_PRIMARY_HOST=",
+];
+
+export const MONGODB: Profile = {
   name: "mongodb",
   title: "MongoDB replica set",
   sources: [
     "https://www.mongodb.com/docs/manual/core/replica-set-elections/",
     "https://www.mongodb.com/docs/manual/reference/write-concern/",
+    "https://github.com/mongodb/mongo: src/mongo/db/repl",
   ],
   workloads: [
     {
       image: "(^|/)(mongo|mongodb|mongodb-(community|enterprise)-server|percona-server-mongodb)$",
+      signs: SIGNS,
       when: ["^MONGODB_REPLICA_SET_MODE=arbiter|^label app.kubernetes.io/component=arbiter"],
       role: "arbiter",
       onlyOne:
@@ -22,6 +40,7 @@ export const MONGODB: ApplicationProfile = {
     },
     {
       image: "(^|/)(mongo|mongodb|mongodb-(community|enterprise)-server|percona-server-mongodb)$",
+      signs: SIGNS,
       when: ["^MONGODB_REPLICA_SET_NAME=|--replSet|replSetName|^owner mongodbcommunity.mongodb.com/"],
       unless: ["^container .* mongos "],
     },
@@ -33,9 +52,7 @@ export const MONGODB: ApplicationProfile = {
   ],
   rule: {
     serves: "primary",
-    detection: { uniform: { min: "8s", max: "11500ms" } },
-    promotion: { uniform: { min: "500ms", max: "2s" } },
-    stepDown: "10s",
+    promotion: { uniform: { min: "200ms", max: "1s" } },
     replication: { mode: "majority" },
   },
   overrides: [
@@ -43,5 +60,33 @@ export const MONGODB: ApplicationProfile = {
       when: "^MONGODB_REPLICA_SET_MODE=arbiter|^label app.kubernetes.io/component=arbiter",
       replication: { mode: "async" },
     },
+    { when: "defaultWriteConcern\\W+w\\W+1\\b", replication: { mode: "async" } },
   ],
+  mechanism: mechanism(
+    {
+      electionTimeout: { pattern: "electionTimeoutMillis", default: "10s", unit: "ms" },
+      heartbeatInterval: { pattern: "heartbeatIntervalMillis", default: "2s", unit: "ms" },
+      heartbeatTimeout: { pattern: "heartbeatTimeoutSecs", default: "10s", unit: "s" },
+      // The default is no limit.
+      catchUpTimeout: { pattern: "catchUpTimeoutMillis", default: "1h", unit: "ms" },
+    },
+    ({ electionTimeout, heartbeatInterval, heartbeatTimeout, catchUpTimeout }, { voters }) => {
+      const electionUs = (uniform: () => number): number =>
+        electionTimeout *
+        (1 + ELECTION_OFFSET * Math.min(uniform(), ...Array.from({ length: voters - 2 }, uniform)));
+      const caughtUpUs = (uniform: () => number): number => {
+        const electedUs = electionUs(uniform);
+        const failedUs = heartbeatInterval * uniform() + heartbeatTimeout;
+        return (
+          electedUs + Math.min(catchUpTimeout, electedUs < failedUs ? failedUs - electedUs : heartbeatTimeout)
+        );
+      };
+      return {
+        detectionUs: distributionOf(caughtUpUs),
+        crashDetectionUs: distributionOf(electionUs),
+        stepDownUs: exactly(electionTimeout),
+        rediscoveryUs: REDISCOVERY_US,
+      };
+    },
+  ),
 };

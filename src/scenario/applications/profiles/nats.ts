@@ -2,7 +2,11 @@
  * A NATS cluster with JetStream, whose election timeout is 4 s to 9 s. Without JetStream any server serves, so no
  * profile applies.
  */
+
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { starts } from "./patterns.js";
+
+const SIGNS = [starts("nats-server"), "^port 6222$", "nats(-route)?://\\S+:6222"];
 
 export const NATS: ApplicationProfile = {
   name: "nats",
@@ -12,6 +16,7 @@ export const NATS: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)nats$",
+      signs: SIGNS,
       when: ["jetstream\\W*(\\{|enabled|true)|^container .* (-js|--jetstream)( |$)", "\\broutes\\b"],
     },
   ],

@@ -1,11 +1,24 @@
 /**
- * Patroni, which Zalando's operator runs in its Spilo image. The leader lock expires `ttl` (30 s) after its last
- * renewal. The renewal and the replicas' check each happen every `loop_wait` (10 s). A primary that cannot renew
- * the lock retries for `retry_timeout` (10 s) and then demotes itself. The promotion time is an estimate.
+ * Patroni, which Zalando's operator runs in its Spilo image. The primary renews the leader lock every `loop_wait`, and
+ * the lock expires `ttl` after the last renewal. etcd tells the replicas at once. In the Kubernetes API nothing happens,
+ * so they notice it in their own loop, which each renewal restarts (Kubernetes.watch).
+ *
+ * A primary that is cut off notices it at its next renewal. It retries for `retry_timeout`, and demotes itself when the
+ * last attempt has timed out. Both times therefore depend on when the lock was last renewed. The promotion time is
+ * an estimate that covers the recorded failovers.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import { SECOND } from "../../../base/units/time.js";
+import { between, mechanism, type Profile } from "../mechanism.js";
+import { starts } from "./patterns.js";
 
-export const PATRONI: ApplicationProfile = {
+/** A replica's loop is this much longer than the primary's. */
+const REPLICA_DELAY_US = SECOND / 2;
+/** With one endpoint, a request gets this fraction of `retry_timeout` (_calculate_timeouts). */
+const ATTEMPT_FRACTION = 1 / 3;
+
+const SIGNS = [starts("patroni(?= +\\S+\\.ya?ml)"), "^port 8008$", "^PATRONI_(SCOPE|NAME)=|^\\s*loop_wait:"];
+
+export const PATRONI: Profile = {
   name: "patroni",
   title: "Patroni",
   sources: [
@@ -14,7 +27,7 @@ export const PATRONI: ApplicationProfile = {
   ],
   assumes: "its leader lock is in the Kubernetes API",
   workloads: [
-    { image: "(^|/)(spilo[^/]*|patroni)$" },
+    { image: "(^|/)(spilo[^/]*|patroni)$", signs: SIGNS },
     { image: "postgres|timescale", when: ["^PATRONI_(SCOPE|NAME|KUBERNETES_\\w+)="] },
   ],
   groupBy: [
@@ -23,9 +36,7 @@ export const PATRONI: ApplicationProfile = {
   rule: {
     serves: "primary",
     election: "lease",
-    detection: { uniform: { min: "20s", max: "40s" } },
-    promotion: { uniform: { min: "1s", max: "3s" } },
-    stepDown: "15s",
+    promotion: { uniform: { min: "1s", max: "5s" } },
     primaryLabel: [
       "spilo-role=master",
       "spilo-role=primary",
@@ -35,13 +46,30 @@ export const PATRONI: ApplicationProfile = {
     ],
     replicaLabel: ["spilo-role=replica", "role=replica", "postgres-operator.crunchydata.com/role=replica"],
   },
-  detectionScales: [{ setting: "\\bttl\\W+(\\d+)", default: 30 }],
   overrides: [
     { when: "failsafe_mode\\W+true", failsafe: true },
     {
       when: "synchronous_mode\\W+(true|on|quorum)",
-      replication: { mode: "semiSync", timeout: "30s", promoteAsync: false },
+      replication: { mode: "semiSync", promoteAsync: false },
     },
     { when: "synchronous_mode_strict\\W+(true|on)", replication: { mode: "sync", promoteAsync: false } },
   ],
+  mechanism: mechanism(
+    {
+      ttl: { pattern: "(?<![\\w.-])ttl", default: "30s", unit: "s" },
+      loopWait: { pattern: "\\bloop_wait", default: "10s", unit: "s" },
+      retryTimeout: { pattern: "\\bretry_timeout", default: "10s", unit: "s" },
+      lockInEtcd: { pattern: "^\\s*etcd3?:|^(PATRONI_)?ETCD3?_(HOSTS?|URL)=\\S", default: false },
+    },
+    ({ ttl, loopWait, retryTimeout, lockInEtcd }) => {
+      const replicaLoopUs = loopWait + REPLICA_DELAY_US;
+      const noticedUs = lockInEtcd ? ttl : Math.ceil(ttl / replicaLoopUs) * replicaLoopUs;
+      const retriesUs = retryTimeout * (1 + ATTEMPT_FRACTION);
+      return {
+        detectionUs: between(Math.max(0, noticedUs - loopWait), noticedUs),
+        stepDownUs: between(retriesUs, retriesUs + loopWait),
+        syncTimeoutUs: ttl,
+      };
+    },
+  ),
 };

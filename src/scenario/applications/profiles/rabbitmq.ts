@@ -1,10 +1,15 @@
 /**
- * The rule is that of quorum queues and of the metadata store. Raft's failure detector polls every 5 s, and notices
- * a silent node within about two polls. The lower bound and the promotion time are estimates.
+ * The rule is that of quorum queues and of the metadata store. Raft's failure detector polls at an interval, and a
+ * follower then waits for one more interval before it calls an election (Ra's election_timeout_action). Erlang itself gives
+ * up a silent node after 75 % to 125 % of `net_ticktime`, and notices a closed connection at once. The promotion time
+ * is an estimate.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import { distributionOf, exactly, mechanism, type Profile } from "../mechanism.js";
+import { starts } from "./patterns.js";
 
-export const RABBITMQ: ApplicationProfile = {
+const SIGNS = [starts("rabbitmq-server"), "^port 25672$", "cluster_formation\\."];
+
+export const RABBITMQ: Profile = {
   name: "rabbitmq",
   title: "RabbitMQ",
   sources: [
@@ -16,13 +21,24 @@ export const RABBITMQ: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)rabbitmq$",
+      signs: SIGNS,
       when: ["cluster_formation|^owner rabbitmq.com/RabbitmqCluster$|^RABBITMQ_USE_LONGNAME=true"],
     },
   ],
   rule: {
     serves: "majority",
-    detection: { uniform: { min: "5s", max: "10s" } },
     promotion: { uniform: { min: "100ms", max: "1s" } },
   },
-  detectionScales: [{ setting: "adaptive_failure_detector\\.poll_interval\\W+(\\d+)", default: 5000 }],
+  mechanism: mechanism(
+    {
+      pollInterval: { pattern: "adaptive_failure_detector\\.poll_interval", default: "5s", unit: "ms" },
+      netTicktime: { pattern: "net_ticktime,?", default: "60s", unit: "s" },
+    },
+    ({ pollInterval, netTicktime }) => ({
+      detectionUs: distributionOf((uniform) =>
+        Math.min(pollInterval * (1 + uniform()), netTicktime * (0.75 + uniform() / 2)),
+      ),
+      crashDetectionUs: exactly(0),
+    }),
+  ),
 };

@@ -4,7 +4,7 @@
  * cut off keeps accepting writes unless `min-replicas-to-write` is set.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
-import { CHART_NAME } from "./labels.js";
+import { CHART_NAME } from "./patterns.js";
 
 export const REDIS_SENTINEL: ApplicationProfile = {
   name: "redis-sentinel",

@@ -7,7 +7,7 @@
  * The primary itself never steps down.
  */
 import type { ApplicationProfile } from "../../schema/applications.js";
-import { CHART_NAME } from "./labels.js";
+import { CHART_NAME } from "./patterns.js";
 
 export const REPMGR: ApplicationProfile = {
   name: "repmgr",

@@ -1,11 +1,15 @@
 /**
- * Vault and OpenBao. With integrated storage, Raft's timeout of 1 s is multiplied by `performance_multiplier`
- * (5) and randomised to up to twice that. With external storage, the holder of a lock there is active, and needs
- * no other Vault pod. The lock's lifetime and the promotion time are estimates.
+ * Vault and OpenBao. With integrated storage, the members hold a Raft election, with pre-vote since Vault 1.18. With
+ * external storage, the holder of a lock there is active, and needs no other Vault pod. The lock's lifetime and the
+ * promotion time are estimates.
  */
-import type { ApplicationProfile } from "../../schema/applications.js";
+import type { Profile } from "../mechanism.js";
+import { hashicorpRaft } from "./hashicorp-raft.js";
+import { starts } from "./patterns.js";
 
-export const VAULT: ApplicationProfile = {
+const SIGNS = [starts("(vault|bao) server"), "^port 8201$", '^\\s*storage "raft"'];
+
+export const VAULT: Profile = {
   name: "vault",
   title: "Vault",
   sources: [
@@ -16,18 +20,18 @@ export const VAULT: ApplicationProfile = {
   workloads: [
     {
       image: "(^|/)(vault|vault-enterprise|openbao)$",
+      signs: SIGNS,
       unless: ["^container \\S+ \\S*(vault|bao)\\S* (.* )?(agent|proxy|-dev)( |$)", 'storage "(file|inmem)"'],
     },
   ],
   rule: {
     serves: "majority",
-    detection: { uniform: { min: "5s", max: "10s" } },
     promotion: { uniform: { min: "1s", max: "5s" } },
     primaryLabel: ["vault-active=true", "openbao-active=true"],
     replicaLabel: ["vault-active=false", "openbao-active=false"],
   },
-  detectionScales: [{ setting: "performance_multiplier\\W+(\\d+)", default: 5 }],
   overrides: [
     { when: '^\\s*storage "(?!raft)', quorum: 1, detection: { uniform: { min: "15s", max: "30s" } } },
   ],
+  mechanism: hashicorpRaft("performance_multiplier", "vault(-enterprise)?:v?(1\\.(1[89]|[2-9]\\d)|[2-9])\\."),
 };

@@ -2,7 +2,17 @@
  * A follower gives up a silent leader after `syncLimit` ticks without a ping, and the leader pings twice per
  * tick. The promotion time was measured (docs/validation/applications.md).
  */
+
 import type { ApplicationProfile } from "../../schema/applications.js";
+import { starts } from "./patterns.js";
+
+const SIGNS = [
+  starts(
+    "zkServer\\.sh start\\S*|\\S*QuorumPeerMain|zookeeper-server-start\\S*|bin/(?!\\S*wait|nc )\\S+ zookeeper",
+  ),
+  "^port (2888|3888)$",
+  "^ZOO(KEEPER)?_SERVERS=|^\\s*server\\.\\d+=\\S+:\\d+:\\d+",
+];
 
 export const ZOOKEEPER: ApplicationProfile = {
   name: "zookeeper",
@@ -10,7 +20,7 @@ export const ZOOKEEPER: ApplicationProfile = {
   sources: ["https://zookeeper.apache.org/doc/current/zookeeperAdmin.html"],
   workloads: [
     // Several replicas are an ensemble even if their configuration is not in the manifests.
-    { image: "zookeeper$" },
+    { image: "zookeeper$", signs: SIGNS },
     { image: "kafka$", when: ["^label strimzi.io/component-type=zookeeper"] },
   ],
   rule: {

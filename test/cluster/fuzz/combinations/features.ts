@@ -4,6 +4,7 @@
  */
 import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../../src/base/failures/failure-kinds.js";
 import { ANNOUNCING_NODES } from "./announcing-nodes.js";
+import { APPLICATION_FEATURES } from "./applications.js";
 import { addBrokenPods } from "./broken-pods.js";
 import { DISKS_AND_CLASSES } from "./disks-and-classes.js";
 import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.js";
@@ -192,6 +193,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       d.add("applications.rules", { of: subject, ...rule });
     },
   },
+  ...APPLICATION_FEATURES,
   daemonSet: { chance: 0.25, apply: (d) => d.addWorkload("DaemonSet", "agent") },
   clusterDns: { chance: 0.25, apply: (d) => d.addWorkload("Deployment", "kube-dns", 2, "kube-system") },
   job: {

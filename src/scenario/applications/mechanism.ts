@@ -1,0 +1,107 @@
+/**
+ * The failover time of most applications is not proportional to one setting. A built-in profile can therefore have a
+ * mechanism: the application's own settings, and a function that computes the times from them.
+ */
+
+import { type Micros, parseDuration } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
+import { RandomStreams } from "../../engine/random.js";
+import { durationUs } from "../scalars.js";
+import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.js";
+import { search } from "./workloads.js";
+
+export type Profile = ApplicationProfile & { readonly mechanism?: Mechanism };
+
+export interface Mechanism {
+  readonly settings: Readonly<Record<string, OwnSetting>>;
+  derive(configuration: Configuration, size: Size): Derived;
+}
+
+type Configuration = NonNullable<ApplicationSettings["configuration"]>;
+
+/** For a duration or a count, `pattern` matches the text before the value. A flag changes if it matches at all. */
+type OwnSetting =
+  | { readonly pattern: string; readonly default: string; readonly unit: "s" | "ms" }
+  | { readonly pattern: string; readonly default: number | boolean };
+
+interface Size {
+  readonly voters: number;
+}
+
+export interface Derived
+  extends Partial<
+    Pick<ApplicationModel, "detectionUs" | "crashDetectionUs" | "stepDownUs" | "rediscoveryUs" | "removal">
+  > {
+  readonly syncTimeoutUs?: Micros;
+  readonly shards?: { readonly replicas: number; readonly needsAll: boolean };
+}
+
+/** Durations are in µs. */
+type Values<Settings extends Mechanism["settings"]> = {
+  readonly [Name in keyof Settings]: Settings[Name]["default"] extends boolean ? boolean : number;
+};
+
+export function mechanism<Settings extends Mechanism["settings"]>(
+  settings: Settings,
+  derive: (values: Values<Settings>, size: Size) => Derived,
+): Mechanism {
+  return {
+    settings,
+    derive(configuration, size) {
+      const values = Object.entries(settings).map(([name, { default: usual }]) => {
+        const value = typeof configuration[name] === typeof usual ? configuration[name] : usual;
+        return [name, typeof value === "string" ? durationUs(value) : value];
+      });
+      return derive(Object.fromEntries(values) as Values<Settings>, size);
+    },
+  };
+}
+
+/** Returns the settings that a workload's configuration changes from their defaults. */
+export function readConfiguration({ settings }: Mechanism, text: string): Configuration {
+  const changed = Object.entries(settings).flatMap(([name, setting]) => {
+    const value = readSetting(setting, text);
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(changed);
+}
+
+const SAMPLES_PER_VALUE = 20;
+const VALUES = 50;
+
+/**
+ * Returns the distribution of a time that depends on several random timers. `uniform` returns a random number from 0
+ * to 1. The numbers are the same on every call, so the result depends only on the function.
+ */
+export function distributionOf(timeUs: (uniform: () => number) => Micros): Variate {
+  const stream = new RandomStreams("applications").stream("mechanism");
+  const samples = Array.from({ length: VALUES * SAMPLES_PER_VALUE }, () => timeUs(() => stream.uniform()));
+  const values = samples
+    .sort((a, b) => a - b)
+    .filter((_, index) => index % SAMPLES_PER_VALUE === SAMPLES_PER_VALUE / 2);
+  return { kind: "empirical", values: values.map(Math.round) };
+}
+
+export function between(min: Micros, max: Micros): Variate {
+  return { kind: "uniform", min, max };
+}
+
+export function exactly(value: Micros): Variate {
+  return { kind: "constant", value };
+}
+
+/** A number with an optional unit. Galera writes durations as in ISO 8601, such as PT5S. */
+const VALUE = "[\\s\"'\\\\=:]+(?:PT)?(?<number>\\d+(?:\\.\\d+)?)(?<unit>ms|s|m)?\\b";
+
+function readSetting(setting: OwnSetting, text: string): Configuration[string] | undefined {
+  if (typeof setting.default === "boolean")
+    return search(setting.pattern, text) === null ? undefined : !setting.default;
+  const { number, unit } = search(`(?:${setting.pattern})${VALUE}`, text)?.groups ?? {};
+  if (number === undefined) return undefined;
+  if (!("unit" in setting))
+    return Number(number) === setting.default ? undefined : Math.round(Number(number));
+  const duration = `${number}${unit?.toLowerCase() ?? setting.unit}`;
+  const us = parseDuration(duration);
+  return us === undefined || us === parseDuration(setting.default) ? undefined : duration;
+}
