@@ -13,6 +13,7 @@ import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { weigher } from "./importance/weigh.js";
 import { jobsOf, type PendingJob } from "./jobs.js";
+import { connectionAssumptions } from "./long-lived-clients.js";
 import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.js";
 import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
 import { detectAll } from "./rules/list.js";
@@ -153,6 +154,10 @@ function coverageOf(
         ...timingAssumptions(results.flatMap(({ openTimings }) => openTimings)),
       ].map((one): Assumption => ({ ...one, file, isKey: true })),
       ...[
+        ...connectionAssumptions(
+          cluster.longLived,
+          results.flatMap(({ checked }) => checked),
+        ),
         ...providerAssumptions(cluster),
         ...paceAssumptions(results.flatMap(({ symptoms }) => symptoms)),
       ].map((one): Assumption => ({ ...one, file })),

@@ -25,6 +25,7 @@ import { INFRASTRUCTURE_PARTS, objectsOf } from "../../scenario/init/starter.js"
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
 import { cloudEntryPointsPart, proxyClassDocuments } from "./entry-points.js";
+import { longLivedClients } from "./long-lived-clients.js";
 import { nodePoolOmissions } from "./node-pools.js";
 import { estimatedNodes, spareNodeDocuments, withSpareNodes } from "./nodes.js";
 import { selfProtectingWorkloads } from "./operator-drains.js";
@@ -49,6 +50,7 @@ export interface CheckedCluster {
   readonly addOns: ReadonlyMap<string, string>;
   readonly otherSchedulers: OtherSchedulers;
   readonly poolSizes: TrialJob["poolSizes"];
+  readonly longLived: TrialJob["longLived"];
   readonly selfProtecting: TrialJob["selfProtecting"];
   readonly slowStarts: TrialJob["slowStarts"];
   readonly assumptions: readonly Assumption[];
@@ -93,6 +95,7 @@ export function describeCluster(input: CheckInput, changed: readonly string[]): 
     own: ownFieldsOf(facts),
     addOns: addOnsOf(input.isDeployedByUser ? [] : facts.objects),
     poolSizes: facts.knowsNodes ? poolSizes(whole.model) : {},
+    longLived: longLivedClients(whole.model, settings.connections ?? []),
     selfProtecting: selfProtectingWorkloads(whole.model),
     slowStarts: settings.slowStarts ?? [],
     ...whole,

@@ -65,7 +65,14 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
   const {
     apiVersion,
     metadata,
-    spec: { objectives = [], importance = [], accepted = [], sources = [], ...cluster } = {},
+    spec: {
+      objectives = [],
+      importance = [],
+      connections = [],
+      accepted = [],
+      sources = [],
+      ...cluster
+    } = {},
   } = written;
   // The cluster's fields must follow the same rules as in a Scenario. The trials add a horizon and traffic.
   const spec = {
@@ -92,6 +99,11 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
       document,
       from,
       importance: importance.map((entry, index) => ({ ...entry, ...at("importance", index) })),
+      connections: connections.map(({ of, deadConnectionTimeout }, index) => ({
+        of,
+        timeoutUs: durationUs(deadConnectionTimeout),
+        ...at("connections", index),
+      })),
       objectives: objectives.map(({ of, atMost, severity }, index) => ({
         of: of ?? CHECK_OBJECTIVE_DEFAULTS.of,
         atMostUs: durationUs(atMost),

@@ -176,15 +176,25 @@ function jobFor(
   const written = kept.map(manifestOf).filter(isMapping);
   const raw = scope === "sampled" ? atMinimumScale(kept, written) : written;
   const parts = isWhole ? 2 + facts.zones.length : 1;
-  const meshGaps = (cluster.model.mesh?.gaps ?? []).filter(({ service }) =>
-    objects.some((one) => one.kind === "Service" && subjectOf(one) === service),
-  );
+  const services = new Set(objects.filter(({ kind }) => kind === "Service").map(subjectOf));
+  const meshGaps = (cluster.model.mesh?.gaps ?? []).filter(({ service }) => services.has(service));
+  const longLived = cluster.longLived.filter(({ service }) => services.has(service));
   const timings = {
     givenTimings: (spec.workload?.timings ?? []).filter((entry) => entry !== USUAL_TIMINGS),
     slowStarts: cluster.slowStarts.filter(({ of }) => workloads.includes(of)),
   };
   const { poolSizes } = cluster;
-  const rest = { ...settings, ...timings, spec, knowsNodes, poolSizes, selfProtecting, meshGaps, parts };
+  const rest = {
+    ...settings,
+    ...timings,
+    spec,
+    knowsNodes,
+    poolSizes,
+    selfProtecting,
+    meshGaps,
+    longLived,
+    parts,
+  };
   return {
     key: JSON.stringify([rest, raw, more], (_, value: unknown) =>
       typeof value === "bigint" ? String(value) : value,

@@ -111,13 +111,19 @@ export function unusedEntries(
     const message = `no checked Service matches ${of}, so this objective was not evaluated`;
     return [{ file, line, path: `spec.objectives[${index}]`, message, meant: closestOf(of, services) }];
   });
+  const unusedConnections = (settings.connections ?? []).flatMap(({ file, line, of }, index) => {
+    if (services.some((service) => namePattern(of).test(service))) return [];
+    const message = `no checked Service matches ${of}, so this entry has no effect`;
+    return [{ file, line, path: `spec.connections[${index}]`, message, meant: closestOf(of, services) }];
+  });
   const subjects = [...services, ...workloads, ...unchecked.map(({ subject }) => subject)];
   const unusedImportance = (settings.importance ?? []).flatMap(({ file, line, of }, index) => {
     if (subjects.some((subject) => namePattern(of).test(subject))) return [];
     const message = `no Service or workload matches ${of}, so this entry has no effect`;
     return [{ file, line, path: `spec.importance[${index}]`, message, meant: closestOf(of, subjects) }];
   });
-  return [...unusedAccepted, ...unusedObjectives, ...unusedImportance].map(({ meant, ...problem }) =>
-    formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),
+  return [...unusedAccepted, ...unusedObjectives, ...unusedConnections, ...unusedImportance].map(
+    ({ meant, ...problem }) =>
+      formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),
   );
 }

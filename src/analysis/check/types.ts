@@ -30,6 +30,7 @@ export interface CheckInput {
 export interface CheckSettings extends OwnSettings {
   readonly objectives: readonly CheckObjective[];
   readonly importance?: readonly StatedImportance[];
+  readonly connections?: readonly CheckConnections[];
   /** Nodes that are added to every zone, to try spare capacity as a fix. Each is a copy of the zone's largest node. */
   readonly spareNodesPerZone?: number;
   readonly slowStarts?: readonly SlowStart[];
@@ -39,6 +40,13 @@ export interface StatedImportance extends Location {
   /** A Service or workload as `KIND/NAMESPACE/NAME`, in which `*` matches any text. */
   readonly of: string;
   readonly level: ImportanceLevel;
+}
+
+/** How long the clients of some Services keep a connection to a lost pod. */
+export interface CheckConnections extends Location {
+  /** A Service as `service/NAMESPACE/NAME`, in which `*` matches any text. */
+  readonly of: string;
+  readonly timeoutUs: Micros;
 }
 
 export interface CheckObjective {

@@ -3,6 +3,7 @@ import type { Condition } from "./result.js";
 
 /** The clause that follows "if" in a title or in a list of trials. */
 export function conditionText({ timing, thresholdSeconds }: Condition): string {
+  if (timing === "deadConnection") return "clients send no keep-alive pings";
   return timing === "listen"
     ? `it needs more than ${secondsText(thresholdSeconds)} to listen`
     : "it exits at once on SIGTERM";

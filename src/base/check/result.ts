@@ -131,8 +131,10 @@ export interface Condition {
   /**
    * - `listen`: after its start, the container needs more than `thresholdSeconds` to answer requests.
    * - `stop`: after SIGTERM, it answers requests for less than `thresholdSeconds`.
+   * - `deadConnection`: its clients keep a connection to a lost pod for more than `thresholdSeconds`. `of` is then a
+   *   Service, and an entry of `spec.connections` settles it.
    */
-  readonly timing: "listen" | "stop";
+  readonly timing: "listen" | "stop" | "deadConnection";
   readonly thresholdSeconds: number;
   /** The value of that timing behind the finding's figures, its replay and its fix. */
   readonly simulatedSeconds: number;

@@ -248,12 +248,16 @@ function rangeText({ minSeconds, maxSeconds }: NonNullable<Figures["downRange"]>
 }
 
 function dependenceText({ timing, thresholdSeconds, simulatedSeconds }: Condition, figures: Figures): string {
+  if (timing === "deadConnection")
+    return `Clients that give up a dead connection within ${secondsText(thresholdSeconds)} avoid it.`;
   return timing === "listen"
     ? `With ${secondsText(simulatedSeconds)} to listen: ${harmText(figures)}.`
     : `Serving for ${secondsText(thresholdSeconds)} after SIGTERM avoids it${figures.downSeconds >= 1 ? ", unless new pods start slowly" : ""}.`;
 }
 
 function settlingText({ timing, of }: Condition): string {
+  if (timing === "deadConnection")
+    return `Add the interval plus the timeout of their pings to seatrial.yaml, spec.connections: { of: ${of}, deadConnectionTimeout: DURATION }`;
   const time = timing === "listen" ? "the time it needs to start" : "the time it keeps serving";
   return `Add ${time} to seatrial.yaml, spec.workload.timings: { of: ${of}, ${timing}: DURATION }`;
 }

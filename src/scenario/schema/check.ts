@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { IMPORTANCE_LEVELS, SEVERITIES } from "../../base/check/result.js";
 import { oneOf, optional, withExactlyOneOf } from "../fields.js";
-import { duration, name } from "../scalars.js";
+import { duration, name, positiveDuration } from "../scalars.js";
 import { nodeAutoscaler } from "./autoscaling.js";
 import { source } from "./check-sources.js";
 import { entryPoint } from "./entry-points.js";
@@ -45,6 +45,16 @@ const importance = z.strictObject({
     .describe("The Services or workloads, such as `service/shop/admin` or `deployment/shop/*`."),
   level: oneOf(IMPORTANCE_LEVELS).describe(
     "`critical`: a long outage is critical, even without a Service. `auxiliary`: it is at most a warning, or info without a Service.",
+  ),
+});
+
+const connections = z.strictObject({
+  of: z
+    .string({ error: SERVICE_EXPECTED })
+    .regex(/^service\/./, { error: SERVICE_EXPECTED })
+    .describe("The Services, as `service/<namespace>/<name>`. `*` matches any characters."),
+  deadConnectionTimeout: positiveDuration.describe(
+    "How long their clients keep using a connection to a lost pod. With keep-alive pings, give their interval plus their timeout. Without, give 15m25s, which is the limit of Linux. If a client closes the connection when a request times out, give that timeout.",
   ),
 });
 
@@ -153,6 +163,11 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
           importance: optional(
             z.array(importance),
             "How much an outage matters. The last entry that matches counts, and replaces the annotation `seatrial.dev/importance`.",
+            [],
+          ),
+          connections: optional(
+            z.array(connections),
+            "The Services whose clients keep their connections open. The last entry that matches counts. Default: those with a port for gRPC or HTTP/2.",
             [],
           ),
           accepted: optional(

@@ -16,6 +16,7 @@ import { downPeriods, FIGURE_STEP_US } from "../trials/measure.js";
 import type { TrialSetup } from "../trials/setup.js";
 import type { Symptom, Weakness } from "../trials/types.js";
 import { workerOutage } from "../trials/workers.js";
+import { detectionTimeUs, FAILOVER_QUANTILE } from "./detection-time.js";
 import { isChange } from "./outages.js";
 import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.js";
 
@@ -26,8 +27,6 @@ import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.js";
 export const OUTAGE_MIN_US = 1.5 * SECOND;
 /** The time for a changed label or endpoint to reach every client after a failover. */
 const PROPAGATION_US = 10 * SECOND;
-/** An application's own failover time is the one that it stays below in 999 of 1,000 failovers. */
-const FAILOVER_QUANTILE = 0.999;
 /** The outage of a subset with a smaller fraction of the requests, such as a canary, is at most a warning. */
 const CRITICAL_FRACTION_MIN = 0.5;
 
@@ -113,14 +112,6 @@ function outageSeverity(impact: Impact): Severity | undefined {
   if (downUs > detectionUs + failoverUs || (isChange(impact) && figures.untilRepair)) return "critical";
   if (failoverUs > 0 && (!isChange(impact) || downUs <= failoverUs)) return undefined;
   return downUs >= OUTAGE_MIN_US ? "warning" : undefined;
-}
-
-/** The longest time until a lost node is marked NotReady, if the failure also took the control plane's leaders. */
-function detectionTimeUs({ model }: TrialSetup): Micros {
-  const { controllerManager, apiServers, etcd } = model.controlPlane;
-  const { nodeMonitorGracePeriodUs, nodeMonitorPeriodUs, leaderElection } = controllerManager;
-  const electionUs = leaderElection.leaseDurationUs + quantile(apiServers.failoverUs, FAILOVER_QUANTILE);
-  return nodeMonitorGracePeriodUs + nodeMonitorPeriodUs + (etcd.members.length > 0 ? electionUs : 0);
 }
 
 /** It is 0 for a target that has no other member to fail over to. In a change, no member is lost silently. */

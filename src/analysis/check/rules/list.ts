@@ -9,6 +9,7 @@ import { drainBlocked } from "./drain-blocked.js";
 import { drainOutage } from "./drain-outage.js";
 import { drainTooSlow } from "./drain-too-slow.js";
 import { insufficientCapacity } from "./insufficient-capacity.js";
+import { longLivedConnections } from "./long-lived-connections.js";
 import { missingPrestop } from "./missing-prestop.js";
 import { missingReadinessProbe } from "./missing-readiness-probe.js";
 import { noFailover } from "./no-failover.js";
@@ -57,6 +58,7 @@ export const RULES = {
   "rollout-outage": rolloutOutage,
   "missing-readiness-probe": missingReadinessProbe,
   "missing-prestop": missingPrestop,
+  "long-lived-connections": longLivedConnections,
   "replacement-blocked": replacementBlocked,
   "control-plane-lost": controlPlaneLost,
   "insufficient-capacity": insufficientCapacity,

@@ -10,6 +10,7 @@ import type { Dependents } from "../dependents.js";
 import type { Candidate } from "../fixes/remedies/candidates.js";
 import type { Remedy } from "../fixes/remedies/remedy.js";
 import type { TitleParts } from "../titles.js";
+import type { Placement } from "../trials/placement.js";
 import type { TimedTrial } from "../trials/plans.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { Simulator, TrialRun } from "../trials/simulator.js";
@@ -76,6 +77,12 @@ export interface Detection {
   readonly atStart?: (setup: TrialSetup) => readonly Detected<Symptom>[];
   /** The same on a placement that the rule simulates itself. Sampled placements then only give warnings. */
   readonly atUnluckyStart?: (setup: TrialSetup, simulator: Simulator) => readonly Detected<Symptom>[];
+  /** Finds what only a trial with other clients shows. The rule runs it itself, on the best placement. */
+  readonly inOwnTrials?: (
+    setup: TrialSetup,
+    simulator: Simulator,
+    placement: Placement,
+  ) => readonly Detected<Symptom>[];
   /** Finds what the manifests show by themselves, and no trial would. */
   readonly inManifests?: (input: Inspection) => readonly Detected<Defect>[];
   /** Runs after all trials, and sees what the other rules found in them. */

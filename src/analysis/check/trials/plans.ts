@@ -122,7 +122,13 @@ function fieldsOf(
     case "zonePartition":
       return {
         failures: [{ kind: "isolate", scope: { centre: target }, ...when }],
-        workload: { traffic: trafficOutside(setup, target) },
+        // The clients inside a partitioned zone lose most requests whatever the manifests say.
+        workload: {
+          traffic: trafficOf(
+            setup,
+            setup.zones.filter((zone) => zone !== target),
+          ),
+        },
       };
     case "nodeFailure":
       return { failures: [{ kind: "power", scope: { node: target }, ...when }] };
@@ -168,15 +174,11 @@ function spotFailures({ model, nodes }: TrialSetup, at: string): NonNullable<Sce
   }));
 }
 
-/**
- * The clients inside a partitioned zone lose most requests whatever the manifests say. A partition is therefore
- * judged by the clients outside it.
- */
-function trafficOutside({ model, zones }: TrialSetup, cut: string) {
-  const others = zones.filter((zone) => zone !== cut);
+/** The traffic of every Service, with its clients in these zones. */
+export function trafficOf({ model }: TrialSetup, zones: readonly string[]) {
   return model.traffic.map(({ namespace, service, ratePerSecond, inCluster }) => {
-    const rate = ratePerSecond.reduce((sum, one) => sum + one, 0) / others.length;
-    const from = Object.fromEntries(others.map((zone) => [zone, `${Number(rate.toFixed(3))}/s`]));
+    const rate = ratePerSecond.reduce((sum, one) => sum + one, 0) / zones.length;
+    const from = Object.fromEntries(zones.map((zone) => [zone, `${Number(rate.toFixed(3))}/s`]));
     return { service: `${namespace}/${service}`, from, ...(inCluster && { inCluster }) };
   });
 }

@@ -48,10 +48,14 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
   const evidence =
     job.scope === "sampled" ? withOtherPlacements(setup, simulator, trials, best, onBest) : onBest;
   const atStart = part === 0 ? detectAll((detect) => detect.atStart?.(setup)) : [];
+  const own =
+    isMine(1) && coversServices(job)
+      ? detectAll(({ inOwnTrials }) => inOwnTrials?.(setup, simulator, best))
+      : [];
   const targets = part === 0 && coversServices(job) ? setup.targets : [];
   const workloads = new Set(targets.flatMap(({ backends }) => backends));
   return {
-    symptoms: [...atStart, ...evidence.symptoms],
+    symptoms: [...atStart, ...evidence.symptoms, ...own],
     observations: evidence.observations,
     verifications: slow.observations,
     openTimings: [

@@ -8,6 +8,7 @@ import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import type { TimingsInput } from "../../../scenario/schema/load.js";
 import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { BlamedField } from "../../diagnosis/types.js";
+import type { LongLivedClients } from "../long-lived-clients.js";
 import type { RuleName } from "../rules/list.js";
 
 /**
@@ -44,6 +45,7 @@ export interface TrialJob {
   /** The entries of `workload.timings` that come from the user or from a snapshot. */
   readonly givenTimings: readonly TimingsInput[];
   readonly slowStarts: readonly SlowStart[];
+  readonly longLived: readonly LongLivedClients[];
   /** The number of jobs among which the trials are divided. */
   readonly parts: number;
   /** Runs every trial, each by itself. Tests compare this with the pruned set. */

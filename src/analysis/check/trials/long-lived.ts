@@ -1,0 +1,61 @@
+/** Takes pods away from the clients that keep their connections open. */
+import type { Trial } from "../../../base/check/result.js";
+import { qualifiedName } from "../../../base/metrics/subject.js";
+import { groupedBy } from "../../../base/units/lists.js";
+import { formatDuration } from "../../../base/units/time.js";
+import { mergedFields } from "../../../scenario/init/part.js";
+import type { LongLivedClients } from "../long-lived-clients.js";
+import type { Placement } from "./placement.js";
+import { inTurn, type TimedTrial, trafficOf } from "./plans.js";
+import type { TrialSetup, TrialTarget } from "./setup.js";
+import type { Simulator, TrialRun } from "./simulator.js";
+
+export interface LongLivedTrial {
+  readonly run: TrialRun;
+  readonly timed: TimedTrial;
+  readonly target: TrialTarget;
+  readonly clients: LongLivedClients;
+}
+
+/** For each Service with such clients, fails the zone with most of its pods. With one zone, it fails such a node. */
+export function longLivedTrials(
+  setup: TrialSetup,
+  simulator: Simulator,
+  placement: Placement,
+  all: readonly LongLivedClients[],
+): LongLivedTrial[] {
+  const [kind, level] =
+    setup.zones.length > 1 ? (["zoneOutage", "zone"] as const) : (["nodeFailure", "node"] as const);
+  const exposed = all.flatMap((clients) => {
+    const target = setup.targets.find(({ service }) => service === clients.service);
+    // The drivers of a database or broker have heartbeats of their own.
+    if (target === undefined || (target.application && clients.timeoutUs === undefined)) return [];
+    const pods = target.backends.flatMap((workload) => placement.pods.get(workload) ?? []);
+    const [place] =
+      [...groupedBy(pods, (pod) => pod[level])].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+    return place === undefined ? [] : [{ clients, target, place }];
+  });
+  return [...groupedBy(exposed, ({ place }) => place)].flatMap(([place, own]) => {
+    const trial: Trial = { kind, target: place };
+    const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
+    const fields = mergedFields(placement.fields, { workload: { traffic } });
+    const plan = inTurn(setup, { ...placement, fields }, [
+      { trial, targets: own.map(({ target }) => target) },
+    ]);
+    const run = simulator.run(simulator.compile(plan.fields));
+    return plan.trials.flatMap((timed) =>
+      own.map(({ target, clients }) => ({ run, timed, target, clients })),
+    );
+  });
+}
+
+function keepAliveTraffic(setup: TrialSetup, { service, inCluster, timeoutUs }: LongLivedClients) {
+  return trafficOf(setup, setup.zones)
+    .filter((one) => one.service === qualifiedName(service))
+    .map((one) => ({
+      ...one,
+      inCluster,
+      keepAliveFraction: 1,
+      ...(timeoutUs !== undefined && { deadConnectionTimeout: formatDuration(timeoutUs) }),
+    }));
+}

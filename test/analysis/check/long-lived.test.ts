@@ -1,0 +1,115 @@
+import { describe, expect, it } from "vitest";
+import { NO_CONFIG, readCheckConfig } from "../../../src/analysis/check/config.js";
+import { reviewCheck } from "../../../src/analysis/check/review.js";
+import type { CheckSettings } from "../../../src/analysis/check/types.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { result } from "../../report/check/results.js";
+import { assessed } from "./harness.js";
+
+const SERVICE = "service/default/api";
+const labels = { app: "api" };
+
+function api(port: Mapping, annotations: Mapping = {}): Mapping[] {
+  const spread = {
+    maxSkew: 1,
+    topologyKey: "topology.kubernetes.io/zone",
+    whenUnsatisfiable: "ScheduleAnyway",
+    labelSelector: { matchLabels: labels },
+  };
+  const containers = [{ name: "api", image: "registry.example/api:1" }];
+  const template = {
+    metadata: { labels, annotations },
+    spec: { containers, topologySpreadConstraints: [spread] },
+  };
+  const metadata = { name: "api" };
+  return [
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: { replicas: 3, selector: { matchLabels: labels }, template },
+    },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { selector: labels, ports: [{ port: 80, ...port }] },
+    },
+  ];
+}
+
+const stated = (timeoutUs: number): Partial<CheckSettings> => ({
+  connections: [{ of: "service/default/*", timeoutUs, file: "seatrial.yaml", line: 4 }],
+});
+
+async function hanging(manifests: Mapping[], settings: Partial<CheckSettings> = {}) {
+  const { findings, assumptions } = await assessed(manifests, settings);
+  return {
+    finding: findings.find(({ rule }) => rule === "long-lived-connections"),
+    isAssumed: assumptions.some(({ text }) => text.includes("new connection")),
+  };
+}
+
+describe("long-lived connections", () => {
+  it.each([
+    { name: "grpc-api" },
+    { name: "api", appProtocol: "kubernetes.io/h2c" },
+    { targetPort: 50_051 },
+  ])("to %j keep a third of the requests failing until TCP gives up", async (port) => {
+    const { finding, isAssumed } = await hanging(api(port));
+    expect(finding).toMatchObject({
+      severity: "warning",
+      figures: { downSeconds: 0, degradedSeconds: 925, lowestSuccessRate: 0.667 },
+      condition: { timing: "deadConnection", of: SERVICE },
+    });
+    expect(finding?.title).toMatch(
+      /33.* of the requests on long-lived connections for 15m 25s .* keep-alive pings/,
+    );
+    expect(isAssumed).toBe(false);
+  });
+
+  it("are stated as an assumption for other ports", async () => {
+    expect(await hanging(api({ name: "grpc-web" }))).toEqual({ finding: undefined, isAssumed: true });
+  });
+
+  it("end at the proxy of a mesh, or at an ingress controller", async () => {
+    const backend = { service: { name: "api", port: { number: 80 } } };
+    const ingress = {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "Ingress",
+      metadata: { name: "api" },
+      spec: { defaultBackend: backend },
+    };
+    const port = { name: "grpc" };
+    for (const manifests of [[...api(port), ingress], api(port, { "linkerd.io/inject": "enabled" })])
+      expect((await hanging(manifests)).finding).toBeUndefined();
+  });
+
+  it("last as long as the user says, on any port and without a condition", async () => {
+    const { finding } = await hanging(api({ name: "http" }), stated(5 * MINUTE));
+    expect(finding?.figures.degradedSeconds).toBe(300);
+    expect(finding?.condition).toBeUndefined();
+    expect((await hanging(api({ name: "grpc" }), stated(40 * SECOND))).finding).toBeUndefined();
+  });
+
+  it("are validated in seatrial.yaml", () => {
+    const problems = new Problems();
+    const configOf = (entry: string) => {
+      const text = `apiVersion: seatrial.dev/v1alpha1\nkind: Check\nspec:\n  connections: [${entry}]\n`;
+      return readCheckConfig(
+        "seatrial.yaml",
+        withTexts(NO_FILES, "", [{ path: "seatrial.yaml", text }]),
+        problems,
+      );
+    };
+    const config = configOf("{ of: service/shop/crat, deadConnectionTimeout: 40s }") ?? NO_CONFIG;
+    expect(reviewCheck(result([]), { config }).warnings).toEqual([
+      expect.stringMatching(/^seatrial.yaml:4: .*no checked Service matches service\/shop\/crat/),
+    ]);
+    expect(configOf("{ of: cart, deadConnectionTimeout: 0s }")).toBeUndefined();
+    expect(problems.list().map(formatProblem)).toHaveLength(2);
+  });
+});
