@@ -13,7 +13,6 @@ import type { OutageDiagnosis, Period } from "../../diagnosis/types.js";
 import { detectAll, detectFirst } from "../rules/list.js";
 import type { ClusterImpact, Impact } from "../rules/rule.js";
 import { downPeriods, FIGURE_STEP_US } from "../trials/measure.js";
-import type { TrialSetup } from "../trials/setup.js";
 import type { Symptom, Weakness } from "../trials/types.js";
 import { workerOutage } from "../trials/workers.js";
 import { detectionTimeUs, FAILOVER_QUANTILE } from "./detection-time.js";
