@@ -2,10 +2,12 @@
 import type { CheckResult, Finding, Trial, TrialOutcome } from "../../../src/base/check/result.js";
 import { parseSubject } from "../../../src/base/metrics/subject.js";
 import { DEFAULT_RATE } from "../../../src/scenario/init/parts/traffic.js";
-import type { Harm } from "./recorded.js";
+import { type Harm, withCallees } from "./recorded.js";
 import type { Recording } from "./recording.js";
 
 const SIMULATED_REQUESTS_PER_SECOND = Number.parseFloat(DEFAULT_RATE);
+
+const OPEN_ENDED: Harm = { downSeconds: Infinity, degradedSeconds: Infinity, failedFraction: 1 };
 
 /** One trial of a finding. A time is Infinity if the outage lasts until the repair. */
 export interface Claim extends Harm {
@@ -33,12 +35,27 @@ export function claimsAbout(
     .flatMap((finding) =>
       outcomesFor(finding, recording).map((outcome): Claim => {
         const isCertain = !outcome.isAvoidable && !outcome.condition && recording.incident.kind !== "apply";
-        const isSame = isSameTrial(recording, finding, outcome.trial, knowsPlacement);
+        const isSame = isSameTrial(recording, finding, outcome, knowsPlacement);
         const strength = !isSame ? "related" : isCertain ? "certain" : "possible";
         return { finding, strength, isOwn: finding.subject === subject, ...harmOf(outcome) };
       }),
     );
-  return claims.sort((a, b) => b.downSeconds - a.downSeconds || b.degradedSeconds - a.degradedSeconds);
+  return [...claims, ...forcedDrains(findings, recording, subject)].sort(
+    (a, b) => b.downSeconds - a.downSeconds || b.degradedSeconds - a.degradedSeconds,
+  );
+}
+
+/** An upgrade deletes the pods that a budget holds. The finding that this drain never ends accounts for the harm. */
+function forcedDrains(findings: readonly Finding[], recording: Recording, subject: string): Claim[] {
+  const left = recording.truth.actions.flatMap(([, , what]) => what.split("left: ")[1]?.split(/[, ]+/) ?? []);
+  const needed = withCallees(recording, parseSubject(subject).name);
+  return findings
+    .filter(({ trial, figures, subject: blocked }) => {
+      const { name } = parseSubject(blocked);
+      const isLeft = needed.includes(name) && left.some((pod) => pod.startsWith(`${name}-`));
+      return trial.kind === "drain" && figures.neverEnds && isLeft;
+    })
+    .map((finding) => ({ finding, strength: "possible", isOwn: finding.subject === subject, ...OPEN_ENDED }));
 }
 
 /** Whether the incident took or replaced a pod of the Service. */
@@ -63,10 +80,17 @@ function outcomesFor(finding: Finding, recording: Recording): TrialOutcome[] {
 }
 
 /** Two failures are equivalent for a Service if they take the same number of its pods. */
-function isSameTrial(recording: Recording, finding: Finding, trial: Trial, knowsPlacement: boolean): boolean {
+function isSameTrial(
+  recording: Recording,
+  finding: Finding,
+  { trial, figures }: TrialOutcome,
+  knowsPlacement: boolean,
+): boolean {
   const { incident } = recording;
   if (!("target" in incident)) return true;
-  if (!knowsPlacement) return trial.kind === incident.kind;
+  // The replacement for the pod of one node can stay in its zone, so only a partial failure is the same in both.
+  if (trial.kind !== incident.kind && (!knowsPlacement || figures.downSeconds > 0)) return false;
+  if (!knowsPlacement) return true;
   const { name } = parseSubject(finding.subject);
   return podsIn(recording, name, trial.target) === podsIn(recording, name, incident.target);
 }
@@ -79,7 +103,7 @@ function podsIn({ truth, zoneByNode }: Recording, service: string, place: string
 
 function harmOf({ figures }: TrialOutcome): Harm {
   const { downSeconds, degradedSeconds, failedRequests, lowestSuccessRate, untilRepair } = figures;
-  if (untilRepair) return { downSeconds: Infinity, degradedSeconds: Infinity, failedFraction: 1 };
+  if (untilRepair) return OPEN_ENDED;
   const sent = degradedSeconds * SIMULATED_REQUESTS_PER_SECOND;
   // The count is rounded, which matters in a short episode.
   return {
