@@ -272,7 +272,9 @@ function likelihoodText({ likelihood }: Finding): string | undefined {
 function outcomesText(finding: Finding): string {
   // The title already says "can" if the whole finding takes bad luck.
   const textOf = (outcome: TrialOutcome, where = ""): string =>
-    `${outcome.isAvoidable && !finding.isAvoidable ? "at worst, " : ""}${outcomeText(outcome, where)}`;
+    outcome.isAvoidable && !finding.isAvoidable && outcome.trial.kind === "drain"
+      ? outcomeText(outcome, " in an unlucky order of drains")
+      : outcomeText(outcome, where);
   const parts = [...groupedBy(finding.otherTrials, (one) => textOf(one)).values()].flatMap((alike) => {
     const trials = alike.map(({ trial }) => `a ${TRIAL_NOUNS[trial.kind]}`);
     return alike.slice(0, 1).map((one) => textOf(one, ` in ${listText(trials, trials.length)}`));

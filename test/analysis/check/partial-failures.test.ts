@@ -64,6 +64,13 @@ describe("a missing readiness probe", () => {
     expect(outcomesIn(findings, "zoneOutage")[0]?.figures.degradedSeconds).toBeGreaterThan(78);
   });
 
+  it("shows in a node failure, even if the loss of a zone leaves the replacements Pending", async () => {
+    const findings = await findingsOf(web(HOOK).replace("Honor", "Ignore"), { listen: "15s" });
+    const unprobed = findings.filter(({ rule }) => rule === "missing-readiness-probe");
+    expect(outcomesIn(unprobed, "zoneOutage")).toEqual([]);
+    expect(outcomesIn(unprobed, "nodeFailure")).toHaveLength(1);
+  });
+
   it("is a warning if a part of the requests fails for long", async () => {
     const slowRollout = web(HOOK).replace("  replicas:", "  minReadySeconds: 60\n  replicas:");
     const [finding] = await findingsOf(slowRollout, { listen: "15s" });

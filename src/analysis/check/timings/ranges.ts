@@ -42,9 +42,10 @@ export function slowestListenSeconds(setup: TrialSetup, workload: string): numbe
   return Math.max(LISTEN_SECONDS.usual, bounded);
 }
 
-/** Returns the time from SIGTERM until SIGKILL, or undefined if the input says when the containers exit. */
+/** Returns the time from SIGTERM until SIGKILL, or undefined if the input says when the containers stop serving. */
 export function slowestStopSeconds(setup: TrialSetup, workload: string): number | undefined {
-  if (givenTimings(setup, workload).some(({ stop }) => stop !== undefined)) return undefined;
+  if (givenTimings(setup, workload).some(({ stop, close }) => (stop ?? close) !== undefined))
+    return undefined;
   const spec = specOf(setup, workload);
   const exitUs = (stopUs: Micros) => containersTerminationUs(spec.containers, gracePeriodUs(spec), stopUs);
   return (exitUs(Number.POSITIVE_INFINITY) - exitUs(0)) / SECOND;

@@ -1,4 +1,4 @@
-/** Chooses the trials that take several nodes at once, for the Services that are exposed to them. */
+/** Chooses the further trials that only some Services need, because only they are exposed to them. */
 import { SECOND } from "../../../base/units/time.js";
 import { spotNodesOf } from "../../../kube/providers/detect.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
@@ -47,6 +47,11 @@ export function unluckyUpgrades(
   return inRuns(trials, ({ nodes = [] }) =>
     held.flatMap((one) => (nodes.some((node) => one.nodes.has(node)) ? one.target : [])),
   );
+}
+
+/** Whether new pods are known to refuse requests. The outage of a zone does not show it if they stay Pending. */
+export function refusesAtStart(setup: TrialSetup, { backends }: TrialTarget): boolean {
+  return backends.some((workload) => statesListen(setup, workload) && !isProbed(specOf(setup, workload)));
 }
 
 /** Whether no PodDisruptionBudget makes the drains wait until enough of the target's pods serve. */

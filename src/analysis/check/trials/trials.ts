@@ -8,7 +8,7 @@ import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
 import { RULES } from "../rules/list.js";
 import { sensitivityOf } from "../timings/sensitivity.js";
 import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.js";
-import { spotTrials, unluckyUpgrades } from "./exposure.js";
+import { refusesAtStart, spotTrials, unluckyUpgrades } from "./exposure.js";
 import type { Placement } from "./placement.js";
 import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } from "./plans.js";
 import { busiestNodes, nodeFailureRuns, nodesToDrain, zonesToFail } from "./pruning.js";
@@ -66,8 +66,10 @@ export class Trials {
         severity === "info" ? [] : `${service ?? involved} ${trial.target}`,
       ),
     );
-    const isAtRisk = ({ service, involved }: TrialTarget, zone: string): boolean =>
-      hasOneZone || harmed.has(`${service ?? involved} ${zone}`);
+    const isAtRisk = (target: TrialTarget, zone: string): boolean =>
+      hasOneZone ||
+      harmed.has(`${target.service ?? target.involved} ${zone}`) ||
+      refusesAtStart(setup, target);
     for (const trials of nodeFailureRuns(setup, placement, zones, isAtRisk))
       this.#run(placement, trials, found);
     return found;
