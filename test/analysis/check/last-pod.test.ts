@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { assessed } from "./harness.js";
+import { runCheck } from "../../../src/analysis/check/check.js";
+import { inputOf } from "./harness.js";
 
 const labels = { app: "web" };
 const metadata = { name: "web", uid: "web" };
@@ -30,7 +31,8 @@ const SNAPSHOT = [
 ];
 
 it("explains the outages of a workload whose other replicas have no pod", async () => {
-  const { findings } = await assessed(SNAPSHOT);
+  const { findings } = (await runCheck(inputOf(SNAPSHOT), { out: "out", runner: { workers: 0 } })).result;
   const explained = findings.filter(({ why }) => why.includes("Only one of its 3 replicas is Ready"));
   expect(explained.map(({ rule }) => rule).sort()).toEqual(["drain-outage", "service-down"]);
+  expect(findings.find(({ rule }) => rule === "service-down")?.noFix).toMatch(/^Remove what keeps its other/);
 });

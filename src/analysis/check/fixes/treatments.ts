@@ -5,7 +5,14 @@ import { parseSubject } from "../../../base/metrics/subject.js";
 import { ruleOf } from "../rules/list.js";
 import type { Treatment } from "../rules/rule.js";
 
-export function treatmentOf(finding: Pick<Finding, "rule" | "object" | "workloads">): Treatment {
+/** Neither more replicas nor a spread helps a workload that already lacks pods. */
+const MISSING_PODS: Treatment = {
+  candidates: [],
+  advice: "Remove what keeps its other replicas from having a pod, and check again.",
+};
+
+export function treatmentOf(finding: Pick<Finding, "rule" | "object" | "workloads" | "cause">): Treatment {
+  if (finding.cause?.roots.includes("lastPod") === true) return MISSING_PODS;
   const { treatment, treatmentOverQuota = treatment, treatmentOfWorkload } = ruleOf(finding);
   if (treatmentOfWorkload !== undefined && finding.object === finding.workloads[0])
     return treatmentOfWorkload;
