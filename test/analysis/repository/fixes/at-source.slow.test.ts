@@ -77,7 +77,8 @@ function checker(files: Files) {
 describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   it("edits the values that the template reads, whatever their names, in spite of random secrets", async () => {
     const { check, read } = checker(chart(application("{{ .Values.size }}", SPREAD, RANDOM)));
-    expect((await check({ fix: true })).review.findings).toEqual([]);
+    // The chart has no value that adds a PodDisruptionBudget.
+    expect((await check({ fix: true })).review.findings).toMatchObject([{ rule: "drain-outage" }]);
     expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
   });
 
@@ -279,6 +280,10 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
     };
     const { findings, texts } = await checker(files).plan();
     expect(findings).toMatchObject([{ file: "b.yaml", line: 6 }]);
-    expect(texts).toEqual({ "b.yaml": expect.stringContaining("replicas: 2\n  template:\n") });
+    expect(texts).toEqual({
+      "b.yaml": expect.stringContaining("replicas: 2\n  template:\n"),
+      "kustomization.yaml": expect.stringContaining("web-poddisruptionbudget.yaml"),
+      "web-poddisruptionbudget.yaml": expect.stringContaining("maxUnavailable: 1"),
+    });
   });
 });
