@@ -71,6 +71,19 @@ describe("long-lived connections", () => {
     expect(isAssumed).toBe(false);
   });
 
+  it("hang after the loss of a node if the Service keeps its requests in their zone", async () => {
+    const [deployment = {}, service = {}] = api({ name: "grpc" });
+    const spec = {
+      selector: labels,
+      ports: [{ name: "grpc", port: 80 }],
+      trafficDistribution: "PreferClose",
+    };
+    expect((await hanging([deployment, { ...service, spec }])).finding).toMatchObject({
+      trial: { kind: "nodeFailure" },
+      figures: { degradedSeconds: 925, lowestSuccessRate: 0.667 },
+    });
+  });
+
   it("are stated as an assumption for other ports", async () => {
     expect(await hanging(api({ name: "grpc-web" }))).toEqual({ finding: undefined, isAssumed: true });
   });

@@ -68,7 +68,9 @@ describe("validate:requests", () => {
     const counts = "2 pairs, 2 agree, 0 need no finding, 0 missed, 0 false, 0 wrong figure";
     expect(await run(join(top, "true"))).toEqual({
       code: 0,
-      lines: [`2 recordings; true timings: ${counts}; manifests alone: ${counts}`],
+      lines: [
+        `2 recordings; true timings: ${counts}; manifests alone: ${counts}; long-lived connections: ${counts}`,
+      ],
     });
   });
 
@@ -85,6 +87,11 @@ describe("validate:requests", () => {
       "false b, cart, manifests alone",
       "wrong figure c, cart, true timings",
     ]);
+  });
+
+  it("fails if long-lived connections fail for longer than any finding says", async () => {
+    const { lines } = await run(copyOfCart("zone-outage", "endless", () => ({ seconds: 2000 })));
+    expect(lines).toContainEqual(expect.stringMatching(/^missed: .*cart, long-lived connections/));
   });
 
   it("exits with 2 for a folder without recordings, and for an unknown incident or zone", async () => {

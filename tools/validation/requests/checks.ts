@@ -10,7 +10,9 @@ import type { CheckResult } from "../../../src/base/check/result.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { withTexts } from "../../../src/kube/read/texts.js";
 import { isWorkload, managedBy, subjectOf } from "../../../src/kube/rules/workload-kinds.js";
+import { DEAD_CONNECTION_TIMEOUT } from "../../../src/scenario/defaults.js";
 import { findManifests } from "../../../src/scenario/init/manifests.js";
+import { durationUs } from "../../../src/scenario/scalars.js";
 import { type Recording, recordingFolders, type StandIns, subfolders } from "./recording.js";
 
 /** A folder of manifests, or the text of one file. */
@@ -30,6 +32,11 @@ const INLINE_FILE = "snapshot.json";
 /** It is longer than any grace period, which then ends the container. */
 const NEVER_STOPS = "24h";
 
+/** The recorded long-lived connections carry plain HTTP, so no port suggests them. */
+const WITHOUT_PINGS = [
+  { of: "service/*", timeoutUs: durationUs(DEAD_CONNECTION_TIMEOUT), file: "", line: 1 },
+];
+
 /** Runs each distinct check once. */
 export class Checks {
   readonly #results = new Map<string, CheckResult>();
@@ -40,7 +47,11 @@ export class Checks {
     const key = JSON.stringify([source, standIns]);
     const known = this.#results.get(key);
     if (known !== undefined) return known;
-    const settings = { cluster: standIns ? trueTimings(standIns) : {}, objectives: [] };
+    const settings = {
+      cluster: {},
+      objectives: [],
+      ...(standIns && { cluster: trueTimings(standIns), connections: WITHOUT_PINGS }),
+    };
     const input = readCheckInput(...filesOf(source), { name: "requests", settings, warn: () => {} });
     const options = { out: "", runner: { workers: 0 }, fixes: false, known: this.#trials };
     const { result } = await runCheck(input, options);

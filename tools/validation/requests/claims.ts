@@ -28,10 +28,12 @@ export function claimsAbout(
   recording: Recording,
   service: string,
   knowsPlacement: boolean,
+  connection: "new" | "longLived" = "new",
 ): Claim[] {
   const subject = `service/${recording.standIns.namespace}/${service}`;
   const claims = findings
     .filter(({ affected }) => affected.includes(subject))
+    .filter(({ rule }) => (rule === "long-lived-connections") === (connection === "longLived"))
     .flatMap((finding) =>
       outcomesFor(finding, recording).map((outcome): Claim => {
         const isCertain = !outcome.isAvoidable && !outcome.condition && recording.incident.kind !== "apply";

@@ -6,6 +6,7 @@ import { EXIT } from "../../../src/app/cli/exit.js";
 import { counted } from "../../../src/base/text-table.js";
 import { Checks } from "./checks.js";
 import { COMPARISONS, compareRecording, type Pair } from "./compare.js";
+import { compareLongLived, LONG_LIVED } from "./long-lived.js";
 import type { Harm } from "./recorded.js";
 import { readRecording, recordingFolders } from "./recording.js";
 import { MISSES, type Verdict } from "./verdicts.js";
@@ -33,7 +34,11 @@ export async function validateRequests(
     const checks = new Checks();
     const pairs: Pair[] = [];
     for (const folder of folders) {
-      const own = await compareRecording(readRecording(folder), checks);
+      const recording = readRecording(folder);
+      const own = [
+        ...(await compareRecording(recording, checks)),
+        ...(await compareLongLived(recording, checks)),
+      ];
       for (const pair of own) if (options.all || isMiss(pair)) output.log(pairLine(pair));
       pairs.push(...own);
     }
@@ -83,7 +88,7 @@ function harmText({ downSeconds, degradedSeconds, failedFraction }: Harm): strin
 }
 
 function countsText(pairs: readonly Pair[]): string {
-  const parts = Object.keys(COMPARISONS).map((name) => {
+  const parts = [...Object.keys(COMPARISONS), LONG_LIVED].map((name) => {
     const own = pairs.filter(({ comparison }) => comparison === name);
     const count = (wanted: Verdict): number => own.filter(({ verdict }) => verdict === wanted).length;
     const misses = MISSES.map((miss) => `${count(miss)} ${miss}`).join(", ");

@@ -2,7 +2,7 @@
 import type { CheckResult } from "../../../src/base/check/result.js";
 import { type Checks, manifestsOf } from "./checks.js";
 import { type Claim, claimsAbout, isHit } from "./claims.js";
-import { type RecordedHarm, recordedHarm, withCallees } from "./recorded.js";
+import { type Harm, type RecordedHarm, recordedHarm, withCallees } from "./recorded.js";
 import type { Recording } from "./recording.js";
 import { type Evidence, type Judgement, judgeWithoutTimings, judgeWithTimings } from "./verdicts.js";
 
@@ -22,7 +22,7 @@ export interface Pair extends Judgement {
   readonly comparison: string;
   readonly folder: string;
   readonly service: string;
-  readonly recorded: RecordedHarm;
+  readonly recorded: Harm & Pick<RecordedHarm, "failedRequests">;
 }
 
 /** Services that the incident did not hit are left out, unless their requests failed. */

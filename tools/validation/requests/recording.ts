@@ -17,6 +17,7 @@ const summary = z.object({
   sent: z.number(),
   failed: z.number(),
   downSeconds: seconds.default(0),
+  degradedSeconds: seconds.default(0),
   failedShare: z.number().default(0),
   failingAtEnd: z.boolean().default(false),
   episodes: z.array(z.tuple([z.number(), z.number()])).default([]),
@@ -102,8 +103,8 @@ export function subfolders(folder: string): string[] {
 export function readRecording(folder: string): Recording {
   const truth = readJson(folder, "truth.json", truthSchema);
   const snapshot = readText(folder, "snapshot.json");
-  const incident = incidentOf(folder, truth);
   const zoneByNode = zonesOfNodes(join(folder, "snapshot.json"), snapshot);
+  const incident = incidentOf(folder, truth, zoneByNode);
   if ("target" in incident && ![...zoneByNode].flat().includes(incident.target))
     throw new BadInput([
       `${join(folder, "truth.json")}: expected a node or zone of the snapshot, got "${incident.target}"`,
@@ -120,7 +121,11 @@ export function readRecording(folder: string): Recording {
   };
 }
 
-function incidentOf(folder: string, { incident, actions }: Truth): Incident {
+function incidentOf(
+  folder: string,
+  { incident, actions }: Truth,
+  zoneByNode: Recording["zoneByNode"],
+): Incident {
   const [kind, argument = ""] = incident.split(":");
   const targetsOf = (verb: string): string[] => {
     const targets = actions.flatMap(([, target, what]) => (what.startsWith(verb) ? target : []));
@@ -133,7 +138,7 @@ function incidentOf(folder: string, { incident, actions }: Truth): Incident {
     case "partition":
       return { kind: "zonePartition", target: argument };
     case "node":
-      return { kind: "nodeFailure", target: actions[0]?.[1] ?? "" };
+      return { kind: "nodeFailure", target: actions.find(([, name]) => zoneByNode.has(name))?.[1] ?? "" };
     case "drain":
     case "upgrade":
       return { kind: "drain", targets: targetsOf("drain") };

@@ -3,6 +3,7 @@ import type { Trial } from "../../../base/check/result.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration } from "../../../base/units/time.js";
+import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { mergedFields } from "../../../scenario/init/part.js";
 import type { LongLivedClients } from "../long-lived-clients.js";
 import type { Placement } from "./placement.js";
@@ -17,26 +18,25 @@ export interface LongLivedTrial {
   readonly clients: LongLivedClients;
 }
 
-/** For each Service with such clients, fails the zone with most of its pods. With one zone, it fails such a node. */
+/** For each Service with such clients, fails the zone or node with most of its pods. */
 export function longLivedTrials(
   setup: TrialSetup,
   simulator: Simulator,
   placement: Placement,
   all: readonly LongLivedClients[],
 ): LongLivedTrial[] {
-  const [kind, level] =
-    setup.zones.length > 1 ? (["zoneOutage", "zone"] as const) : (["nodeFailure", "node"] as const);
   const exposed = all.flatMap((clients) => {
     const target = setup.targets.find(({ service }) => service === clients.service);
     // The drivers of a database or broker have heartbeats of their own.
     if (target === undefined || (target.application && clients.timeoutUs === undefined)) return [];
+    const level = setup.zones.length > 1 && !staysInZone(setup, clients) ? "zone" : "node";
     const pods = target.backends.flatMap((workload) => placement.pods.get(workload) ?? []);
     const [place] =
       [...groupedBy(pods, (pod) => pod[level])].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
-    return place === undefined ? [] : [{ clients, target, place }];
+    return place === undefined ? [] : [{ clients, target, level, place }];
   });
   return [...groupedBy(exposed, ({ place }) => place)].flatMap(([place, own]) => {
-    const trial: Trial = { kind, target: place };
+    const trial: Trial = { kind: own[0]?.level === "zone" ? "zoneOutage" : "nodeFailure", target: place };
     const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
     const fields = mergedFields(placement.fields, { workload: { traffic } });
     const plan = inTurn(setup, { ...placement, fields }, [
@@ -47,6 +47,13 @@ export function longLivedTrials(
       own.map(({ target, clients }) => ({ run, timed, target, clients })),
     );
   });
+}
+
+/** The clients of such a Service are lost together with their pods' zone, but survive the loss of a node. */
+function staysInZone({ objects }: TrialSetup, { service }: LongLivedClients): boolean {
+  const object = objects.get("Service")?.find((one) => subjectOf(one) === service);
+  const routing = object?.kind === "Service" ? object.routing : undefined;
+  return routing?.prefersZone === true || routing?.autoHints === true;
 }
 
 function keepAliveTraffic(setup: TrialSetup, { service, inCluster, timeoutUs }: LongLivedClients) {
