@@ -155,7 +155,7 @@ export type Importance =
   | { readonly level: "background"; readonly evidence: "noService" | "metricsService" | "uncalledWorker" }
   | {
       readonly level: "auxiliary";
-      readonly evidence: "ignoredWebhooks" | "monitoringPorts" | "telemetry" | "tool";
+      readonly evidence: "ignoredWebhooks" | "monitoringPorts" | "telemetry" | "tool" | "uncalledReplicas";
     };
 
 /** One root cause. `trial` and `figures` are those of the trial that did the most harm. */

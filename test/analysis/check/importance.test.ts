@@ -82,12 +82,19 @@ const COLLECTOR = running("otel/opentelemetry-collector:1") + service(["grpc"]);
 const CONSOLE = running("dpage/pgadmin4:9");
 const OTHER = (APP + service(["http"])).replaceAll(':"app"', ':"mail-worker"');
 
+const renamed = (manifests: string, name: string) => manifests.replace(/(?<=:"|\/\/)app\b/g, name);
+const REPLICAS = renamed(APP + service(["db"]), "db-replicas");
+const PRIMARY = renamed(APP + service(["db"]) + caller("DB_URL"), "db-primary");
+const UNKNOWN = workload("web", { container: { envFrom: [{ configMapRef: { name: "missing" } }] } });
+
 /** One assessor simulates each group only once. */
 const assess = createAssessor({ out: "out", runner: { workers: 0 } });
 
 async function outageOf(manifests: string, importance: readonly StatedImportance[] = []): Promise<string> {
   const { findings } = await assess(inputOf(manifests, { importance }));
-  const found = findings.find(({ id }) => id === "single-replica:deployment/default/app");
+  // The first object of the manifests is the workload under test.
+  const name = /"name":"(.*?)"/.exec(manifests)?.[1];
+  const found = findings.find(({ id }) => id === `single-replica:deployment/default/${name}`);
   return `${found?.severity} ${found?.importance?.evidence ?? ""}`.trim();
 }
 
@@ -108,6 +115,26 @@ describe("the importance of an outage", () => {
     ["ports for metrics and health checks", APP + service(["metrics", "healthz"]), "warning monitoringPorts"],
     ["a collector of traces", COLLECTOR + caller("OTEL_EXPORTER_OTLP_ENDPOINT"), "warning telemetry"],
     ["a collector without known clients", COLLECTOR, "critical"],
+    [
+      "a collector of payments",
+      renamed(APP + service(["http"]) + caller("COLLECTOR_URL"), "fee-collector"),
+      "critical",
+    ],
+    ["an exporter of documents", running("acme/pdf-exporter:1") + service(["http"]) + OTHER, "critical"],
+    ["a stand-in for an application", running("pause:3") + service(["http"]) + OTHER, "critical"],
+    [
+      "a console with an external IP",
+      CONSOLE + service(["http"], { externalIPs: ["192.0.2.1"] }) + OTHER,
+      "critical",
+    ],
+    ["replicas beside a primary that is called", REPLICAS + PRIMARY, "warning uncalledReplicas"],
+    [
+      "replicas beside a primary that is called, with unknown settings",
+      REPLICAS + PRIMARY + UNKNOWN,
+      "critical",
+    ],
+    ["a worker with a port for requests", renamed(APP + service(["grpc"]), "ml-worker") + OTHER, "critical"],
+    ["a worker that unknown settings may name", OTHER + APP + service(["http"]) + UNKNOWN, "critical"],
     ["a console", CONSOLE + service(["http"]) + OTHER, "warning tool"],
     ["a console by itself", CONSOLE + service(["http"]), "critical"],
     ["an exposed console", CONSOLE + service(["http"], { type: "NodePort" }) + OTHER, "critical"],

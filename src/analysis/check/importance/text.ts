@@ -7,6 +7,7 @@ const CLAUSES: Readonly<Record<Exclude<Importance["evidence"], "stated" | "used"
   noService: "no Service sends it requests",
   metricsService: "its Service only serves metrics",
   uncalledWorker: "it is named like a queue worker, and nothing exposes or calls its Service",
+  uncalledReplicas: "the input names only the Service of its primary, and nothing exposes or calls this one",
   ignoredWebhooks: "its only known client is the API server, which skips the webhook (failurePolicy: Ignore)",
   monitoringPorts: "its Service only has ports for metrics, health checks or debugging",
   telemetry: "nothing exposes it, and applications only send it traces, metrics or logs",

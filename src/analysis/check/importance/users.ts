@@ -3,12 +3,13 @@
 import { withNamespace } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import type { WorkloadObject } from "../../../kube/api/workloads.js";
 import { Field } from "../../../kube/read/field.js";
 import { Problems } from "../../../kube/read/problems.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { addressesIn } from "../../../scenario/init/dependencies/addresses.js";
-import { isMonitoring, TELEMETRY_KEY } from "../../../scenario/init/dependencies/infer.js";
+import { runs, TELEMETRY_KEY } from "../../../scenario/init/dependencies/infer.js";
 import { serviceGraph } from "../../../scenario/init/dependencies/service-graph.js";
 import { fullReference } from "../../../scenario/scalars.js";
 import type { CheckedCluster } from "../cluster.js";
@@ -37,6 +38,10 @@ const ROUTE_KIND = /Route(?:TCP|UDP)?$|^(?:VirtualService|HTTPProxy|Mapping)$/;
 /** The fields in which they name a Service, and the forms of its address in the cluster. */
 const BACKEND_KEYS = ["name", "host", "service"];
 const BACKEND = /^(?:\w+:\/\/)?([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\..*)?)?)?(?::\d+)?$/;
+
+/** Only the image shows a monitoring system: a workload named `fee-collector` or `confluent-kafka` is none. */
+const MONITORING_IMAGE =
+  /(?<![a-z])(?:otel(?:col)?|opentelemetry|jaeger(?:tracing)?|zipkin|statsd|datadog(?:hq)?|fluent(?:d|bit)?|grafana|logstash|prom|prometheus|alertmanager|loki|tempo|mimir|victoriametrics)(?![a-z])/;
 
 interface Reference {
   readonly namespace: unknown;
@@ -101,6 +106,7 @@ function calls({ facts: { objects, configuration, applications, own } }: Checked
   );
   if (configuration === undefined) return stated;
   const graph = serviceGraph(objects, configuration, applications);
+  const isMonitoring = (workload: WorkloadObject): boolean => runs(workload, MONITORING_IMAGE);
   const inferred = graph.running.flatMap((caller) =>
     configuration
       .settingsOf(caller)
@@ -109,7 +115,8 @@ function calls({ facts: { objects, configuration, applications, own } }: Checked
       .map(({ service, context }): Use => {
         const isSink =
           TELEMETRY_KEY.test(context) && graph.backends.get(service)?.every(isMonitoring) === true;
-        const kind = isMonitoring(caller) ? "monitoring" : isSink ? "telemetry" : "needed";
+        const kind =
+          isMonitoring(caller) || runs(caller, /exporter/) ? "monitoring" : isSink ? "telemetry" : "needed";
         return { service: subjectOf(service), by: subjectOf(caller), kind };
       }),
   );
