@@ -223,7 +223,8 @@ function budgetStateText(budget: PresentState["budgets"][number]): string {
 /** The change, and whether `--fix` applies it. */
 export function fixText({ summary, applicability, obstacle }: Fix): string {
   if (applicability === "manual") return summary;
-  return `${summary} (${applicability}${obstacle === undefined ? "" : ", but --fix cannot apply it"})`;
+  if (obstacle === undefined) return `${summary} (${applicability})`;
+  return `${summary} (${applicability}, ${applicability === "safe" ? "but" : "and"} --fix cannot apply it)`;
 }
 
 /** The line of the fix already names a single place that is not a value. */
