@@ -185,6 +185,25 @@ describe("the importance of an outage", () => {
     ]);
   });
 
+  it("is read from the pods of a controller that a snapshot lacks", async () => {
+    const status = { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } };
+    const nodes = ["one", "two"].map((name) => object("v1", "Node", name, { status }));
+    const pod = object("v1", "Pod", "app-0", {
+      metadata: {
+        name: "app-0",
+        labels: { app: "app" },
+        annotations: { "seatrial.dev/importance": "critical" },
+        ownerReferences: [
+          { apiVersion: "apps/v1", kind: "StatefulSet", name: "app", uid: "1", controller: true },
+        ],
+      },
+      spec: { nodeName: "one", containers: [{ name: "main", image: "registry.example/program:1" }] },
+      status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+    });
+    const { findings } = await assess(inputOf(nodes.join("") + pod));
+    expect(findings).toMatchObject([{ severity: "critical", importance: { evidence: "stated" } }]);
+  });
+
   it("does not hide a missed objective", async () => {
     const objectives = [{ of: "service/*", atMostUs: 60e6, severity: "critical" } as const];
     const { findings } = await assess(inputOf(IGNORED, { objectives }));

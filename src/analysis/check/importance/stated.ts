@@ -4,6 +4,7 @@ import { namePattern } from "../../../base/name-pattern.js";
 import type { Field } from "../../../kube/read/field.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "../cluster.js";
+import { ownerFinder } from "../owners.js";
 import type { StatedImportance } from "../types.js";
 
 export const ANNOTATION_IMPORTANCE = "seatrial.dev/importance";
@@ -21,6 +22,10 @@ export function statedFinder(
   { fields }: CheckedCluster,
 ): (subjects: readonly string[]) => Stated | undefined {
   const manifests = new Map([...fields].map(([object, field]) => [subjectOf(object), field]));
+  // If a snapshot lacks a controller, its pods have the annotations of its template.
+  const pods = [...fields].filter(([{ kind }, field]) => kind === "Pod" && annotated(field) !== undefined);
+  const ownerOf = pods.length > 0 ? ownerFinder([...fields.keys()]) : subjectOf;
+  for (const [pod, field] of pods) if (!manifests.has(ownerOf(pod))) manifests.set(ownerOf(pod), field);
   const statedFor = (subject: string): Stated | undefined => {
     const found =
       entries.findLast(({ of }) => namePattern(of).test(subject)) ?? annotated(manifests.get(subject));
