@@ -140,8 +140,10 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   entryFailover: () =>
     "move clients sooner, with faster health checks or a shorter DNS TTL (in the scenario: an entry point, or network.entryFailover)",
   noCentreLeft: () => "run the application in one more location, which does not fail together with these",
-  entryPoint: ({ object }) =>
-    `give ${object} redundant hosts, and health checks that remove dead targets quickly`,
+  entryPoint: ({ object, facts }) =>
+    facts.hasSeveralHosts
+      ? `make ${object} fail over sooner, with a shorter VRRP advert interval, BFD or faster health checks, and keep its hosts from failing together`
+      : `give ${object} redundant hosts, and health checks that remove dead targets quickly`,
   ejected: () => "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
   deadTarget: ({ object }) => `give ${object} faster health checks, and let clients retry on another address`,
   nodeWithoutPod: () =>

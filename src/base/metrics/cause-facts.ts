@@ -10,6 +10,8 @@ export interface CauseFacts {
   readonly holdsData?: true;
   /** The object's manifest asks for several replicas. */
   readonly isReplicated?: true;
+  /** The object is an entry point with more than one host. */
+  readonly hasSeveralHosts?: true;
   /** The user cannot change the flags of the control plane. */
   readonly isControlPlaneManaged?: true;
   /** The number of replicas that the object had when a failure took all of them, or when one was evicted. */

@@ -29,6 +29,9 @@ export function withFacts(
     objects.filter((one) => one.kind === "Service" && selectsOnePod(one)).map(subjectOf),
   );
   const replicated = new Set(objects.filter((one) => isScalable(one) && one.replicas > 1).map(subjectOf));
+  const redundant = new Set(
+    model.network.entryPoints?.flatMap(({ name, hosts }) => (hosts.length > 1 ? `entryPoint/${name}` : [])),
+  );
   const placementFacts = placementFinder(model, store, nodesOf);
   return rows.map((row) => {
     const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];
@@ -41,6 +44,7 @@ export function withFacts(
       ...(model.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
       ...(isReplicated && { isReplicated }),
+      ...(redundant.has(row.object) && { hasSeveralHosts: true }),
       ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
       ...placementFacts(row),
     };

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { adviceFor } from "../../../src/analysis/remedies/table.js";
+import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { type App, app, type Parts, READINESS, run, totalsOf } from "../requests/runs.js";
 
@@ -37,6 +39,17 @@ const expectOneTakeover = (result: Replication): void => expectBetween(lostSecon
 describe("a virtual IP in front of a Local Service", () => {
   it("serves from the next node's own pod as soon as the address has moved", () => {
     expectOneTakeover(behind("kind: vrrp", on([0, 1, 2]), [dies(0)]));
+  });
+
+  it("is not advised to get the redundant hosts that it has", () => {
+    const { causes = [] } = behind("kind: vrrp", on([0, 1, 2]), [dies(0)]);
+    const cause = present(
+      causes.find(({ kind }) => kind === "entryPoint"),
+      "the takeover loses requests",
+    );
+    expect(adviceFor({ object: cause.object, chain: [], cause })).toMatch(
+      /^make entry point vip fail over sooner/,
+    );
   });
 
   it("is not affected by the loss of a pod on another node", () => {
