@@ -187,7 +187,7 @@ function compileEntryPoint(
         at,
         problems,
       );
-      return [{ ...base, kind, centres: zones, services }];
+      return [{ ...base, kind, provider: one.provider, centres: zones, services }];
     }
     case "nodePort":
       return [{ ...base, kind, centres: centres("in") }];

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { compareWithBaseline } from "../../../src/analysis/check/baseline.js";
 import { NO_CONFIG, readCheckConfig } from "../../../src/analysis/check/config.js";
+import { regressions } from "../../../src/analysis/check/fixes/search.js";
 import { reviewCheck } from "../../../src/analysis/check/review.js";
 import type { CheckSettings } from "../../../src/analysis/check/types.js";
+import { present } from "../../../src/base/assert.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
@@ -12,7 +15,7 @@ import { assessed } from "./harness.js";
 const SERVICE = "service/default/api";
 const labels = { app: "api" };
 
-function api(port: Mapping, annotations: Mapping = {}): Mapping[] {
+function api(port: Mapping, annotations: Mapping = {}, service: Mapping = {}): Mapping[] {
   const spread = {
     maxSkew: 1,
     topologyKey: "topology.kubernetes.io/zone",
@@ -36,7 +39,7 @@ function api(port: Mapping, annotations: Mapping = {}): Mapping[] {
       apiVersion: "v1",
       kind: "Service",
       metadata,
-      spec: { selector: labels, ports: [{ port: 80, ...port }] },
+      spec: { selector: labels, ports: [{ port: 80, ...port }], ...service },
     },
   ];
 }
@@ -101,9 +104,64 @@ describe("long-lived connections", () => {
       expect((await hanging(manifests)).finding).toBeUndefined();
   });
 
+  it("bypass an ingress controller that serves only another port", async () => {
+    const backend = { service: { name: "api", port: { number: 80 } } };
+    const ingress = {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "Ingress",
+      metadata: { name: "api" },
+      spec: { defaultBackend: backend },
+    };
+    const ports = [
+      { name: "http", port: 80 },
+      { name: "grpc", port: 9000 },
+    ];
+    const { finding } = await hanging([...api({}, {}, { ports }), ingress]);
+    expect(finding?.why).toMatch(/^Port 9000 /);
+  });
+
+  it("hang behind Google's load balancer, and are stated as an assumption behind that of AWS", async () => {
+    const behind = (provider: "aws" | "google") =>
+      hanging(api({ name: "grpc" }, {}, { type: "LoadBalancer" }), {
+        cluster: { network: { entryPoints: [{ name: "lb", kind: "cloudLoadBalancer", provider }] } },
+      });
+    expect((await behind("google")).finding?.figures.lowestSuccessRate).toBe(0.667);
+    expect(await behind("aws")).toEqual({ finding: undefined, isAssumed: true });
+  });
+
+  it("keep their condition if a call gives no timeout", async () => {
+    const [caller] = api({}).map(
+      (one) => JSON.parse(JSON.stringify(one).replaceAll('"api"', '"web"')) as Mapping,
+    );
+    const calls = [{ from: "deployment/default/web", to: "default/api", keepAliveFraction: 0.5 }];
+    const { finding } = await hanging([...api({ name: "http" }), caller ?? {}], {
+      cluster: { workload: { calls } },
+    });
+    expect(finding?.condition?.timing).toBe("deadConnection");
+  });
+
+  it("rule out no fix, and are not new against a release that did not try them", async () => {
+    const { finding } = await hanging(api({ name: "grpc" }));
+    const findings = [present(finding, "a gRPC port has a finding")];
+    expect(regressions([], findings)).toEqual([]);
+    const statesAgainst = (predatesWorkers: boolean) => {
+      const baseline = {
+        file: "old.json",
+        findings: [],
+        services: [SERVICE],
+        workloads: [],
+        unchecked: [],
+        predatesWorkers,
+      };
+      return [...compareWithBaseline({ ...result(findings), services: [SERVICE] }, baseline).states.values()];
+    };
+    expect(statesAgainst(true)).toEqual([{ state: "known" }]);
+    expect(statesAgainst(false)).toEqual([{ state: "new" }]);
+  });
+
   it("last as long as the user says, on any port and without a condition", async () => {
-    const { finding } = await hanging(api({ name: "http" }), stated(5 * MINUTE));
-    expect(finding?.figures.degradedSeconds).toBe(300);
+    const { finding } = await hanging(api({ name: "http" }), stated(60 * MINUTE));
+    expect(finding?.figures.degradedSeconds).toBe(3600);
     expect(finding?.condition).toBeUndefined();
     expect((await hanging(api({ name: "grpc" }), stated(40 * SECOND))).finding).toBeUndefined();
   });

@@ -31,6 +31,7 @@ export const longLivedConnections: Rule = {
     - { of: service/shop/example, deadConnectionTimeout: 40s }`,
   },
   detect: { inOwnTrials: hungConnections },
+  liesInClients: true,
   title: ({ name, when, figures }) =>
     `${name} fails ${percentText(1 - figures.lowestSuccessRate)} of the requests on long-lived connections for ${secondsText(figures.degradedSeconds)} ${when}`,
   treatment: {
@@ -50,7 +51,7 @@ function hungConnections(setup: TrialSetup, simulator: Simulator, placement: Pla
 
 function symptomOf(setup: TrialSetup, trial: LongLivedTrial, limitUs: Micros): Detected<Symptom>[] {
   const { run, timed, target, clients } = trial;
-  const { service, port } = clients;
+  const { service, port, timeoutUs } = clients;
   const { fromUs, untilUs } = timed;
   const hung = causesBetween(run.result, service, fromUs, untilUs).filter(
     ({ kind }) => kind === "deadConnection",
@@ -82,15 +83,17 @@ function symptomOf(setup: TrialSetup, trial: LongLivedTrial, limitUs: Micros): D
       figures,
       why: `${evidenceOf(setup, clients)} ${stays}`,
       object: service,
-      ...(port !== undefined && { condition, path: ["spec", "ports", port] }),
+      ...(timeoutUs === undefined && { condition }),
+      ...(port !== undefined && { path: ["spec", "ports", port] }),
     },
   ];
 }
 
-function evidenceOf({ objects }: TrialSetup, { service, port = 0, timeoutUs }: LongLivedClients): string {
+function evidenceOf({ objects }: TrialSetup, { service, port, timeoutUs }: LongLivedClients): string {
   const name = subjectText(service);
   if (timeoutUs !== undefined)
     return `The clients of ${name} keep a dead connection for ${durationText(timeoutUs)}, as seatrial.yaml says.`;
+  if (port === undefined) return `Calls to ${name} use keep-alive connections, as seatrial.yaml says.`;
   const object = objects.get("Service")?.find((one) => subjectOf(one) === service);
   const number = object?.kind === "Service" ? object.ports[port]?.port : undefined;
   return `Port ${number} of ${name} seems to carry gRPC or HTTP/2.`;

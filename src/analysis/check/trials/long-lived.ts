@@ -2,7 +2,7 @@
 import type { Trial } from "../../../base/check/result.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
-import { formatDuration } from "../../../base/units/time.js";
+import { formatDuration, MINUTE } from "../../../base/units/time.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { mergedFields } from "../../../scenario/init/part.js";
 import type { LongLivedClients } from "../long-lived-clients.js";
@@ -39,8 +39,9 @@ export function longLivedTrials(
     const trial: Trial = { kind: own[0]?.level === "zone" ? "zoneOutage" : "nodeFailure", target: place };
     const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
     const fields = mergedFields(placement.fields, { workload: { traffic } });
+    const minLengthUs = Math.max(...own.map(({ clients }) => clients.timeoutUs ?? 0)) + MINUTE;
     const plan = inTurn(setup, { ...placement, fields }, [
-      { trial, targets: own.map(({ target }) => target) },
+      { trial, targets: own.map(({ target }) => target), minLengthUs },
     ]);
     const run = simulator.run(simulator.compile(plan.fields));
     return plan.trials.flatMap((timed) =>

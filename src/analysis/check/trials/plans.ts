@@ -34,6 +34,8 @@ export interface PlannedTrial {
   /** Set if the trial takes several nodes that are not a zone. */
   readonly nodes?: readonly string[];
   readonly targets: readonly TrialTarget[];
+  /** Set if the harm can outlast everything that Kubernetes does by itself. */
+  readonly minLengthUs?: Micros;
 }
 
 export interface TimedTrial extends PlannedTrial {
@@ -53,7 +55,8 @@ export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly
   const parts: ScenarioFields[] = [];
   let nextUs = warmUpUs + MINUTE;
   const timed = trials.map((planned): TimedTrial => {
-    const [fromUs, lengthUs, firstUs] = [nextUs, lengthOf(setup, placement, planned), warmUpUs + MINUTE];
+    const [fromUs, firstUs] = [nextUs, warmUpUs + MINUTE];
+    const lengthUs = Math.max(lengthOf(setup, placement, planned), planned.minLengthUs ?? 0);
     nextUs += lengthUs + PAUSE_US + warmUpUs;
     const isLast = planned === trials.at(-1);
     parts.push(fieldsOf(setup, planned, fromUs, isLast ? undefined : lengthUs));

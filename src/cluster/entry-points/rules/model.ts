@@ -2,7 +2,9 @@
  * The compiled entry points of a scenario, as plain data. Times are in µs, and centres and nodes are given by
  * id.
  */
+
 import type { Micros } from "../../../base/units/time.js";
+import type { CloudProvider } from "../../../kube/api/cloud-providers.js";
 import type { PassiveHealth } from "./passive.js";
 
 /** A machine or process that runs an entry point. Each host can fail independently. */
@@ -158,6 +160,7 @@ export interface CloudSettings {
 /** The load balancers that a cloud provider runs for the cluster. They have no hosts that could fail. */
 export interface CloudLoadBalancerModel extends EntryPointBase {
   readonly kind: "cloudLoadBalancer";
+  readonly provider?: CloudProvider | undefined;
   readonly centres: readonly number[];
   /** The settings for each Service, by `namespace/name`. */
   readonly services: Readonly<Record<string, CloudSettings>>;
