@@ -5,7 +5,7 @@ import { regressions } from "../../../src/analysis/check/fixes/search.js";
 import { reviewCheck } from "../../../src/analysis/check/review.js";
 import type { CheckSettings } from "../../../src/analysis/check/types.js";
 import { present } from "../../../src/base/assert.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { DAY, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Mapping } from "../../../src/kube/read/operators/manifest.js";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
@@ -160,8 +160,9 @@ describe("long-lived connections", () => {
   });
 
   it("last as long as the user says, on any port and without a condition", async () => {
-    const { finding } = await hanging(api({ name: "http" }), stated(60 * MINUTE));
-    expect(finding?.figures.degradedSeconds).toBe(3600);
+    const { finding } = await hanging(api({ name: "http" }), stated(30 * MINUTE));
+    expect(finding?.figures.degradedSeconds).toBe(1800);
+    expect((await hanging(api({}), stated(365 * DAY))).finding?.title).toContain("for at least 1h");
     expect(finding?.condition).toBeUndefined();
     expect((await hanging(api({ name: "grpc" }), stated(40 * SECOND))).finding).toBeUndefined();
   });

@@ -7,7 +7,7 @@ import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { detectionTimeUs } from "../detection/detection-time.js";
 import type { LongLivedClients } from "../long-lived-clients.js";
 import { causesBetween } from "../trials/causes.js";
-import { type LongLivedTrial, longLivedTrials } from "../trials/long-lived.js";
+import { type LongLivedTrial, longLivedTrials, TIMEOUT_MAX_US } from "../trials/long-lived.js";
 import { inSeconds, measure } from "../trials/measure.js";
 import type { Placement } from "../trials/placement.js";
 import type { TrialSetup } from "../trials/setup.js";
@@ -33,13 +33,17 @@ export const longLivedConnections: Rule = {
   detect: { inOwnTrials: hungConnections },
   liesInClients: true,
   title: ({ name, when, figures }) =>
-    `${name} fails ${percentText(1 - figures.lowestSuccessRate)} of the requests on long-lived connections for ${secondsText(figures.degradedSeconds)} ${when}`,
+    `${name} fails ${percentText(1 - figures.lowestSuccessRate)} of the requests on long-lived connections for ${lengthText(figures.degradedSeconds)} ${when}`,
   treatment: {
     candidates: [],
     advice:
       "Make the clients send keep-alive pings, for example every 20s with a timeout of 20s. Permit that interval in the server first, or it may close their connections.",
   },
 };
+
+function lengthText(seconds: number): string {
+  return `${seconds * SECOND < TIMEOUT_MAX_US ? "" : "at least "}${secondsText(seconds)}`;
+}
 
 function hungConnections(setup: TrialSetup, simulator: Simulator, placement: Placement): Detected<Symptom>[] {
   const limitUs = detectionTimeUs(setup) + PROPAGATION_US;

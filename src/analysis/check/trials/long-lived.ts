@@ -11,6 +11,9 @@ import { inTurn, type TimedTrial, trafficOf } from "./plans.js";
 import type { TrialSetup, TrialTarget } from "./setup.js";
 import type { Simulator, TrialRun } from "./simulator.js";
 
+/** A longer timeout is simulated as this one, because the run would take minutes and show nothing new. */
+export const TIMEOUT_MAX_US = 60 * MINUTE;
+
 export interface LongLivedTrial {
   readonly run: TrialRun;
   readonly timed: TimedTrial;
@@ -39,7 +42,8 @@ export function longLivedTrials(
     const trial: Trial = { kind: own[0]?.level === "zone" ? "zoneOutage" : "nodeFailure", target: place };
     const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
     const fields = mergedFields(placement.fields, { workload: { traffic } });
-    const minLengthUs = Math.max(...own.map(({ clients }) => clients.timeoutUs ?? 0)) + MINUTE;
+    const longestUs = Math.max(...own.map(({ clients }) => clients.timeoutUs ?? 0));
+    const minLengthUs = Math.min(longestUs, TIMEOUT_MAX_US) + MINUTE;
     const plan = inTurn(setup, { ...placement, fields }, [
       { trial, targets: own.map(({ target }) => target), minLengthUs },
     ]);
@@ -64,6 +68,8 @@ function keepAliveTraffic(setup: TrialSetup, { service, inCluster, timeoutUs }: 
       ...one,
       inCluster,
       keepAliveFraction: 1,
-      ...(timeoutUs !== undefined && { deadConnectionTimeout: formatDuration(timeoutUs) }),
+      ...(timeoutUs !== undefined && {
+        deadConnectionTimeout: formatDuration(Math.min(timeoutUs, TIMEOUT_MAX_US)),
+      }),
     }));
 }
