@@ -47,7 +47,7 @@ describe("a virtual IP in front of a Local Service", () => {
       causes.find(({ kind }) => kind === "entryPoint"),
       "the takeover loses requests",
     );
-    expect(adviceFor({ object: cause.object, chain: [], cause })).toMatch(
+    expect(adviceFor({ object: cause.object, chain: [], field: undefined, cause })).toMatch(
       /^make entry point vip fail over sooner/,
     );
   });
