@@ -159,6 +159,15 @@ describe("long-lived connections", () => {
     expect(statesAgainst(false)).toEqual([{ state: "new" }]);
   });
 
+  it("are not the only cause if the Service is down for longer anyway", async () => {
+    const [deployment = {}, service = {}] = api({ name: "grpc" });
+    const containers = [{ name: "api", image: "registry.example/api:1" }];
+    const nodeSelector = { "topology.kubernetes.io/zone": "zone-a" };
+    const template = { metadata: { labels }, spec: { containers, nodeSelector } };
+    const pinned = { ...deployment, spec: { selector: { matchLabels: labels }, template } };
+    expect((await hanging([pinned, service])).finding?.why).toContain("stays down after that");
+  });
+
   it("last as long as the user says, on any port and without a condition", async () => {
     const { finding } = await hanging(api({ name: "http" }), stated(30 * MINUTE));
     expect(finding?.figures.degradedSeconds).toBe(1800);

@@ -76,6 +76,8 @@ function symptomOf(setup: TrialSetup, trial: LongLivedTrial, limitUs: Micros): D
   };
   const stays =
     "A lost node closes no connection, so clients keep sending to its pods after they have left the endpoints.";
+  const after = measure(run, { ...timed, fromUs: endUs, untilUs: endUs + SECOND }, target);
+  const outlasted = after.untilRepair ? " The Service stays down after that, which pings do not change." : "";
   return [
     {
       service,
@@ -85,7 +87,7 @@ function symptomOf(setup: TrialSetup, trial: LongLivedTrial, limitUs: Micros): D
       trial: timed.trial,
       replay: timed.replay,
       figures,
-      why: `${evidenceOf(setup, clients)} ${stays}`,
+      why: `${evidenceOf(setup, clients)} ${stays}${outlasted}`,
       object: service,
       ...(timeoutUs === undefined && { condition }),
       ...(port !== undefined && { path: ["spec", "ports", port] }),
