@@ -57,9 +57,8 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
     const finding = { ...whole, affected: whole.affected.filter((service) => wasChecked.has(service)) };
     const related = (recededByWorkload.get(finding.workloads[0]) ?? []).filter(({ id }) => id !== finding.id);
     const earlier = before.get(finding.id);
-    // An earlier release did not try a slow start, so it reported less harm, or none in a drain.
-    const wasUntried = baseline.predatesWorkers && needsSlowStart(finding) && wasChecked.has(finding.subject);
-    if (wasUntried && (earlier !== undefined || finding.trial.kind === "drain")) return { state: "known" };
+    if (baseline.hasFewerTrials && wasChecked.has(finding.subject) && wasUntried(finding, earlier))
+      return { state: "known" };
     if (earlier !== undefined) {
       const otherTrials = [earlier, ...related].flatMap(outcomesOf);
       const change = worsening({ ...earlier, otherTrials }, finding);
@@ -103,11 +102,20 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
   };
 }
 
+/** Whether a release with fewer trials would have reported no more than `earlier` for the same manifests. */
+function wasUntried(finding: Finding, earlier: BaselineFinding | undefined): boolean {
+  if (finding.rule === "long-lived-connections") return true;
+  if (needsSlowStart(finding) && (earlier !== undefined || finding.trial.kind === "drain")) return true;
+  if (finding.rule !== "missing-readiness-probe" && finding.rule !== "missing-prestop") return false;
+  const rollout = outcomeIn(finding, "rollout");
+  if (rollout === undefined) return true;
+  return earlier !== undefined && moreHarm(earlier.figures, rollout.figures) === undefined;
+}
+
 /** Whether the worker was there, but the release did not check it. The earliest ones wrote no list of workloads. */
-function wasSkipped(worker: string, { predatesWorkers, workloads, unchecked }: Baseline): boolean {
+function wasSkipped(worker: string, { hasFewerTrials, workloads, unchecked }: Baseline): boolean {
   return (
-    predatesWorkers === true &&
-    (workloads.length === 0 || unchecked.some(({ subject }) => subject === worker))
+    hasFewerTrials === true && (workloads.length === 0 || unchecked.some(({ subject }) => subject === worker))
   );
 }
 

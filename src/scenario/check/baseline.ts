@@ -81,8 +81,11 @@ export interface Baseline {
   readonly services: readonly string[];
   readonly workloads: readonly string[];
   readonly workers?: readonly string[] | undefined;
-  /** True if a release wrote it that did not check workers. Those releases did not try slow starts either. */
-  readonly predatesWorkers?: boolean;
+  /**
+   * True if a release wrote it that tried neither workers, slow starts and long-lived connections, nor reported partial
+   * failures outside rollouts. Only those releases wrote no list of workers.
+   */
+  readonly hasFewerTrials?: boolean;
   readonly unchecked: readonly z.infer<typeof unchecked>[];
   /** It is undefined if the manifests were read as they are. */
   readonly environments?: readonly BaselineEnvironment[] | undefined;
@@ -129,7 +132,7 @@ export function baselineOf(
     services,
     workloads,
     workers,
-    predatesWorkers: workers === undefined,
+    hasFewerTrials: workers === undefined,
     unchecked,
     environments,
   };

@@ -178,8 +178,26 @@ describe("a finding that needs a slow start", () => {
   it("is new only against a baseline that tried slow starts", async () => {
     const baseline = baselineOf(reviewCheck(await assessed(web({ replicas: 2 }))), { file: "findings.json" });
     const result = await assessed(web({ replicas: 2, hasBudget: false }));
-    const passes = (predatesWorkers: boolean) =>
-      reviewCheck(result, { baseline: { ...baseline, predatesWorkers }, failOn: "warning" }).passed;
+    const passes = (hasFewerTrials: boolean) =>
+      reviewCheck(result, { baseline: { ...baseline, hasFewerTrials }, failOn: "warning" }).passed;
     expect([passes(false), passes(true)]).toEqual([false, true]);
+  });
+});
+
+describe("a baseline of a release with fewer trials", () => {
+  it("knows long-lived connections and dropped requests outside rollouts, but not those in a rollout", async () => {
+    const baseline = baselineOf(reviewCheck(await assessed(web())), { file: "findings.json" });
+    const statesOf = async (options: Options) => {
+      const text = JSON.stringify({ apiVersion: "v1", kind: "List", items: web(options) });
+      const result = await assessed(text.replace('[{"port":80}]', '[{"port":80,"name":"grpc"}]'));
+      const { findings } = reviewCheck(result, { baseline: { ...baseline, hasFewerTrials: true } });
+      return Object.fromEntries(findings.map(({ rule, baseline: own }) => [rule, own?.state]));
+    };
+    expect(await statesOf({ container: PROBE, strategy: { type: "Recreate" } })).toEqual({
+      "long-lived-connections": "known",
+      "missing-prestop": "known",
+      "rollout-outage": "new",
+    });
+    expect(await statesOf({ container: PROBE })).toMatchObject({ "missing-prestop": "new" });
   });
 });
