@@ -8,7 +8,7 @@ import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import { type RunnerOptions, runPlan } from "../runner/runner.js";
 import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
-import { inspectManifests } from "./detection/inspect.js";
+import { inspectManifests, underDefect } from "./detection/inspect.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { weigher } from "./importance/weigh.js";
@@ -58,7 +58,7 @@ export function createAssessor(options: AssessorOptions): Assess {
     const all = { observations, symptoms, objectives: input.settings.objectives, withDependents };
     const missed = detectAll(({ inOutcomes }) => inOutcomes?.(all));
     const defects = inspectManifests(cluster, grouping, symptoms, input.unread).map(weigh);
-    const rated = [...symptoms, ...missed].map(withinCertainty);
+    const rated = [...symptoms, ...missed].map((one) => underDefect(withinCertainty(one), defects));
     const merged = mergeSymptoms([...rated, ...defects], cluster, withDependents, input);
     const replayOf = (finding: Finding, fields: ScenarioFields | undefined, folder: string): Replay[] => {
       if (fields === undefined) return [];

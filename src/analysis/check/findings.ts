@@ -51,7 +51,8 @@ export function mergeSymptoms(
     const ranked = same.toSorted(
       (a, b) => severityRank(a) - severityRank(b) || compareHarm(a, b) || compareServices(a, b, outside),
     );
-    const [main] = ranked;
+    const certainDefect = ranked.find(({ replay, condition }) => replay === undefined && !condition);
+    const main = (ranked[0]?.condition && certainDefect) ?? ranked[0];
     if (main === undefined) return [];
     const { rule, severity, workloads, trial, figures, object, likelihood, field, cause, stages } = main;
     const { isWorker, importance } = main;
@@ -162,7 +163,9 @@ function otherTrialsOf(main: TrialOutcome, all: readonly TrialOutcome[]): TrialO
   const usual = worstOfEachKind(all.filter(isCertain)).filter(({ trial }) =>
     worst.some((one) => !isCertain(one) && one.trial.kind === trial.kind),
   );
-  const others = worst.filter(({ trial }) => trial.kind !== main.trial.kind);
+  const others = worst.filter(
+    ({ trial, condition }) => trial.kind !== main.trial.kind || (condition && !main.condition),
+  );
   return [...others, ...usual.filter(({ trial }) => !isCertain(main) || trial.kind !== main.trial.kind)];
 }
 

@@ -175,6 +175,18 @@ describe("a finding that needs a slow start", () => {
     expect(replayed(files, scenarios[finding?.id ?? ""])).toEqual({ ...before, failed: 0 });
   });
 
+  it("joins the finding about a budget that allows every eviction", async () => {
+    const text = JSON.stringify({ apiVersion: "v1", kind: "List", items: web({ replicas: 2 }) });
+    const { findings } = await assessed(text.replace('"maxUnavailable":1', '"minAvailable":0'));
+    expect(findings).toMatchObject([
+      {
+        id: "budget-allows-all:poddisruptionbudget/shop/web",
+        otherTrials: [{ trial: { kind: "drain" }, condition: { timing: "listen" } }],
+      },
+    ]);
+    expect(findings[0]?.condition).toBeUndefined();
+  });
+
   it("is new only against a baseline that tried slow starts", async () => {
     const baseline = baselineOf(reviewCheck(await assessed(web({ replicas: 2 }))), { file: "findings.json" });
     const result = await assessed(web({ replicas: 2, hasBudget: false }));

@@ -8,6 +8,7 @@ import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "../cluster.js";
 import type { Grouping } from "../groups.js";
 import { detectAll, RULES } from "../rules/list.js";
+import { isAfterSlowStart } from "../timings/conditions.js";
 import type { Defect, Symptom } from "../trials/types.js";
 
 /** `simulated` are the symptoms of the trials. A budget that one of them already blames is not reported again. */
@@ -22,9 +23,7 @@ export function inspectManifests(
   const services = objects.filter((object) => object.kind === "Service");
   const clientsOf = ({ metadata }: KubernetesObject) => clients.get(`${metadata.namespace}/${metadata.name}`);
   const blamed = new Set(
-    simulated.flatMap(({ rule, object, condition }) =>
-      RULES[rule].isStall || condition ? [] : (object ?? []),
-    ),
+    simulated.flatMap((one) => (RULES[one.rule].isStall || isAfterSlowStart(one) ? [] : (one.object ?? []))),
   );
   const derived = new Set(
     [...fields].flatMap(([object, field]) => (field.isDerived ? subjectOf(object) : [])),
@@ -45,4 +44,12 @@ export function inspectManifests(
   const lacksSources = unread.some(({ type, affectsVerdict }) => type === "source" && affectsVerdict);
   const inspection = { objects, given, isSnapshot, index, services, clientsOf, budgets, lacksSources };
   return detectAll(({ inManifests }) => inManifests?.(inspection)).map(withService);
+}
+
+/** An outage that a budget allows only after a slow start belongs to the budget's defect, which is certain. */
+export function underDefect(symptom: Symptom, defects: readonly Defect[]): Symptom | Defect {
+  const defect =
+    symptom.rule === "drain-outage" &&
+    defects.find(({ rule, object }) => rule === "budget-allows-all" && object === symptom.object);
+  return defect ? { ...symptom, rule: defect.rule, object: defect.object, replay: undefined } : symptom;
 }

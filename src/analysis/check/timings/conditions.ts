@@ -39,6 +39,10 @@ export function afterSlowStart(setup: TrialSetup, symptom: Symptom): Symptom {
   return conditional(symptom, listenCondition(setup, symptom, slowest));
 }
 
+export function isAfterSlowStart({ condition }: Symptom): boolean {
+  return condition?.timing === "listen" && condition.simulatedSeconds > LISTEN_SECONDS.usual;
+}
+
 /** Pods that serve for as long as the requests failed leave no gap. */
 function stopCondition(setup: TrialSetup, symptom: Symptom): Condition | undefined {
   const of = changedWorkloads(setup, symptom).find((one) => slowestStopSeconds(setup, one));
