@@ -78,6 +78,11 @@ describe("a missing readiness probe", () => {
     expect(finding?.title).toMatch(/^shop\/web fails up to \d+.*% of its requests for \d+s in a rollout$/);
   });
 
+  it("stays info if many pods with a short start are replaced one after another", async () => {
+    const findings = await findingsOf(web(HOOK, { replicas: 8 }), { listen: "2s" });
+    expect(findings).toMatchObject([{ severity: "info", otherTrials: [{ trial: { kind: "drain" } }] }]);
+  });
+
   it("is only info after a short start, which adds little to a failure", async () => {
     const findings = await findingsOf(web(HOOK), {});
     expect(findings).toMatchObject([

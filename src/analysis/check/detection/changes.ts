@@ -2,7 +2,6 @@
 import type { CauseRow } from "../../../base/metrics/causes.js";
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { lacksCapacity } from "../../../base/metrics/pending-reasons.js";
-import type { Micros } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import { isWorkload, managedBy } from "../../../kube/rules/workload-kinds.js";
 import { largestFirst } from "../../diagnosis/main-cause.js";
@@ -30,15 +29,11 @@ export function causesOfDrops(impact: Impact): Set<CauseRow["kind"]> {
   return new Set(dropsIn(impact).map(({ kind }) => kind));
 }
 
-/** Returns the workload whose pods failed the most requests for one of these causes, and for how long in a row. */
-export function dropsOf(
-  impact: Impact,
-  kinds: readonly CauseRow["kind"][],
-): { readonly workload: string; readonly longestUs: Micros } | undefined {
+/** Returns the workload whose pods failed the most requests for one of these causes. */
+export function droppingWorkload(impact: Impact, kinds: readonly CauseRow["kind"][]): string | undefined {
   const all = dropsIn(impact).filter(({ kind }) => kinds.includes(kind));
   const [rows = []] = largestFirst(all, ({ object }) => object);
-  const longestUs = Math.max(...rows.map(({ fromUs, untilUs }) => untilUs - fromUs));
-  return rows[0] && { workload: rows[0].object, longestUs };
+  return rows[0]?.object;
 }
 
 type NewPodProblem = { readonly text: string } & Partial<

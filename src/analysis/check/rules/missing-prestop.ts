@@ -4,7 +4,7 @@ import { subjectText } from "../../../base/words.js";
 import { isProxyContainer } from "../../../kube/api/meshes.js";
 import { preStopSeconds } from "../../../kube/api/pods.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { causesOfDrops, dropsOf } from "../detection/changes.js";
+import { causesOfDrops, droppingWorkload } from "../detection/changes.js";
 import { isChange } from "../detection/outages.js";
 import { specOf } from "../detection/workload-facts.js";
 import { PRE_STOP } from "../fixes/remedies/candidates.js";
@@ -35,7 +35,7 @@ export const missingPrestop: Rule = {
 };
 
 function earlyExit(impact: Impact): Explanation | undefined {
-  const { workload } = dropsOf(impact, ["exitedEarly", "lateDeregistration"]) ?? {};
+  const workload = droppingWorkload(impact, ["exitedEarly", "lateDeregistration"]);
   if (workload === undefined || !isChange(impact)) return undefined;
   const { setup, target } = impact;
   const name = subjectText(workload);

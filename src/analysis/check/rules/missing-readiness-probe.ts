@@ -2,7 +2,8 @@ import { percentText } from "../../../base/metrics/metric-text.js";
 import { secondsText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
 import { subjectText } from "../../../base/words.js";
-import { dropsOf } from "../detection/changes.js";
+import { quantile } from "../../../engine/variates.js";
+import { droppingWorkload } from "../detection/changes.js";
 import { unluckyOrder } from "../detection/drain-order.js";
 import { isChange } from "../detection/outages.js";
 import { readinessProbe } from "../fixes/remedies/pods.js";
@@ -42,7 +43,7 @@ function partialTitle({ name, figures, when, isAvoidable, condition }: TitlePart
 }
 
 function unprobedPods(impact: Impact): Explanation | undefined {
-  const { workload } = dropsOf(impact, ["noReadinessProbe"]) ?? {};
+  const workload = droppingWorkload(impact, ["noReadinessProbe"]);
   if (workload === undefined) return undefined;
   const { why: order = "", ...worst } = unluckyOrder(impact) ?? {};
   const why = `${subjectText(workload)} has no readiness probe, so its new pods get requests before they listen.${order}`;
@@ -54,7 +55,12 @@ function unprobedPods(impact: Impact): Explanation | undefined {
  * the figures of a failure include the dip until its nodes are marked NotReady, which no probe prevents.
  */
 function partialFailure(impact: Impact): Rated[] {
-  const isLong = (dropsOf(impact, ["noReadinessProbe"])?.longestUs ?? 0) >= LONG_FAILURE_US;
+  const workload = droppingWorkload(impact, ["noReadinessProbe"]);
+  if (workload === undefined) return [];
+  // The failures of pods that start one after another add up, so their length says nothing about one pod.
+  const { kubelet } = impact.run.model;
+  const { readinessUs } = (kubelet.timings?.get(workload) ?? kubelet).start;
+  const isLong = readinessUs !== undefined && quantile(readinessUs, 0.5) > LONG_FAILURE_US;
   if (!isChange(impact)) return isLong ? rated("info", unprobedPods(impact)) : [];
   if (!isLong) return rated("info", unprobedPods(impact));
   return rated("warning", unprobedPods(impact)).map((one) => ({

@@ -87,7 +87,7 @@ export interface Weakness
   readonly assumesGap?: true;
   /** Set if serving after SIGTERM removes the weakness by its nature, so that no further trial needs to show it. */
   readonly needsEarlyExit?: true;
-  /** Set if the severity rests on requests failing for at least this long in a row. */
+  /** Set if the severity rests on a new pod needing more than this to listen. */
   readonly needsSeconds?: number;
   /** The provider's limit for a drain that this weakness holds up. */
   readonly limit?: DrainLimit;
