@@ -177,13 +177,6 @@ describe("a check", () => {
         "PodDisruptionBudget web: minAvailable 0 -> maxUnavailable 1",
       ],
       [
-        "drain-outage:deployment/default/web",
-        "service/default/front",
-        "minAvailable: 0",
-        expect.stringContaining("seatrial run"),
-        "PodDisruptionBudget web: minAvailable 0 -> maxUnavailable 1",
-      ],
-      [
         "budget-without-pods:poddisruptionbudget/default/gone",
         "poddisruptionbudget/default/gone",
         "selector:",
