@@ -99,7 +99,7 @@ describe("timings that the input leaves open", () => {
       severity: "warning",
       title: expect.stringContaining(`if it needs more than ${seconds}s to listen`),
       trial: { kind },
-      condition: { timing: "listen", of: WEB, simulatedSeconds: 45 },
+      condition: { timing: "listen", of: WEB, simulatedSeconds: 90 },
     });
     expect(isDown(await findingOf(rule, options, { listen: `${seconds}s`, stop: "0s" }), kind)).toBe(false);
     const slower = await findingOf(rule, options, { listen: `${seconds + 3}s`, stop: "0s" });
@@ -157,7 +157,7 @@ describe("timings that the input leaves open", () => {
     const { minSeconds = 0, maxSeconds = 0 } = finding?.figures.downRange ?? {};
     expect(finding?.condition).toBeUndefined();
     expect(Math.abs(minSeconds - (await downWith({ listen: "2s", stop: "1h" })))).toBeLessThan(1.5);
-    expect(Math.abs(maxSeconds - (await downWith({ listen: "45s", close: "0s", stop: "1h" })))).toBeLessThan(
+    expect(Math.abs(maxSeconds - (await downWith({ listen: "90s", close: "0s", stop: "1h" })))).toBeLessThan(
       1.5,
     );
   });
@@ -168,7 +168,7 @@ describe("a finding that needs a slow start", () => {
     const output = await runCheck(inputOf(web({ container: HOOK })), { out: "out", runner: { workers: 0 } });
     const finding = output.result.findings.find(({ rule }) => rule === "missing-readiness-probe");
     const before = replayed(output.files, finding?.scenario);
-    expect(before.listenUs).toEqual({ kind: "constant", value: 45 * SECOND });
+    expect(before.listenUs).toEqual({ kind: "constant", value: 90 * SECOND });
     expect(before.failed).toBe(finding?.figures.failedRequests);
     expect(finding?.fix).toMatchObject({ resolves: true, result: "no requests fail" });
     const { files, scenarios } = output.fixedTrials();

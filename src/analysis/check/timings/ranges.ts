@@ -17,10 +17,11 @@ import { specOf } from "../detection/workload-facts.js";
 import type { TrialSetup } from "../trials/setup.js";
 
 /**
- * The time to listen, in seconds. Every trial runs with `usual`. `min` and `max` are estimates, and span the servers
- * of the recorded requests. No probe extends the range beyond `limit`, which is half the default progress deadline.
+ * The time to listen, in seconds. Every trial runs with `usual`. `min` and `max` are estimates: a small server,
+ * and a large JVM with little CPU. No probe extends the range beyond `limit`, which is half the default progress
+ * deadline.
  */
-export const LISTEN_SECONDS = { min: 2, usual: 3, max: 45, limit: 300 } as const;
+export const LISTEN_SECONDS = { min: 2, usual: 3, max: 90, limit: 300 } as const;
 
 /** The entry of `workload.timings` that stands in for the timings that the input does not give. */
 export const USUAL_TIMINGS = { of: "*/*/*", listen: `${LISTEN_SECONDS.usual}s`, stop: "0s" } as const;
