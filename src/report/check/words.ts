@@ -258,9 +258,9 @@ function dependenceText({ timing, thresholdSeconds, simulatedSeconds }: Conditio
 
 function settlingText({ timing, of }: Condition): string {
   if (timing === "deadConnection")
-    return `Add the interval plus the timeout of their pings to seatrial.yaml, spec.connections: { of: ${of}, deadConnectionTimeout: DURATION }`;
+    return `Add the interval plus the timeout of their pings to seatrial.yaml, spec.connections: [{ of: ${of}, deadConnectionTimeout: DURATION }]`;
   const time = timing === "listen" ? "the time it needs to start" : "the time it keeps serving";
-  return `Add ${time} to seatrial.yaml, spec.workload.timings: { of: ${of}, ${timing}: DURATION }`;
+  return `Add ${time} to seatrial.yaml, spec.workload.timings: [{ of: ${of}, ${timing}: DURATION }]`;
 }
 
 function likelihoodText({ likelihood }: Finding): string | undefined {

@@ -130,7 +130,7 @@ describe("timings that the input leaves open", () => {
     expect(finding?.title).toMatch(/is down for .* in a rollout if it exits at once on SIGTERM$/);
     expect(finding && factsOf(finding, 1)).toContainEqual({
       label: "Settle",
-      text: expect.stringContaining(`{ of: ${WEB}, stop: DURATION }`),
+      text: expect.stringContaining(`timings: [{ of: ${WEB}, stop: DURATION }]`),
     });
     const seconds = finding?.condition?.thresholdSeconds ?? 0;
     const isDownWith = async (stop: number) =>
