@@ -105,6 +105,8 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
 /** Whether a release with fewer trials would have reported no more than `earlier` for the same manifests. */
 function wasUntried(finding: Finding, earlier: BaselineFinding | undefined): boolean {
   if (finding.rule === "long-lived-connections") return true;
+  // Its only trial is one with a slow start.
+  if (finding.rule === "budget-allows-all") return earlier !== undefined;
   if (needsSlowStart(finding) && (earlier !== undefined || finding.trial.kind === "drain")) return true;
   if (finding.rule !== "missing-readiness-probe" && finding.rule !== "missing-prestop") return false;
   const rollout = outcomeIn(finding, "rollout");

@@ -177,7 +177,8 @@ describe("a finding that needs a slow start", () => {
 
   it("joins the finding about a budget that allows every eviction", async () => {
     const text = JSON.stringify({ apiVersion: "v1", kind: "List", items: web({ replicas: 2 }) });
-    const { findings } = await assessed(text.replace('"maxUnavailable":1', '"minAvailable":0'));
+    const result = await assessed(text.replace('"maxUnavailable":1', '"minAvailable":0'));
+    const { findings, services } = result;
     expect(findings).toMatchObject([
       {
         id: "budget-allows-all:poddisruptionbudget/shop/web",
@@ -185,6 +186,9 @@ describe("a finding that needs a slow start", () => {
       },
     ]);
     expect(findings[0]?.condition).toBeUndefined();
+    const released = findings.map((one) => ({ ...one, affected: [], otherTrials: [] }));
+    const baseline = baselineOf({ findings: released, services }, { file: "findings.json" });
+    expect(reviewCheck(result, { baseline, failOn: "warning" }).passed).toBe(true);
   });
 
   it("is new only against a baseline that tried slow starts", async () => {
