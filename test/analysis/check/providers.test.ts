@@ -166,7 +166,8 @@ describe("an upgrade", () => {
     expect(findingOf(await check(KARPENTER, 5), "drain-outage")?.why).toContain(
       "drains expired nodes together",
     );
-    expect(verdicts(await check(EKS, 45))).toEqual([]);
+    const [slower] = (await check(EKS, 45)).findings;
+    expect(slower?.condition?.thresholdSeconds).toBeGreaterThan(45);
     expect((await check({}, 5)).findings).toMatchObject([{ condition: { timing: "listen" } }]);
   });
 
