@@ -25,6 +25,8 @@ export class Replication {
   #confirmed: readonly Member[] = [];
   /** When writes stop waiting for the replicas that are missing. */
   #resumesUs: Micros = 0;
+  /** When each confirming replica that went silent is replaced by another. */
+  readonly #replacedUs = new Map<Member, Micros>();
   #lastWriteUs: Micros = -1;
   #latencyUs: Micros = 0;
   #hasFailureBegun = false;
@@ -91,11 +93,13 @@ export class Replication {
       .filter((one) => one !== leader && receives(one) && members.reaches(leader, one))
       .sort((a, b) => members.roundTripUs(leader, a) - members.roundTripUs(leader, b));
     const confirming = replicas.filter(({ votes }) => votes || !isByMajority).slice(0, needed);
-    if (confirming.length >= needed) this.#resumesUs = now;
+    this.#followSilentReplicas(leader);
+    if (confirming.length >= needed) this.#resumesUs = Math.max(now, ...this.#replacedUs.values());
     else if (timeoutUs === Infinity) this.#resumesUs = Infinity;
     // A new primary adds replicas as they connect (Patroni's process_sync_replication_prepromote).
     else if (leader !== this.#receiving[0]) this.#resumesUs = now;
-    else if (1 + confirming.length < this.#confirming.length) this.#resumesUs = now + timeoutUs;
+    else if (1 + confirming.length < this.#confirming.filter((one) => !this.#resigns(one, leader)).length)
+      this.#resumesUs = now + timeoutUs;
     this.isWritable = this.#resumesUs <= now;
     this.waitsUntilUs = this.isWritable ? Infinity : this.#resumesUs;
     this.#receiving = [leader, ...replicas];
@@ -143,6 +147,30 @@ export class Replication {
     const conditions =
       writesPerSecond === undefined ? [] : dataLossRows(of, writesPerSecond, reported, topology);
     return { metrics, conditions };
+  }
+
+  #followSilentReplicas(leader: Member): void {
+    const { replacementUs } = this.#model.replication;
+    if (replacementUs === undefined) return;
+    if (leader !== this.#receiving[0]) {
+      this.#replacedUs.clear();
+      return;
+    }
+    for (const one of this.#confirming.slice(1))
+      this.#replacedUs.set(one, this.#core.sim.now + replacementUs);
+    for (const one of this.#replacedUs.keys()) {
+      if (this.#members.reaches(leader, one)) this.#replacedUs.delete(one);
+    }
+  }
+
+  /** Whether the replica was shut down, and has told the leader not to wait for it. */
+  #resigns(replica: Member, leader: Member): boolean {
+    return (
+      this.#model.replication.replacementUs !== undefined &&
+      replica !== leader &&
+      replica.pod.deletingUs >= 0 &&
+      this.#members.reaches(leader, replica)
+    );
   }
 
   #lossAt(member: Member | undefined): DataLoss {

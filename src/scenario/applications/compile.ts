@@ -282,6 +282,8 @@ function replicationOf({ serves, replication }: ApplicationSettings, derived: De
   return {
     confirmations: mode === "majority" ? mode : mode === "async" ? 0 : replicas,
     timeoutUs: mode === "semiSync" ? timeoutUs : Infinity,
+    ...(derived.choosesSyncReplicas &&
+      (mode === "sync" || mode === "semiSync") && { replacementUs: timeoutUs }),
     lagUs: durationUs(lag),
     // Under the rule `majority`, the election itself refuses a candidate that is behind.
     promoteAsync: serves === "majority" || (mode !== "majority" && (replication?.promoteAsync ?? true)),

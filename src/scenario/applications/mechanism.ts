@@ -34,6 +34,8 @@ export interface Derived
     Pick<ApplicationModel, "detectionUs" | "crashDetectionUs" | "stepDownUs" | "rediscoveryUs" | "removal">
   > {
   readonly syncTimeoutUs?: Micros;
+  /** Whether only the replicas that the primary has chosen confirm writes, and not any that are fastest. */
+  readonly choosesSyncReplicas?: boolean;
   readonly shards?: { readonly replicas: number; readonly needsAll: boolean };
 }
 

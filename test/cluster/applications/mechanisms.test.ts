@@ -96,6 +96,21 @@ describe("A primary", () => {
     expect(metric("writesStopped").value).toBeLessThan(26.5);
   });
 
+  it("waits for Patroni's synchronous standby if it goes silent, but not for another replica", () => {
+    const patroni = (mode: string, replicas = 3) =>
+      database("patroni:4", [`ttl: 40 synchronous_mode: ${mode}`], replicas);
+    expect(stoppedSeconds(patroni("true"), "power", { centre: "b" })).toBe(40);
+    expect(stoppedSeconds(patroni("true"), "power", { centre: "c" })).toBe(0);
+    expect(stoppedSeconds(patroni("quorum"), "power", { centre: "b" })).toBe(0);
+  });
+
+  it("does not wait for Patroni's only synchronous standby if it is drained", () => {
+    const container = { image: "patroni:4", args: ["synchronous_mode: true"] };
+    const objects = [workload("db", ["a", "b"], { container }), service("db", { app: "db" })];
+    expect(stoppedSeconds(objects, "drain", { centre: "b" })).toBe(0);
+    expect(stoppedSeconds(objects, "power", { centre: "b" })).toBe(30);
+  });
+
   it("of MongoDB waits for a heartbeat to a silent member, and its clients wait longer", () => {
     const mongo = database("mongo:8", ["--replSet rs0 electionTimeoutMillis: 2000"]);
     const { metric, outageSeconds } = failing(mongo, "power", { centre: "a" });

@@ -102,6 +102,11 @@ export interface ReplicationModel {
   readonly confirmations: number | "majority";
   /** How long writes wait for missing confirmations before the primary continues alone. May be Infinity. */
   readonly timeoutUs: Micros;
+  /**
+   * Set if the primary chooses the replicas that confirm writes: how long it waits for a silent one before another takes
+   * its place. It does not wait for one that is shut down gracefully.
+   */
+  readonly replacementUs?: Micros;
   /** How far the replicas that do not confirm writes are behind. */
   readonly lagUs: Micros;
   /** Whether a replica that may lack acknowledged writes can be promoted. */

@@ -253,7 +253,12 @@ function patroniRule(patroni: Field, instances: number, isFailsafe: boolean): Ma
   const isSynchronous = isOn(patroni.at("synchronous_mode")) && replicas > 0;
   return {
     profile: "patroni",
-    configuration: { ttl: `${ttl}s`, loopWait: `${loopWait}s`, retryTimeout: `${retryTimeout}s` },
+    configuration: {
+      ttl: `${ttl}s`,
+      loopWait: `${loopWait}s`,
+      retryTimeout: `${retryTimeout}s`,
+      ...(patroni.at("synchronous_mode").value === "quorum" && { quorumCommit: true }),
+    },
     failsafe: patroni.at("failsafe_mode").booleanOr(isFailsafe),
     ...(isSynchronous && { replication: { ...mode, replicas, promoteAsync: false } }),
   };

@@ -6,6 +6,10 @@
  * A primary that is cut off notices it at its next renewal. It retries for `retry_timeout`, and demotes itself when the
  * last attempt has timed out. Both times therefore depend on when the lock was last renewed. The promotion time is
  * an estimate that covers the recorded failovers.
+ *
+ * In synchronous mode the primary names its synchronous standbys, and replaces a silent one only when it has dropped out
+ * of the members or of pg_stat_replication (_ReplicaList). That time is estimated as `ttl`. A standby that is shut down
+ * gives up its role first (while_not_sync_standby). With `synchronous_mode: quorum`, any standby confirms.
  */
 import { SECOND } from "../../../base/units/time.js";
 import { between, mechanism, type Profile } from "../mechanism.js";
@@ -60,8 +64,9 @@ export const PATRONI: Profile = {
       loopWait: { pattern: "\\bloop_wait", default: "10s", unit: "s" },
       retryTimeout: { pattern: "\\bretry_timeout", default: "10s", unit: "s" },
       lockInEtcd: { pattern: "^\\s*etcd3?:|^(PATRONI_)?ETCD3?_(HOSTS?|URL)=\\S", default: false },
+      quorumCommit: { pattern: "synchronous_mode\\W+quorum", default: false },
     },
-    ({ ttl, loopWait, retryTimeout, lockInEtcd }) => {
+    ({ ttl, loopWait, retryTimeout, lockInEtcd, quorumCommit }) => {
       const replicaLoopUs = loopWait + REPLICA_DELAY_US;
       const noticedUs = lockInEtcd ? ttl : Math.ceil(ttl / replicaLoopUs) * replicaLoopUs;
       const retriesUs = retryTimeout * (1 + ATTEMPT_FRACTION);
@@ -69,6 +74,7 @@ export const PATRONI: Profile = {
         detectionUs: between(Math.max(0, noticedUs - loopWait), noticedUs),
         stepDownUs: between(retriesUs, retriesUs + loopWait),
         syncTimeoutUs: ttl,
+        choosesSyncReplicas: !quorumCommit,
       };
     },
   ),
