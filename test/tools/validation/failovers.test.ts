@@ -34,6 +34,16 @@ describe("validate:failovers", () => {
     expect(passes(checkSeries(galera(settings, changes), 3))).toBe(expected);
   });
 
+  it("counts MongoDB's time until the new primary, even if the old one accepts writes", () => {
+    const trials = [{ event: "leader-cut", outageMs: 12_000, acknowledgedLost: 50 }];
+    const series = [{ settings: { writeConcern: "w: 1", catchUpTimeoutMillis: 0 }, trials }];
+    const checks = checkSeries(
+      readSeries(JSON.stringify({ application: "mongodb", version: "8.0", series })),
+      3,
+    );
+    expect(checks.map(({ agrees }) => agrees)).toEqual([true, true]);
+  });
+
   it("names the settings that no profile reads", () => {
     const found = galera({ "evs.install_timeout": "PT1S" }, {}).flatMap(({ program, settings }) =>
       unmodelledSettings(program, settings),

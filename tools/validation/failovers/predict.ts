@@ -45,11 +45,14 @@ export function predict(series: Series, event: EventName, runs: number, seconds:
   const outcomes = Array.from({ length: Math.min(runs, FIRST_RUNS) }, (_, run) => simulate(scenario, run));
   const hasFailover = outcomes.some(({ stopped }) => stopped > 0 && stopped <= seconds / 2);
   while (hasFailover && outcomes.length < runs) outcomes.push(simulate(scenario, outcomes.length));
-  const isLastLostWrite = shards !== undefined && event === "leader-cut";
+  const isCut = event === "leader-cut";
   return {
     outageSeconds: outcomes.map(({ stopped, rpo }) => {
       if (stopped > seconds / 2) return Infinity;
-      return isLastLostWrite ? Math.max(0, rpo - replication.lagUs / SECOND) : stopped;
+      const untilLastLostWrite = Math.max(0, rpo - replication.lagUs / SECOND);
+      if (isCut && shards !== undefined) return untilLastLostWrite;
+      // MongoDB's figure ends when the new primary permits writes, and includes those that the old one accepted.
+      return isCut && series.application === "mongodb" ? untilLastLostWrite + stopped : stopped;
     }),
     // The recorder restarts the members, so it loses nothing by waiting for them.
     writesLost: outcomes.map(({ stopped, lost }) => (stopped > seconds / 2 ? 0 : lost)),
