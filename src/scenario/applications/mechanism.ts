@@ -93,17 +93,21 @@ export function exactly(value: Micros): Variate {
   return { kind: "constant", value };
 }
 
-/** A number with an optional unit. Galera writes durations as in ISO 8601, such as PT5S. */
-const VALUE = "[\\s\"'\\\\=:]+(?:PT)?(?<number>\\d+(?:\\.\\d+)?)(?<unit>ms|s|m)?\\b";
+/** What stands between a name and its value. MongoDB's shell can wrap a number, as in NumberInt(5). */
+const SEPARATOR = "[\\s\"'\\\\=:]+(?:Number(?:Int|Long)\\(\\W?)?";
+/** A number with an optional unit, or a duration with several. Galera writes them as in ISO 8601, such as PT1M30S. */
+const VALUE = "(?:PT)?(?<value>(?:\\d+(?:\\.\\d+)?(?:ms|s|m|h))+|\\d+(?:\\.\\d+)?)\\b";
 
 function readSetting(setting: OwnSetting, text: string): Configuration[string] | undefined {
   if (typeof setting.default === "boolean")
     return search(setting.pattern, text) === null ? undefined : !setting.default;
-  const { number, unit } = search(`(?:${setting.pattern})${VALUE}`, text)?.groups ?? {};
-  if (number === undefined) return undefined;
-  if (!("unit" in setting))
-    return Number(number) === setting.default ? undefined : Math.round(Number(number));
-  const duration = `${number}${unit?.toLowerCase() ?? setting.unit}`;
+  const value = search(`(?:${setting.pattern})${SEPARATOR}${VALUE}`, text)?.groups?.value;
+  if (value === undefined) return undefined;
+  if (!("unit" in setting)) {
+    const count = Math.round(Number.parseFloat(value));
+    return count === setting.default ? undefined : count;
+  }
+  const duration = /\d$/.test(value) ? `${value}${setting.unit}` : value.toLowerCase();
   const us = parseDuration(duration);
   return us === undefined || us === parseDuration(setting.default) ? undefined : duration;
 }

@@ -113,6 +113,16 @@ describe("detection", () => {
         "a backup of etcd",
         other("etcdctl --endpoints etcd:2379 snapshot save", [], { ETCD_INITIAL_CLUSTER: "a" }),
       ],
+      [
+        "MinIO's load balancer",
+        workload("db", ZONES, {
+          container: {
+            image: "minio/sidekick",
+            args: ["http://minio-{0...3}:9000"],
+            ports: [{ containerPort: 9000 }],
+          },
+        }),
+      ],
       ["a single Redis", other("redis-server", [6379])],
       ["a Deployment", other("bin/platform zookeeper", [2888], servers, "Deployment")],
     ])("does not mistake %s for a quorum", (_, object) => {
@@ -164,6 +174,26 @@ describe("detection", () => {
     expect(Math.abs((meanFailoverUs(present(model, "it has a rule")) ?? 0) / 1e6 - seconds)).toBeLessThan(
       1.5,
     );
+  });
+
+  it.each([
+    ["mariadb", "gcomm://db evs.suspect_timeout=PT1M30S; evs.inactive_timeout=PT1H", 90],
+    ["rabbitmq", "cluster_formation.x [{aten, [{scaling_factor, 2}, {poll_interval, 20000}]}].", 30],
+    ["mongo", "--replSet rs0 electionTimeoutMillis: NumberInt(60000) catchUpTimeoutMillis: 0", 63],
+  ])("reads the timer of %s in %s", (image, setting, seconds) => {
+    const [model] = compiled([running(image, {}, [setting])], DETECT).model.applications ?? [];
+    expect(quantile(present(model, "it has a rule").detectionUs, 0.5) / 1e6).toBeCloseTo(seconds, -0.5);
+  });
+
+  it.each([
+    ["", "proxy"],
+    ["ingest", "proxy"],
+    ["data_hot,ingest", "replica"],
+    ["master", "controller"],
+  ])("gives an Elasticsearch node with the roles [%s] the role %s", (roles, role) => {
+    const container = { image: "elasticsearch:8", env: [{ name: "node.roles", value: roles }] };
+    const objects = [running("elasticsearch:8"), workload("more", ZONES, { container })];
+    expect(compiled(objects, DETECT).model.applications?.[0]?.members[1]).toMatchObject({ role });
   });
 
   it("recognises OpenSearch's cluster managers", () => {

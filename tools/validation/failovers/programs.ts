@@ -58,7 +58,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   rabbitmq: {
     image: "rabbitmq",
-    modelled: /^(raft\.adaptive_failure_detector\.poll_interval|net_ticktime)$/,
+    modelled: /^((raft\.adaptive_failure_detector|aten)\.poll_interval|net_ticktime)$/,
     irrelevant: /^cluster_partition_handling$/,
     install: (settings) => ({
       file: ["cluster_formation.peer_discovery_backend = k8s", ...linesOf(settings, assignment)],

@@ -150,7 +150,7 @@ function nodeSet(cluster: string, set: Field, clusterLabels: Labels, isCluster: 
 }
 
 function roleOf(set: Field): string {
-  if (!hasRole(set, "master")) return "replica";
+  if (!hasRole(set, "master")) return hasRole(set, "data") ? "replica" : "proxy";
   if (listedRoles(set)?.includes("voting_only")) return "arbiter";
   return hasRole(set, "data") ? "member" : "controller";
 }

@@ -20,6 +20,10 @@ export const OPENSEARCH_CLUSTERS: readonly Operator[] = [
   openSearch("opensearch.opster.io", "opster.io"),
 ];
 
+/** The roles in the application of the pools with and without shards. */
+const DATA_ROLES = { manager: "member", other: "replica" };
+const OTHER_ROLES = { manager: "controller", other: "proxy" };
+
 function openSearch(group: string, labelPrefix: string): Operator {
   return {
     group,
@@ -46,7 +50,7 @@ function openSearch(group: string, labelPrefix: string): Operator {
       const objects = pools.flatMap(({ pool, replicas, isManager }) => {
         const component = pool.at("component").string();
         const selector = { ...cluster, [`${labelPrefix}/opensearch-nodepool`]: component };
-        const holdsData = pool.at("roles").strings().includes("data");
+        const roles = pool.at("roles").strings().includes("data") ? DATA_ROLES : OTHER_ROLES;
         const persistence = pool.at("persistence");
         const hasClaim = !persistence.present || persistence.at("pvc").present;
         const pods = statefulSet({
@@ -77,7 +81,7 @@ function openSearch(group: string, labelPrefix: string): Operator {
             ? {
                 profile: "elasticsearch",
                 group: `${name}-opensearch`,
-                role: isManager ? (holdsData ? "member" : "controller") : "replica",
+                role: isManager ? roles.manager : roles.other,
               }
             : undefined,
         });

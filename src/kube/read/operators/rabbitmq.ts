@@ -55,7 +55,7 @@ export const RABBITMQ_CLUSTER: Operator = {
               image: or(spec.at("image"), "rabbitmq"),
               resources: or(spec.at("resources"), DEFAULT_RESOURCES),
               ...timerVariables(
-                /poll_interval|net_ticktime/,
+                /\baten\b|poll_interval|net_ticktime/,
                 spec.in("rabbitmq", "additionalConfig"),
                 spec.in("rabbitmq", "advancedConfig"),
               ),

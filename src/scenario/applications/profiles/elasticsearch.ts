@@ -19,6 +19,13 @@ const check = (side: string, key: string): string =>
 const checksUs = (intervalUs: number, timeoutUs: number, count: number): number =>
   Math.max(1, count) * (intervalUs + timeoutUs) - intervalUs;
 
+/** Matches a node without the role. A list that refers to a variable may contain any role. */
+const lacks = (role: string, names = role): string =>
+  `^label elasticsearch.k8s.elastic.co/node-${role}=false|^node.${role}=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(${names}|\\$))`;
+
+const NO_MASTER = lacks("master", "master|cluster_manager");
+const NO_DATA = lacks("data");
+
 const SIGNS = [
   starts("bin/(elastic|open)search|eswrapper"),
   "^port 9300$",
@@ -36,23 +43,9 @@ export const ELASTICSEARCH: Profile = {
   ],
   assumes: "every shard keeps a copy, and every write involves every data node",
   workloads: [
-    {
-      image: IMAGE,
-      signs: SIGNS,
-      when: [
-        "^label elasticsearch.k8s.elastic.co/node-master=false|^node.master=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(master|cluster_manager|\\$))",
-      ],
-      role: "replica",
-      deployment: true,
-    },
-    {
-      image: IMAGE,
-      signs: SIGNS,
-      when: [
-        "^label elasticsearch.k8s.elastic.co/node-data=false|^node.data=false|^\\s*\\w*node[._]roles\\s*(=|: *\\[)(?!.*(data|\\$)).*(master|cluster_manager)",
-      ],
-      role: "controller",
-    },
+    { image: IMAGE, signs: SIGNS, when: [NO_MASTER, NO_DATA], role: "proxy", deployment: true },
+    { image: IMAGE, signs: SIGNS, when: [NO_MASTER], role: "replica", deployment: true },
+    { image: IMAGE, signs: SIGNS, when: [NO_DATA], role: "controller" },
     { image: IMAGE, signs: SIGNS, unless: ["discovery[._]type\\W+single-node"] },
   ],
   groupBy: [

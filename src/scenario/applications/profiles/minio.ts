@@ -21,6 +21,8 @@ export const MINIO: ApplicationProfile = {
       image: "(^|/)minio$",
       signs: SIGNS,
       when: ["\\{\\d+\\.\\.\\.\\d+\\}|^MINIO_DISTRIBUTED_MODE_ENABLED=yes|^label v1.min.io/tenant="],
+      // MinIO's load balancer runs beside a client, with the servers' addresses and often their port.
+      unless: ["^container \\S+ \\S*/sidekick\\b"],
     },
   ],
   rule: { serves: "quorum", tolerates: 4 },

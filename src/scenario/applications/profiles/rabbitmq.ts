@@ -7,6 +7,9 @@
 import { distributionOf, exactly, mechanism, type Profile } from "../mechanism.js";
 import { starts } from "./patterns.js";
 
+/** The key in rabbitmq.conf, or that of the library aten in advanced.config or among Erlang's arguments. */
+const POLL_INTERVAL = "(?:adaptive_failure_detector\\.|\\baten\\b[^\\]]*?\\b)poll_interval,?";
+
 const SIGNS = [starts("rabbitmq-server"), "^port 25672$", "cluster_formation\\."];
 
 export const RABBITMQ: Profile = {
@@ -31,7 +34,7 @@ export const RABBITMQ: Profile = {
   },
   mechanism: mechanism(
     {
-      pollInterval: { pattern: "adaptive_failure_detector\\.poll_interval", default: "5s", unit: "ms" },
+      pollInterval: { pattern: POLL_INTERVAL, default: "5s", unit: "ms" },
       netTicktime: { pattern: "net_ticktime,?", default: "60s", unit: "s" },
     },
     ({ pollInterval, netTicktime }) => ({
