@@ -94,7 +94,7 @@ export function exactly(value: Micros): Variate {
 }
 
 /** What stands between a name and its value. MongoDB's shell can wrap a number, as in NumberInt(5). */
-const SEPARATOR = "[\\s\"'\\\\=:]+(?:Number(?:Int|Long)\\(\\W?)?";
+const SEPARATOR = "[\\s\"'\\\\=:,]+(?:Number(?:Int|Long)\\(\\W?)?";
 /** A number with an optional unit, or a duration with several. Galera writes them as in ISO 8601, such as PT1M30S. */
 const VALUE = "(?:PT)?(?<value>(?:\\d+(?:\\.\\d+)?(?:ms|s|m|h))+|\\d+(?:\\.\\d+)?)\\b";
 

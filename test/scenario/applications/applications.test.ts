@@ -178,7 +178,7 @@ describe("detection", () => {
 
   it.each([
     ["mariadb", "gcomm://db evs.suspect_timeout=PT1M30S; evs.inactive_timeout=PT1H", 90],
-    ["rabbitmq", "cluster_formation.x [{aten, [{scaling_factor, 2}, {poll_interval, 20000}]}].", 30],
+    ["rabbitmq", "cluster_formation.x [{aten, [{scaling_factor, 2}, {poll_interval,20000}]}].", 30],
     ["mongo", "--replSet rs0 electionTimeoutMillis: NumberInt(60000) catchUpTimeoutMillis: 0", 63],
   ])("reads the timer of %s in %s", (image, setting, seconds) => {
     const [model] = compiled([running(image, {}, [setting])], DETECT).model.applications ?? [];

@@ -8,7 +8,7 @@ import { distributionOf, exactly, mechanism, type Profile } from "../mechanism.j
 import { starts } from "./patterns.js";
 
 /** The key in rabbitmq.conf, or that of the library aten in advanced.config or among Erlang's arguments. */
-const POLL_INTERVAL = "(?:adaptive_failure_detector\\.|\\baten\\b[^\\]]*?\\b)poll_interval,?";
+const POLL_INTERVAL = "(?:adaptive_failure_detector\\.|\\baten\\b[^\\]]*?\\b)poll_interval";
 
 const SIGNS = [starts("rabbitmq-server"), "^port 25672$", "cluster_formation\\."];
 
@@ -35,7 +35,7 @@ export const RABBITMQ: Profile = {
   mechanism: mechanism(
     {
       pollInterval: { pattern: POLL_INTERVAL, default: "5s", unit: "ms" },
-      netTicktime: { pattern: "net_ticktime,?", default: "60s", unit: "s" },
+      netTicktime: { pattern: "net_ticktime", default: "60s", unit: "s" },
     },
     ({ pollInterval, netTicktime }) => ({
       detectionUs: distributionOf((uniform) =>
