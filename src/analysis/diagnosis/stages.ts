@@ -8,6 +8,7 @@
  */
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
+import type { CauseName } from "../../base/metrics/conditions.js";
 import { type Milestone, spansUpTo, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow, StageName } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -28,6 +29,8 @@ export const OUTAGE_STAGES = {
   pulled: "the images are pulled",
   addressed: "the pods have IP addresses",
   quorum: "the application has a quorum",
+  primary: "the primary runs again",
+  writable: "writes no longer wait for a lost member",
   serving: "a new or restarted pod gets requests",
   recovered: "requests succeed again",
 } as const;
@@ -53,6 +56,13 @@ const WAITS: Partial<Record<CauseKindName, OutageStage>> = {
   noQuorum: "quorum",
   noPrimary: "failover",
   entryFailover: "clients",
+};
+
+/** The outages without a primary that do not end with a failover. */
+const OTHER_WAITS: Partial<Record<CauseName, OutageStage>> = {
+  noFailover: "primary",
+  memberLost: "writable",
+  noSyncReplica: "writable",
 };
 
 /** The steps by which Kubernetes replaces the pods of a failed node, with their columns in failures.csv. */
@@ -121,7 +131,10 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
   const lost = lostPodsRow(run, rows);
   const steps = [
     ...replacementSteps(lost, rows),
-    ...rows.flatMap(({ kind, untilUs: atUs }) => (WAITS[kind] ? [{ stage: WAITS[kind], atUs }] : [])),
+    ...rows.flatMap((row) => {
+      const stage = waitOf(row);
+      return stage === undefined ? [] : [{ stage, atUs: row.untilUs }];
+    }),
   ]
     .filter(({ atUs }) => atUs > fromUs && atUs < untilUs - SAME_TIME_US)
     .map((step) => namingLaunch(run, step));
@@ -192,6 +205,10 @@ function namingLaunch(
   return isLaunch ? { ...step, stage: "launched" } : step;
 }
 
+function waitOf({ kind, facts }: CauseRow): OutageStage | undefined {
+  return (facts?.outage && OTHER_WAITS[facts.outage]) ?? WAITS[kind];
+}
+
 /** Returns the record of the pods whose loss made most of the requests fail. */
 function lostPodsRow({ failures = [] }: DiagnosedRun, rows: readonly CauseRow[]): FailureRow | undefined {
   const [main] = rows
@@ -240,7 +257,7 @@ function lastStage(
   const rateOf = (row: CauseRow): number => row.failedRequests / Math.max(1, row.untilUs - row.fromUs);
   const [last] = rows.filter((row) => row.untilUs >= endUs).sort((a, b) => rateOf(b) - rateOf(a));
   if (last === undefined) return "recovered";
-  const wait = WAITS[last.kind];
+  const wait = waitOf(last);
   if (wait !== undefined) return wait;
   if (ongoing && lost !== undefined && LOST_PODS.includes(last.kind)) {
     const reached = REPLACEMENT.findLastIndex(
