@@ -67,7 +67,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
       return { state: "worse", change };
     }
     // Nor did it try long-lived connections.
-    if (baseline.predatesWorkers && ruleOf(finding).liesInClients && wasChecked.has(finding.subject))
+    if (baseline.hasFewerTrials && ruleOf(finding).liesInClients && wasChecked.has(finding.subject))
       return { state: "known" };
     if (finding.isWorker && wasSkipped(finding.subject, baseline)) return { state: "known" };
     const sameTrial = related.filter((old) => outcomeIn(old, finding.trial.kind) !== undefined);

@@ -144,14 +144,14 @@ describe("long-lived connections", () => {
     const { finding } = await hanging(api({ name: "grpc" }));
     const findings = [present(finding, "a gRPC port has a finding")];
     expect(regressions([], findings)).toEqual([]);
-    const statesAgainst = (predatesWorkers: boolean) => {
+    const statesAgainst = (hasFewerTrials: boolean) => {
       const baseline = {
         file: "old.json",
         findings: [],
         services: [SERVICE],
         workloads: [],
         unchecked: [],
-        predatesWorkers,
+        hasFewerTrials,
       };
       return [...compareWithBaseline({ ...result(findings), services: [SERVICE] }, baseline).states.values()];
     };
