@@ -66,9 +66,6 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
       for (const old of related) gone.delete(old);
       return { state: "worse", change };
     }
-    // Nor did it try long-lived connections.
-    if (baseline.hasFewerTrials && ruleOf(finding).liesInClients && wasChecked.has(finding.subject))
-      return { state: "known" };
     if (finding.isWorker && wasSkipped(finding.subject, baseline)) return { state: "known" };
     const sameTrial = related.filter((old) => outcomeIn(old, finding.trial.kind) !== undefined);
     const origin = sameTrial.find((old) => isRemainder(old, finding));
@@ -104,7 +101,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
 
 /** Whether a release with fewer trials would have reported no more than `earlier` for the same manifests. */
 function wasUntried(finding: Finding, earlier: BaselineFinding | undefined): boolean {
-  if (finding.rule === "long-lived-connections") return true;
+  if (ruleOf(finding).liesInClients) return true;
   // Its only trial is one with a slow start.
   if (finding.rule === "budget-allows-all") return earlier !== undefined;
   if (needsSlowStart(finding) && (earlier !== undefined || finding.trial.kind === "drain")) return true;
