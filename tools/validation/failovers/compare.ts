@@ -67,7 +67,7 @@ function checkLoss(trials: readonly Trial[], { writesLost, writesPerSecond }: Pr
   const [recorded, predicted] = [middle(counts), middle(writesLost)];
   const isUnreported = predicted === 0 && counts.some((count) => count > 0);
   const agrees = !isUnreported && isClose(recorded, predicted, TOLERANCE_SECONDS * writesPerSecond);
-  return [{ kind: "loss", recorded, predicted, agrees, isMissed: !agrees && predicted <= recorded }];
+  return [{ kind: "loss", recorded, predicted, agrees, isMissed: isUnreported }];
 }
 
 function isClose(recorded: number, predicted: number, absolute: number): boolean {
