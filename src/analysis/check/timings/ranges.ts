@@ -5,7 +5,6 @@
  * slow container shows how long it needs at most, and the grace period how long it can go on after SIGTERM. A delay or
  * a generous startup probe proves nothing, but makes a start of that length plausible.
  */
-import type { Condition } from "../../../base/check/result.js";
 import { namePattern } from "../../../base/name-pattern.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { podProbeOutcome } from "../../../cluster/kubelets/container-probes.js";
@@ -15,6 +14,7 @@ import { gracePeriodUs, type PodSpec } from "../../../kube/api/pods.js";
 import type { Guess } from "../../../scenario/init/part.js";
 import { specOf } from "../detection/workload-facts.js";
 import type { TrialSetup } from "../trials/setup.js";
+import type { OpenTiming } from "../trials/types.js";
 
 /**
  * The time to listen, in seconds. Every trial runs with `usual`. `min` and `max` are estimates: a small server,
@@ -73,11 +73,21 @@ export function servingSeconds({ containers }: PodSpec, listenSeconds: number): 
   return Math.max(listeningUs, readyUs) / SECOND;
 }
 
-export function timingAssumptions(open: readonly Condition["timing"][]): Guess[] {
+export function openTimingsOf(setup: TrialSetup, workload: string): OpenTiming[] {
+  const listenSeconds = slowestListenSeconds(setup, workload) ?? 0;
+  return [
+    ...(listenSeconds > 0 ? ["listen" as const] : []),
+    ...(listenSeconds > LISTEN_SECONDS.max ? ["lateListen" as const] : []),
+    ...(slowestStopSeconds(setup, workload) ? ["stop" as const] : []),
+  ];
+}
+
+export function timingAssumptions(open: readonly OpenTiming[]): Guess[] {
   const { min, usual, max } = LISTEN_SECONDS;
+  const later = open.includes("lateListen") ? ", or as late as their probes allow" : "";
   const ranges = [
     ...(open.includes("listen")
-      ? [`listen ${min}s to ${max}s after they start (figures are for ${usual}s)`]
+      ? [`listen ${min}s to ${max}s after they start${later} (figures are for ${usual}s)`]
       : []),
     ...(open.includes("stop") ? ["exit on SIGTERM at once or within their grace period"] : []),
   ];

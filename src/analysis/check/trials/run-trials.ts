@@ -2,7 +2,7 @@
 import { groupedBy } from "../../../base/units/lists.js";
 import { detectAll, RULES } from "../rules/list.js";
 import { type Change, withConditions, withSlowStarts } from "../timings/other-ends.js";
-import { slowestListenSeconds, slowestStopSeconds } from "../timings/ranges.js";
+import { openTimingsOf } from "../timings/ranges.js";
 import {
   bestPlacement,
   concentratedPlacements,
@@ -58,10 +58,7 @@ export function runTrials(job: TrialJob, part: number): TrialResults {
     symptoms: [...atStart, ...evidence.symptoms, ...own],
     observations: evidence.observations,
     verifications: slow.observations,
-    openTimings: [
-      ...([...workloads].some((one) => slowestListenSeconds(setup, one)) ? ["listen" as const] : []),
-      ...([...workloads].some((one) => slowestStopSeconds(setup, one)) ? ["stop" as const] : []),
-    ],
+    openTimings: [...new Set([...workloads].flatMap((one) => openTimingsOf(setup, one)))],
     ...coverageOf(setup, part),
     rolledOut: [...workloads].filter((name) => rollsOut(setup, name)).length,
     runs: simulator.runs,

@@ -1,5 +1,5 @@
 /** What a worker needs to run the trials of one group of workloads, and what it returns. */
-import type { Condition, Finding, Trial, TrialOutcome } from "../../../base/check/result.js";
+import type { Finding, Trial, TrialOutcome } from "../../../base/check/result.js";
 import type { DrainLimit } from "../../../base/metrics/conditions.js";
 import type { MeshModel } from "../../../cluster/model/mesh.js";
 import type { ManifestGroup } from "../../../kube/read/snapshot.js";
@@ -128,13 +128,16 @@ export interface Coverage {
   readonly workers: readonly string[];
 }
 
+/** `lateListen` is a time to listen for which probes allow more than the usual range. */
+export type OpenTiming = "listen" | "lateListen" | "stop";
+
 export interface TrialResults extends Coverage {
   readonly symptoms: readonly Symptom[];
   readonly observations: readonly Observation[];
   /** What the trials of the job's `slowStarts` did. */
   readonly verifications: readonly Observation[];
   /** The timings that the input leaves open for a workload of the job. */
-  readonly openTimings: readonly Condition["timing"][];
+  readonly openTimings: readonly OpenTiming[];
   readonly rolledOut: number;
   readonly runs: number;
 }
