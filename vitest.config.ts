@@ -10,8 +10,11 @@ const BUILT = [
   "test/docs/manual.test.ts",
 ];
 
-/** Tests that inject a bug by mocking a module, and therefore need their own copies of the modules. */
-const INJECTED_BUG = ["test/raft/injected-bug-*.test.ts"];
+/** Tests that mock a module, for example to inject a bug, and therefore need their own copies of the modules. */
+const MOCKING = [
+  "test/raft/injected-bug-*.test.ts",
+  "test/cluster/autoscaling/elasticity-differential.test.ts",
+];
 
 /** Tests that take tens of seconds. `npm test` leaves them to `npm run test:slow`. */
 const SLOW = ["test/**/*.slow.test.ts"];
@@ -48,12 +51,12 @@ export default defineConfig(({ mode }) => {
           test: {
             name: "source",
             include: ["test/**/*.test.ts"],
-            exclude: [...SLOW, ...BUILT, ...INJECTED_BUG],
+            exclude: [...SLOW, ...BUILT, ...MOCKING],
             globalSetup: compiled ? globalSetup : [],
             isolate: false,
           },
         },
-        { extends: true, test: { name: "injected-bug", include: INJECTED_BUG } },
+        { extends: true, test: { name: "mocking", include: MOCKING } },
         {
           extends: true,
           plugins: plugins(),

@@ -83,7 +83,16 @@ describe("A reduced manifest", () => {
     expect(asked.length).toBeGreaterThan(500);
     // The flags of static pods become fields of the scenario. The others are values or the keys of a map.
     const unlisted = [...new Set(asked)].filter((name) => !isListed.has(name ?? ""));
-    expect(unlisted.sort()).toEqual(["DisableWaitForPodsReady", "Value", "args"]);
+    // An operator's free-form configuration can hold credentials, so a rule carries the timers that are read from it.
+    const configuration = [
+      "additionalConfig",
+      "advancedConfig",
+      "automationConfig",
+      "rabbitmq",
+      "replicaSet",
+      "settings",
+    ];
+    expect(unlisted.sort()).toEqual(["DisableWaitForPodsReady", "Value", "args", ...configuration].sort());
   });
 
   it("keeps every annotation that the source looks up", () => {

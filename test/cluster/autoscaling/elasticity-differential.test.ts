@@ -2,12 +2,19 @@
  * Differential tests on random clusters. The load model and the node autoscalers cache their results for
  * speed. They must give the same results as reference implementations that recompute everything each time.
  */
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { compiledOf } from "../scenarios.js";
+
+// Sharing results between similar queues is an approximation, which calls-reference.slow.test.ts bounds. Without it,
+// all other reuse must be exact.
+vi.mock("../../../src/cluster/load/rules/queue-outcome.js", async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  isSimilarState: () => false,
+}));
 
 const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 4);
 
