@@ -119,6 +119,13 @@ const CLAIMS: readonly Claim[] = [
     ([count = 0], _, { run }) => count <= subjects(run, "Node/Ready", "Unknown").size,
   ],
   [
+    /(\d+) of (\d+) nodes of (\S+) are not Ready/,
+    ([notReady, all], [, , centre], evidence) => {
+      const own = finalNodes(evidence).filter((node) => node.centre === centre);
+      return all === own.length && notReady === own.filter(({ isReady }) => !isReady).length;
+    },
+  ],
+  [
     /(\d+) pods? evicted/,
     // A pod without a grace period is removed at once.
     ([count = 0], _, { run }) =>
@@ -251,6 +258,19 @@ function subjects({ events }: Replication, kind: string, detail?: string): Set<s
 
 function nodesAtStart({ topology }: Model): Set<string> {
   return new Set(topology.nodes.flatMap(({ name, joinsAtUs }) => (joinsAtUs === undefined ? name : [])));
+}
+
+/** The nodes that exist at the end of the run. */
+function finalNodes({ run, model }: Evidence): { centre: string | undefined; isReady: boolean }[] {
+  const isReady = new Map([...nodesAtStart(model)].map((name) => [name, true]));
+  for (const { kind, subject, detail } of run.events) {
+    if (kind === "Node/removed") isReady.delete(subject);
+    else if (kind === "Node/Ready") isReady.set(subject, detail === "True");
+  }
+  const { nodes, centres } = model.topology;
+  return nodes
+    .filter(({ name }) => isReady.has(name))
+    .map(({ name, centre }) => ({ centre: centres[centre]?.name, isReady: isReady.get(name) === true }));
 }
 
 /** Counts how often a node became Ready that had not been in the cluster. */
