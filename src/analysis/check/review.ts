@@ -1,5 +1,5 @@
 /** Decides whether a check passes, from its findings, the accepted ones, the baseline and `--fail-on`. */
-import type { CheckResult, Finding } from "../../base/check/result.js";
+import type { CheckResult, Finding, Location } from "../../base/check/result.js";
 import {
   type AcceptedFinding,
   type CheckReview,
@@ -106,24 +106,51 @@ export function unusedEntries(
     const message = `no ${rule} finding has the ${field} ${pattern}, so this entry has no effect`;
     return [{ file, line, path, message, meant: closestOf(pattern, names) }];
   });
-  const unusedObjectives = settings.objectives.flatMap(({ file, line, of }, index) => {
-    if (services.some((service) => namePattern(of).test(service))) return [];
-    const message = `no checked Service matches ${of}, so this objective was not evaluated`;
-    return [{ file, line, path: `spec.objectives[${index}]`, message, meant: closestOf(of, services) }];
-  });
-  const unusedConnections = (settings.connections ?? []).flatMap(({ file, line, of }, index) => {
-    if (services.some((service) => namePattern(of).test(service))) return [];
-    const message = `no checked Service matches ${of}, so this entry has no effect`;
-    return [{ file, line, path: `spec.connections[${index}]`, message, meant: closestOf(of, services) }];
-  });
   const subjects = [...services, ...workloads, ...unchecked.map(({ subject }) => subject)];
-  const unusedImportance = (settings.importance ?? []).flatMap(({ file, line, of }, index) => {
-    if (subjects.some((subject) => namePattern(of).test(subject))) return [];
-    const message = `no Service or workload matches ${of}, so this entry has no effect`;
-    return [{ file, line, path: `spec.importance[${index}]`, message, meant: closestOf(of, subjects) }];
-  });
-  return [...unusedAccepted, ...unusedObjectives, ...unusedConnections, ...unusedImportance].map(
-    ({ meant, ...problem }) =>
-      formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),
+  const { objectives, connections = [], importance = [] } = settings;
+  return [
+    ...unusedAccepted,
+    ...unmatched(
+      "objectives",
+      objectives,
+      services,
+      (of) => `no checked Service matches ${of}, so this objective was not evaluated`,
+    ),
+    ...unmatched(
+      "connections",
+      connections,
+      services,
+      (of) => `no checked Service matches ${of}, so this entry has no effect`,
+    ),
+    ...unmatched(
+      "importance",
+      importance,
+      subjects,
+      (of) => `no Service or workload matches ${of}, so this entry has no effect`,
+    ),
+  ].map(({ meant, ...problem }) =>
+    formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),
+  );
+}
+
+/** Returns the entries of a list in `spec` whose `of` matches none of the names. */
+function unmatched(
+  list: string,
+  entries: readonly (Location & { readonly of: string })[],
+  names: readonly string[],
+  messageFor: (of: string) => string,
+) {
+  return entries.flatMap(({ file, line, of }, index) =>
+    names.some((name) => namePattern(of).test(name))
+      ? []
+      : [
+          {
+            file,
+            line,
+            path: `spec.${list}[${index}]`,
+            message: messageFor(of),
+            meant: closestOf(of, names),
+          },
+        ],
   );
 }

@@ -3,6 +3,7 @@
 import { groupedBy } from "../../base/units/lists.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
+import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { Service } from "../../kube/api/services.js";
 import { isUnmanagedPod, type PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { isScalable, podSpecOf, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
@@ -72,8 +73,7 @@ export function workloadsOf(
 }
 
 function portLines({ selector = {}, ports }: Service, labels: Labels): string[] {
-  const wanted = Object.entries(selector);
-  if (wanted.length === 0 || wanted.some(([key, value]) => labels[key] !== value)) return [];
+  if (Object.keys(selector).length === 0 || !compileMatchLabels(selector)(labels)) return [];
   return ports.map(({ port, targetPort }) => `port ${typeof targetPort === "number" ? targetPort : port}`);
 }
 

@@ -6,6 +6,7 @@ import type { Micros } from "../../../base/units/time.js";
 import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import { clusterSymptoms, weaknessesOf } from "../detection/weaknesses.js";
 import { RULES } from "../rules/list.js";
+import { isOutage } from "../timings/conditions.js";
 import { sensitivityOf } from "../timings/sensitivity.js";
 import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.js";
 import { refusesAtStart, spotTrials, unluckyUpgrades } from "./exposure.js";
@@ -112,11 +113,7 @@ export class Trials {
 
   /** Drains the nodes of each unprotected Service as fast as an upgrade can, unless `known` has its outage. */
   unluckyDrains(placement: Placement, known: Evidence): Evidence {
-    const outages = known.symptoms.filter(
-      ({ rule, severity, subset, figures }) =>
-        !RULES[rule].isStall && severity !== "info" && (subset ?? figures).downSeconds >= 1,
-    );
-    const down = new Set(outages.map(({ service }) => service));
+    const down = new Set(known.symptoms.filter(isOutage).map(({ service }) => service));
     const targets = this.#setup.targets.filter(({ service }) => !down.has(service));
     const found = new Collected();
     for (const trials of unluckyUpgrades(this.#setup, placement, targets))
