@@ -101,8 +101,8 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
 
 /** Whether a release with fewer trials would have reported no more than `earlier` for the same manifests. */
 function wasUntried(finding: Finding, earlier: BaselineFinding | undefined): boolean {
-  if (ruleOf(finding).liesInClients) return true;
-  // Its only trial is one with a slow start.
+  if (ruleOf(finding).isCausedByClients) return true;
+  // This rule is read from the manifests, and has figures only from a trial with a slow start.
   if (finding.rule === "budget-allows-all") return earlier !== undefined;
   if (needsSlowStart(finding) && (earlier !== undefined || finding.trial.kind === "drain")) return true;
   if (finding.rule !== "missing-readiness-probe" && finding.rule !== "missing-prestop") return false;

@@ -2,7 +2,7 @@ import type { Micros } from "../../../base/units/time.js";
 import { quantile } from "../../../engine/variates.js";
 import type { TrialSetup } from "../trials/setup.js";
 
-/** A failover time is the one that it stays below in 999 of 1,000 failovers. */
+/** The time that a failover may take is the one that 999 of 1,000 failovers stay below. */
 export const FAILOVER_QUANTILE = 0.999;
 
 /** The longest time until a lost node is marked NotReady, if the failure also took the control plane's leaders. */

@@ -131,12 +131,13 @@ export function regressions(before: readonly Finding[], after: readonly Finding[
     const old = earlier.get(finding.id);
     // A change replaces the pods, and it is chance whether the new ones land on spot nodes.
     if (finding.trial.kind === "spotInterruption") return false;
-    if (ruleOf(finding).liesInClients) return false;
+    if (ruleOf(finding).isCausedByClients) return false;
     if (old === undefined) return true;
     if (worsening(old, finding) === undefined) return false;
     // A trial is blamed on one cause only. Its harm moves to this finding if a fix removes another cause.
     const related = before.filter(
-      (other) => !ruleOf(other).liesInClients && other.workloads.some((one) => old.workloads.includes(one)),
+      (other) =>
+        !ruleOf(other).isCausedByClients && other.workloads.some((one) => old.workloads.includes(one)),
     );
     const otherTrials = [old, ...related].flatMap((one) => [one, ...one.otherTrials]);
     // The remedy for a stuck rollout asks the owner about the outage that it then needs.

@@ -31,7 +31,7 @@ export const longLivedConnections: Rule = {
     - { of: service/shop/example, deadConnectionTimeout: 40s }`,
   },
   detect: { inOwnTrials: hungConnections },
-  liesInClients: true,
+  isCausedByClients: true,
   title: ({ name, when, figures }) =>
     `${name} fails ${percentText(1 - figures.lowestSuccessRate)} of the requests on long-lived connections for ${lengthText(figures.degradedSeconds)} ${when}`,
   treatment: {

@@ -65,6 +65,6 @@ function partialFailure(impact: Impact): Rated[] {
   if (!isLong) return rated("info", unprobedPods(impact));
   return rated("warning", unprobedPods(impact)).map((one) => ({
     ...one,
-    needsSeconds: LONG_FAILURE_US / SECOND,
+    minListenSeconds: LONG_FAILURE_US / SECOND,
   }));
 }

@@ -48,7 +48,7 @@ export interface Rule {
   /** It occurs on every placement, but is not reported beside an outage of its severity. */
   readonly isMaskedByOutages?: true;
   /** No change to the manifests causes the weakness, so it never rules out a fix. */
-  readonly liesInClients?: true;
+  readonly isCausedByClients?: true;
   /** Nearly every Service has this weakness, so one line counts them. It continues "12 Services". */
   readonly hintText?: string;
   /** What the report's matrix shows instead of figures, for a finding that is read from the manifests. */

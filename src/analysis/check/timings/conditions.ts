@@ -62,7 +62,7 @@ function listenCondition(
   if (of === undefined) return undefined;
   const [spec, simulatedSeconds] = [specOf(setup, of), simulated(of)];
   const inTimeSeconds = Math.round(servingSeconds(spec, simulatedSeconds) - (symptom.longestSeconds ?? 0));
-  const least = Math.max(LISTEN_SECONDS.min, symptom.needsSeconds ?? 0);
+  const least = Math.max(LISTEN_SECONDS.min, symptom.minListenSeconds ?? 0);
   let thresholdSeconds = simulatedSeconds - 1;
   while (thresholdSeconds > least && servingSeconds(spec, thresholdSeconds) > inTimeSeconds)
     thresholdSeconds--;

@@ -88,7 +88,7 @@ export interface Weakness
   /** Set if serving after SIGTERM removes the weakness by its nature, so that no further trial needs to show it. */
   readonly needsEarlyExit?: true;
   /** Set if the severity rests on a new pod needing more than this to listen. */
-  readonly needsSeconds?: number;
+  readonly minListenSeconds?: number;
   /** The provider's limit for a drain that this weakness holds up. */
   readonly limit?: DrainLimit;
   /** Set if only one subset of a mesh is down, which fails this fraction of the Service's requests. */
