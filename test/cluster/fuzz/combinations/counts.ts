@@ -6,6 +6,7 @@
 
 import { sum } from "d3-array";
 import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.js";
+import { groupedBy } from "../../../../src/base/units/lists.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
 import { isScalable } from "../../../../src/kube/rules/workload-kinds.js";
 
@@ -83,6 +84,14 @@ const CLAIMS: readonly Claim[] = [
   [
     /(\d+) nodes(?= and | lost | were | failed| received)(?! were repeatedly)|available on (\d+) nodes?/,
     (counts, _, { model }) => Math.max(...counts) <= model.topology.nodes.length,
+  ],
+  [
+    /(\d+) (site|centre|rack)s(?= and | lost | were | failed)/,
+    ([count], [, level], { run }) =>
+      [...groupedBy([...run.failures, ...(run.unfelt ?? [])], ({ kind }) => kind).values()].some((alike) => {
+        const targets = new Set(alike.flatMap(({ scope }) => scope.split(" ")));
+        return count === [...targets].filter((target) => target.startsWith(`${level}/`)).length;
+      }),
   ],
   [
     /(?:Karpenter|Autoscaler) added (\d+) nodes?(?: \((.*?)\))?/,
