@@ -118,6 +118,11 @@ const CLAIMS: readonly Claim[] = [
     ([count = 0, before = 0], _, { run }) => count <= before && count <= eventsOf(run, "Node/removed").length,
   ],
   [
+    /there are (\d+) cheaper instance types, and Karpenter found (\d+)/,
+    // MinInstanceTypesForSpotToSpotConsolidation
+    ([needed, found = 0]) => needed === 15 && found < needed,
+  ],
+  [
     /keeps (\d+) nodes?/,
     ([count = 0], _, evidence) =>
       count <=

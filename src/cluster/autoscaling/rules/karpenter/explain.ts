@@ -166,7 +166,7 @@ function stayText({ reason, detail = "" }: Stay, { pool }: NodeState): string {
     "min-values": `too few cheaper instance types remain for the minValues of ${nodePool}`,
     "spot-to-spot-off":
       "the pods do not fit on the other nodes, and a spot node is replaced by another only with the feature gate SpotToSpotConsolidation",
-    "spot-to-spot-too-few-types": `a spot node is replaced only if ${SPOT_TYPES_MIN} types are cheaper, and the number is ${detail}`,
+    "spot-to-spot-too-few-types": `a spot node is replaced only if there are ${SPOT_TYPES_MIN} cheaper instance types, and Karpenter found ${detail}`,
     "other-command-first":
       "could be consolidated alone now, but other nodes go first and may use up the free capacity",
   };
