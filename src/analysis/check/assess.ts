@@ -29,7 +29,7 @@ export interface AssessorOptions {
   readonly onProgress?: ((finished: number, total: number) => void) | undefined;
   /** The results of the jobs that have run, by their key. Several checks can share it. */
   readonly known?: Map<string, readonly TrialResults[]> | undefined;
-  /** Runs every trial by itself instead of the pruned set. It is the reference for tests. */
+  /** Runs every trial by itself instead of the pruned set, and shares no results. It is the reference for tests. */
   readonly exhaustive?: boolean;
 }
 
@@ -39,11 +39,12 @@ export function createAssessor(options: AssessorOptions): Assess {
     const cluster = describeCluster(input, changed);
     const grouping = groupsOf(cluster.model);
     const jobs = jobsOf(cluster, grouping.groups, options.exhaustive === true, focus);
-    const missing = jobs.filter(({ key }) => !known.has(key));
+    const shapes = new Map(jobs.map((job) => [job.key, job]));
+    const missing = [...shapes.values()].filter(({ key }) => !known.has(key));
     for (const [key, results] of await runJobs(missing, options)) known.set(key, results);
     const jobByReplay = new Map<Observation["replay"], PendingJob>();
     const results = jobs.flatMap((job) =>
-      (known.get(job.key) ?? []).map((part) => {
+      (known.get(job.key) ?? []).map(job.restored).map((part) => {
         for (const { replay } of [...part.symptoms, ...part.observations, ...part.verifications])
           jobByReplay.set(replay, job);
         return part;
@@ -113,7 +114,7 @@ async function runJobs(
   const results = outcomes.map((outcome) => {
     if (outcome.status === "skipped") throw new Error("the check was interrupted");
     if (outcome.status === "failed")
-      return fail(`the trials of ${jobAt(outcome.variant).job().name} failed: ${outcome.error}`);
+      return fail(`the trials of ${jobAt(outcome.variant).original.name} failed: ${outcome.error}`);
     return { key: jobAt(outcome.variant).key, result: outcome.read() };
   });
   return new Map(

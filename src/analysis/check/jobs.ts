@@ -27,16 +27,21 @@ import { estimatedNodes, namedNodes, withNodesFor, withoutSurplusNodes } from ".
 import { isSwitchoverBudget } from "./operator-drains.js";
 import { standInProfiles } from "./other-schedulers.js";
 import { withOwnFields } from "./own-fields.js";
+import { shapeOf } from "./shapes/shape.js";
 import { USUAL_TIMINGS } from "./timings/ranges.js";
 import { fixedSettings } from "./trials/fixed-settings.js";
-import type { TrialJob, TrialScope } from "./trials/types.js";
+import type { TrialJob, TrialResults, TrialScope } from "./trials/types.js";
 
 export interface PendingJob {
-  /** Equal for jobs with equal results. */
+  /** The whole of `job()` as text. It is equal for groups of the same shape. */
   readonly key: string;
   readonly parts: number;
-  /** Reducing the manifests takes time, which a job whose results are known does not need. */
+  /** The job to simulate. Its names may be stand-ins. */
   job(): TrialJob;
+  /** The job with the user's own names and values, for replays. */
+  readonly original: TrialJob;
+  /** Puts the user's names into the results of `job()`. */
+  restored(results: TrialResults): TrialResults;
 }
 
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
@@ -184,7 +189,7 @@ function jobFor(
     slowStarts: cluster.slowStarts.filter(({ of }) => workloads.includes(of)),
   };
   const { poolSizes } = cluster;
-  const rest = {
+  const original: TrialJob = {
     ...settings,
     ...timings,
     spec,
@@ -194,19 +199,21 @@ function jobFor(
     meshGaps,
     longLived,
     parts,
+    manifests: [...reducedSnapshot({ objects: kept, raw }, { owned: scope === "snapshot" }), ...more],
+    files: own.files,
+    uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
   };
-  return {
-    key: JSON.stringify([rest, raw, more], (_, value: unknown) =>
-      typeof value === "bigint" ? String(value) : value,
-    ),
-    parts,
-    job: () => ({
-      ...rest,
-      manifests: [...reducedSnapshot({ objects: kept, raw }, { owned: scope === "snapshot" }), ...more],
-      files: own.files,
-      uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
-    }),
-  };
+  const { job, restored } = shapeOf(original, kept);
+  return { key: keyOf(job), parts, job: () => job, original, restored };
+}
+
+/** JSON by itself has no maps, big integers or infinite numbers. */
+function keyOf(job: TrialJob): string {
+  return JSON.stringify(job, (_, value: unknown) => {
+    if (value instanceof Map) return [...value];
+    const isUnwritable = typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value));
+    return isUnwritable ? { number: String(value) } : value;
+  });
 }
 
 /** An autoscaled workload has only `minReplicas` pods whenever its load is low, whatever its manifest says. */

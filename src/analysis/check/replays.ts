@@ -37,7 +37,7 @@ export function withReplay(finding: Finding, scenario: string | undefined, out: 
 
 export function replayFiles(replays: readonly Replay[], question = "is it true"): TextFile[] {
   return [...groupedBy(replays, ({ job }) => job)].flatMap(([pending, own]) => {
-    const job = pending.job();
+    const job = pending.original;
     const files = [...manifestFiles(job.manifests), ...job.files];
     const folders = new Set(own.map(({ scenario }) => scenario.replace(/\/[^/]+$/, "")));
     const scenarios = own.map(({ title, scenario, fields }) => {

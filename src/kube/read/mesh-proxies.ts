@@ -159,6 +159,10 @@ const IGNORED_NAMESPACES: Readonly<Record<MeshName, readonly string[]>> = {
   Linkerd: ["kube-system", "cert-manager"],
 };
 
+export function isExemptFromInjection(namespace: string): boolean {
+  return Object.values(IGNORED_NAMESPACES).some((names) => names.includes(namespace));
+}
+
 /**
  * The selectors in the chart's mutatingwebhook.yaml see only labels, so the pod's annotation can prevent an injection
  * (injectRequired), but cannot cause one.

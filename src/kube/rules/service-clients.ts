@@ -70,6 +70,16 @@ const METRICS_SERVICE = /-(?:metrics|exporter)(?:-service|-svc)?$/;
 const CONTROLLER_SERVICE = /(?:^|-)(?:operator|controller|controller-manager)(?:-service|-svc)?$/;
 const PEER_WORD = /(?:^|-)(?:gossip|memberlist|peers?|raft|serf(?:lan|wan)?|jgroups|epmd|transport)(?:-|$)/;
 const PEER_SERVICE = /-(?:gossip|gossip-ring|memberlist|peers?|discovery)$/;
+const PROMETHEUS_SERVICE = /prometheus(?:-server)?$/;
+export const METRICS_PROXY = "kube-rbac-proxy";
+
+/** Returns the end of a name that says who calls a Service of that name, such as `-metrics`. It can be empty. */
+export function tellingSuffix(name: string): string {
+  const [longest] = [METRICS_SERVICE, CONTROLLER_SERVICE, PEER_SERVICE, PROMETHEUS_SERVICE]
+    .flatMap((pattern) => pattern.exec(name)?.[0] ?? [])
+    .sort((a, b) => b.length - a.length);
+  return longest?.replace(/^-?/, "-") ?? "";
+}
 
 export function isMetricsPort({ name = "" }: Pick<ServicePort, "name">): boolean {
   return METRICS_WORD.test(name);
@@ -79,10 +89,10 @@ export function isForMetrics({ metadata, ports }: Service, pods: readonly PodSou
   // Controllers put kube-rbac-proxy in front of their metrics, and often name its port only "https".
   const isProxied = (port: ServicePort) =>
     CONTROLLER_SERVICE.test(metadata.name) &&
-    pods.some(({ spec }) => targetContainer(spec, port)?.image.includes("kube-rbac-proxy"));
+    pods.some(({ spec }) => targetContainer(spec, port)?.image.includes(METRICS_PROXY));
   // Prometheus itself often names its only port after itself.
   const isScraped = (port: ServicePort) =>
-    (isMetricsPort(port) && !/prometheus(?:-server)?$/.test(metadata.name)) || isProxied(port);
+    (isMetricsPort(port) && !PROMETHEUS_SERVICE.test(metadata.name)) || isProxied(port);
   return METRICS_SERVICE.test(metadata.name) || (ports.length > 0 && ports.every(isScraped));
 }
 

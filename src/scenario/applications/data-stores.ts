@@ -48,6 +48,14 @@ export function dataStoreKind(spec: Containers): DataStoreKind | undefined {
   return recognise(spec)?.kind;
 }
 
+export function isNamedAfterDataStore(image: string): boolean {
+  return KINDS.some((kind) => kind.image.test(imageName(image)));
+}
+
+export function isDataStorePort(port: number): boolean {
+  return KINDS.some(({ ports }) => ports.includes(port));
+}
+
 /** Returns the last path segment of an image, without its tag and digest. */
 export function imageName(image: string): string {
   return image.replace(/(:[^:/@]*)?(@.*)?$/, "").replace(/^.*\//, "");

@@ -35,7 +35,7 @@ const DECLARED: readonly (readonly [RegExp, Protocol])[] = [
  * Proxies detect the protocol of any other port, which is assumed to be HTTP unless it is one of these: Istio's
  * wellKnownPorts, Linkerd's opaquePorts, and the ports of TLS, ZooKeeper, NATS, AMQP, Cassandra and Kafka.
  */
-const TCP_PORTS: ReadonlySet<number> = new Set([
+export const TCP_PORTS: ReadonlySet<number> = new Set([
   25, 53, 3306, 27_017, 587, 4444, 5432, 6379, 9300, 11_211, 443, 8443, 2181, 4222, 5672, 9042, 9092,
 ]);
 
