@@ -1,9 +1,10 @@
 /**
- * Runs the named benchmarks, or all of them: npm run bench [-- NAME...] [--json FILE] [--rounds N]
+ * Runs the named benchmarks, or all of them: npm run bench [-- NAME...] [--json FILE] [--rounds N] [--against DIR]
  *
  * Most benchmarks print both absolute values and ratios to a baseline measured in the same run. The ratios
  * are comparable between machines. `--rounds` applies only to the `workers` benchmark, which needs many
- * rounds to resolve a small difference. The benchmarks run as compiled modules from `build`.
+ * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check` and
+ * `start` measure too. The benchmarks run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
@@ -25,15 +26,16 @@ const ALL = [
   "request-path",
   "queues",
   "check",
+  "start",
   "plan",
   "page",
 ];
 /** Arguments that individual benches read themselves. */
-const BENCH_ARGUMENTS = ["small", "study"];
+const BENCH_ARGUMENTS = ["small", "snapshot", "study"];
 /** Maps the old name of a renamed benchmark to its current name. */
 const ALIASES = { way: "request-path" };
 const { values, positionals } = parseArgs({
-  options: { json: { type: "string" }, rounds: { type: "string" } },
+  options: { json: { type: "string" }, rounds: { type: "string" }, against: { type: "string" } },
   allowPositionals: true,
 });
 const wanted = positionals
