@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest";
 import { RULE_NAMES } from "../../src/analysis/check/rules/list.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { builtInModelsReference } from "../../tools/docs/built-in-models.js";
 import { remedyTable } from "../../tools/docs/check-remedies.js";
 import { rulePage, ruleTable } from "../../tools/docs/check-rules.js";
 import { cliReference } from "../../tools/docs/cli-reference.js";
@@ -37,6 +38,7 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
   }),
   "output-files.md": outputReference,
   "former-names.md": formerNamesReference,
+  "built-in-models.md": builtInModelsReference,
 };
 
 const readPage = (page: string): string => readFileSync(`docs/reference/${page}`, "utf8");

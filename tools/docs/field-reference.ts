@@ -59,7 +59,7 @@ export function checkReference(): string {
  * Returns Markdown with one section for each object in the schema. If several objects have identical fields,
  * only the first gets a section and the others link to it.
  */
-function referenceOf(root: Schema): string {
+export function referenceOf(root: Schema): string {
   const sections: string[] = [];
   const headingsByFields = new Map<string, string>();
   /**

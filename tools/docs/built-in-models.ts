@@ -1,0 +1,179 @@
+/** Generates the tables of docs/reference/built-in-models.md from the registries that the simulation uses. */
+import { present } from "../../src/base/assert.js";
+import { durationText } from "../../src/base/units/duration-text.js";
+import { MILLISECOND } from "../../src/base/units/time.js";
+import { CONTAINER_NETWORKS } from "../../src/cluster/container-network/rules/cni/registry.js";
+import type { Convergence, Ipam } from "../../src/cluster/container-network/rules/cni/types.js";
+import { type NodeRepair, type NodeUpgrade, PROVIDERS, type Timer } from "../../src/kube/providers/table.js";
+import { OPERATORS } from "../../src/kube/read/operators/registry.js";
+import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.js";
+import { CLOUD_PRODUCTS, type ProductCheck } from "../../src/scenario/cloud-products.js";
+import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
+import { type ApplicationProfile, applicationProfile } from "../../src/scenario/schema/applications.js";
+import { referenceOf, type Schema } from "./field-reference.js";
+import { code, escaped, markdownTable } from "./markdown.js";
+
+/** Returns the Markdown tables, keyed by the name of the generated section of the page that each one fills. */
+export function builtInModelsReference(): Record<string, string> {
+  return {
+    providers: providerTable(),
+    "load balancers": loadBalancerTable(),
+    "container networks": containerNetworkTable(),
+    "custom resources": customResourceTable(),
+    profiles: profileTable(),
+    "profile fields": profileFields(),
+  };
+}
+
+function providerTable(): string {
+  const rows = Object.entries(PROVIDERS).map(([name, { repair, upgrade, spot }]) => [
+    code(name),
+    repairText(repair),
+    drainsAtOnceText(upgrade.atOnce),
+    timerText(upgrade.gap),
+    drainLimitText(upgrade.drainLimit),
+    spot === undefined ? "" : timerText(spot.notice),
+  ]);
+  return markdownTable(
+    ["`provider`", "A failed node is", "Drains at once", "Between drains", "A blocked drain", "Spot notice"],
+    rows,
+  );
+}
+
+function repairText(repair: NodeRepair | undefined): string {
+  if (repair === undefined) return "Not repaired";
+  const action = repair.action === "restart" ? "Restarted" : "Replaced";
+  return `${action} after ${timerText(repair.after)}${repair.startsAtNotReady ? " of NotReady" : ""}`;
+}
+
+function drainsAtOnceText(atOnce: NodeUpgrade["atOnce"]): string {
+  if ("nodes" in atOnce) return marked(atOnce.nodes === "zone" ? "One zone" : `${atOnce.nodes}`, atOnce);
+  return `${marked(`${atOnce.percent} %`, atOnce)}${atOnce.max === undefined ? "" : `, at most ${atOnce.max}`}`;
+}
+
+function drainLimitText(limit: NodeUpgrade["drainLimit"]): string {
+  if (limit === undefined) return "Waits";
+  return `${limit.action === "fail" ? "Fails the upgrade" : "Is forced"} after ${timerText(limit)}`;
+}
+
+function timerText(timer: Timer): string {
+  return marked(durationText(timer.us), timer);
+}
+
+function marked(text: string, { isEstimate }: Pick<Timer, "isEstimate">): string {
+  return isEstimate ? `${text}\\*` : text;
+}
+
+function loadBalancerTable(): string {
+  const products = Object.values(CLOUD_PRODUCTS).flatMap((byType) => Object.values(byType));
+  const rows = products.map((product) => [
+    product.label,
+    product.targets,
+    [
+      checkText("", product.check),
+      checkText("With `Local`: ", product.localCheck),
+      checkText("For pods: ", product.podCheck),
+      checkText("For a Gateway: ", product.gatewayCheck),
+      product.failsAtOnce ? ["One error response is enough."] : [],
+    ]
+      .flat()
+      .join(" "),
+    product.zonal === undefined ? "" : code(`${product.zonal.crossZone}`),
+    product.failsOpen ? "Uses all" : "Fails",
+    product.registration,
+    product.deregistration,
+  ]);
+  return markdownTable(
+    [
+      "Product",
+      "`targets`",
+      "Health check: interval, timeout, failures, successes",
+      "`crossZone`",
+      "With no healthy target",
+      "`registration`",
+      "`deregistration`",
+    ],
+    rows,
+  );
+}
+
+function checkText(prefix: string, check: ProductCheck | undefined): string[] {
+  return check ? [`${prefix}${check.every}s, ${check.timeout}s, ${check.failures}, ${check.successes}.`] : [];
+}
+
+function containerNetworkTable(): string {
+  const rows = CONTAINER_NETWORKS.flatMap(({ name, modes, defaultMode, ipam, policies }) =>
+    Object.entries(modes).map(([mode, { overheadBytes, hopUs, convergence }]) => [
+      code(name),
+      `${code(mode)}${mode === defaultMode ? " (default)" : ""}`,
+      `${overheadBytes} bytes`,
+      `${hopUs} µs`,
+      convergenceText(convergence),
+      ipamText(ipam),
+      policies === undefined ? "Ignored" : "Enforced",
+    ]),
+  );
+  return markdownTable(
+    ["`plugin`", "`mode`", "Overhead", "Latency per hop", "Routes", "Pod addresses", "NetworkPolicy"],
+    rows,
+  );
+}
+
+function convergenceText(convergence: Convergence): string {
+  const time = (ms: number): string => durationText(ms * MILLISECOND);
+  switch (convergence.kind) {
+    case "static":
+      return "Static";
+    case "bgp":
+      return `BGP: holds for ${time(convergence.holdMs)}, retries every ${time(convergence.retryMs)}`;
+    case "mesh":
+      return `Mesh: relays within ${time(convergence.heartbeatMs * convergence.missed)}`;
+  }
+}
+
+function ipamText(ipam: Ipam): string {
+  switch (ipam.kind) {
+    case "podCIDR":
+      return "One range per node";
+    case "blocks":
+      return `Up to ${ipam.blocksPerNodeMax} /${ipam.prefix} blocks per node`;
+    case "shared":
+      return "Shared by the nodes";
+  }
+}
+
+function customResourceTable(): string {
+  const rows = OPERATORS.map(({ kind, group, assumes = "" }) => [code(kind), code(group), escaped(assumes)]);
+  return markdownTable(["Kind", "API group", "Assumes that"], rows);
+}
+
+function profileTable(): string {
+  const rows = BUILT_IN_PROFILES.map(({ name, title, rule, mechanism, assumes = "" }) => [
+    code(name),
+    title,
+    ruleText(rule),
+    Object.entries(mechanism?.settings ?? {})
+      .map(([key, setting]) => code(`${key}: ${setting.default}`))
+      .join(", "),
+    escaped(assumes),
+  ]);
+  return markdownTable(
+    ["Profile", "Application", "Serving rule", "`configuration`, with defaults", "Assumes that"],
+    rows,
+  );
+}
+
+/** Gives the settings that decide when the application serves, without its timers. */
+function ruleText({ serves, election, quorum, tolerates, sharded }: ApplicationProfile["rule"]): string {
+  return Object.entries({ serves, election, quorum, tolerates, sharded })
+    .flatMap(([key, value]) => (value === undefined ? [] : code(`${key}: ${value}`)))
+    .join(", ");
+}
+
+/** The settings in `rule` and `overrides` are left out, because the Scenario reference has them. */
+function profileFields(): string {
+  const { properties }: Schema = documentedJsonSchema(applicationProfile);
+  const spec = present(properties?.spec, "the spec of a profile");
+  const { rule: _rule, overrides: _overrides, ...own } = spec.properties ?? {};
+  return referenceOf({ ...spec, properties: own });
+}
