@@ -1,7 +1,7 @@
 /**
  * The defaults of the cloud providers' load balancers, and the annotations that change them. The health checks are
  * those that the provider's Kubernetes controller creates. No provider documents how long registration and
- * deregistration take, so those times are estimates. docs/concepts/cloud-load-balancers.md has the sources.
+ * deregistration take, so those times are estimates. docs/reference/built-in-models.md has the sources.
  */
 
 import type { CloudProvider } from "../kube/api/cloud-providers.js";
