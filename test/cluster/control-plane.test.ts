@@ -1,6 +1,6 @@
 /**
  * Compares the control plane's rate limits and failovers with measurements of a real one
- * (docs/concepts/control-plane.md).
+ * (docs/validation/control-plane.md).
  */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";

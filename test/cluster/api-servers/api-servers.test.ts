@@ -1,6 +1,6 @@
 /**
  * API server restarts and healed network partitions, compared with measurements of real clusters
- * (docs/concepts/control-plane.md).
+ * (docs/validation/control-plane.md).
  */
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";

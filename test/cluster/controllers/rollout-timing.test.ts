@@ -1,5 +1,5 @@
 /**
- * Compares timing with measurements of a real control plane (docs/concepts/workloads.md): slow-start
+ * Compares timing with measurements of a real control plane (docs/validation/control-plane.md): slow-start
  * batches, the controllers' limit of 20 requests per second, and rollouts of 30 replicas.
  */
 import { describe, expect, it } from "vitest";

@@ -1,5 +1,5 @@
 /**
- * Compares the loss of a data centre with measurements of a real cluster (docs/concepts/control-plane.md).
+ * Compares the loss of a data centre with measurements of a real cluster (docs/validation/control-plane.md).
  * The five etcd members are spread 2+2+1 over three centres.
  */
 import { describe, expect, it } from "vitest";
