@@ -1,6 +1,6 @@
 /**
  * Describes a container network as plain data, so that users can define their own in a file. The values are
- * listed in docs/concepts/network.md.
+ * listed in docs/reference/built-in-models.md.
  */
 
 /** How a network detects a failed link and recovers when it returns. */
