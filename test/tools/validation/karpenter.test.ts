@@ -13,7 +13,7 @@ const differencesOf = (text: string) =>
 
 describe("the Karpenter recordings", () => {
   it("are all matched", () => {
-    const names = readdirSync(packageFile(FOLDER));
+    const names = readdirSync(packageFile(FOLDER)).filter((name) => name.endsWith(".json"));
     expect(names.length).toBeGreaterThan(100);
     expect(names.filter((name) => differencesOf(textOf(name))?.length !== 0)).toEqual([]);
   });

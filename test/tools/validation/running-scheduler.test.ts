@@ -15,7 +15,9 @@ import { replayRunning } from "../../../tools/validation/running-scheduler/repla
 import { withoutTaintNames } from "../../../tools/validation/running-scheduler/wording.js";
 
 const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34-running/", import.meta.url);
-const FILES = readdirSync(FOLDER).sort();
+const FILES = readdirSync(FOLDER)
+  .filter((name) => name.endsWith(".json.gz"))
+  .sort();
 const read = (file: string) => readObject(readFileSync(new URL(file, FOLDER)));
 
 describe("conformance with a running kube-scheduler v1.34.3", () => {
