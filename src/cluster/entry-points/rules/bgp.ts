@@ -1,6 +1,6 @@
 /**
  * Computes how long the BIRD routing daemon takes to close and to re-establish a BGP session with a host that
- * announces an anycast address. Measurements are in docs/validation/entry-points.md. Times are in ms, and
+ * announces an anycast address. Measurements are in tools/recordings/front-doors. Times are in ms, and
  * random numbers are uniform in [0, 1).
  */
 import { type HostFailureMode, type RandomSource, refuses } from "./host-failures.js";

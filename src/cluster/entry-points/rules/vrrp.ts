@@ -1,6 +1,6 @@
 /**
  * Computes how long keepalived takes to move a virtual IP address with VRRP, and how long neighbours keep a
- * stale ARP entry for it. Measurements are in docs/validation/entry-points.md. Times are in ms.
+ * stale ARP entry for it. Measurements are in tools/recordings/front-doors. Times are in ms.
  */
 
 export interface VrrpSettings {

@@ -1,7 +1,7 @@
 /**
  * Models the DNAT rules that kube-proxy writes, in both nftables and iptables mode. A new connection goes to
  * a random endpoint and an open one keeps its endpoint. There are no health checks or retries. Measurements
- * are in docs/validation/entry-points.md.
+ * are in tools/recordings/front-doors.
  */
 
 /** The number of ephemeral ports on Linux (`net.ipv4.ip_local_port_range`, 32768 to 60999). */

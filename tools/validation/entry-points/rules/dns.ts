@@ -1,6 +1,6 @@
 /**
  * Models DNS as an entry point: how long a resolver serves a stale record, and how long a glibc lookup takes
- * when name servers are down. Measurements are in docs/validation/entry-points.md. Times are in ms.
+ * when name servers are down. Measurements are in tools/recordings/front-doors. Times are in ms.
  */
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Models HAProxy 2.6: when its health checks mark a server down or up, and what happens to connections and
- * requests in the meantime. Measurements are in docs/validation/entry-points.md. Times are in ms.
+ * requests in the meantime. Measurements are in tools/recordings/front-doors. Times are in ms.
  */
 import { type Answer, answerOf, type Condition, type ConditionChange, conditionAt } from "./backend.js";
 

@@ -2,7 +2,7 @@
  * Models nginx 1.22 as a reverse proxy. It has no active health checks: it counts failed attempts, and tries
  * the next server if the request may be retried. Its clock counts whole seconds. Follows
  * ngx_http_upstream_round_robin.c and the manual of ngx_http_proxy_module. Measurements are in
- * docs/validation/entry-points.md.
+ * tools/recordings/front-doors.
  */
 import { answerOf, type ConditionChange, conditionAt } from "./backend.js";
 
