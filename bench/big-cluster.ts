@@ -1,5 +1,5 @@
 /**
- * A benchmark cluster with nodes in ten zones and, by default, 82 % of its CPU requested. Pods then arrive
+ * A benchmark cluster with nodes in ten zones and 82 % of its CPU requested. Pods then arrive
  * and depart. Each pod belongs to a class, which is a set of pods with the same labels and spec, like the
  * replicas of a Deployment. The same arguments always give the same cluster.
  */
@@ -19,34 +19,20 @@ import type { PodInfo, PodShape } from "../src/policies/framework/pod-info.js";
 import type { ProfileSpec } from "../src/policies/framework/profile-spec.js";
 import { ResourceTable } from "../src/policies/framework/resources.js";
 import { compileShape } from "../src/policies/framework/shape.js";
-import { defaultProfile } from "../src/policies/profiles.js";
 import { registryWith } from "../src/policies/registry.js";
 
 /** The allocatable resources of every node. */
-export const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };
+const NODE = { cpuMilli: 64_000, memoryBytes: 256 * 2 ** 30, pods: 110 };
 const ZONES = 10;
 /**
- * The default fraction of the cluster's CPU that is requested when the measurement starts. It stays near this
+ * The fraction of the cluster's CPU that is requested when the measurement starts. It stays near this
  * value, because one pod departs for each pod that is placed.
  */
 const FILLED = 0.82;
 const NANO = 10n ** 9n;
 
-/**
- * The scheduler plugins to run: the whole default profile, or only those that the C++ baseline implements
- * (resource fit, least allocated and balanced allocation).
- */
-export type PluginSet = "default profile" | "resources";
-
 /** Returns additional spec fields for pods with the given labels. */
 export type PodRule = (labels: Labels) => Partial<PodSpec>;
-
-function profileFor(plugins: PluginSet, percentageOfNodesToScore = 100): ProfileSpec {
-  const whole = { ...defaultProfile(), percentageOfNodesToScore };
-  if (plugins === "default profile") return whole;
-  const kept = ["PrioritySort", "NodeResourcesFit", "NodeResourcesBalancedAllocation"];
-  return { ...whole, plugins: whole.plugins.filter(({ name }) => kept.includes(name)) };
-}
 
 export class BigCluster {
   readonly cache: SchedulerCache;
@@ -60,15 +46,14 @@ export class BigCluster {
   #pods = 0;
 
   /**
-   * `classes` is the number of distinct pod specs, and `fill` is the fraction of the CPU to fill with pods.
-   * `rule` adds a scheduling constraint to every pod spec.
+   * `classes` is the number of distinct pod specs. `rule` adds a scheduling constraint to every pod spec.
    */
-  constructor(nodes: number, classes: number, fill = FILLED, rule?: PodRule) {
+  constructor(nodes: number, classes: number, rule?: PodRule) {
     this.#random = new RandomStreams(`bench/${nodes}/${classes}`).stream("cluster");
     this.cache = new SchedulerCache(this.#resources);
     for (let id = 0; id < nodes; id++) this.cache.addNode(this.#node(id));
     this.#shapes = Array.from({ length: classes }, (_, id) => this.#shape(id, rule));
-    const wanted = fill * nodes * NODE.cpuMilli;
+    const wanted = FILLED * nodes * NODE.cpuMilli;
     // Place pods on the nodes round-robin. Stop early if every node in turn has rejected a pod, which happens
     // when memory runs out before CPU.
     for (let used = 0, node = 0, misses = 0; used < wanted && misses < nodes; node = (node + 1) % nodes) {
@@ -81,14 +66,13 @@ export class BigCluster {
     }
   }
 
-  framework(plugins: PluginSet, referenceScan: boolean, percentageOfNodesToScore = 100): SchedulingFramework {
-    return new SchedulingFramework(profileFor(plugins, percentageOfNodesToScore), registryWith(), {
+  framework(profile: ProfileSpec, referenceScan: boolean): SchedulingFramework {
+    return new SchedulingFramework(profile, registryWith(), {
       cache: this.cache,
       nominator: this.#nominator,
       streams: new RandomStreams("bench"),
       podDisruptionBudgets: () => [],
       referenceScan,
-      rejectionsOnDemand: true,
     });
   }
 
@@ -113,11 +97,9 @@ export class BigCluster {
   }
 
   /** Removes a random pod. */
-  departure(): { readonly pod: PodInfo; readonly node: number } {
+  departure(): void {
     const at = this.#random.below(this.#placed.length);
-    const leaving = { pod: swapRemove(this.#placed, at), node: swapRemove(this.#nodesOfPlaced, at) };
-    this.cache.removePod(leaving.pod, leaving.node);
-    return leaving;
+    this.cache.removePod(swapRemove(this.#placed, at), swapRemove(this.#nodesOfPlaced, at));
   }
 
   #fits({ shape }: PodInfo, node: number): boolean {

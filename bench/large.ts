@@ -1,8 +1,7 @@
 /**
- * Runs two very large scenarios through the CLI, including reading the files and writing the results. The
- * first has 150,000 pods on 5,000 nodes with a control plane, and one centre loses power for an hour. The
- * second has a million pods on 65,000 nodes without a control plane. Each runs once, because they take
- * minutes.
+ * Runs large scenarios through the CLI, once each, including reading the files and writing the results. Three
+ * have ten pods a node and no control plane. Two more take minutes, and `small` leaves them out: 150,000 pods
+ * on 5,000 nodes with a control plane and a one-hour outage of a centre, and a million pods on 65,000 nodes.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,12 +19,17 @@ const COMMAND = fileURLToPath(packageFile("dist/cli/main.js"));
 const PRINT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
 
-run("with a control plane, all nodes scored", 5_000, 150_000, 100, {
-  horizon: "24h",
-  controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } }, scheduler: { instances: ["a", "b"] } },
-  failures: [{ name: "dark", kind: "power", scope: { centre: "c" }, at: "12h", for: "1h" }],
-});
-run("ideal, sampled", 65_000, 1_000_000, 0, { horizon: "1h", controlPlane: { mode: "ideal" } });
+const IDEAL = { horizon: "1h", controlPlane: { mode: "ideal" } };
+
+for (const nodes of [1_000, 5_000, 15_000]) run("ideal, sampled", nodes, 10 * nodes, 0, IDEAL);
+if (!process.argv.includes("small")) {
+  run("with a control plane, all nodes scored", 5_000, 150_000, 100, {
+    horizon: "24h",
+    controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } }, scheduler: { instances: ["a", "b"] } },
+    failures: [{ name: "dark", kind: "power", scope: { centre: "c" }, at: "12h", for: "1h" }],
+  });
+  run("ideal, sampled", 65_000, 1_000_000, 0, IDEAL);
+}
 
 function run(
   title: string,

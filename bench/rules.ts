@@ -5,6 +5,7 @@
 
 import type { TopologySpreadConstraint } from "../src/kube/api/affinity.js";
 import type { Labels } from "../src/kube/api/metadata.js";
+import { defaultProfile } from "../src/policies/profiles.js";
 import { BigCluster, type PodRule } from "./big-cluster.js";
 import { collectGarbage, formatNumber } from "./measure.js";
 import { interleaved, measurements } from "./report.js";
@@ -12,9 +13,10 @@ import { Turnover } from "./turnover.js";
 
 const HOST = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";
-const SIZES = [1_000, process.argv.includes("small") ? 10_000 : 130_000] as const;
+const SIZES = [500, 5_000] as const;
 const CLASSES = 1_000;
-const ROUNDS = 7;
+const ROUNDS = 5;
+const PROFILE = { ...defaultProfile(), percentageOfNodesToScore: 100 };
 
 const selectorFields = (topologyKey: string, matchLabels: Labels) => ({
   topologyKey,
@@ -60,20 +62,19 @@ console.log(
 );
 for (const [title, rule] of Object.entries(RULES)) {
   const contenders = SIZES.map((nodes) => {
-    const cluster = new BigCluster(nodes, CLASSES, undefined, rule);
-    return { nodes, cluster, search: new Turnover(cluster, "default profile") };
+    const cluster = new BigCluster(nodes, CLASSES, rule);
+    return { nodes, cluster, fast: new Turnover(cluster, PROFILE) };
   });
-  for (const { search } of contenders) search.timed(6 * CLASSES);
+  for (const { fast } of contenders) fast.timed(2 * CLASSES);
   collectGarbage();
   const medianUs = await interleaved(
     ROUNDS,
     Object.fromEntries(
-      contenders.map(({ nodes, search }) => [`${formatNumber(nodes)} nodes`, () => search.timed(2_000)]),
+      contenders.map(({ nodes, fast }) => [`${formatNumber(nodes)} nodes`, () => fast.timed(500)]),
     ),
   );
-  for (const { cluster, search } of contenders)
-    search.compare(new Turnover(cluster, "default profile", true), 6);
-  const mismatches = contenders.reduce((sum, { search }) => sum + search.counters.otherwise, 0);
+  for (const { cluster, fast } of contenders) fast.compare(new Turnover(cluster, PROFILE, true), 6);
+  const mismatches = contenders.reduce((sum, { fast }) => sum + fast.counters.otherwise, 0);
   const agrees = mismatches === 0;
   measurements.push({
     bench: "rules",

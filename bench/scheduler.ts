@@ -2,7 +2,7 @@
  * Measures scheduling decisions per CPU second with the default profile, on 100 to 5,000 nodes in three
  * zones. It uses basic pods, pods spread over zones and hosts (DoNotSchedule), and pods with required
  * anti-affinity by host. Each pod is added to the scheduler cache before the next decision. A second part
- * measures filling empty clusters with up to 500,000 pods.
+ * measures filling empty clusters with up to 150,000 pods.
  *
  * Two baselines run in the same process. One is the same profile on 100 nodes. The other, for basic pods
  * only, is a plain loop over node objects that computes resource fit and the two default resource scores. For
@@ -230,11 +230,10 @@ for (const kind of KINDS) {
 console.log(
   "filling an empty cluster, including its creation (growth: for ten times the nodes and pods; 10 is linear)",
 );
-const FILLS = 5;
+const FILLS = 3;
 const FILLED = [
   [500, 5_000, 0],
   [5_000, 50_000, 0],
-  [50_000, 500_000, 0],
   [5_000, 150_000, 100],
 ] as const;
 const secondsByPods = await interleaved(

@@ -1,7 +1,7 @@
 /**
  * A small helper process that runs programs for a benchmark and sends back their output. If the benchmark
  * process forked them directly, its memory would become copy-on-write. The next measurement would then
- * include a page fault for each page that it writes (three per scheduling decision on 130,000 nodes).
+ * include a page fault for each page that it writes.
  */
 import { execFileSync } from "node:child_process";
 

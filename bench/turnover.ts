@@ -4,8 +4,8 @@
  */
 import type { Decision } from "../src/policies/framework/decision.js";
 import type { PodInfo } from "../src/policies/framework/pod-info.js";
-import { type BigCluster, NODE, outcomeOf, type PluginSet } from "./big-cluster.js";
-import type { Compiled } from "./compiled.js";
+import type { ProfileSpec } from "../src/policies/framework/profile-spec.js";
+import { type BigCluster, outcomeOf } from "./big-cluster.js";
 import { cpuSeconds } from "./measure.js";
 
 /**
@@ -22,14 +22,9 @@ export class Turnover {
   readonly #cluster: BigCluster;
   readonly #scheduler: ReturnType<BigCluster["framework"]>;
 
-  constructor(
-    cluster: BigCluster,
-    plugins: PluginSet,
-    referenceScan = false,
-    percentageOfNodesToScore = 100,
-  ) {
+  constructor(cluster: BigCluster, profile: ProfileSpec, referenceScan = false) {
     this.#cluster = cluster;
-    this.#scheduler = cluster.framework(plugins, referenceScan, percentageOfNodesToScore);
+    this.#scheduler = cluster.framework(profile, referenceScan);
     if (kept.length === 0) kept.push(this);
   }
 
@@ -49,7 +44,7 @@ export class Turnover {
 
   /**
    * Schedules each new pod with both this scheduler and `other`, and counts the decisions that differ. Both
-   * must use the same cluster and start their search at the same node index.
+   * must use the same cluster and start their scan at the same node index.
    */
   compare(other: Turnover, decisions: number): void {
     for (let i = 0; i < decisions; i++) {
@@ -60,38 +55,14 @@ export class Turnover {
     }
   }
 
-  /**
-   * Makes scheduling decisions, then has the C++ baseline (scan.cpp) repeat them, and returns the baseline's
-   * µs per decision. This scheduler must use only the resource plugins, as the baseline does.
-   */
-  async timeBaseline(program: Compiled, decisions: number): Promise<number> {
-    const { cache } = this.#cluster;
-    const words: number[] = [cache.nodeOrder.length, NODE.cpuMilli, NODE.memoryBytes, NODE.pods];
-    for (let node = 0; node < cache.nodeOrder.length; node++)
-      words.push(cache.requested(node, 0), cache.requested(node, 1), cache.podCount(node));
-    words.push(decisions);
-    const amounts = ({ shape }: PodInfo) => [shape.requestOf(0), shape.requestOf(1)];
-    for (let i = 0; i < decisions; i++) {
-      const pod = this.#cluster.arrival();
-      const decision = this.#scheduler.schedule(pod);
-      const left = this.#apply(pod, decision);
-      words.push(...amounts(pod));
-      if (decision.kind !== "scheduled" || left === undefined) words.push(-1, 0, -1, 0, 0);
-      else words.push(decision.node, decision.feasible, left.node, ...amounts(left.pod));
-    }
-    const [nanoseconds = "", otherwise = ""] = (await program.run(words)).split(" ");
-    this.counters.otherwise += Number(otherwise);
-    return Number(nanoseconds) / 1_000;
-  }
-
   /** If the pod was scheduled, binds it and removes a random pod. Otherwise only counts the failure. */
-  #apply(pod: PodInfo, decision: Decision): ReturnType<BigCluster["departure"]> | undefined {
+  #apply(pod: PodInfo, decision: Decision): void {
     this.counters.decisions++;
     if (decision.kind !== "scheduled") {
       this.counters.refused++;
-      return undefined;
+      return;
     }
     this.#cluster.place(pod, decision.node);
-    return this.#cluster.departure();
+    this.#cluster.departure();
   }
 }

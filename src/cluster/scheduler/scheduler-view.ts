@@ -95,7 +95,7 @@ export class SchedulerView {
     };
     this.#frameworks = bySchedulerName(
       policy.profiles,
-      (profile) => new SchedulingFramework(profile, registry, { ...parts, rejectionsOnDemand: true }),
+      (profile) => new SchedulingFramework(profile, registry, parts),
     );
     const anyFramework = present(this.#frameworks.values().next().value, "a policy has at least one profile");
     this.queue = new SchedulingQueue(model.controlPlane.scheduler, {

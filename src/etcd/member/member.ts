@@ -368,7 +368,7 @@ export class Member implements MemberState {
     const { incarnation } = this;
     return {
       id: raftId(this.number),
-      // Keep this spread after the first property; see "Compiling" in docs/internals/performance.md.
+      // Keep this spread after the first property; see docs/internals/performance.md.
       ...ETCD_RAFT_DEFAULTS,
       voters: this.#initialMembers.voters,
       learners: this.#initialMembers.learners,

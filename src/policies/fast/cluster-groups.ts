@@ -7,15 +7,15 @@
 import type { CacheObserver, SchedulerCache } from "../framework/cache.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { NodeInfo } from "../framework/view.js";
-import { FitCache } from "./fit-cache.js";
 import { NodeGroups } from "./node-groups.js";
+import { NodeResults } from "./node-results.js";
 import { PodClasses } from "./pod-classes.js";
 
 export class ClusterGroups implements CacheObserver {
   readonly cache: SchedulerCache;
   readonly nodes = new NodeGroups();
   #pods: PodClasses | undefined;
-  #fitCache: FitCache | undefined;
+  #results: NodeResults | undefined;
   /** Incremented when a namespace's labels change, which invalidates cached selector results. */
   namespacesVersion = 0;
   /** Incremented when a node is added, removed or updated. */
@@ -44,19 +44,16 @@ export class ClusterGroups implements CacheObserver {
    */
   get pods(): PodClasses {
     if (this.#pods === undefined) {
-      this.#pods = new PodClasses(this.nodes);
+      this.#pods = new PodClasses();
       for (const node of this.cache.nodeOrder) this.#countAll(node, 1);
     }
     return this.#pods;
   }
 
-  /**
-   * A cache of which nodes have enough free capacity for a pod's requests. It is used when the scheduler
-   * filters the nodes one by one, and is created on first use.
-   */
-  get room(): FitCache {
-    this.#fitCache ??= new FitCache(this.cache);
-    return this.#fitCache;
+  /** The stored results of the resource plugins. Created on first use. */
+  get results(): NodeResults {
+    this.#results ??= new NodeResults(this.cache);
+    return this.#results;
   }
 
   /**
@@ -110,8 +107,8 @@ export class ClusterGroups implements CacheObserver {
 
   #recount(): void {
     if (this.#pods === undefined) return;
-    for (const pods of this.pods.all) pods.regroup();
-    for (const pods of this.pods.withTerms) pods.regroup();
+    for (const pods of this.pods.all) pods.regroup(this.nodes);
+    for (const pods of this.pods.withTerms) pods.regroup(this.nodes);
   }
 
   *#liveNodes(): Iterable<NodeInfo> {

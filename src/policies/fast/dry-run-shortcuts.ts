@@ -54,7 +54,7 @@ export class DryRunShortcuts {
     // NodeResourcesFit (free capacity can only increase), and those that report which pods they count.
     const isKnown = (plugin: Plugin): boolean =>
       plugin.nodeLabelsAsked !== undefined ||
-      plugin.grouped?.tallyLacking !== undefined ||
+      plugin.grouped?.readsFreeCapacity === true ||
       domainFilters.includes(plugin);
     if (!filters.every(isKnown)) return NO_SHORTCUTS;
     const names = domainFilters.map(({ name }) => name);
@@ -94,7 +94,7 @@ export class DryRunShortcuts {
     const marks = new Uint8Array(this.#cache.nodeIdsEnd);
     for (const { grouped } of rules) {
       for (const { lowestPriority, on } of grouped?.counts?.(groups, pod) ?? [])
-        if (lowestPriority < pod.shape.priority) for (const node of on.nodes) marks[node] = 1;
+        if (lowestPriority < pod.shape.priority) for (const node of on.keys()) marks[node] = 1;
     }
     return marks;
   }

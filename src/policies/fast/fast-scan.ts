@@ -1,55 +1,36 @@
 /**
- * The entry point of the optimised scheduler. The reference implementation calls every plugin for every node,
- * which takes hundreds of milliseconds per pod on the largest clusters. The optimised scheduler makes exactly
- * the same decision, including the rejection counts and the tie-break, in one of two ways:
+ * The fast scan. The reference scan calls every plugin for every node, which takes milliseconds per pod on a
+ * large cluster. The fast scan visits the same nodes and makes the same decision, including the rejections
+ * and the tie-break, but each plugin handles a batch of nodes at once and mostly looks up stored results.
  *
- * - A search ({@link FastScan.best}) finds the best nodes without visiting each one.
- * - A linear scan visits as many nodes as the reference implementation does, but in batches. It handles the
- *   attempts that the search cannot.
- *
- * Both rely on groups of equivalent nodes. These are nodes with the same taints, the same `unschedulable`
+ * It relies on groups of equivalent nodes. These are nodes with the same taints, the same `unschedulable`
  * flag and the same values for the labels that plugins read. Most plugins give all nodes of a group the same
  * result, so they run on only one of them.
  *
  * The identifiers in this folder use these words:
  *
  * - `group`: a group of equivalent nodes.
- * - `pool`: the nodes of one group that have the same allocatable CPU, memory and pod count. It is unrelated
- *   to a cloud provider's node pool.
- * - `UsageTree`: a k-d tree over the CPU and memory usage of the nodes in one `pool`.
- * - `representative`: the node on which plugins run on behalf of its group.
- * - `represented`: the feasible nodes that share their group's result and are only counted.
- * - `exceptionNodes`: nodes that must be evaluated individually because of their pods or volumes.
  * - `PodClass`: pods with the same namespace and labels, which no selector can distinguish.
  * - `shape`: the scheduling-relevant part of a pod's spec, shared by pods with the same template.
- * - `query`: a pod's CPU and memory requests, with the weights of the resource scores.
- * - `position`: a node's index in the scheduler's node order.
- * - `window`: the range of positions that is evaluated under `percentageOfNodesToScore`.
  * - `static`: a plugin that reads only the pod's spec and the Node object, such as TaintToleration.
  * - `rule`: a plugin's implementation for many nodes at once (`GroupedRule`).
  * - `total`: the weighted sum of a node's scores.
- * - `baseScore`: the part of a node's total that is the same for its whole group.
- * - `penalty`: the points that a node loses because of the pods on it.
  */
 import { dropFirst } from "../../base/units/lists.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import type { Rejection } from "../framework/decision.js";
+import type { FilterRunner } from "../framework/filter-runner.js";
 import type { Nominator } from "../framework/nominator.js";
 import type { Plugin } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { CycleState } from "../framework/post-filter.js";
 import type { ScanBuffers } from "../framework/scan-buffers.js";
-import type { RejectionTally } from "../framework/tally.js";
-import type { SearchResult } from "./best-node.js";
+import type { ScorePlugin, ScoreRunner } from "../framework/score-runner.js";
 import { ClusterGroups } from "./cluster-groups.js";
 import { FeasibleSorter } from "./feasible-nodes.js";
 import { GroupScorer } from "./group-scorer.js";
 import type { GroupedRule } from "./grouped-rule.js";
 import { keepPassing } from "./keep-passing.js";
-import { NominatedNodes } from "./nominated-nodes.js";
-import { ProfileSearch } from "./profile-search.js";
-import type { ScanPlugins } from "./scan-plugins.js";
-import type { WindowRequest } from "./scan-window.js";
 import { StaticPluginCache } from "./static-plugin-cache.js";
 
 /**
@@ -58,11 +39,13 @@ import { StaticPluginCache } from "./static-plugin-cache.js";
  */
 const CHUNK = 1024;
 
-/**
- * If a scheduling attempt evaluates fewer nodes than this, it visits them one by one. That costs less than
- * maintaining the indexes that find the best nodes directly.
- */
-export const MIN_NODES_FOR_SEARCH = 200;
+/** The filter and score plugins of one profile, with the objects that run them. */
+interface ScanPlugins {
+  readonly filters: readonly Plugin[];
+  readonly scorers: readonly ScorePlugin[];
+  readonly filterRunner: FilterRunner;
+  readonly scoreRunner: ScoreRunner;
+}
 
 /** A filter that is active for the current pod, with its PreFilter state. */
 interface ActiveFilter {
@@ -96,19 +79,15 @@ export class FastScan {
    * only the pod's spec and the Node object, because `#staticResults` runs those and caches their results.
    */
   readonly #activeFilters: ActiveFilter[] = [];
-  #areAllFiltersGrouped = true;
   readonly #candidateFilters: readonly CandidateFilter[];
   readonly #chunk = new Int32Array(CHUNK);
   readonly #verdicts: (Rejection | undefined)[] = new Array<Rejection | undefined>(CHUNK).fill(undefined);
   readonly #sorter = new FeasibleSorter();
-  readonly #searchFromNodes: number;
   /** The number of nodes that the last {@link find} evaluated. */
   evaluatedCount = 0;
   readonly #scorer: GroupScorer;
-  readonly #search: ProfileSearch;
 
-  constructor(cache: SchedulerCache, nominator: Nominator, plugins: ScanPlugins, searchFromNodes: number) {
-    this.#searchFromNodes = searchFromNodes;
+  constructor(cache: SchedulerCache, nominator: Nominator, plugins: ScanPlugins) {
     this.#cache = cache;
     this.#nominator = nominator;
     this.#plugins = plugins;
@@ -123,8 +102,6 @@ export class FastScan {
       first,
     );
     this.#scorer = new GroupScorer(cache, scorers, plugins.scoreRunner, this.#staticResults);
-    const nominated = new NominatedNodes(cache, nominator, plugins.filterRunner);
-    this.#search = new ProfileSearch(cache, plugins, others, this.#staticResults, nominated);
     this.#candidateFilters = others.flatMap((plugin): CandidateFilter[] => {
       const { grouped } = plugin;
       if (grouped !== undefined)
@@ -137,7 +114,7 @@ export class FastScan {
   }
 
   /**
-   * Starts a scheduling attempt for the pod. Returns false if the optimised scheduler cannot handle the pod,
+   * Starts a scheduling attempt for the pod. Returns false if the fast scan cannot handle the pod,
    * so that every plugin must be called for every node.
    */
   begin(pod: PodInfo): boolean {
@@ -146,12 +123,10 @@ export class FastScan {
     for (const rule of this.#rules) if (!rule.begin(groups, pod)) return false;
     const activeFilters = this.#activeFilters;
     dropFirst(activeFilters, activeFilters.length);
-    this.#areAllFiltersGrouped = true;
     for (const { plugin, ruleStep, preFilter } of this.#candidateFilters) {
       const result = preFilter?.(this.#cache, pod);
       if (result?.kind === "skip") continue;
       if (result?.kind === "reject" || result?.nodeNames !== undefined) return false;
-      if (ruleStep === undefined) this.#areAllFiltersGrouped = false;
       activeFilters.push(ruleStep ?? { plugin, state: result?.state });
     }
     return true;
@@ -221,34 +196,6 @@ export class FastScan {
       evaluatedCount += count;
     }
     return found;
-  }
-
-  /**
-   * Finds the feasible nodes with the best total score without visiting each node. `windowRequest` applies
-   * the limit of `percentageOfNodesToScore`. Returns "none" if no node is feasible. Returns undefined if this
-   * search cannot handle the pod, in which case the caller must use {@link find} or {@link
-   * scanWithRejections}.
-   */
-  best(pod: PodInfo, windowRequest?: WindowRequest): SearchResult | "none" | undefined {
-    const evaluatedCount = windowRequest?.wanted ?? this.#cache.nodeOrder.length;
-    if (evaluatedCount < this.#searchFromNodes) return undefined;
-    return this.#areAllFiltersGrouped ? this.#search.best(pod, windowRequest) : undefined;
-  }
-
-  /**
-   * Counts the rejected nodes by reason after {@link best} returned "none". Returns undefined if the caller
-   * must use {@link scanWithRejections} to get the reasons.
-   */
-  tallyRejections(): RejectionTally | undefined {
-    return this.#search.tallyRejections();
-  }
-
-  /**
-   * Returns the nodes among `nodes` that have the best total score, in their original order. The result is
-   * valid until the next call. Returns undefined if the caller must use {@link score} instead.
-   */
-  bestAmong(pod: PodInfo, nodes: Int32Array): Int32Array | undefined {
-    return this.#search.bestAmong(pod, nodes, this.#sorter);
   }
 
   /** Returns the weighted sum of the plugins' scores for each node, valid until the next call. */

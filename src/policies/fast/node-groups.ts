@@ -38,8 +38,6 @@ export class NodeGroups {
   generation = 0;
   /** The number of nodes that repeat the hostname label of another node in the scheduler cache. */
   #sharedHostnames = 0;
-  /** The number of nodes without a hostname label. */
-  #withoutHostname = 0;
   readonly #keys = new Set<string>();
   /**
    * Label keys that are ignored when deciding whether nodes are equivalent. These are the hostname, and any
@@ -61,10 +59,6 @@ export class NodeGroups {
   /** True if no two nodes share a hostname, so that a hostname domain is a single node. */
   get hostsAreNodes(): boolean {
     return this.#sharedHostnames === 0;
-  }
-
-  get isEachHostNamed(): boolean {
-    return this.#withoutHostname === 0;
   }
 
   add(node: NodeInfo): number {
@@ -163,10 +157,7 @@ export class NodeGroups {
 
   #countHostname({ labels }: NodeInfo, delta: 1 | -1): void {
     const hostname = labelOf(labels, LABEL_HOSTNAME);
-    if (hostname === undefined) {
-      this.#withoutHostname += delta;
-      return;
-    }
+    if (hostname === undefined) return;
     const before = this.#hostnames.get(hostname) ?? 0;
     const after = before + delta;
     if (after === 0) this.#hostnames.delete(hostname);

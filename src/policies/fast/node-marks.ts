@@ -1,7 +1,6 @@
 /**
- * A number per node that is 0 for all but a few nodes, so that it is cheap to clear. The optimised
- * InterPodAffinity uses it to record which nodes are affected by terms over hostnames in one scheduling
- * attempt.
+ * A number per node that is 0 for all but a few nodes, so that it is cheap to clear. It records which nodes
+ * the constraints over hostnames affect in one scheduling attempt.
  */
 export class NodeMarks {
   /** Indexed by node id. */

@@ -1,6 +1,6 @@
 /**
  * Keeps user-defined plugins from inheriting the optimisations of built-in ones. The members in `SHORTCUTS`
- * let the optimised scheduler avoid calling a plugin for each node, and they are valid only for the plugin
+ * let the fast scan avoid calling a plugin for each node, and they are valid only for the plugin
  * that defines them. A modified copy such as `{ ...plugin, filter }` would inherit them, and its own `filter`
  * would never be called.
  */

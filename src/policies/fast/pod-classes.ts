@@ -3,10 +3,8 @@ import type { Labels } from "../../kube/api/metadata.js";
 import { labelText } from "../../kube/api/selectors.js";
 import { hasAffinity } from "../framework/node-pods.js";
 import type { PodShape } from "../framework/pod-info.js";
-import type { NodeGroups } from "./node-groups.js";
-import { type ClassContext, PodClass } from "./pod-class.js";
+import { PodClass } from "./pod-class.js";
 import { ShapeMap } from "./shape-map.js";
-import { Slabs } from "./slabs.js";
 
 const ANY = "";
 
@@ -31,12 +29,6 @@ export class PodClasses {
   readonly #byShape = [new ShapeMap<PodClass>(), new ShapeMap<PodClass>()] as const;
   readonly #withTermsByShape = [new ShapeMap<PodClass>(), new ShapeMap<PodClass>()] as const;
   readonly #byKey = new Map<string, PodClass>();
-  readonly #singleton: PodClass[] = [];
-  readonly #context: ClassContext;
-
-  constructor(groups: NodeGroups) {
-    this.#context = { groups, forNodes: new Slabs(), forGroups: new Slabs(), forSieves: new Slabs() };
-  }
 
   /**
    * Returns the set of pods with the same namespace, labels and termination state as this pod. Creates the
@@ -58,15 +50,6 @@ export class PodClasses {
       byShape.get(shape) ??
       (hasAffinity(shape) ? this.#register(byShape, this.withTerms, shape, terminating) : undefined)
     );
-  }
-
-  /**
-   * Wraps its argument in a shared one-element list, which is valid until the next call. A separate list for
-   * each `PodClass` would cost two more CPU cache misses.
-   */
-  asList(only: PodClass): readonly PodClass[] {
-    this.#singleton[0] = only;
-    return this.#singleton;
   }
 
   /**
@@ -98,7 +81,7 @@ export class PodClasses {
       JSON.stringify([terminating, shape.namespace, labels]) + (among === this.all ? "" : shape.affinityKey);
     let found = this.#byKey.get(key);
     if (found === undefined) {
-      found = new PodClass(shape, terminating, this.#context);
+      found = new PodClass(shape, terminating);
       this.#byKey.set(key, found);
       among.push(found);
       if (among === this.all) this.#indexLabels(shape, among.length - 1);

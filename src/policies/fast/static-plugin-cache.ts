@@ -71,11 +71,6 @@ export class StaticPluginCache {
     return true;
   }
 
-  /** Returns true if this group of equivalent nodes is already known to reject pods with this spec. */
-  isRejected(groups: NodeGroups, shape: PodShape, group: number): boolean {
-    return Boolean(this.#resultsOf(shape, groups).verdicts[group]);
-  }
-
   /** Writes each node's first rejection, or undefined, into `verdicts`. */
   filter(
     groups: NodeGroups,

@@ -52,8 +52,6 @@ export interface CacheColumns {
   /** Indexed by resource, then by node. A resource that no node has may be missing. */
   readonly allocatable: readonly Float64Array[];
   readonly requested: readonly Float64Array[];
-  readonly nonZeroCpuMilli: Float64Array;
-  readonly nonZeroMemoryBytes: Float64Array;
   readonly podsMax: Int32Array;
   readonly podCount: Int32Array;
 }
@@ -113,11 +111,6 @@ export class SchedulerCache implements BaseView {
     return this.#version + (this.#volumes?.version ?? 0);
   }
 
-  /** Incremented when the set of known images changes. */
-  get imagesVersion(): number {
-    return this.#images.version;
-  }
-
   get nodeIdsEnd(): number {
     return this.#nodeIdsEnd;
   }
@@ -139,8 +132,6 @@ export class SchedulerCache implements BaseView {
     this.#columns ??= {
       allocatable: this.#allocatable,
       requested: this.#requested,
-      nonZeroCpuMilli: this.#nonZeroCpuMilli,
-      nonZeroMemoryBytes: this.#nonZeroMemoryBytes,
       podsMax: this.#podsMax,
       podCount: this.#podCount,
     };

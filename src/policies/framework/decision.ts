@@ -58,10 +58,7 @@ export type Decision =
       readonly filterMessage?: string;
       /** The plugins that rejected a node or the pod, for queueing hints. */
       readonly plugins: ReadonlySet<string>;
-      /**
-       * The rejection of each node. If `FrameworkContext.rejectionsOnDemand` is set, this map may be computed
-       * on first use, which throws if the cluster has changed since the decision.
-       */
+      /** The rejection of each node. */
       readonly rejections: ReadonlyMap<number, Rejection>;
       /** Set if the reasons are not those of `rejections`, as for a member of a gang. */
       readonly reasons?: PendingReasons;

@@ -46,28 +46,28 @@ export interface Diagnosis {
 
 export function diagnosisOf(
   cache: SchedulerCache,
-  search: ScanResult,
+  scan: ScanResult,
   totals: Float64Array,
   details: readonly PluginScores[],
 ): Diagnosis {
-  const nodes: NodeDiagnosis[] = search.rejections.map((rejection, i) => {
-    return { kind: "rejected", node: search.rejected[i] as number, rejection };
+  const nodes: NodeDiagnosis[] = scan.rejections.map((rejection, i) => {
+    return { kind: "rejected", node: scan.rejected[i] as number, rejection };
   });
-  search.feasible.forEach((node, i) => {
+  scan.feasible.forEach((node, i) => {
     const scores = details.map(({ plugin, weight, raw, normalized }) => {
       return { plugin, weight, raw: raw[i] as number, normalized: normalized[i] as number };
     });
     nodes.push({ kind: "feasible", node, total: totals[i] as number, scores });
   });
-  const { preFilter } = search;
+  const { preFilter } = scan;
   return {
     preFilter: preFilter.kind === "rejected" ? preFilter.rejection : undefined,
     limited:
       preFilter.kind === "ready" && preFilter.nodeNames !== undefined
         ? { nodeNames: preFilter.nodeNames, plugins: preFilter.limitedBy }
         : undefined,
-    nominatedOnly: search.nominatedOnly,
-    startIndex: search.startIndex,
+    nominatedOnly: scan.nominatedOnly,
+    startIndex: scan.startIndex,
     nodes: nodes.sort((a, b) => cache.nodePosition(a.node) - cache.nodePosition(b.node)),
   };
 }

@@ -22,19 +22,13 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   #listed: ListedRejections | (() => ListedRejections);
   #tally: RejectionTally | undefined;
   #index: Map<number, Rejection> | undefined;
-  readonly #lookUp: ((node: number) => Rejection | undefined) | undefined;
 
   /**
    * The map takes ownership of the arrays in `listed`. If `listed` is a function, the arrays are computed
-   * only when needed: `tally` answers requests for counts, and `lookUp` answers requests for a single node.
+   * only when needed, and `tally` answers requests for counts.
    */
-  constructor(
-    listed: ListedRejections | (() => ListedRejections),
-    tally?: RejectionTally,
-    lookUp?: (node: number) => Rejection | undefined,
-  ) {
+  constructor(listed: ListedRejections | (() => ListedRejections), tally?: RejectionTally) {
     this.#listed = listed;
-    this.#lookUp = lookUp;
     this.#tally = tally;
   }
 
@@ -57,7 +51,6 @@ export class RejectionMap implements ReadonlyMap<number, Rejection> {
   }
 
   get(node: number): Rejection | undefined {
-    if (this.#lookUp !== undefined && typeof this.#listed === "function") return this.#lookUp(node);
     this.#index ??= new Map(this.entries());
     return this.#index.get(node);
   }

@@ -48,7 +48,7 @@ export class FilterRunner {
   readonly #indexedCache: SchedulerCache | undefined;
 
   /**
-   * If `indexedCache` is given, PreFilter on that cache uses the pod counts that the optimised scheduler
+   * If `indexedCache` is given, PreFilter on that cache uses the pod counts that the fast scan
    * maintains. For any other view, or without this argument, the plugins iterate over the pods.
    */
   constructor(plugins: readonly Plugin[], nominator: Nominator, indexedCache?: SchedulerCache) {
@@ -100,7 +100,8 @@ export class FilterRunner {
    */
   filter(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
     return (
-      this.filterWithNominated(view, cycle, pod, node) ?? this.filterWithoutNominated(view, cycle, pod, node)
+      this.#filterWithNominated(view, cycle, pod, node) ??
+      this.#filterWithoutNominated(view, cycle, pod, node)
     );
   }
 
@@ -108,7 +109,7 @@ export class FilterRunner {
    * Runs the filters with the node's nominated pods of equal or higher priority added. Returns undefined if
    * the node passes or has no such pods.
    */
-  filterWithNominated(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
+  #filterWithNominated(view: BaseView, cycle: CycleState, pod: PodInfo, node: number): Rejection | undefined {
     const nominated = this.#nominator.podsOn(node);
     if (nominated === undefined) return undefined;
     let overlay: Overlay | undefined;
@@ -119,11 +120,13 @@ export class FilterRunner {
       overlay ??= new Overlay(view);
       this.addPod(overlay, withNominated, pod, other, node);
     }
-    return overlay === undefined ? undefined : this.filterWithoutNominated(overlay, withNominated, pod, node);
+    return overlay === undefined
+      ? undefined
+      : this.#filterWithoutNominated(overlay, withNominated, pod, node);
   }
 
   /** Runs the filters on the node as the view shows it, without adding nominated pods. */
-  filterWithoutNominated(
+  #filterWithoutNominated(
     view: BaseView,
     cycle: CycleState,
     pod: PodInfo,

@@ -4,16 +4,13 @@
  * changes only the rotating start index and the plugins' own state (in Reserve). The caller binds pods,
  * nominates them and evicts victims.
  *
- * There are three implementations of Filter and Score, which make the same decision (see
- * ../fast/fast-scan.ts). An attempt first tries a search that finds the best nodes without visiting each one.
- * Next it tries an optimised scan that visits the nodes in batches. The fallback is the reference
- * implementation, which calls every plugin for every node.
+ * There are two implementations of Filter and Score, which make the same decision. The fast scan visits the
+ * nodes in batches (see ../fast/fast-scan.ts). The reference scan calls every plugin for every node.
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
-import { FastScan, MIN_NODES_FOR_SEARCH } from "../fast/fast-scan.js";
+import { FastScan } from "../fast/fast-scan.js";
 import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
-import type { WindowRequest } from "../fast/scan-window.js";
 import type { SchedulerCache } from "./cache.js";
 import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
 import type { Decision, Rejection } from "./decision.js";
@@ -44,27 +41,15 @@ export interface FrameworkContext {
   /** Returns a pod's measured CPU usage in millicores. See {@link PluginContext}. */
   readonly cpuMilliOf?: (podId: number) => number | undefined;
   /**
-   * Call every plugin for every node in each attempt, instead of using the optimised scheduler. This is
+   * Call every plugin for every node in each attempt, instead of using the fast scan. This is
    * slower and makes the same decisions.
    */
   readonly referenceScan?: boolean;
   /** @deprecated Use `referenceScan`. */
   readonly literalScan?: boolean;
-  /**
-   * If true, an unschedulable decision may only count the rejected nodes, and build its per-node `rejections`
-   * when they are first read. The caller must then read them before the cluster changes, or not at all.
-   */
-  readonly rejectionsOnDemand?: boolean;
-  /**
-   * An attempt that evaluates at least this many nodes searches indexes for the best nodes instead of
-   * visiting each node. The default is MIN_NODES_FOR_SEARCH.
-   */
-  readonly searchFromNodes?: number;
   /** Returns the current PodDisruptionBudgets. It is called when preemption selects victims. */
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
-
-const STALE_REJECTIONS = "rejections are read before the cluster changes";
 
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
@@ -130,10 +115,8 @@ export class SchedulingFramework {
       .map(({ entry, plugin }) => ({ plugin, weight: entry.scoreWeight }));
     this.#scores = new ScoreRunner(scorers);
     const runners = { filterRunner: this.#filters, scoreRunner: this.#scores };
-    if (!isReferenceScan) {
-      const { nominator, searchFromNodes = MIN_NODES_FOR_SEARCH } = context;
-      this.#fastScan = new FastScan(cache, nominator, { filters, scorers, ...runners }, searchFromNodes);
-    }
+    if (!isReferenceScan)
+      this.#fastScan = new FastScan(cache, context.nominator, { filters, scorers, ...runners });
     this.#reserving = enabled.map(({ plugin }) => plugin).filter((plugin) => plugin.reserve !== undefined);
     const tieRandom = streams.counted(`scheduler/ties/${profile.schedulerName}`);
     this.#ties = new TieBreak(cache, profile.tieBreak, tieRandom);
@@ -150,28 +133,26 @@ export class SchedulingFramework {
     cache.attempts++;
     if (cache.nodeOrder.length === 0) return noNodes();
     const isNominated = cache.nodePosition(pod.nominatedNode) >= 0;
-    if (isNominated && this.#fastScan !== undefined && this.check(pod, pod.nominatedNode) === undefined)
-      return this.#scheduled(pod, pod.nominatedNode, 1, 1);
+    let nominatedRejection: Rejection | undefined;
+    if (isNominated && this.#fastScan !== undefined) {
+      nominatedRejection = this.check(pod, pod.nominatedNode);
+      if (nominatedRejection === undefined) return this.#scheduled(pod, pod.nominatedNode, 1, 1);
+    }
     const batched =
       this.#batch === undefined || isNominated ? undefined : this.#batchedNode(pod, this.#batch);
     if (batched !== undefined) return this.#scheduled(pod, batched, 1, 1);
     const fastScan = this.#fastScan?.begin(pod) === true ? this.#fastScan : undefined;
-    // The heap needs the list of all feasible nodes, which the search does not produce.
-    const canSearch = this.#scores.hasScoring && !this.#ties.usesHeap;
-    const searchResult = canSearch ? fastScan?.best(pod, this.#windowRequest()) : undefined;
-    if (searchResult === "none") return this.#unschedulable(pod);
-    if (searchResult === undefined) return this.#scheduleByScan(pod, isNominated ? undefined : fastScan);
-    const nodes = cache.nodeOrder.length;
-    const start = this.#nextStartIndex % nodes;
-    const node = this.#ties.choose(pod, searchResult.ties, start);
-    // kube-scheduler checks the pod's nominated node before the others. If that node lies outside the range
-    // of evaluated nodes, it counts as one more.
-    const isOutside =
-      isNominated &&
-      (cache.nodePosition(pod.nominatedNode) - start + nodes) % nodes >= searchResult.evaluated;
-    const evaluated = searchResult.evaluated + (isOutside ? 1 : 0);
-    this.#nextStartIndex = (start + evaluated) % nodes;
-    return this.#scheduled(pod, node, searchResult.feasible, evaluated);
+    const decision = fastScan === undefined || isNominated ? undefined : this.#tryFastScan(pod, fastScan);
+    if (decision !== undefined) return decision;
+    const scan =
+      fastScan === undefined
+        ? this.#runReferenceScan(pod, true)
+        : this.#fastScanWithRejections(pod, fastScan, nominatedRejection);
+    this.#advance(scan);
+    if (scan.feasible.length === 0) return this.#postFilters.unschedulable(pod, scan);
+    const node = this.#choose(pod, scan.feasible, fastScan);
+    const feasible = scan.feasible.length;
+    return this.#scheduled(pod, node, feasible, feasible + scan.rejected.length);
   }
 
   #batchedNode(pod: PodInfo, batch: OpportunisticBatch): number | undefined {
@@ -209,35 +190,16 @@ export class SchedulingFramework {
   }
 
   /**
-   * Runs the attempt by visiting the nodes in order. If `fastScan` is given, it does the filtering and
-   * scoring, and its `begin` must have been called for this pod. Otherwise every plugin is called for every
-   * node.
-   */
-  #scheduleByScan(pod: PodInfo, fastScan: FastScan | undefined): Decision {
-    const decision = fastScan === undefined ? undefined : this.#tryFastScan(pod, fastScan);
-    if (decision !== undefined) return decision;
-    const search =
-      fastScan === undefined
-        ? this.#runReferenceScan(pod, true)
-        : this.#fastScanWithRejections(pod, fastScan);
-    this.#advance(search);
-    if (search.feasible.length === 0) return this.#postFilters.unschedulable(pod, search);
-    const node = this.#choose(pod, search.feasible, fastScan);
-    const feasible = search.feasible.length;
-    return this.#scheduled(pod, node, feasible, feasible + search.rejected.length);
-  }
-
-  /**
    * Reports what a scheduling attempt would find on each node: the plugin that rejects the node, or the
    * node's scores. It changes no state. It evaluates all nodes unless `sampled` is set, which applies
    * `percentageOfNodesToScore`. Unlike a real attempt, it also scores a node that is the only feasible one.
    */
   diagnose(pod: PodInfo, options: { readonly sampled?: boolean } = {}): Diagnosis {
-    const search = this.#runReferenceScan(pod, options.sampled === true);
+    const scan = this.#runReferenceScan(pod, options.sampled === true);
     const details: PluginScores[] = [];
     const { cache } = this.#context;
-    const totals = this.#scores.run(cache, pod, search.feasible, details);
-    return diagnosisOf(cache, search, totals, details);
+    const totals = this.#scores.run(cache, pod, scan.feasible, details);
+    return diagnosisOf(cache, scan, totals, details);
   }
 
   /**
@@ -319,8 +281,8 @@ export class SchedulingFramework {
   }
 
   #runReferenceScan(pod: PodInfo, sampled: boolean): ScanResult {
-    if (!sampled) return this.#referenceScan.search(pod, 0, (nodes) => nodes);
-    return this.#referenceScan.search(pod, this.#nextStartIndex, (nodes) => this.#feasibleNodesWanted(nodes));
+    if (!sampled) return this.#referenceScan.run(pod, 0, (nodes) => nodes);
+    return this.#referenceScan.run(pod, this.#nextStartIndex, (nodes) => this.#feasibleNodesWanted(nodes));
   }
 
   /**
@@ -346,33 +308,6 @@ export class SchedulingFramework {
     return this.#scheduled(pod, node, found, evaluated);
   }
 
-  /**
-   * Builds the decision for a pod when the indexed search has found no feasible node. kube-scheduler would
-   * have visited all nodes and ended where it started, so the start index does not advance.
-   */
-  #unschedulable(pod: PodInfo): Decision {
-    const { cache, rejectionsOnDemand } = this.#context;
-    const fastScan = this.#fastScan;
-    assert(fastScan !== undefined, "the best-node search belongs to a fast scan");
-    const start = this.#nextStartIndex % cache.nodeOrder.length;
-    this.#nextStartIndex = start;
-    const tally = rejectionsOnDemand === true ? fastScan.tallyRejections() : undefined;
-    if (tally === undefined)
-      return this.#postFilters.unschedulable(pod, this.#fastScanWithRejections(pod, fastScan));
-    const { version } = cache;
-    const preFilter = this.#filters.lazyPreFilter(cache, pod);
-    const scan = (): ScanResult => {
-      assert(cache.version === version && fastScan.begin(pod), STALE_REJECTIONS);
-      return this.#fastScanWithRejections(pod, fastScan, start);
-    };
-    return this.#postFilters.unschedulableByTally(pod, preFilter, tally, scan, (node) => {
-      assert(cache.version === version, STALE_REJECTIONS);
-      return cache.nodePosition(node) < 0
-        ? undefined
-        : this.#filters.filter(cache, preFilter.cycle, pod, node);
-    });
-  }
-
   /** Returns the number of feasible nodes after which a scan stops. */
   #feasibleNodesWanted(nodes: number): number {
     return this.#scores.hasScoring ? feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore) : 1;
@@ -382,48 +317,31 @@ export class SchedulingFramework {
    * Filters the nodes in batches and records why each node was rejected. The result is the same as if every
    * plugin were called for every node. PreFilter must neither reject the pod nor restrict it to named nodes.
    */
-  #fastScanWithRejections(pod: PodInfo, fastScan: FastScan, startIndex = this.#nextStartIndex): ScanResult {
+  #fastScanWithRejections(pod: PodInfo, fastScan: FastScan, nominatedRejection?: Rejection): ScanResult {
     const { cache } = this.#context;
     const nodes = cache.nodeOrder;
-    this.#buffers.clear(nodes.length);
+    const buffers = this.#buffers;
+    buffers.clear(nodes.length);
     const preFilter = this.#filters.lazyPreFilter(cache, pod);
     const wanted = this.#feasibleNodesWanted(nodes.length);
-    const found = this.#buffers;
-    const feasible = fastScan.scanWithRejections(
-      pod,
-      nodes,
-      startIndex,
-      wanted,
-      found,
-      () => preFilter.cycle,
-    );
-    return found.toResult(preFilter, startIndex, feasible);
+    const start = this.#nextStartIndex;
+    const feasible = fastScan.scanWithRejections(pod, nodes, start, wanted, buffers, () => preFilter.cycle);
+    if (nominatedRejection !== undefined) buffers.rejectIfUnvisited(pod.nominatedNode, nominatedRejection);
+    return buffers.toResult(preFilter, start, feasible);
   }
 
   /** Advances the start index, except after a PreFilter rejection or when the nominated node was chosen. */
-  #advance(search: ScanResult): void {
-    if (search.preFilter.kind === "rejected" || search.nominatedOnly) return;
-    const evaluated = search.feasible.length + search.rejected.length;
+  #advance(scan: ScanResult): void {
+    if (scan.preFilter.kind === "rejected" || scan.nominatedOnly) return;
+    const evaluated = scan.feasible.length + scan.rejected.length;
     this.#nextStartIndex = (this.#nextStartIndex + evaluated) % this.#context.cache.nodeOrder.length;
   }
 
   #choose(pod: PodInfo, feasible: Int32Array, fastScan: FastScan | undefined): number {
     if (feasible.length === 1) return feasible[0] as number;
-    const ties = this.#ties.usesHeap ? undefined : fastScan?.bestAmong(pod, feasible);
-    if (ties !== undefined) return this.#ties.chooseFromList(pod, ties);
     const totals = fastScan?.score(pod, feasible) ?? this.#scores.run(this.#context.cache, pod, feasible);
     if (this.#context.cache.devices?.isNeededBy(pod.shape) !== true)
       this.#batch?.store(pod.shape, this.#context.cache.attempts, feasible, totals);
     return this.#ties.chooseBest(pod, feasible, totals);
-  }
-
-  /**
-   * Returns the start position and the number of feasible nodes to find under `percentageOfNodesToScore`.
-   * Returns undefined if all nodes must be evaluated, in which case the start index does not move.
-   */
-  #windowRequest(): WindowRequest | undefined {
-    const nodes = this.#context.cache.nodeOrder.length;
-    const wanted = feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore);
-    return wanted >= nodes ? undefined : { start: this.#nextStartIndex % nodes, wanted };
   }
 }

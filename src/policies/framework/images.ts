@@ -11,8 +11,6 @@ interface ImageState {
  * for as long as any node has it.
  */
 export class ImageStates {
-  /** Incremented when an image first appears on a node or disappears from its last node. */
-  version = 0;
   readonly #states = new Map<string, ImageState>();
 
   get(name: string): { readonly sizeBytes: number; readonly nodes: number } | undefined {
@@ -22,10 +20,8 @@ export class ImageStates {
   add(info: NodeInfo): void {
     for (const [name, sizeBytes] of namesOf(info)) {
       const state = this.#states.get(name);
-      if (state === undefined) {
-        this.#states.set(name, { sizeBytes, nodes: 1 });
-        this.version++;
-      } else state.nodes++;
+      if (state === undefined) this.#states.set(name, { sizeBytes, nodes: 1 });
+      else state.nodes++;
     }
   }
 
@@ -34,9 +30,7 @@ export class ImageStates {
       const state = this.#states.get(name);
       if (state === undefined) continue;
       state.nodes--;
-      if (state.nodes > 0) continue;
-      this.#states.delete(name);
-      this.version++;
+      if (state.nodes === 0) this.#states.delete(name);
     }
   }
 }

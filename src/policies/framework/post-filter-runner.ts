@@ -66,39 +66,14 @@ export class PostFilterRunner {
   }
 
   /** Returns the decision for a scan that found no feasible node. */
-  unschedulable(pod: PodInfo, search: ScanResult): Decision {
-    const { preFilter } = search;
+  unschedulable(pod: PodInfo, scan: ScanResult): Decision {
+    const { preFilter } = scan;
     if (preFilter.kind === "rejected" && preFilter.rejection.isError === true)
       return failedAttempt(preFilter.rejection.reasons.join(", "));
     const plugins = new Set(preFilter.kind === "ready" ? preFilter.limitedBy : preFilter.plugins);
-    const scanTally = RejectionTally.of(search.rejections);
+    const scanTally = RejectionTally.of(scan.rejections);
     for (const plugin of scanTally.plugins) plugins.add(plugin);
-    const rejections = this.#rejectionsOf(search, scanTally);
-    return this.#outcome(pod, preFilter, rejections, plugins, search.rejected.length);
-  }
-
-  /**
-   * Like {@link unschedulable}, for the case that the rejected nodes were only counted (`tally`). If the
-   * per-node rejections are needed later, `scan` computes all of them and `filterNode` computes a single one.
-   */
-  unschedulableByTally(
-    pod: PodInfo,
-    preFilter: PreFilterOutcome,
-    tally: RejectionTally,
-    scan: () => ScanResult,
-    filterNode: (node: number) => Rejection | undefined,
-  ): Decision {
-    const rejections = new RejectionMap(() => copyRejections(scan()), tally, filterNode);
-    return this.#outcome(pod, preFilter, rejections, tally.plugins, this.#context.cache.nodeOrder.length);
-  }
-
-  #outcome(
-    pod: PodInfo,
-    preFilter: PreFilterOutcome,
-    rejections: RejectionMap,
-    plugins: ReadonlySet<string>,
-    evaluated: number,
-  ): Decision {
+    const rejections = this.#rejectionsOf(scan, scanTally);
     const nodes = this.#context.cache.nodeOrder.length;
     const filterMessage =
       preFilter.kind === "rejected"
@@ -112,7 +87,7 @@ export class PostFilterRunner {
       filterMessage,
       plugins,
       rejections,
-      evaluated,
+      evaluated: scan.rejected.length,
       preemption,
     };
   }
@@ -122,11 +97,11 @@ export class PostFilterRunner {
    * Otherwise the filtered nodes get their own, and the nodes that PreFilter excluded by name share one. It
    * takes ownership of `scanTally`.
    */
-  #rejectionsOf(search: ScanResult, scanTally: RejectionTally): RejectionMap {
-    const { preFilter } = search;
+  #rejectionsOf(scan: ScanResult, scanTally: RejectionTally): RejectionMap {
+    const { preFilter } = scan;
     if (preFilter.kind === "rejected") return this.#withOthers(NO_REJECTIONS, scanTally, preFilter.rejection);
-    if (preFilter.nodeNames === undefined) return new RejectionMap(copyRejections(search), scanTally);
-    return this.#withOthers(copyRejections(search), scanTally, excludedByPreFilter(preFilter.limitedBy));
+    if (preFilter.nodeNames === undefined) return new RejectionMap(copyRejections(scan), scanTally);
+    return this.#withOthers(copyRejections(scan), scanTally, excludedByPreFilter(preFilter.limitedBy));
   }
 
   /**

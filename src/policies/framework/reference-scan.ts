@@ -1,6 +1,6 @@
 /**
  * Finds the feasible nodes as kube-scheduler does (findNodesThatFitPod), by running each filter on each node.
- * The differential tests compare the optimised scheduler with this implementation.
+ * The differential tests compare the fast scan with this implementation.
  */
 import type { SchedulerCache } from "./cache.js";
 import type { FilterRunner, ScanResult } from "./filter-runner.js";
@@ -23,7 +23,7 @@ export class ReferenceScan {
    * Tries the pod's nominated node first, and then scans. `wantedOf` returns how many feasible nodes are
    * enough for a given number of candidates.
    */
-  search(pod: PodInfo, startIndex: number, wantedOf: (nodes: number) => number): ScanResult {
+  run(pod: PodInfo, startIndex: number, wantedOf: (nodes: number) => number): ScanResult {
     const cache = this.#cache;
     const buffers = this.#buffers;
     const preFilter = this.#filters.preFilter(cache, pod);
@@ -44,13 +44,7 @@ export class ReferenceScan {
       buffers.clear(cache.nodeOrder.length);
       return buffers.toResult({ kind: "rejected", rejection: error, plugins: [] }, startIndex, 0);
     }
-    // The nominated node was rejected before the scan. Record that rejection if the scan did not reach the
-    // node.
-    if (
-      nominatedRejection !== undefined &&
-      !buffers.rejected.subarray(0, buffers.rejections.length).includes(nominated)
-    )
-      buffers.reject(nominated, nominatedRejection);
+    if (nominatedRejection !== undefined) buffers.rejectIfUnvisited(nominated, nominatedRejection);
     return buffers.toResult(preFilter, startIndex, feasible);
   }
 

@@ -21,6 +21,11 @@ export class ScanBuffers {
     this.rejections.push(rejection);
   }
 
+  /** Records the rejection of a pod's nominated node, which is filtered first, unless the scan reached it too. */
+  rejectIfUnvisited(node: number, rejection: Rejection): void {
+    if (!this.rejected.subarray(0, this.rejections.length).includes(node)) this.reject(node, rejection);
+  }
+
   /** Returns the result of a scan that found `feasible` feasible nodes. It is valid until the next scan. */
   toResult(preFilter: PreFilterOutcome, startIndex: number, feasible: number): ScanResult {
     const { rejections } = this;

@@ -1,5 +1,4 @@
 import type { CounterBasedStream } from "../../engine/random.js";
-import type { TiedNodes } from "../fast/winners.js";
 import type { SchedulerCache } from "./cache.js";
 import { topOfHeap } from "./node-heap.js";
 import type { PodInfo } from "./pod-info.js";
@@ -10,8 +9,6 @@ import type { ProfileSpec } from "./profile-spec.js";
  * Chooses among the nodes that share the best total score. The profile's `tieBreak` selects the rule.
  */
 export class TieBreak {
-  /** If true, only {@link chooseBest} can decide. */
-  readonly usesHeap: boolean;
   readonly #cache: SchedulerCache;
   readonly #rule: ProfileSpec["tieBreak"];
   readonly #random: CounterBasedStream;
@@ -21,25 +18,7 @@ export class TieBreak {
   constructor(cache: SchedulerCache, rule: ProfileSpec["tieBreak"], random: CounterBasedStream) {
     this.#cache = cache;
     this.#rule = rule;
-    this.usesHeap = rule === "heap";
     this.#random = random;
-  }
-
-  /**
-   * Returns one of the tied nodes. `start` is the position in the node order at which the attempt started,
-   * and the random index is counted from there.
-   */
-  choose(pod: PodInfo, ties: TiedNodes, start: number): number {
-    const { count } = ties;
-    if (count > 1 && this.#rule !== "random") return this.#first(ties.all());
-    return ties.nth(this.#randomIndex(pod, count), start);
-  }
-
-  /** Returns one of the tied nodes. `ties` must be in the order in which the nodes were filtered. */
-  chooseFromList(pod: PodInfo, ties: Int32Array): number {
-    const count = ties.length;
-    if (count > 1 && this.#rule !== "random") return this.#first(ties);
-    return ties[this.#randomIndex(pod, count)] as number;
   }
 
   /**
@@ -47,7 +26,7 @@ export class TieBreak {
    * filtered.
    */
   chooseBest(pod: PodInfo, nodes: Int32Array, totals: Float64Array): number {
-    if (this.usesHeap) return topOfHeap(nodes, totals);
+    if (this.#rule === "heap") return topOfHeap(nodes, totals);
     if (this.#best.length < nodes.length) this.#best = new Int32Array(2 * nodes.length);
     const found = this.#best;
     let best = Number.NEGATIVE_INFINITY;
@@ -59,11 +38,9 @@ export class TieBreak {
       best = total;
       found[count++] = nodes[i] as number;
     }
-    return this.chooseFromList(pod, found.subarray(0, count));
-  }
-
-  #randomIndex(pod: PodInfo, count: number): number {
-    return count === 1 ? 0 : Math.floor(this.#random.uniform(podNumber(pod)) * count);
+    if (count === 1) return found[0] as number;
+    if (this.#rule !== "random") return this.#first(found.subarray(0, count));
+    return found[Math.floor(this.#random.uniform(podNumber(pod)) * count)] as number;
   }
 
   #first(ties: Int32Array): number {

@@ -67,7 +67,8 @@ export interface VolumesView {
   unclaimedVolumes(storageClassName: string, node?: NodeInfo): readonly VolumeInfo[];
   /**
    * Returns the node label keys in the node affinity of the storage class's unclaimed volumes, and possibly
-   * further keys. Returns undefined if such a volume matches on node names.
+   * further keys. Returns undefined if such a volume matches on node names. It is provided for user-defined
+   * policies.
    */
   labelsAskedByUnclaimed(storageClassName: string): readonly string[] | undefined;
   /**
@@ -88,7 +89,8 @@ export interface VolumesView {
   attachmentsTo(nodeName: string): readonly VolumeAttachment[];
   /**
    * Returns a lower bound on how many more of the CSI driver's volumes any node can attach, beyond its
-   * VolumeAttachments. Returns Infinity if no node has a limit for the driver.
+   * VolumeAttachments. Returns Infinity if no node has a limit for the driver. It is provided for
+   * user-defined policies.
    */
   volumesTakenEverywhere(driver: string): number;
 }

@@ -1,6 +1,6 @@
 import { isAtLeast } from "../../kube/api/version.js";
 import { argsOr, DEFAULT_BALANCED_ALLOCATION_ARGS } from "../args.js";
-import { GroupedBalanceRule } from "../fast/plugins/resource-rules.js";
+import { ResourceScoreRule } from "../fast/plugins/resource-rules.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import { SKIP } from "../framework/skip.js";
 import type { SchedulerView } from "../framework/view.js";
@@ -34,7 +34,7 @@ export const nodeResourcesBalancedAllocation: PluginFactory = {
       },
       normalizer: "none",
     };
-    return { ...plugin, grouped: new GroupedBalanceRule(plugin, scoresChange) };
+    return { ...plugin, grouped: new ResourceScoreRule(plugin) };
   },
 };
 

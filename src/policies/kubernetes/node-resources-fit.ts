@@ -103,7 +103,7 @@ function createFit(
       }
     },
   };
-  return { ...plugin, grouped: new GroupedFitRule(plugin, args.scoringStrategy) };
+  return { ...plugin, grouped: new GroupedFitRule(plugin) };
 }
 
 /**

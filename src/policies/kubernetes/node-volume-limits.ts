@@ -1,9 +1,6 @@
 import { driverOf, handleOf } from "../../kube/api/migrated-volumes.js";
 import type { InTreeDisk } from "../../kube/api/pods.js";
 import type { PersistentVolumeClaim } from "../../kube/api/storage.js";
-import type { ClusterGroups } from "../fast/cluster-groups.js";
-import { VolumeNodes } from "../fast/plugins/volume-nodes.js";
-import { type VolumeExceptions, withVolumeRule } from "../fast/plugins/volume-rule.js";
 import { type Rejection, resolvable, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -26,7 +23,7 @@ export const nodeVolumeLimits: PluginFactory = {
   name: NAME,
   description: "Rejects nodes where the pod's volumes would exceed a CSI driver's attach limit.",
   origin: "kubernetes",
-  create: () => withVolumeRule(create(), nodesNearLimit),
+  create,
 };
 
 /** Maps a volume's unique name to its driver. */
@@ -69,27 +66,6 @@ function create(): Plugin<AttachedVolumes | Rejection> {
     },
     requeueOn: ["CSINodeAdd", "CSINodeUpdate", "AssignedPodDelete", "PersistentVolumeClaimAdd"],
     queueingHint: (_pod, event) => event.kind !== "AssignedPodDelete" || isAnyCounted(event.pod),
-  };
-}
-
-/**
- * Returns the nodes that the fast scan must filter individually, because they have so many volumes (of any
- * driver) that the pod might exceed a limit. All other nodes pass.
- */
-function nodesNearLimit(
-  { cache }: ClusterGroups,
-  volumes: VolumesView,
-  state: AttachedVolumes | Rejection,
-): VolumeExceptions | undefined {
-  if (!(state instanceof Map)) return undefined;
-  if (driversRequiredOnNode(volumes, state).length > 0) return { nodes: VolumeNodes.of(cache).all };
-  const guaranteedSlots = Math.min(
-    ...Array.from(state.values(), (driver) => volumes.volumesTakenEverywhere(driver)),
-  );
-  if (guaranteedSlots === Number.POSITIVE_INFINITY) return undefined;
-  const nodes = VolumeNodes.of(cache);
-  return {
-    nodes: guaranteedSlots < state.size ? nodes.all : nodes.byVolumes.above(guaranteedSlots - state.size),
   };
 }
 

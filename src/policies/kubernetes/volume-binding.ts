@@ -1,8 +1,6 @@
 import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { PersistentVolumeClaim, StorageClass } from "../../kube/api/storage.js";
-import { exceptionsForClaims } from "../fast/plugins/volume-binding-exceptions.js";
-import { withVolumeRule } from "../fast/plugins/volume-rule.js";
-import { VolumeVerdictCache } from "../fast/plugins/volume-verdict-cache.js";
+import { VolumeBindingRule } from "../fast/plugins/volume-rule.js";
 import { type Rejection, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -51,10 +49,8 @@ export const volumeBinding: PluginFactory = {
     "Rejects nodes that cannot access the pod's volumes, or where its unbound claims cannot be satisfied.",
   origin: "kubernetes",
   create() {
-    const cached = new VolumeVerdictCache();
-    return withVolumeRule(create(), (groups, volumes, claims) =>
-      exceptionsForClaims(groups, volumes, claims, cached),
-    );
+    const plugin = create();
+    return { ...plugin, grouped: new VolumeBindingRule(plugin) };
   },
 };
 

@@ -71,14 +71,6 @@ class BatchScoreRule implements GroupedRule {
     return true;
   }
 
-  /**
-   * Returns false, which turns off the best-node search. That search supports only the scores of
-   * NodeResourcesFit and NodeResourcesBalancedAllocation.
-   */
-  weighResources(): boolean {
-    return false;
-  }
-
   score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
     const cache = this.#cache;
     const pod = this.#pod;

@@ -1,5 +1,5 @@
 /**
- * The scheduler's optimised node scan caches plugin results between pods. These tests check that a result is
+ * The scheduler's fast scan caches plugin results between pods. These tests check that a result is
  * not reused for a pod to which it does not apply.
  */
 import { describe, expect, it } from "vitest";
@@ -56,7 +56,6 @@ describe.each([true, false])("consecutive pods (reference scan: %s)", (reference
         nominator: new Nominator(),
         streams: new RandomStreams("shared"),
         podDisruptionBudgets: () => [],
-        searchFromNodes: 1,
         referenceScan,
       },
     );

@@ -1,6 +1,6 @@
 /**
- * A differential test of the scheduler's optimised node scan on hundreds of nodes. A few Deployments fill the
- * cluster until pods no longer fit, and then their pods are removed. The scan's counts and search trees are
+ * A differential test of the scheduler's fast scan on hundreds of nodes. A few Deployments fill the
+ * cluster until pods no longer fit, and then their pods are removed. The scan's counts and stored results are
  * thus updated and reused thousands of times. Every decision must equal that of the reference scan, which
  * runs the plugins on one node after another.
  */
@@ -11,14 +11,7 @@ import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.js
 import type { Labels } from "../../../src/kube/api/metadata.js";
 import type { Taint } from "../../../src/kube/api/tolerations.js";
 import { DEFAULT_NODE_RESOURCES_FIT_ARGS as FIT } from "../../../src/policies/args.js";
-import { BlockedNodes, MAX_SETS } from "../../../src/policies/fast/blocked-nodes.js";
 import { FastScan } from "../../../src/policies/fast/fast-scan.js";
-import { FeasibleNodeFinder } from "../../../src/policies/fast/feasible-node-finder.js";
-import { LinearWindowFinder } from "../../../src/policies/fast/linear-window-finder.js";
-import { NodeBloomFilter } from "../../../src/policies/fast/node-bloom-filter.js";
-import { AvoidedHosts } from "../../../src/policies/fast/plugins/affinity-avoided-hosts.js";
-import { SpreadExtremes } from "../../../src/policies/fast/plugins/spread-extremes.js";
-import { CrowdedHosts } from "../../../src/policies/fast/plugins/spread-hosts.js";
 import type { Decision } from "../../../src/policies/framework/decision.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
@@ -72,7 +65,7 @@ const DEPLOYMENTS: readonly (readonly [string, TestPod])[] = [
   ["hosts", { cpu: "2", spread: evenly(LABEL_HOSTNAME, "hosts") }],
   ["urgent", { cpu: "6", priority: 5, affinity: { podAffinity: preferredTerm(LABEL_ZONE, "web") } }],
   // This Deployment starts only in the second half of a run. It is the first to select on the `disk` label,
-  // which forces the optimised scan to rebuild its groups of equivalent nodes.
+  // which forces the fast scan to rebuild its groups of equivalent nodes.
   ["fast", { cpu: "1", memory: "6Gi", nodeSelector: { disk: "ssd" } }],
 ];
 
@@ -110,7 +103,7 @@ class DifferentialRun {
   readonly #templates: PodInfo[];
   readonly #placed: { readonly pod: PodInfo; readonly node: number }[] = [];
 
-  constructor(seed: string, profile: ProfileSpec, rejectionsOnDemand = true, deployments = DEPLOYMENTS) {
+  constructor(seed: string, profile: ProfileSpec, deployments = DEPLOYMENTS) {
     const { cache } = this.cluster;
     this.#random = new RandomStreams(seed).stream("steps");
     for (let id = 0; id < NODES; id++) cache.addNode(this.#node(id));
@@ -125,8 +118,6 @@ class DifferentialRun {
       cache,
       nominator: new Nominator(),
       podDisruptionBudgets: () => [],
-      searchFromNodes: 1,
-      rejectionsOnDemand,
     };
     const scheduler = (referenceScan: boolean) =>
       new SchedulingFramework(profile, registryWith(), {
@@ -170,7 +161,7 @@ class DifferentialRun {
   }
 
   /**
-   * Schedules the pod with both the optimised scan and the reference scan, checks that they agree, and places
+   * Schedules the pod with both the fast scan and the reference scan, checks that they agree, and places
    * it.
    */
   place(pod: PodInfo): void {
@@ -217,45 +208,21 @@ const PACKING = {
 };
 const isFit = ({ name }: { readonly name: string }) => +(name === "NodeResourcesFit");
 
-/**
- * Spies on the optimisations that a test case is meant to exercise. The test checks that they were called,
- * because otherwise it would prove nothing about them.
- */
-const PATHS = {
-  rejectionTally: () => vi.spyOn(FeasibleNodeFinder.prototype, "tallyRejections"),
-  blocked: () => vi.spyOn(BlockedNodes.prototype, "of"),
-  windows: () => vi.spyOn(LinearWindowFinder.prototype, "endOf"),
-  avoided: () => vi.spyOn(AvoidedHosts.prototype, "lowest"),
-  crowded: () => vi.spyOn(CrowdedHosts.prototype, "reportExceptions"),
-  approximate: () => vi.spyOn(SpreadExtremes.prototype, "resolveMax"),
-};
-
-const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[], typeof DEPLOYMENTS?])[] = [
-  ["many Deployments", ALL, ["avoided", "crowded", "approximate"], MANY_DEPLOYMENTS],
-  [
-    "scan windows, many Deployments and MostAllocated",
-    { ...defaultProfile(), args: PACKING },
-    ["avoided", "windows"],
-    MANY_DEPLOYMENTS,
-  ],
+const PROFILES: readonly (readonly [string, ProfileSpec, typeof DEPLOYMENTS?])[] = [
+  ["many Deployments", ALL, MANY_DEPLOYMENTS],
+  ["sampling, many Deployments and MostAllocated", { ...defaultProfile(), args: PACKING }, MANY_DEPLOYMENTS],
   [
     "many Deployments and without the NodeAffinity plugin",
     { ...ALL, plugins: ALL.plugins.filter(({ name }) => name !== "NodeAffinity") },
-    ["crowded"],
     MANY_DEPLOYMENTS,
   ],
-  ["all nodes scored", ALL, ["rejectionTally", "blocked"]],
-  ["scan windows", defaultProfile(), ["rejectionTally", "windows"]],
+  ["all nodes scored", ALL],
+  ["the default profile of 1.36", defaultProfile(undefined, "1.36")],
   [
-    "large scan windows, MostAllocated and ties by name",
+    "large samples, MostAllocated and ties by name",
     { ...ALL, percentageOfNodesToScore: 60, args: PACKING, tieBreak: "name" },
-    ["rejectionTally", "windows"],
   ],
-  [
-    "resources as the last filter",
-    { ...ALL, plugins: ALL.plugins.toSorted((a, b) => isFit(a) - isFit(b)) },
-    ["blocked"],
-  ],
+  ["resources as the last filter", { ...ALL, plugins: ALL.plugins.toSorted((a, b) => isFit(a) - isFit(b)) }],
   [
     "InterPodAffinity only scoring",
     {
@@ -265,83 +232,46 @@ const PROFILES: readonly (readonly [string, ProfileSpec, (keyof typeof PATHS)[],
         filter: entry.filter && entry.name !== "InterPodAffinity",
       })),
     },
-    ["rejectionTally"],
   ],
 ];
 
-for (const [title, profile, paths, deployments] of PROFILES)
+for (const [title, profile, deployments] of PROFILES)
   describe(`with ${title}`, () => {
     it.each(
       Array.from({ length: RUNS }, (_, nth) => nth),
     )("both scans make the same decisions in run %i", (nth) => {
-      const spies = paths.map((path) => PATHS[path]());
+      const score = vi.spyOn(FastScan.prototype, "score");
       try {
-        const run = new DifferentialRun(`${title}/${nth}`, profile, true, deployments);
+        const run = new DifferentialRun(`${title}/${nth}`, profile, deployments);
         for (let id = 0; id < STEPS; id++) run.step(id);
-        // The "approximate" spy needs fewer calls. It counts the decisions that need the exact highest
-        // PodTopologySpread score instead of an estimate, and those are rare.
-        for (const [i, spy] of spies.entries())
-          expect(spy.mock.calls.length).toBeGreaterThan(paths[i] === "approximate" ? 10 : 50);
+        expect(score.mock.calls.length, "decisions made by the fast scan").toBeGreaterThan(STEPS / 10);
       } finally {
         vi.restoreAllMocks();
       }
     });
   });
 
-it.each([
-  100, 30,
-])("both scans agree when classes are on enough nodes to get Bloom filters, with %i per cent scored", (percentageOfNodesToScore) => {
-  const deployments = Array.from({ length: 16 }, (_, nth): (typeof DEPLOYMENTS)[number] => [
+it("both scans agree when a Deployment runs on more nodes than are scored", () => {
+  const deployments = Array.from({ length: 8 }, (_, nth): (typeof DEPLOYMENTS)[number] => [
     `app-${nth}`,
     {
       cpu: "500m",
       memory: "1Gi",
       ...(nth % 4 === 1 && { affinity: avoiding(`app-${nth - 1}`, LABEL_HOSTNAME) }),
-      ...(nth === 15 && { nodeSelector: { disk: "ssd" } }),
+      ...(nth === 7 && { nodeSelector: { disk: "ssd" } }),
     },
   ]);
-  const run = new DifferentialRun("bloom filters", { ...ALL, percentageOfNodesToScore }, true, deployments);
+  const run = new DifferentialRun("large Deployments", { ...ALL, percentageOfNodesToScore: 10 }, deployments);
   run.scatter(1_400);
-  const rebuilds = vi.spyOn(NodeBloomFilter.prototype, "clear");
-  try {
-    for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) run.step(id);
-    // Each Deployment's Bloom filter should be built twice. The second time is when the last Deployment
-    // starts, because its node selector forces the scan to rebuild its groups of equivalent nodes.
-    expect(rebuilds.mock.calls.length).toBeGreaterThan(1.5 * deployments.length);
-  } finally {
-    vi.restoreAllMocks();
-  }
+  for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) run.step(id);
 });
 
-it("counts blocked nodes correctly when pods have more distinct requests than sets are kept for", () => {
-  const run = new DifferentialRun("many sets", ALL);
+it("both scans agree when pods have hundreds of distinct requests", () => {
+  const run = new DifferentialRun("many requests", ALL);
   const affinity = { podAntiAffinity: requiredTerm(LABEL_HOSTNAME, "lonely") };
   for (let i = 0; i < 700; i++) {
     const labels = { app: i < 60 || i % 10 === 0 ? "lonely" : "other" };
     run.place(run.cluster.pod({ labels, cpu: `${1_000 + 5 * (i % 300)}m`, affinity }));
-  }
-});
-
-it("counts blocked nodes correctly when pods avoid so many classes that not all sets are kept", () => {
-  const kinds = 9;
-  const run = new DifferentialRun("many sets", ALL);
-  const { cluster } = run;
-  for (let i = 0; i < 60 * kinds; i++)
-    cluster.cache.addPod(
-      cluster.pod({ labels: { app: `lonely-${Math.floor(i / 60)}` }, cpu: "1" }),
-      i % NODES,
-    );
-  const sets = MAX_SETS + 4;
-  for (let i = 0; i < sets + 300; i++) {
-    const app = `lonely-${i % kinds}`;
-    const affinity = { podAntiAffinity: requiredTerm(LABEL_HOSTNAME, app) };
-    const pod = cluster.pod({
-      labels: { app: i % 40 === 0 ? app : "other" },
-      cpu: `${1_000 + (i % sets)}m`,
-      affinity,
-    });
-    if (i % 20 === 0 || i > sets) run.place(pod);
-    else run.schedulers[0].schedule(pod);
   }
 });
 
@@ -361,28 +291,4 @@ it("prefers a new node that has the pod's image, after pods of that shape have b
   );
   for (const scheduler of run.schedulers)
     expect(scheduler.schedule({ ...pod, id: 1, name: "next" })).toMatchObject({ node: NODES });
-});
-
-describe("an unschedulable pod", () => {
-  const scheduleOversizedPod = (isOnDemand: boolean) => {
-    const { cluster, schedulers } = new DifferentialRun("refused", ALL, isOnDemand);
-    const scanSpy = vi.spyOn(FastScan.prototype, "scanWithRejections");
-    const decision = schedulers[0].schedule(cluster.pod({ cpu: "13" }));
-    const scans = scanSpy.mock.calls.length;
-    scanSpy.mockRestore();
-    cluster.cache.removeNode(0);
-    if (decision.kind === "scheduled") throw new Error("no node is that large");
-    return { decision, scans };
-  };
-
-  it("gets its message without a scan, and reading a rejection after a change throws", () => {
-    const { decision, scans } = scheduleOversizedPod(true);
-    expect(scans).toBe(0);
-    expect(decision.message).toMatch(/^0\/240 nodes are available: .*Insufficient cpu/);
-    expect(() => decision.rejections.get(1)).toThrow("before the cluster changes");
-  });
-
-  it("keeps each node's rejection when rejectionsOnDemand is off", () => {
-    expect(scheduleOversizedPod(false).decision.rejections.size).toBe(NODES);
-  });
 });

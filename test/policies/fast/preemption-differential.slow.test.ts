@@ -1,7 +1,7 @@
 /**
  * A differential test on a full cluster whose pods preempt each other, with victims that take time to
- * terminate. The scheduler's optimised search for the best node must make the same decisions as the reference
- * scan, which runs the plugins on one node after another.
+ * terminate. The scheduler's fast scan must make the same decisions as the reference scan, which runs the
+ * plugins on one node after another.
  */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
@@ -101,8 +101,6 @@ class DifferentialRun {
         nominator: this.#nominator,
         streams: new RandomStreams(seed),
         podDisruptionBudgets: () => BUDGETS,
-        searchFromNodes: 1,
-        rejectionsOnDemand: true,
         referenceScan,
       });
     this.#schedulers = [scheduler(false), scheduler(true)];
@@ -161,8 +159,7 @@ class DifferentialRun {
   #attempt(pod: PodInfo): void {
     const [fast, reference] = this.#schedulers;
     const decision = fast.schedule(pod);
-    const probedNode = this.#random.below(this.#cluster.cache.nodeIdsEnd);
-    expect(plain(decision, probedNode), pod.name).toEqual(plain(reference.schedule(pod), probedNode));
+    expect(plain(decision), pod.name).toEqual(plain(reference.schedule(pod)));
     if (!this.#nominator.isEmpty) this.seen[decision.kind]++;
     if (decision.kind === "scheduled") {
       if (pod.nominatedNode >= 0 && pod.nominatedNode !== decision.node) this.seen.elsewhere++;
@@ -219,15 +216,12 @@ class DifferentialRun {
   }
 }
 
-/**
- * Returns the decision in a comparable form. It keeps the rejection of only one node, because reading all
- * rejections would make the optimised scheduler scan every node.
- */
-function plain(decision: Decision, node: number): unknown {
+/** Returns the decision in a comparable form. */
+function plain(decision: Decision): unknown {
   if (decision.kind === "scheduled") return decision;
   const { preemption, rejections } = decision;
   const victims = preemption?.kind === "nominated" ? preemption.victims.map(({ id }) => id) : [];
-  return { ...decision, preemption: { ...preemption, victims }, rejections: rejections.get(node) };
+  return { ...decision, preemption: { ...preemption, victims }, rejections: [...rejections] };
 }
 
 afterEach(() => vi.restoreAllMocks());
@@ -239,7 +233,7 @@ describe.each([
   it.each(
     Array.from({ length: RUNS }, (_, run) => run),
   )("both scans make the same decisions in run %i", (seed) => {
-    const searched = vi.spyOn(FastScan.prototype, "best");
+    const scan = vi.spyOn(FastScan.prototype, "scanWithRejections");
     const run = new DifferentialRun(`preemption/${seed}`, nodes, percentage);
     for (let step = 0; step < STEPS; step++) run.step(true);
     run.vacateAll();
@@ -247,9 +241,7 @@ describe.each([
     expect(run.seen.scheduled).toBeGreaterThan(STEPS / 10);
     expect(run.seen.unschedulable).toBeGreaterThan(STEPS / 10);
     if (percentage < 100) expect(run.seen.elsewhere).toBeGreaterThan(0);
-    expect(searched.mock.results.filter(({ value }) => value !== undefined).length).toBeGreaterThan(
-      STEPS / 2,
-    );
+    expect(scan.mock.calls.length).toBeGreaterThan(STEPS / 2);
   });
 });
 
@@ -259,24 +251,23 @@ function schedulerOf({ cache }: SmallCluster, referenceScan = false): Scheduling
     nominator: new Nominator(),
     streams: new RandomStreams("small"),
     podDisruptionBudgets: () => [],
-    searchFromNodes: 1,
     referenceScan,
   });
 }
 
 it.each([
   0, 99, 100, 199,
-])("counts the infeasible nominated node %i once, whether it is inside or outside the scan window", (node) => {
+])("counts the infeasible nominated node %i once, whether it is inside or outside the sample of nodes", (node) => {
   const nodes = Array.from({ length: 200 }, (_, id) => ({ name: `n${id}`, cpu: id === node ? "1" : "4" }));
-  const [searched, reference] = [false, true].map((referenceScan) => {
+  const [fast, reference] = [false, true].map((referenceScan) => {
     const cluster = new SmallCluster(nodes);
     const scheduler = schedulerOf(cluster, referenceScan);
     const pod = cluster.pod({ cpu: "3" });
     scheduler.nominate(pod, node);
     return [scheduler.schedule(pod), scheduler.schedule(cluster.pod({ cpu: "3" }))];
   });
-  expect(searched?.[0]).toMatchObject({ feasible: 100, evaluated: 101 });
-  expect(searched).toEqual(reference);
+  expect(fast?.[0]).toMatchObject({ feasible: 100, evaluated: 101 });
+  expect(fast).toEqual(reference);
 });
 
 it("lets a nominated pod preempt right after a pod of the same shape failed because of that nomination", () => {

@@ -1,5 +1,5 @@
 /**
- * The optimised scheduler builds PreFilter states from counts of pods with the same namespace and labels.
+ * The fast scan builds PreFilter states from counts of pods with the same namespace and labels.
  * These states must equal those that the plugins build by iterating over all pods.
  */
 import fc from "fast-check";

@@ -9,7 +9,7 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import type { Labels } from "../../../src/kube/api/metadata.js";
 import type { Volume } from "../../../src/kube/api/pods.js";
 import type { Taint } from "../../../src/kube/api/tolerations.js";
-import { BestNodeSearch } from "../../../src/policies/fast/best-node.js";
+import { FastScan } from "../../../src/policies/fast/fast-scan.js";
 import type { Decision } from "../../../src/policies/framework/decision.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
@@ -90,7 +90,7 @@ const userPolicy: PluginFactory = definePolicy({
 });
 
 /**
- * A cluster with two schedulers that share one cache. One uses the optimised node scan and the other the
+ * A cluster with two schedulers that share one cache. One uses the fast scan and the other the
  * node-by-node reference scan. Their decisions for each pod are compared and then applied to the cache.
  */
 class DifferentialRun {
@@ -124,8 +124,6 @@ class DifferentialRun {
             },
           ],
           referenceScan,
-          rejectionsOnDemand: true,
-          searchFromNodes: 1,
         }),
     );
   }
@@ -286,20 +284,13 @@ describe.each(PROFILES)("with %s", (_, profile) => {
     [40, 250],
     [150, 250],
   ])("both scans make the same decisions on %i nodes over %i steps", (nodes, steps) => {
-    const search = vi.spyOn(BestNodeSearch.prototype, "find");
+    const score = vi.spyOn(FastScan.prototype, "score");
     const run = new DifferentialRun(nodes, nodes, profile);
     for (let step = 0; step < steps; step++) run.step();
     expect(run.counts.scheduled).toBeGreaterThan(steps / 10);
     if (nodes < 50) expect(run.counts.unschedulable).toBeGreaterThan(0);
-    const found = search.mock.results.filter(({ value }) => value !== undefined).length;
-    search.mockRestore();
-    // Check that the optimised search for the best node really decided some attempts. This is required only
-    // in the largest cluster, and only for profiles that score all nodes with the default plugins.
-    if (
-      profile.percentageOfNodesToScore === 100 &&
-      profile.plugins.length === defaultProfile().plugins.length &&
-      nodes > 40
-    )
-      expect(found).toBeGreaterThan(steps / 10);
+    const scored = score.mock.calls.length;
+    score.mockRestore();
+    if (nodes > 40) expect(scored, "decisions made by the fast scan").toBeGreaterThan(steps / 10);
   });
 });

@@ -1,12 +1,12 @@
 /**
- * Differential tests of the optimised volume plugins, which use indexes and evaluate groups of similar nodes
- * at once. Their results must equal those of plain scans over all volumes and nodes.
+ * Differential tests of the optimised volume plugins, which use indexes and cache results. Their results
+ * must equal those of plain scans over all volumes and nodes.
  */
 import { describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { BestNodeSearch } from "../../../src/policies/fast/best-node.js";
 import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.js";
+import { FastScan } from "../../../src/policies/fast/fast-scan.js";
 import type { Decision, Rejection } from "../../../src/policies/framework/decision.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
@@ -174,7 +174,7 @@ describe("pods with volumes", () => {
     [64, 100, 4],
     [200, 0, 3],
   ])("get the same decisions from both scans on %i nodes, with %i per cent scored and volume limits from %s", (nodes, percentage, limit) => {
-    const search = vi.spyOn(BestNodeSearch.prototype, "find");
+    const score = vi.spyOn(FastScan.prototype, "score");
     const run = new VolumeRun(nodes, nodes, limit);
     const { cache } = run.cluster;
     const profile = { ...defaultProfile(), percentageOfNodesToScore: percentage };
@@ -186,8 +186,6 @@ describe("pods with volumes", () => {
           streams: new RandomStreams("volumes"),
           podDisruptionBudgets: () => [],
           referenceScan,
-          rejectionsOnDemand: true,
-          searchFromNodes: 1,
         }),
     );
     for (let step = 0; step < (nodes > 100 ? 100 : 250); step++) {
@@ -201,8 +199,8 @@ describe("pods with volumes", () => {
       bindPodVolumes(run.table, pod, cache, fast.node);
       run.place(pod, fast.node);
     }
-    const searched = search.mock.results.filter(({ value }) => value !== undefined).length;
-    search.mockRestore();
-    if (limit !== 1) expect(searched, "decisions made by the best-node search").toBeGreaterThan(15);
+    const scored = score.mock.calls.length;
+    score.mockRestore();
+    expect(scored, "decisions made by the fast scan").toBeGreaterThan(15);
   });
 });

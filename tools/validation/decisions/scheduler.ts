@@ -31,8 +31,7 @@ export class RecordedScheduler {
 
   /**
    * With `dryRuns`, the candidate nodes of each preemption are kept, which searches for victims twice. With
-   * `referenceScan`, each plugin runs on each node. Otherwise the scheduler's optimised search for the best
-   * node is used wherever it applies, even in small clusters.
+   * `referenceScan`, each plugin runs on each node. Otherwise the fast scan is used wherever it applies.
    */
   constructor(
     recording: Recording,
@@ -52,8 +51,6 @@ export class RecordedScheduler {
       streams: new RandomStreams("conformance"),
       podDisruptionBudgets: () => this.cluster.budgets,
       referenceScan,
-      rejectionsOnDemand: true,
-      searchFromNodes: 1,
     });
   }
 

@@ -51,6 +51,5 @@ function forEachNode(
   { classes }: TermMatch,
   visit: (node: NodeInfo, pods: number) => void,
 ): void {
-  for (const { on } of classes())
-    for (const [i, node] of on.nodes.entries()) visit(view.node(node), on.countAt(i));
+  for (const { on } of classes()) for (const [node, pods] of on) visit(view.node(node), pods);
 }

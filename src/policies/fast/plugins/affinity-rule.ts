@@ -5,8 +5,7 @@
  *
  * Nodes with the same taints and relevant labels are in the same zone, region and so on. So the filter result
  * is computed once for each such group of equivalent nodes. Only a term whose topology key is the hostname
- * can give two equivalent nodes different results. The nodes that such a term affects are filtered
- * individually.
+ * can give two equivalent nodes different results. The nodes that such a term affects are flagged.
  */
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
@@ -25,11 +24,8 @@ import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 import type { GroupedRule } from "../grouped-rule.js";
 import { keepPassing } from "../keep-passing.js";
-import type { NodeCounts } from "../node-counts.js";
 import { NodeMarks } from "../node-marks.js";
 import type { PodClass } from "../pod-class.js";
-import type { Penalty } from "../winners.js";
-import { AvoidedHosts } from "./affinity-avoided-hosts.js";
 import { type AffinityPlan, AffinityPlans, hasRequiredTerms, type TermMatch } from "./affinity-plan.js";
 import { affinityByClasses } from "./affinity-prefilter.js";
 import { AffinityScoring } from "./affinity-scoring.js";
@@ -49,11 +45,8 @@ export class GroupedAffinityRule implements GroupedRule {
   #groups: ClusterGroups | undefined;
   /** The affinity terms that apply to the current pod, or undefined if there are none. */
   #plan: AffinityPlan | undefined;
-  /**
-   * Which nodes `#prepare` has computed filter results for in this attempt. "Ordinary nodes" are the nodes
-   * that no required term with the hostname as its topology key affects.
-   */
-  #preparedFor: "nothing" | "ordinary nodes" | "all nodes" = "nothing";
+  /** True once the filter results have been computed for the current pod. */
+  #isPrepared = false;
   #hasRequiredTerms = false;
   /** For each group of equivalent nodes, the filter result of a node that no term over hostnames affects. */
   readonly #groupVerdicts: (Rejection | undefined)[] = [];
@@ -61,9 +54,7 @@ export class GroupedAffinityRule implements GroupedRule {
   readonly #marks = new NodeMarks();
   /** The terms that contribute to the score. */
   #scoredTerms: readonly TermMatch[] = [];
-  #avoided: AvoidedHosts | undefined;
   readonly #scoring = new AffinityScoring();
-  #penalty: Penalty | undefined;
 
   /**
    * `columns` maps nodes to topology domains. It is shared with the plugin, so that both build the same
@@ -79,14 +70,12 @@ export class GroupedAffinityRule implements GroupedRule {
     const plan = this.#plans.of(groups, shape);
     this.#plan = plan;
     this.#hasRequiredTerms = plan !== undefined && hasRequiredTerms(plan);
-    this.#penalty = undefined;
     if (plan === undefined) return true;
     this.#groups = groups;
-    this.#preparedFor = "nothing";
+    this.#isPrepared = false;
     const { preferences, existingPreferences } = plan;
     const skipsScoring = this.#args.ignorePreferredTermsOfExistingPods && preferences.length === 0;
     this.#scoredTerms = skipsScoring ? [] : [...preferences, ...existingPreferences];
-    this.#avoided = AvoidedHosts.of(groups, this.#scoredTerms);
     return groups.nodes.hostsAreNodes && groups.ask(plan.ownKeys) && groups.ask(plan.existingKeys);
   }
 
@@ -104,12 +93,11 @@ export class GroupedAffinityRule implements GroupedRule {
     return matches.flatMap(({ classes }) => classes());
   }
 
-  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     const groups = this.#groups;
     const plan = this.#plan;
     if (groups === undefined || plan === undefined || !this.#hasRequiredTerms) return;
-    if (this.#preparedFor !== "all nodes" && (this.#preparedFor === "nothing" || !areOrdinary))
-      this.#prepare(groups, plan, areOrdinary);
+    if (!this.#isPrepared) this.#prepare(groups, plan);
     const { of } = groups.nodes;
     const marks = this.#marks.values;
     for (let i = 0; i < count; i++) {
@@ -125,50 +113,22 @@ export class GroupedAffinityRule implements GroupedRule {
     return this.#hasRequiredTerms ? keepPassing(this, nodes, from, end) : end;
   }
 
-  /**
-   * Reports the nodes that run a pod matched by a term over hostnames. They must be evaluated individually,
-   * not with the result shared by their group of equivalent nodes.
-   */
-  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
-    const groups = this.#groups;
-    if (this.#plan === undefined || groups === undefined) return;
-    const { affinity, antiAffinity, existingAntiAffinity } = this.#plan;
-    const { isEachHostNamed } = groups.nodes;
-    reportHosts(visit, antiAffinity, isEachHostNamed);
-    reportHosts(visit, existingAntiAffinity, isEachHostNamed);
-    reportHosts(visit, affinity, false);
-    if (this.#avoided === undefined) reportHosts(visit, this.#scoredTerms, false);
-  }
-
   score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
     if (this.#groups === undefined || this.#plan === undefined || this.#scoredTerms.length === 0) return;
-    this.#penalty = this.#scoring.score(
-      this.#groups,
-      this.#scoredTerms,
-      this.#avoided,
-      feasible,
-      totals,
-      weight,
-    );
-  }
-
-  /** Returns the points that nodes lose because they run pods which the incoming pod prefers to avoid. */
-  less(): Penalty | undefined {
-    return this.#penalty;
+    this.#scoring.score(this.#groups, this.#scoredTerms, feasible, totals, weight);
   }
 
   /**
    * Computes the filter result of each group of equivalent nodes for this attempt. It also flags the nodes
-   * that terms over hostnames affect, unless `areOrdinary` says that the caller will filter no such node.
+   * that terms over hostnames affect.
    */
   #prepare(
     groups: ClusterGroups,
     { affinity, antiAffinity, existingAntiAffinity, matchesOwnAffinity }: AffinityPlan,
-    areOrdinary: boolean,
   ): void {
-    this.#preparedFor = areOrdinary ? "ordinary nodes" : "all nodes";
-    this.#marks.clear(groups.cache.nodeIdsEnd);
-    const marks = areOrdinary ? undefined : this.#marks;
+    this.#isPrepared = true;
+    const marks = this.#marks;
+    marks.clear(groups.cache.nodeIdsEnd);
     const affinityDomains = affinity.map((match) => findMatchedDomains(groups, match, marks, AFFINITY_MATCH));
     const antiAffinityDomains = antiAffinity.map((match) =>
       findMatchedDomains(groups, match, marks, ANTI_AFFINITY_MATCH),
@@ -195,15 +155,6 @@ export class GroupedAffinityRule implements GroupedRule {
   }
 }
 
-function reportHosts(
-  visit: (nodes: NodeCounts, areRejected: boolean) => void,
-  matches: readonly TermMatch[],
-  areRejected: boolean,
-): void {
-  for (const { topologyKey, classes } of matches)
-    if (topologyKey === LABEL_HOSTNAME) for (const { on } of classes()) visit(on, areRejected);
-}
-
 /** The topology domains that contain pods matched by a term. */
 interface MatchedDomains {
   readonly isEmpty: boolean;
@@ -217,26 +168,21 @@ interface MatchedDomains {
 
 /**
  * Finds the topology domains that contain pods which the term matches. For a term over hostnames each domain
- * is one node, so the nodes are flagged with `bit` in `marks`, if `marks` is given.
+ * is one node, so the nodes are flagged with `bit` in `marks`.
  */
 function findMatchedDomains(
   groups: ClusterGroups,
   { topologyKey, classes }: TermMatch,
-  marks: NodeMarks | undefined,
+  marks: NodeMarks,
   bit: number,
 ): MatchedDomains {
   const { nodes } = groups;
   if (topologyKey === LABEL_HOSTNAME) {
     let isEmpty = true;
     for (const { on } of classes()) {
-      if (marks === undefined && nodes.isEachHostNamed) {
-        isEmpty &&= on.size === 0;
-        continue;
-      }
-      for (const node of on.nodes) {
+      for (const node of on.keys()) {
         if (!nodes.hasHostname(nodes.of[node] as number)) continue;
         isEmpty = false;
-        if (marks === undefined) break;
         marks.flag(node, bit);
       }
     }
@@ -273,7 +219,7 @@ function forEachGroup(
 ): void {
   const { on } = pods;
   if (on.size < pods.groupsEnd) {
-    for (let i = 0; i < on.size; i++) visit(nodes.of[on.nodes[i] as number] as number, on.countAt(i));
+    for (const [node, count] of on) visit(nodes.of[node] as number, count);
     return;
   }
   for (let group = 0; group < pods.groupsEnd; group++) visit(group, pods.inGroup(group));

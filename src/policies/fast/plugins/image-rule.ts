@@ -25,14 +25,6 @@ export class GroupedImageRule implements GroupedRule {
     return true;
   }
 
-  /**
-   * Returns false if some node has one of the pod's images, which makes the scheduler score the nodes one by
-   * one. Nodes that are otherwise equivalent can then have different scores.
-   */
-  weighResources(): boolean {
-    return !this.#isAnyImagePresent();
-  }
-
   score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
     const view = this.#view;
     const pod = this.#pod;

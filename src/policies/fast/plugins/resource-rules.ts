@@ -1,44 +1,50 @@
 /**
- * Optimised implementations of NodeResourcesFit and NodeResourcesBalancedAllocation. When the scheduler
- * visits the nodes one by one, these classes filter and score in plain loops over the scheduler cache's typed
- * arrays. When it searches the k-d trees of node usage instead, they only supply their scoring parameters
- * (see resource-query.ts).
+ * Optimised implementations of NodeResourcesFit and NodeResourcesBalancedAllocation. They store the plugin's
+ * own results for each node (see node-results.ts), and share them between pods with equal requests.
  */
 
 import { assert } from "../../../base/assert.js";
-import type { ScoringStrategy } from "../../args.js";
-import type { BaseView, CacheColumns } from "../../framework/cache.js";
-import { type Rejection, resolvable, unresolvable } from "../../framework/decision.js";
-import type { Plugin } from "../../framework/plugin.js";
+import type { CacheColumns } from "../../framework/cache.js";
+import type { Rejection } from "../../framework/decision.js";
+import { MAX_NODE_SCORE, type Plugin } from "../../framework/plugin.js";
 import type { PodInfo } from "../../framework/pod-info.js";
-import { CPU, MEMORY } from "../../framework/resource-ids.js";
-import type { RejectionTally } from "../../framework/tally.js";
-import { balanceChangeScore, balanceScore, type ScoredResource } from "../../kubernetes/allocation.js";
-import { leastAllocatedScore, mostAllocatedScore } from "../../kubernetes/fit-scorers.js";
-import {
-  type FitState,
-  insufficient,
-  MAX_CACHEABLE_RESOURCES,
-  TOO_MANY_PODS,
-} from "../../kubernetes/fit-state.js";
-import type { Shortages } from "../capacity-counts.js";
+import { type FitState, MAX_CACHEABLE_RESOURCES } from "../../kubernetes/fit-state.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
-import type { FitRequest } from "../fit-cache.js";
 import type { GroupedRule } from "../grouped-rule.js";
-import type { ResourceTerms } from "../resource-query.js";
+import { Result, ResultTable } from "../node-results.js";
 import { ShapeMap } from "../shape-map.js";
 
-const NO_NODES = new Int32Array(0);
+/** A PreFilter or PreScore state, with the results for all pods that have an equal state. */
+interface StateResults<S> {
+  readonly state: S;
+  readonly table: ResultTable;
+}
 
-/**
- * The base class of the optimised NodeResourcesFit and NodeResourcesBalancedAllocation. It stores the current
- * pod, and can fall back to the plugin's own `score` for configurations without a specialised loop.
- */
-class ResourceRule {
+/** Finds the stored results for a pod. The state must depend only on the pod's spec. */
+class ResultsByState<S> {
+  readonly #byShape = new ShapeMap<StateResults<S>>();
+  readonly #byKey = new Map<string, StateResults<S>>();
+
+  get({ shape }: PodInfo): StateResults<S> | undefined {
+    return this.#byShape.get(shape);
+  }
+
+  add({ shape }: PodInfo, state: S): StateResults<S> {
+    const key = JSON.stringify(state);
+    const results = this.#byKey.get(key) ?? { state, table: new ResultTable() };
+    this.#byKey.set(key, results);
+    this.#byShape.set(shape, results);
+    return results;
+  }
+}
+
+/** Scores nodes for a plugin whose score depends only on its PreScore state and on the node's resources. */
+export class ResourceScoreRule implements GroupedRule {
   protected readonly plugin: Plugin;
   protected groups: ClusterGroups | undefined;
   protected pod: PodInfo | undefined;
+  readonly #scores = new ResultsByState<unknown>();
 
   constructor(plugin: Plugin) {
     this.plugin = plugin;
@@ -50,32 +56,45 @@ class ResourceRule {
     return true;
   }
 
-  protected scoreEach(nodes: Int32Array, totals: Float64Array, weight: number, state: unknown): void {
+  score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
     const { plugin, groups, pod } = this;
     if (groups === undefined || pod === undefined) return;
-    for (let i = 0; i < nodes.length; i++) {
-      const score = plugin.score?.(groups.cache, pod, nodes[i] as number, state) ?? 0;
-      totals[i] = (totals[i] as number) + weight * score;
+    const { cache } = groups;
+    let results = this.#scores.get(pod);
+    if (results === undefined) {
+      const preScore = plugin.preScore?.(cache, pod, nodes);
+      if (preScore?.kind !== "state") return;
+      results = this.#scores.add(pod, preScore.state);
+    }
+    const scores = groups.results.current(results.table);
+    const end = nodes.length;
+    for (let i = 0; i < end; ) {
+      // The inner loop contains no function call, because V8 would then repeat its checks of the arrays for
+      // every node.
+      for (; i < end; i++) {
+        const score = scores[nodes[i] as number] as number;
+        if (score === Result.Unknown) break;
+        totals[i] = (totals[i] as number) + weight * score;
+      }
+      if (i === end) break;
+      const node = nodes[i] as number;
+      const score = plugin.score?.(cache, pod, node, results.state) ?? 0;
+      assert(score >= 0 && score <= MAX_NODE_SCORE, "a resource score fits in the table of results");
+      scores[node] = score;
     }
   }
 }
 
-export class GroupedFitRule extends ResourceRule implements GroupedRule {
-  readonly #strategy: ScoringStrategy;
-  /** The plugin's cached PreFilter states. They depend only on the pod's spec. */
-  readonly #states = new ShapeMap<FitState>();
-  readonly #requests = new ShapeMap<FitRequest>();
+export class GroupedFitRule extends ResourceScoreRule {
+  readonly readsFreeCapacity = true;
+  /** A result is 1 if the pod fits on the node, and 0 otherwise. */
+  readonly #fits = new ResultsByState<FitState>();
   /** Reused buffers. */
   #shortages = new Float64Array(0);
   #exceedsAllocatable = new Uint8Array(0);
   #zeroColumn = new Float64Array(0);
 
-  constructor(plugin: Plugin, strategy: ScoringStrategy) {
-    super(plugin);
-    this.#strategy = strategy;
-  }
-
-  /** The loops below do not know about extended resources that a DeviceClass provides. */
+  /** An extended resource that a DeviceClass provides depends on more than the node's resources. */
   override begin(groups: ClusterGroups, pod: PodInfo): boolean {
     return super.begin(groups, pod) && groups.cache.devices?.isNeededBy(pod.shape) !== true;
   }
@@ -84,7 +103,7 @@ export class GroupedFitRule extends ResourceRule implements GroupedRule {
     const { plugin, groups, pod } = this;
     if (groups === undefined || pod === undefined) return;
     const { cache } = groups;
-    const state = this.#stateFor(cache, pod);
+    const { state } = this.#fitsOf(groups, pod);
     if (state.requests.length > MAX_CACHEABLE_RESOURCES) {
       for (let i = 0; i < count; i++) verdicts[i] ??= plugin.filter?.(cache, pod, nodes[i] as number, state);
       return;
@@ -99,91 +118,33 @@ export class GroupedFitRule extends ResourceRule implements GroupedRule {
   }
 
   keep(nodes: Int32Array, from: number, end: number): number {
-    const { groups, pod } = this;
-    if (groups === undefined || pod === undefined) return end;
-    let request = this.#requests.get(pod.shape);
-    if (request === undefined) {
-      request = groups.room.requestFor(this.#stateFor(groups.cache, pod).requests);
-      this.#requests.set(pod.shape, request);
-    }
-    return groups.room.keep(request, nodes, from, end);
-  }
-
-  score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
     const { plugin, groups, pod } = this;
-    if (groups === undefined || pod === undefined) return;
-    const result = plugin.preScore?.(groups.cache, pod, nodes);
-    if (result?.kind === "skip") return;
-    const { type } = this.#strategy;
-    const scored = result?.state as readonly ScoredResource[];
-    const columns = groups.cache.columns;
-    if (type === "RequestedToCapacityRatio" || !isCpuAndMemory(scored)) {
-      this.scoreEach(nodes, totals, weight, result?.state);
-      return;
-    }
-    const scoreOf = type === "LeastAllocated" ? leastAllocatedScore : mostAllocatedScore;
-    const [cpu, memory] = scored;
-    const cpuMax = columns.allocatable[CPU] as Float64Array;
-    const memoryMax = columns.allocatable[MEMORY] as Float64Array;
-    const { nonZeroCpuMilli, nonZeroMemoryBytes } = columns;
-    for (let i = 0; i < nodes.length; i++) {
+    if (groups === undefined || pod === undefined) return end;
+    const { state, table } = this.#fitsOf(groups, pod);
+    const fits = groups.results.current(table);
+    let kept = from | 0;
+    for (let i = kept; i < end; ) {
+      // As in `score`, the inner loop contains no function call.
+      for (; i < end; i++) {
+        const node = nodes[i] as number;
+        const fit = fits[node] as number;
+        if (fit === Result.Unknown) break;
+        nodes[kept] = node;
+        kept += fit;
+      }
+      if (i === end) break;
       const node = nodes[i] as number;
-      const nodeCpu = cpuMax[node] as number;
-      const nodeMemory = memoryMax[node] as number;
-      let sum = 0;
-      let weights = 0;
-      if (nodeCpu !== 0) {
-        sum += cpu.weight * scoreOf((nonZeroCpuMilli[node] as number) + cpu.request, nodeCpu);
-        weights += cpu.weight;
-      }
-      if (nodeMemory !== 0) {
-        sum += memory.weight * scoreOf((nonZeroMemoryBytes[node] as number) + memory.request, nodeMemory);
-        weights += memory.weight;
-      }
-      if (weights > 0) totals[i] = (totals[i] as number) + weight * Math.trunc(sum / weights);
+      fits[node] = plugin.filter?.(groups.cache, pod, node, state) === undefined ? 1 : 0;
     }
+    return kept;
   }
 
-  weighResources(terms: ResourceTerms, weight: number): boolean {
-    const { groups, pod } = this;
-    if (groups === undefined || pod === undefined) return false;
-    if (pod.shape.requests.some(({ resource }) => resource > MEMORY)) return false;
-    const { type } = this.#strategy;
-    const result = this.plugin.preScore?.(groups.cache, pod, NO_NODES);
-    if (result?.kind === "skip") return true;
-    const scored = result?.state as readonly ScoredResource[];
-    if (type === "RequestedToCapacityRatio" || !isCpuAndMemory(scored)) return false;
-    if (weight === 0) return true;
-    const [cpu, memory] = scored;
-    terms.fitWeight = weight;
-    terms.fit = {
-      cpuWeight: cpu.weight,
-      memoryWeight: memory.weight,
-      cpuMilli: cpu.request,
-      memoryBytes: memory.request,
-      prefersFree: type === "LeastAllocated",
-    };
-    return true;
-  }
-
-  tallyLacking(tally: RejectionTally, { nodes, tooSmall, pods, cpu, memory }: Shortages): void {
-    const plugin = this.plugin.name;
-    tally.add(resolvable(plugin), nodes - tooSmall);
-    tally.add(unresolvable(plugin), tooSmall);
-    tally.addReason(TOO_MANY_PODS, pods);
-    tally.addReason(insufficient("cpu"), cpu);
-    tally.addReason(insufficient("memory"), memory);
-  }
-
-  #stateFor(cache: BaseView, pod: PodInfo): FitState {
-    let state = this.#states.get(pod.shape);
-    if (state === undefined) {
-      const result = this.plugin.preFilter?.(cache, pod);
-      assert(result?.kind === "state", "NodeResourcesFit has a state for every pod");
-      state = result.state as FitState;
-      this.#states.set(pod.shape, state);
-    }
-    return state;
+  #fitsOf({ cache }: ClusterGroups, pod: PodInfo): StateResults<FitState> {
+    const known = this.#fits.get(pod);
+    if (known !== undefined) return known;
+    const preFilter = this.plugin.preFilter?.(cache, pod);
+    assert(preFilter?.kind === "state", "NodeResourcesFit has a state for every pod");
+    return this.#fits.add(pod, preFilter.state as FitState);
   }
 
   /** Returns a column of zeros, for a resource that no node has or no pod uses. */
@@ -230,71 +191,4 @@ export class GroupedFitRule extends ResourceRule implements GroupedRule {
         if (exceedsAllocatable[i] === 1) shortages[i] = (shortages[i] as number) + bit;
     return shortages;
   }
-}
-
-export class GroupedBalanceRule extends ResourceRule implements GroupedRule {
-  /** Whether the score is the change in balance, for which the k-d trees have no upper bound. */
-  readonly #scoresChange: boolean;
-
-  constructor(plugin: Plugin, scoresChange: boolean) {
-    super(plugin);
-    this.#scoresChange = scoresChange;
-  }
-
-  weighResources(terms: ResourceTerms, weight: number): boolean {
-    const { groups, pod } = this;
-    if (groups === undefined || pod === undefined) return false;
-    const result = this.plugin.preScore?.(groups.cache, pod, NO_NODES);
-    if (result?.kind === "skip") return true;
-    const scored = result?.state as readonly ScoredResource[];
-    if (this.#scoresChange || !isCpuAndMemory(scored)) return false;
-    const [cpu, memory] = scored;
-    terms.balanceWeight = weight;
-    terms.balance = { cpuMilli: cpu.request, memoryBytes: memory.request };
-    return true;
-  }
-
-  score({ nodes }: FeasibleNodes, totals: Float64Array, weight: number): void {
-    const { plugin, groups, pod } = this;
-    if (groups === undefined || pod === undefined) return;
-    const result = plugin.preScore?.(groups.cache, pod, nodes);
-    if (result?.kind === "skip") return;
-    const scored = result?.state as readonly ScoredResource[];
-    const columns = groups.cache.columns;
-    if (!isCpuAndMemory(scored)) {
-      this.scoreEach(nodes, totals, weight, result?.state);
-      return;
-    }
-    const [cpu, memory] = scored;
-    const cpuMax = columns.allocatable[CPU] as Float64Array;
-    const memoryMax = columns.allocatable[MEMORY] as Float64Array;
-    const cpuUsed = columns.requested[CPU] as Float64Array;
-    const memoryUsed = columns.requested[MEMORY] as Float64Array;
-    for (let i = 0; i < nodes.length; i++) {
-      const node = nodes[i] as number;
-      const nodeCpu = cpuMax[node] as number;
-      const nodeMemory = memoryMax[node] as number;
-      const usedCpu = cpuUsed[node] as number;
-      const usedMemory = memoryUsed[node] as number;
-      let score = balanceOf(usedCpu + cpu.request, nodeCpu, usedMemory + memory.request, nodeMemory);
-      if (this.#scoresChange)
-        score = balanceChangeScore(balanceOf(usedCpu, nodeCpu, usedMemory, nodeMemory), score);
-      totals[i] = (totals[i] as number) + weight * score;
-    }
-  }
-}
-
-function balanceOf(cpu: number, cpuMax: number, memory: number, memoryMax: number): number {
-  if (cpuMax === 0 || memoryMax === 0) return balanceScore(0);
-  return balanceScore(Math.abs((Math.min(1, cpu / cpuMax) - Math.min(1, memory / memoryMax)) / 2));
-}
-
-/**
- * Returns true if the scored resources are exactly CPU and memory, in that order (the default). The scheduler
- * cache always has columns for these two.
- */
-function isCpuAndMemory(
-  scored: readonly ScoredResource[],
-): scored is readonly [ScoredResource, ScoredResource] {
-  return scored.length === 2 && scored[0]?.resource === CPU && scored[1]?.resource === MEMORY;
 }

@@ -1,5 +1,5 @@
 /**
- * Prepares a pod's topology spread constraints for the optimised scheduler. For each constraint it determines
+ * Prepares a pod's topology spread constraints for the fast scan. For each constraint it determines
  * which groups of equivalent nodes are eligible and which existing pods are counted. The result is a
  * `SpreadPlan`, which is cached for all pods with the same spec.
  */
@@ -73,7 +73,7 @@ export interface SpreadRules {
   /** The node label keys that the constraints read, without the hostname. */
   readonly labels: readonly string[];
   /**
-   * True if the optimised scheduler cannot handle these constraints, so that the plugin must run on each
+   * True if the fast scan cannot handle these constraints, so that the plugin must run on each
    * node. This is the case with several DoNotSchedule or several ScheduleAnyway constraints over hostnames,
    * or if a constraint honours a node affinity that matches on node names.
    */
@@ -86,34 +86,17 @@ export interface SpreadRules {
  */
 export class SpreadPlan {
   readonly rules: SpreadRules;
-  /**
-   * Set if all constraints count the same single set of pods with the same namespace and labels, as is usual
-   * for the pods of a Service. It is valid while the cluster's total number of such sets equals
-   * `#onlyClassVersion`.
-   */
-  #onlyClass: PodClass | undefined;
-  #onlyClassVersion = 0;
   /** For each constraint, the sets of pods with the same namespace and labels that its selector matches. */
   readonly #selections: readonly ClassSelection[];
-  readonly #isOneSelection: boolean;
 
   constructor(rules: SpreadRules, selections: readonly ClassSelection[]) {
     this.rules = rules;
     this.#selections = selections;
-    this.#isOneSelection = new Set(selections).size === 1;
   }
 
-  /**
-   * Returns the pods that the constraint counts, as sets with the same namespace and labels. The list is
-   * valid until the next call on any `SpreadPlan`.
-   */
+  /** Returns the pods that the constraint counts, as sets with the same namespace and labels. */
   countedBy({ index }: GroupedConstraint, pods: PodClasses): readonly PodClass[] {
-    if (this.#onlyClass !== undefined && this.#onlyClassVersion === pods.all.length)
-      return pods.asList(this.#onlyClass);
-    const classes = (this.#selections[index] as ClassSelection).among(pods);
-    this.#onlyClass = this.#isOneSelection && classes.length === 1 ? classes[0] : undefined;
-    this.#onlyClassVersion = pods.all.length;
-    return classes;
+    return (this.#selections[index] as ClassSelection).among(pods);
   }
 }
 

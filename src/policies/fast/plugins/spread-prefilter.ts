@@ -39,9 +39,9 @@ export class SpreadPreFilter {
           : -1;
       const column = this.#emptyOf(groups, grouped, constraint, domainOf).slice();
       for (const { on } of plan.countedBy(grouped, groups.pods)) {
-        for (const [index, node] of on.nodes.entries()) {
+        for (const [node, pods] of on) {
           const domain = domainOf(cache.node(node));
-          if (domain >= 0) column[domain] = (column[domain] as number) + on.countAt(index);
+          if (domain >= 0) column[domain] = (column[domain] as number) + pods;
         }
       }
       return DomainCounts.of(column);

@@ -1,7 +1,6 @@
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 import { HostPods } from "../host-pods.js";
-import type { PodClass } from "../pod-class.js";
 import type { SpreadPlan } from "./spread-plan.js";
 
 /**
@@ -57,7 +56,7 @@ export class RawSpreadScores {
     this.#afterCount = 0;
     let isAfter = false;
     this.isIgnored = isIgnored.byGroup(groups);
-    this.pods.clear();
+    this.pods.set([], groups.cache.nodeIdsEnd, 0);
     for (const constraint of soft) {
       const { rule, isEligible: eligibility } = constraint;
       const skewOffset = rule.maxSkew - 1;
@@ -72,7 +71,7 @@ export class RawSpreadScores {
         this.#hostPodWeight = Math.log(hosts + 2);
         this.#hostOffset = skewOffset;
         isAfter = true;
-        this.pods.set(withoutRejectedClasses(classes, feasible), groups.cache.nodeIdsEnd);
+        this.pods.set(classes, groups.cache.nodeIdsEnd, feasible.nodes.length);
         continue;
       }
       const domains = nodes.domains(rule.topologyKey);
@@ -136,19 +135,4 @@ export class RawSpreadScores {
     }
     while (this.#after.length < constraints) this.#after.push(new Float64Array(this.#before.length));
   }
-}
-
-/**
- * `classes` are the sets of pods with the same namespace and labels that the hostname constraint counts. This
- * function drops each set that runs only on nodes known to reject the incoming pod, because its pods cannot
- * affect the score of a feasible node.
- */
-function withoutRejectedClasses(
-  classes: readonly PodClass[],
-  { unnamed: represented }: FeasibleNodes,
-): readonly PodClass[] {
-  for (const { on } of classes)
-    if (represented?.refuse(on) === true)
-      return classes.filter((podClass) => !represented.refuse(podClass.on));
-  return classes;
 }

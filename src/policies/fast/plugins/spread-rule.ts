@@ -22,10 +22,8 @@ import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 import type { GroupedRule } from "../grouped-rule.js";
 import { keepPassing } from "../keep-passing.js";
-import type { NodeCounts } from "../node-counts.js";
 import type { GroupDomains } from "../node-groups.js";
 import type { PodClass } from "../pod-class.js";
-import type { Penalty } from "../winners.js";
 import { CrowdedHosts } from "./spread-hosts.js";
 import { type SpreadPlan, SpreadPlans } from "./spread-plan.js";
 import { SpreadPreFilter } from "./spread-prefilter.js";
@@ -74,7 +72,7 @@ export class GroupedSpreadRule implements GroupedRule {
     return plan.rules.hard.flatMap((constraint) => plan.countedBy(constraint, groups.pods));
   }
 
-  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[], areOrdinary = false): void {
+  filter(nodes: Int32Array, count: number, verdicts: (Rejection | undefined)[]): void {
     const groups = this.#groups;
     const plan = this.#plan;
     if (groups === undefined || plan === undefined || plan.rules.hard.length === 0) return;
@@ -82,7 +80,7 @@ export class GroupedSpreadRule implements GroupedRule {
     const { of } = groups.nodes;
     const before = this.#before;
     const after = this.#after;
-    const hosts = this.#hasHostnameConstraint && !areOrdinary ? this.#hosts : undefined;
+    const hosts = this.#hasHostnameConstraint ? this.#hosts : undefined;
     for (let i = 0; i < count; i++) {
       if (verdicts[i] !== undefined) continue;
       const node = nodes[i] as number;
@@ -96,30 +94,9 @@ export class GroupedSpreadRule implements GroupedRule {
     return this.#plan?.rules.hard.length === 0 ? end : keepPassing(this, nodes, from, end);
   }
 
-  /**
-   * Reports the nodes that may violate `maxSkew` of a constraint over hostnames. They must be filtered
-   * individually, not with the result shared by their group of equivalent nodes.
-   */
-  apart(
-    visit: (nodes: NodeCounts, areRejected: boolean) => void,
-    isGroupRejected: (group: number) => boolean,
-  ): void {
-    if (this.#groups === undefined || this.#plan === undefined || this.#plan.rules.hard.length === 0) return;
-    if (!this.#isCounted) this.#count(this.#groups, this.#plan);
-    if (this.#hasHostnameConstraint) this.#hosts.reportExceptions(visit, isGroupRejected);
-  }
-
   score(feasible: FeasibleNodes, totals: Float64Array, weight: number): void {
     if (this.#groups === undefined || this.#plan === undefined) return;
     this.#scoring.score(this.#groups, this.#plan, feasible, totals, weight);
-  }
-
-  /**
-   * Returns the points that nodes lose because they run pods which match a ScheduleAnyway constraint over
-   * hostnames.
-   */
-  less(): Penalty | undefined {
-    return this.#scoring.penalty;
   }
 
   /**

@@ -1,65 +1,29 @@
-/**
- * Adapts the volume plugins to the optimised scheduler. The adapter has no volume logic of its own, and calls
- * the plugin's filter for the nodes that it is given. When the scheduler can avoid visiting every node, these
- * are one node per group of equivalent nodes, plus the nodes that may differ from their group.
- */
-
 import type { Rejection } from "../../framework/decision.js";
 import type { Plugin } from "../../framework/plugin.js";
 import type { PodInfo } from "../../framework/pod-info.js";
 import type { VolumesView } from "../../framework/volumes.js";
+import type { PodClaims } from "../../kubernetes/volume-claims.js";
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { GroupedRule } from "../grouped-rule.js";
-import type { NodeCounts } from "../node-counts.js";
-
-/** The nodes that a volume plugin must filter individually for one pod. */
-export interface VolumeExceptions {
-  /** The nodes whose filter result may differ from the rest of their group of equivalent nodes. */
-  readonly nodes: NodeCounts;
-  /** Present if the plugin caches filter results across similar pods. */
-  readonly memoize?: MemoizeFilter | undefined;
-}
+import { VolumeNodes } from "./volume-nodes.js";
+import { type NodeFilter, VolumeVerdictCache } from "./volume-verdict-cache.js";
 
 /**
- * A function that splits the groups of equivalent nodes by the labels that a volume plugin's filter reads for
- * this PreFilter state. It returns the nodes that must still be filtered individually, or undefined if there
- * are none.
+ * An optimised implementation of VolumeBinding. It has no volume logic of its own, and calls the plugin's
+ * filter for each node whose result is not cached.
  */
-export type FindExceptions<S> = (
-  groups: ClusterGroups,
-  volumes: VolumesView,
-  state: S,
-) => VolumeExceptions | undefined;
-
-/** Returns a filter's result for one node. */
-export type NodeFilter = (node: number) => Rejection | undefined;
-
-/** Wraps a filter in one that returns the same results but caches them. */
-export type MemoizeFilter = (runFilter: NodeFilter) => NodeFilter;
-
-/**
- * Returns a copy of the plugin that the optimised scheduler can run without filtering every node. The
- * plugin's PreFilter must not restrict a pod to named nodes.
- */
-export function withVolumeRule<S>(plugin: Plugin<S>, findExceptions: FindExceptions<S>): Plugin<S> {
-  return { ...plugin, grouped: new GroupedVolumeRule(plugin, findExceptions) };
-}
-
-class GroupedVolumeRule<S> implements GroupedRule {
-  readonly #plugin: Plugin<S>;
-  readonly #findExceptions: FindExceptions<S>;
+export class VolumeBindingRule implements GroupedRule {
+  readonly #plugin: Plugin<PodClaims>;
+  readonly #verdicts = new VolumeVerdictCache();
   /** Filters one node for the current pod. It is undefined if the plugin skips the pod. */
   #nodeFilter: NodeFilter | undefined;
-  #exceptionNodes: NodeCounts | undefined;
 
-  constructor(plugin: Plugin<S>, findExceptions: FindExceptions<S>) {
+  constructor(plugin: Plugin<PodClaims>) {
     this.#plugin = plugin;
-    this.#findExceptions = findExceptions;
   }
 
   begin(groups: ClusterGroups, pod: PodInfo): boolean {
     this.#nodeFilter = undefined;
-    this.#exceptionNodes = undefined;
     const { cache } = groups;
     if (pod.shape.volumes.length === 0 || cache.volumes === undefined) return true;
     return this.#beginWithVolumes(groups, cache.volumes, pod);
@@ -74,9 +38,7 @@ class GroupedVolumeRule<S> implements GroupedRule {
     const result = this.#plugin.preFilter?.(cache, pod);
     if (result?.kind !== "state") return result?.kind === "skip";
     const runFilter: NodeFilter = (node) => this.#plugin.filter?.(cache, pod, node, result.state);
-    const exceptions = this.#findExceptions(groups, volumes, result.state);
-    this.#nodeFilter = exceptions?.memoize?.(runFilter) ?? runFilter;
-    this.#exceptionNodes = exceptions?.nodes;
+    this.#nodeFilter = this.#verdicts.memoize(VolumeNodes.of(cache), volumes, result.state, runFilter);
     return true;
   }
 
@@ -95,13 +57,5 @@ class GroupedVolumeRule<S> implements GroupedRule {
       if (nodeFilter(node) === undefined) nodes[kept++] = node;
     }
     return kept;
-  }
-
-  /**
-   * Reports the nodes that must be filtered individually, not with the result shared by their group of
-   * equivalent nodes.
-   */
-  apart(visit: (nodes: NodeCounts, areRejected: boolean) => void): void {
-    if (this.#exceptionNodes !== undefined) visit(this.#exceptionNodes, false);
   }
 }

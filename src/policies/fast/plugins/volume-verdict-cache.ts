@@ -1,14 +1,15 @@
 /**
- * Caches VolumeBinding's filter result per node, for pods whose unbound claims have equal specs. With local
- * volumes, each node must be filtered individually. But few nodes change between two such pods, so most
- * results can be reused.
+ * Caches VolumeBinding's filter result per node, for pods whose unbound claims have equal specs. Few nodes
+ * change between two such pods, so most results can be reused.
  */
 
 import type { Rejection } from "../../framework/decision.js";
 import type { VolumesView } from "../../framework/volumes.js";
 import { classOf, type PodClaims, SELECTED_NODE } from "../../kubernetes/volume-claims.js";
 import type { VolumeNodes } from "./volume-nodes.js";
-import type { MemoizeFilter } from "./volume-rule.js";
+
+/** Returns a filter's result for one node. */
+export type NodeFilter = (node: number) => Rejection | undefined;
 
 /** The cache is cleared when it holds more distinct claim specs than this. */
 const MAX_CLAIM_SPECS = 64;
@@ -36,16 +37,17 @@ export class VolumeVerdictCache {
   #provisioningVersion = 0;
 
   /**
-   * Returns a function that adds caching to VolumeBinding's filter for one scheduling attempt. Returns
-   * undefined if a claim is bound, pre-bound or has a selected node, because such results are not cached.
+   * Adds caching to VolumeBinding's filter for one scheduling attempt. Results are not cached if a claim is
+   * bound, pre-bound or has a selected node.
    */
-  memoizerFor(
+  memoize(
     nodes: VolumeNodes,
     volumes: VolumesView,
     { bound, delayed, preBound }: PodClaims,
-  ): MemoizeFilter | undefined {
-    if (bound.length > 0 || [...preBound.values()].some(({ length }) => length > 0)) return undefined;
-    if (delayed.some(({ metadata }) => metadata.annotations[SELECTED_NODE] !== undefined)) return undefined;
+    runFilter: NodeFilter,
+  ): NodeFilter {
+    if (bound.length > 0 || [...preBound.values()].some(({ length }) => length > 0)) return runFilter;
+    if (delayed.some(({ metadata }) => metadata.annotations[SELECTED_NODE] !== undefined)) return runFilter;
     this.#invalidateChanged(nodes, volumes, delayed.map(classOf));
     const specsKey = JSON.stringify(delayed.map(({ spec }) => ({ ...spec, storage: String(spec.storage) })));
     const cached = this.#bySpecs.get(specsKey) ?? { verdicts: [], versions: [] };
@@ -55,7 +57,7 @@ export class VolumeVerdictCache {
       versions.push(0);
       verdicts.push(undefined);
     }
-    return (runFilter) => (node) => {
+    return (node) => {
       const version = nodes.versions[node] as number;
       if (versions[node] !== version) verdicts[node] = runFilter(node);
       versions[node] = version;

@@ -1,12 +1,10 @@
 /**
- * Tests `TieCache`, which remembers the nodes that tie for the best score from one pod to the next. In a
- * cluster of many identical nodes, the cache must be used and must lead to the same nodes as the node-by-node
- * reference scan.
+ * A differential test on hundreds of identical nodes. Many of them tie for the best score, and the fast scan
+ * reuses most stored scores from one pod to the next. It must choose the same nodes as the reference scan.
  */
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { TieCache } from "../../../src/policies/fast/tie-cache.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
 import { Nominator } from "../../../src/policies/framework/nominator.js";
@@ -45,17 +43,14 @@ const PODS = ["a", "b", "c", "d"].map((app, i) => ({
 }));
 
 describe.each([
-  [100, "random", "spread", 200],
-  [100, "name", "spread", 200],
-  [70, "random", "spread", 100],
-  [30, "random", "spread", 100],
-  [0, "name", "spread", 100],
-  // Without topology spreading, no zone scores higher than another. Nodes whose scores come from the cache
-  // can then tie with nodes that a search has just found in another zone.
-  [100, "random", "not spread", 200],
-  [30, "random", "not spread", 100],
-  [70, "name", "not spread", 100],
-] as const)("scoring %i %% of hundreds of identical nodes, with ties broken by %s and pods %s", (percentage, tieBreak, how, minCacheHits) => {
+  [100, "random", "spread"],
+  [100, "name", "spread"],
+  [70, "heap", "spread"],
+  [30, "random", "spread"],
+  // Without topology spreading, no zone scores higher than another, so nodes of all zones tie.
+  [100, "heap", "not spread"],
+  [30, "random", "not spread"],
+] as const)("scoring %i %% of hundreds of identical nodes, with ties broken by %s and pods %s", (percentage, tieBreak, how) => {
   it("chooses the same nodes as the reference scan while pods and nodes come and go", () => {
     const random = new RandomStreams("equals").stream("steps");
     const cluster = new SmallCluster([]);
@@ -78,11 +73,9 @@ describe.each([
             streams: new RandomStreams("equals"),
             podDisruptionBudgets: () => [],
             referenceScan,
-            searchFromNodes: 1,
           },
         ),
     ) as [SchedulingFramework, SchedulingFramework];
-    const findSpy = vi.spyOn(TieCache.prototype, "find");
     const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
     for (let step = 0; step < 900; step++) {
       // The Deployments take turns of 64 pods until step 700, and are then chosen at random. Deployment "d"
@@ -106,8 +99,6 @@ describe.each([
       }
       if (action === 39) join(cache.nodeIdsEnd);
     }
-    const found = findSpy.mock.results.filter(({ value }) => value !== undefined).length;
-    findSpy.mockRestore();
-    expect(found).toBeGreaterThan(minCacheHits);
+    expect(placed.length).toBeGreaterThan(NODES);
   });
 });
