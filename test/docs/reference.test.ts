@@ -8,7 +8,6 @@ import { RULE_NAMES } from "../../src/analysis/check/rules/list.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
 import { builtInModelsReference } from "../../tools/docs/built-in-models.js";
-import { remedyTable } from "../../tools/docs/check-remedies.js";
 import { rulePage, ruleTable } from "../../tools/docs/check-rules.js";
 import { cliReference } from "../../tools/docs/cli-reference.js";
 import { failureKindsReference } from "../../tools/docs/failure-kinds.js";
@@ -60,12 +59,6 @@ describe("the reference", () => {
     expect(readdirSync("docs/rules").filter((page) => !rules.some((rule) => page === `${rule}.md`))).toEqual(
       [],
     );
-  });
-
-  it("has an up-to-date table of remedies", async () => {
-    const page = "docs/how-to/apply-fixes.md";
-    const updated = withGenerated(readFileSync(page, "utf8"), "remedies", remedyTable());
-    await expect(updated).toMatchFileSnapshot(`../../${page}`);
   });
 
   it("lists nested commands and their options, but no hidden alias", async () => {

@@ -1,13 +1,12 @@
-/** Generates the table of the remedies that `seatrial check` tries for each rule. */
+/** Lists the remedies that `seatrial check` tries for a rule, for the rule's page. */
 import { PRE_STOP, PRE_STOP_SECONDS } from "../../src/analysis/check/fixes/remedies/candidates.js";
 import * as disruptions from "../../src/analysis/check/fixes/remedies/disruptions.js";
 import * as placement from "../../src/analysis/check/fixes/remedies/placement.js";
 import * as pods from "../../src/analysis/check/fixes/remedies/pods.js";
 import type { Remedy } from "../../src/analysis/check/fixes/remedies/remedy.js";
 import * as replicas from "../../src/analysis/check/fixes/remedies/replicas.js";
-import { RULE_NAMES, RULES } from "../../src/analysis/check/rules/list.js";
+import { RULES, type RuleName } from "../../src/analysis/check/rules/list.js";
 import { fail } from "../../src/base/assert.js";
-import { code, markdownTable } from "./markdown.js";
 
 const { preStopSleep: _, ...REMEDIES } = { ...disruptions, ...placement, ...pods, ...replicas };
 
@@ -35,14 +34,18 @@ const PHRASES: Readonly<Record<keyof typeof REMEDIES, string>> = {
   higherPriority: "a PriorityClass for the Services that go down",
 };
 
-export function remedyTable(): string {
-  const rows = RULE_NAMES.map((name) => {
-    const { candidates, mitigation, spareNodesMax } = RULES[name].treatment;
-    const tried = candidates.map((remedies) => remedies.map(phraseOf).join(" + "));
-    const all = [...tried, ...(spareNodesMax ? ["spare nodes"] : [])];
-    return [code(name), all.join("; ") || "none", mitigation ? phraseOf(mitigation) : ""];
-  });
-  return markdownTable(["Rule", "Tried in this order", "Only reduces the harm"], rows);
+export function remedyBlocks(rule: RuleName): string[] {
+  const { candidates, mitigation, spareNodesMax } = RULES[rule].treatment;
+  const tried = candidates.map((remedies) => remedies.map(phraseOf).join(" + "));
+  const all = [...tried, ...(spareNodesMax ? ["spare nodes"] : [])];
+  if (all.length === 0) return ["`seatrial check` does not simulate a fix for this rule."];
+  return [
+    "`seatrial check` tries these [remedies](../how-to/apply-fixes.md#remedies) in order:",
+    all.map((phrase, index) => `${index + 1}. ${phrase}`).join("\n"),
+    ...(mitigation
+      ? [`To reduce the harm without removing the finding, it tries ${phraseOf(mitigation)}.`]
+      : []),
+  ];
 }
 
 function phraseOf(remedy: Remedy): string {

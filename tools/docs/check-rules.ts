@@ -2,6 +2,7 @@
 import { RULES, type RuleName } from "../../src/analysis/check/rules/list.js";
 import { codeBlock } from "../../src/report/check/markdown.js";
 import { wrapped } from "../../src/report/terminal/wrap.js";
+import { remedyBlocks } from "./check-remedies.js";
 import { code, markdownTable } from "./markdown.js";
 
 const PAGE_WIDTH = 120;
@@ -24,6 +25,7 @@ export function rulePage(rule: RuleName): string {
     "## What to change",
     paragraph(remedy),
     ...(example === undefined ? [] : [codeBlock(example, "yaml")]),
+    ...remedyBlocks(rule),
     "See also [all rules](../reference/check.md#rules), and how to [accept a finding](../reference/check.md#specaccepted).",
   ];
   return `${blocks.join("\n\n")}\n`;
