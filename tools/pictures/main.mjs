@@ -10,8 +10,8 @@ import { chromium } from "playwright-core";
 const PICTURES = {
   "report.png": [["run", "production-centre-lost"]],
   "tutorial.png": [
-    ["init", "bookshop", "--out", "tutorial"],
-    ["run", "tutorial/scenario.yaml"],
+    ["check", "shop", "--no-fixes"],
+    ["run", "results/check/trials/single-replica_deployment_shop_cart/scenario.yaml"],
   ],
 };
 
@@ -31,7 +31,7 @@ if (executablePath === undefined) throw new Error("Chromium is not on the PATH")
 const folder = mkdtempSync(join(tmpdir(), "seatrial-pictures-"));
 const browser = await chromium.launch({ executablePath });
 try {
-  cpSync(join(root, "docs/examples/bookshop"), join(folder, "bookshop"), { recursive: true });
+  cpSync(join(root, "docs/examples/webshop"), join(folder, "shop"), { recursive: true });
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, colorScheme: "light" });
   for (const [file, commands] of Object.entries(PICTURES)) {
     const out = join(folder, `${file}.results`);

@@ -1,4 +1,4 @@
-# The example application of the tutorial: a web server with six replicas and its Service.
+# An example application: a web server with six replicas and its Service.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
