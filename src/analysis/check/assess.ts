@@ -107,6 +107,7 @@ async function runJobs(
       simulation: (variant) => ({ kind: "trials", ...jobAt(variant).job() }),
       runs: (variant) =>
         Array.from({ length: jobAt(variant).parts }, (_, replication) => ({ policyIndex: 0, replication })),
+      workInStarts: jobs.reduce((sum, job) => sum + job.workInStarts, 0),
       keep: (output) => output,
     },
     { ...runner, onProgress: ({ finished, total }) => onProgress?.(finished, total) },

@@ -36,6 +36,8 @@ export interface PendingJob {
   /** The whole of `job()` as text. It is equal for groups of the same shape. */
   readonly key: string;
   readonly parts: number;
+  /** An estimate of the CPU time of all parts, divided by what it costs to start a worker. */
+  readonly workInStarts: number;
   /** The job to simulate. Its names may be stand-ins. */
   job(): TrialJob;
   /** The job with the user's own names and values, for replays. */
@@ -43,6 +45,9 @@ export interface PendingJob {
   /** Puts the user's names into the results of `job()`. */
   restored(results: TrialResults): TrialResults;
 }
+
+/** The trials of this many objects, or about eight Services, take as much CPU time as the start of a worker. */
+const OBJECTS_PER_WORKER_START = 24;
 
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
 const PARTS: readonly Part[] = [
@@ -204,7 +209,8 @@ function jobFor(
     uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
   };
   const { job, restored } = shapeOf(original, kept);
-  return { key: keyOf(job), parts, job: () => job, original, restored };
+  const workInStarts = (parts * kept.length) / OBJECTS_PER_WORKER_START;
+  return { key: keyOf(job), parts, workInStarts, job: () => job, original, restored };
 }
 
 /** JSON by itself has no maps, big integers or infinite numbers. */

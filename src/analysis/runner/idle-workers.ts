@@ -23,6 +23,10 @@ export async function keepingWorkers<Result>(work: () => Promise<Result>): Promi
   }
 }
 
+export function idleCount(): number {
+  return idle.size;
+}
+
 /** Terminates those of the given workers that are idle. */
 export async function endIdle(workers: readonly Worker[]): Promise<void> {
   await Promise.all(workers.filter((worker) => idle.delete(worker)).map((worker) => worker.terminate()));

@@ -2,8 +2,9 @@
 import { Worker } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
 import { builtFile } from "../../base/package-files.js";
-import { endIdle, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
+import { endIdle, idleCount, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
 import { type JobKinds, JobQueue } from "./job-queue.js";
+import { type WorkEstimate, type WorkerLimit, workerCount } from "./worker-count.js";
 import {
   errorText,
   inSteps,
@@ -17,9 +18,7 @@ import {
   type TaskModule,
 } from "./worker-messages.js";
 
-export interface PoolOptions {
-  /** The number of worker threads. With 0, the jobs run one after another in this thread. */
-  readonly workers: number;
+export interface PoolOptions extends WorkerLimit {
   /** After an abort no job starts, and the jobs that workers are running are abandoned. */
   readonly signal?: AbortSignal;
   /** The heap limit of each worker. The default is that of Node.js. */
@@ -35,7 +34,7 @@ export type JobOutcome<Result> =
  * A set of jobs and the data that they share. Both are sent to worker threads, so they must be plain data.
  * Either can be given as a function of the job's index, which is called when that job starts.
  */
-export interface JobSet<Common, Job, Result> {
+export interface JobSet<Common, Job, Result> extends WorkEstimate {
   /**
    * The data that the jobs share. It is copied to a worker only if it is a different object from the one that
    * the worker received last.
@@ -86,8 +85,9 @@ export async function runJobs<Common, Job, Result>(
     Number.isInteger(options.workers) && options.workers >= 0,
     "workers must be a whole number of at least 0",
   );
-  if (options.workers === 0) await runInline(set, options);
-  else await runInWorkers(set, options);
+  const workers = workerCount(options, set, idleCount());
+  if (workers === 0) await runInline(set, options);
+  else await runInWorkers(set, { ...options, workers });
 }
 
 /**
@@ -129,11 +129,12 @@ function commonOf<Common, Job, Result>({ common }: JobSet<Common, Job, Result>, 
 
 async function runInline<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  { signal }: PoolOptions,
+  { workers, signal }: PoolOptions,
 ): Promise<void> {
   const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : import(set.task));
   const runJob = jobFunction<Common, Job, Result>(await task);
-  const guard = (signal && guards.get(signal)) ?? PLAIN_CONTEXT.blocking;
+  // Jobs that are too short for a worker need no guard. A signal can wait for their end, and temporary files are removed.
+  const guard = (signal && workers === 0 ? guards.get(signal) : undefined) ?? PLAIN_CONTEXT.blocking;
   const blocking: JobContext["blocking"] = (work) => {
     // The signal may have been aborted while the job loaded its modules.
     signal?.throwIfAborted();

@@ -20,6 +20,7 @@ import {
   startOrder,
 } from "./runs.js";
 import type { Simulation, SimulationKind, SimulationOutputs } from "./task.js";
+import type { WorkEstimate } from "./worker-count.js";
 import { errorText } from "./worker-messages.js";
 
 /** Returns a run if it has ended. */
@@ -29,7 +30,8 @@ export type FindRun<Result> = (id: RunId) => EndedRun<Result> | undefined;
  * Describes an experiment's runs to the runner. `Kind` selects the simulator that the workers use, and
  * `Result` is the type of the data that is kept for each run.
  */
-export interface RunPlan<Kind extends SimulationKind = SimulationKind, Result = unknown> {
+export interface RunPlan<Kind extends SimulationKind = SimulationKind, Result = unknown>
+  extends WorkEstimate {
   readonly variantCount: number;
   /**
    * Returns the data that a worker needs to run the variant. It is called only when the variant's runs start,
@@ -198,6 +200,7 @@ async function runRound<Kind extends SimulationKind, Result>(
       ...(plan.variantCount === 1 && { kinds: { count: policies, of: (index) => idOf(index).policyIndex } }),
       ...(options.task !== undefined && { task: options.task }),
       endsWorkers: plan.endsWorkers === true,
+      workInStarts: plan.workInStarts,
       onJobProgress: (index, fraction) => onRunning(idOf(index), fraction),
       onOutcome: (index, outcome) => {
         if (outcome.status !== "skipped") onEnded(endedRun(plan, idOf(index), outcome));

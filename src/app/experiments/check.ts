@@ -206,6 +206,7 @@ export async function checkOnce(
       out,
       runner: {
         workers,
+        savesWorkers: options.savesWorkers,
         onWarning: warn,
         ...(signal && { signal }),
         ...(workerHeapMiB && { workerHeapMiB }),

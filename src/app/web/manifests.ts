@@ -31,6 +31,7 @@ export async function checkManifests(
     paths,
     {
       workers,
+      savesWorkers: true,
       out: "results/check",
       // The review lists the warnings.
       onWarning: () => {},

@@ -1,4 +1,4 @@
-import type { Worker } from "node:worker_threads";
+import { threadId, type Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { runScenario } from "../../../src/analysis/runner/experiment.js";
 import { keepingWorkers } from "../../../src/analysis/runner/idle-workers.js";
@@ -11,12 +11,18 @@ interface Answer {
   readonly common: string;
 }
 
-async function run(common: string, jobs: readonly string[], options: PoolOptions = { workers: 2 }) {
+async function run(
+  common: string,
+  jobs: readonly string[],
+  options: PoolOptions = { workers: 2 },
+  workInStarts?: number,
+) {
   const answers: Answer[] = [];
   await runJobs<string, string, Answer>(
     {
       common,
       jobs,
+      workInStarts,
       order: [...jobs.keys()],
       task: new URL("./fixtures/thread-task.mjs", import.meta.url).href,
       onOutcome: (_, outcome) => outcome.status === "done" && answers.push(outcome.result),
@@ -57,6 +63,20 @@ describe("idle workers", () => {
     });
     expect(started).toHaveLength(2);
   });
+
+  it("start only as far as the work repays them, and then also get small sets of jobs", () =>
+    keepingWorkers(async () => {
+      const threadsFor = async (workInStarts: number) => {
+        const answers = await run("one", [..."abcd"], { workers: 3, savesWorkers: true }, workInStarts);
+        return new Set(answers.map(({ threadId }) => threadId));
+      };
+      expect(await threadsFor(1.9)).toEqual(new Set([threadId]));
+      const two = await threadsFor(2.9);
+      expect(await threadsFor(0.1)).toEqual(two);
+      expect(started).toHaveLength(2);
+      await threadsFor(100);
+      expect(started).toHaveLength(3);
+    }));
 
   it("are terminated after the runs of a policy file", () =>
     keepingWorkers(async () => {

@@ -1,7 +1,15 @@
 /** Tests `--workers` and `--heap` by observing the threads that a command starts. */
+import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { main } from "../../../src/app/cli/program.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
+
+const SERVICE = `apiVersion: v1
+kind: Service
+metadata: { name: web }
+spec: { selector: { app: web }, ports: [{ port: 80 }] }
+`;
 
 let workspace: Workspace;
 let started: Worker[];
@@ -41,6 +49,26 @@ describe("worker threads of the command line", () => {
   ])("number %i with --workers=3 and %s", async (count, flag) => {
     const ended = await workspace.inProcess("run", "scenario.yaml", "--out", "out", "--workers=3", flag);
     expect(ended.code, ended.stderr).toBe(0);
+    expect(started).toHaveLength(count);
+  });
+
+  it.each([
+    [0, []],
+    [1, ["--heap=333", "--no-fixes"]],
+    [1, ["--workers=1"]],
+  ])("number %i for a check of one workload with %j, over all rounds of fixes", async (count, flags) => {
+    workspace.write("pods.yaml", `${deployment(1)}---\n${SERVICE}`);
+    // The harness would add --workers=0.
+    const args = [
+      "check",
+      join(workspace.folder, "pods.yaml"),
+      "--out",
+      join(workspace.folder, "out"),
+      ...flags,
+    ];
+    const terminal = { out: () => {}, styled: () => {}, err: () => {}, status: () => {}, width: 80 };
+    expect(await main(args, terminal)).toBeLessThan(2);
+    expect(workspace.has("out/fixes")).toBe(!flags.includes("--no-fixes"));
     expect(started).toHaveLength(count);
   });
 

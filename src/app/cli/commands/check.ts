@@ -1,7 +1,7 @@
 /** `seatrial check`: finds what would take a Service down, and fails a pipeline if there is such a weakness. */
 import { type Command, Option } from "commander";
 import type { SourceOptions } from "../../../analysis/input/open-environments.js";
-import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
+import { keepingWorkers } from "../../../analysis/runner/idle-workers.js";
 import { FAIL_ON, type FailOn } from "../../../base/check/review.js";
 import type { CheckManifestsOptions } from "../../experiments/check.js";
 import type { CheckFormat } from "../../experiments/check-folder.js";
@@ -10,7 +10,6 @@ import {
   collect,
   type OutputOptions,
   openOption,
-  poolOf,
   strictOption,
   type WorkerOptions,
 } from "../options.js";
@@ -42,6 +41,7 @@ export interface Options
     SourceOptions,
     Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "unsafeFixes" | "diff" | "fixes" | "strict"> {
   readonly base?: string;
+  readonly savesWorkers: boolean;
   readonly failOn: FailOn;
   readonly format: (typeof FORMATS)[number];
 }
@@ -108,9 +108,12 @@ export function addCheckCommand(program: Command, run: Run): void {
   addSourceOptions(command);
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
-    .action((paths: readonly string[], options: Options) =>
-      run((terminal) => start(paths, options.json ? { ...options, format: "json" } : options, terminal)),
-    );
+    .action((paths: readonly string[], flags: Omit<Options, "savesWorkers">) => {
+      // Only workers have a heap limit, so --heap asks for them just as --workers does.
+      const savesWorkers = command.getOptionValueSource("workers") === "default" && flags.heap === undefined;
+      const format = flags.json ? "json" : flags.format;
+      return run((terminal) => start(paths, { ...flags, format, savesWorkers }, terminal));
+    });
 }
 
 function addSourceOptions(command: Command): void {
@@ -125,11 +128,9 @@ function addSourceOptions(command: Command): void {
     .option("-n, --namespace <name>", "for one chart: its namespace (default: default)");
 }
 
-/** The modules of the check are imported dynamically, so that they load while the worker threads are starting. */
-function start(paths: readonly string[], options: Options, terminal: Terminal): Promise<number> {
-  return withEarlyWorkers(poolOf(options), async (expectRuns) => {
-    expectRuns(1);
-    const { checkAndShow } = await import("../check.js");
-    return checkAndShow(paths, options, terminal);
-  });
+/** The modules of the check are imported dynamically, because the help and the other commands do not need them. */
+async function start(paths: readonly string[], options: Options, terminal: Terminal): Promise<number> {
+  const { checkAndShow } = await import("../check.js");
+  // Each round of the search for fixes is a set of jobs, and would otherwise start its own workers.
+  return keepingWorkers(() => checkAndShow(paths, options, terminal));
 }

@@ -5,6 +5,7 @@
 import type { JobOutcome, JobSet, PoolOptions } from "../../../analysis/runner/pool.js";
 import type { RunIndex } from "../../../analysis/runner/runs.js";
 import { runJob, type Simulation } from "../../../analysis/runner/task.js";
+import { workerCount } from "../../../analysis/runner/worker-count.js";
 import { errorText, inSteps, PLAIN_CONTEXT } from "../../../analysis/runner/worker-messages.js";
 
 /**
@@ -39,7 +40,8 @@ export function setWorkerScript(source: Blob): void {
   scriptUrl = URL.createObjectURL(source);
 }
 
-export async function runJobs(set: SimulationJobs, { workers }: PoolOptions): Promise<void> {
+export async function runJobs(set: SimulationJobs, options: PoolOptions): Promise<void> {
+  const workers = workerCount(options, set, idleWorkers.length);
   const queue = [...set.order];
   const url = scriptUrl;
   // A single run gains nothing from a new worker, which would have to compile the simulator first.
