@@ -30,6 +30,9 @@ inputs:
   strict:
     description: Whether an object or field that is not simulated is an error.
     default: "false"
+  cache:
+    description: Whether to keep the results of trials between runs, so that only changed workloads are simulated.
+    default: "true"
   summary:
     description: Whether to add the findings to the job summary.
     default: "true"
@@ -67,10 +70,21 @@ runs:
         cd "$GITHUB_ACTION_PATH"
         [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --no-audit --no-fund
 
+    # The key is a prefix of the saved ones, so the newest of those is restored.
+    - name: Restore the results of earlier trials
+      if: ${{ inputs.cache == 'true' }}
+      continue-on-error: true
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ runner.temp }}/seatrial-cache
+        key: seatrial-${{ runner.os }}-${{ github.job }}-${{ strategy.job-index }}-
+        restore-keys: seatrial-${{ runner.os }}-${{ github.job }}-${{ strategy.job-index }}-
+
     - name: Check the manifests
       id: check
       shell: bash
       env:
+        SEATRIAL_CACHE_DIR: ${{ runner.temp }}/seatrial-cache
         SEATRIAL_INPUT_PATHS: ${{ inputs.paths }}
         SEATRIAL_INPUT_FAIL_ON: ${{ inputs.fail-on }}
         SEATRIAL_INPUT_BASE: ${{ inputs.base }}
@@ -80,9 +94,19 @@ runs:
         SEATRIAL_INPUT_FIXES: ${{ inputs.fixes }}
         SEATRIAL_INPUT_FETCH: ${{ inputs.fetch }}
         SEATRIAL_INPUT_STRICT: ${{ inputs.strict }}
+        SEATRIAL_INPUT_CACHE: ${{ inputs.cache }}
         SEATRIAL_INPUT_SUMMARY: ${{ inputs.summary }}
         SEATRIAL_INPUT_UPLOAD_SARIF: ${{ inputs.upload-sarif }}
       run: node "$GITHUB_ACTION_PATH/tools/action/main.mjs"
+
+    # actions/cache itself saves nothing after a failed check. A saved cache is immutable, so each needs a new key.
+    - name: Save the results of the trials
+      if: ${{ !cancelled() && steps.check.outputs.cache-id != '' }}
+      continue-on-error: true
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ runner.temp }}/seatrial-cache
+        key: seatrial-${{ runner.os }}-${{ github.job }}-${{ strategy.job-index }}-${{ steps.check.outputs.cache-id }}
 
     - name: Upload the findings to code scanning
       if: ${{ !cancelled() && inputs.upload-sarif == 'true' && steps.check.outputs.sarif != '' }}

@@ -1,3 +1,4 @@
+import { devNull } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { compiledModules } from "./test/compiled-modules.js";
@@ -42,6 +43,8 @@ export default defineConfig(({ mode }) => {
       hookTimeout: 180_000,
       // Use every core. On two cores the default would leave one idle.
       maxWorkers: "100%",
+      // No folder can be made there, so a test never reads the results of the user or of another test.
+      env: { SEATRIAL_CACHE_DIR: devNull },
       sequence: { sequencer: LongestFirst },
       projects: [
         {

@@ -27,7 +27,7 @@ export function timeCommand(checkout: string, args: readonly string[], cacheFold
     process.execPath,
     ["--import", hook, join(checkout, "dist/cli/main.js"), ...args],
     {
-      env: { ...process.env, XDG_CACHE_HOME: cacheFolder },
+      env: { ...process.env, SEATRIAL_CACHE_DIR: cacheFolder },
       stdio: ["ignore", "pipe", "pipe", "pipe"],
       encoding: "utf8",
       maxBuffer: 2 ** 28,

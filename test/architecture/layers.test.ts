@@ -144,7 +144,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:util": ["app/cli", "analysis/runner/worker-messages.ts"],
   "node:crypto": ["app/cli", "analysis/experiments/job", "analysis/input"],
   "node:vm": ["app/cli/interrupt.ts"],
-  "node:v8": ["analysis/experiments/size-limits.ts", "analysis/runner/journal.ts"],
+  "node:v8": ["analysis/experiments/size-limits.ts", "analysis/runner/journal.ts", "app/cli/trial-cache.ts"],
   "node:zlib": [
     "analysis/repository/render/archive.ts",
     "analysis/experiments/job/packed-inputs.ts",
@@ -169,7 +169,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "csv-parse/browser/esm/sync": ["app/web/shims/lazy-dependencies.ts"],
   picomatch: ["kube/read/lazy-dependencies.ts", "app/web/shims/lazy-dependencies.ts"],
   "moment-timezone": ["kube/read/lazy-dependencies.ts"],
-  "node:module": ["kube/read/lazy-dependencies.ts"],
+  "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts"],
   // Bundled into the web page, so they are not dependencies of the package.
   fflate: ["app/web"],
   "@stdlib/math-base-special-exp": ["app/web/shims/math.ts"],

@@ -109,6 +109,7 @@ exec '${join(ROOT, "dist/cli/main.js")}' "$@"
       env: {
         ...process.env,
         PATH: `${this.#bin}${delimiter}${process.env.PATH}`,
+        SEATRIAL_CACHE_DIR: join(this.#prefix, "cache"),
         npm_config_prefix: this.#prefix,
         npm_config_offline: "true",
         // `npm link` would run the `prepare` script and replace the build while other tests use it. With

@@ -1,6 +1,6 @@
 /** Runs the shell steps of action.yml as GitHub's runner would. */
 import { spawnSync } from "node:child_process";
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
@@ -13,7 +13,11 @@ interface Action {
   readonly inputs: Record<string, { readonly default?: string }>;
   readonly outputs: Record<string, unknown>;
   readonly runs: {
-    readonly steps: readonly { readonly run?: string; readonly env?: Record<string, string> }[];
+    readonly steps: readonly {
+      readonly run?: string;
+      readonly env?: Record<string, string>;
+      readonly with?: Record<string, string>;
+    }[];
   };
 }
 
@@ -32,10 +36,12 @@ function runAction(inputs: Record<string, string>, event: Record<string, string>
     ...event,
   };
   const expand = (text: string): string =>
-    text.replace(
-      /\$\{\{ inputs\.([\w-]+) \}\}/,
-      (_, name) => inputs[name] ?? ACTION.inputs[name]?.default ?? "",
-    );
+    text
+      .replace(/\$\{\{ runner\.temp \}\}/, runner.RUNNER_TEMP)
+      .replace(
+        /\$\{\{ inputs\.([\w-]+) \}\}/,
+        (_, name) => inputs[name] ?? ACTION.inputs[name]?.default ?? "",
+      );
   const steps = ACTION.runs.steps.flatMap(({ run, env = {} }) => {
     if (run === undefined) return [];
     const own = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, expand(value)]));
@@ -72,13 +78,27 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
     );
     const { codes, log, outputs, summary } = runAction({ paths: `${folder}\n`, fixes: "false" });
     expect(codes, log).toEqual([0, 1]);
-    expect(Object.keys(outputs).sort()).toEqual(Object.keys(ACTION.outputs).sort());
+    expect(Object.keys(outputs).sort()).toEqual([...Object.keys(ACTION.outputs), "cache-id"].sort());
     expect(summary).toMatch(/^## Seatrial check of .*: FAIL\n[\s\S]*### Accepted/);
     const { results } = JSON.parse(readFileSync(outputs.sarif ?? "", "utf8")).runs[0];
     expect(results).toMatchObject([{ ruleId: "single-replica" }]);
     expect(results[0].locations[0].physicalLocation.artifactLocation.uri).toBe(
       `${encodeURIComponent(folder)}/cart.yaml`,
     );
+  });
+
+  it("fills the folder that it restores and saves, and asks for a save only if there are new results", () => {
+    const folders = ACTION.runs.steps.flatMap(
+      (step) => step.with?.path ?? step.env?.SEATRIAL_CACHE_DIR ?? [],
+    );
+    expect(folders).toEqual(Array(3).fill(folders[0]));
+    rmSync(join(workspace.folder, "seatrial-cache"), { recursive: true, force: true });
+    const inputs = { paths: workspace.write("cached.yaml", weakApplication("cached")), fixes: "false" };
+    expect(runAction({ ...inputs, cache: "false" }).outputs).not.toHaveProperty("cache-id");
+    expect(workspace.has("seatrial-cache")).toBe(false);
+    expect(runAction(inputs).outputs).toHaveProperty("cache-id");
+    expect(workspace.list("seatrial-cache/trials")).toHaveLength(1);
+    expect(runAction(inputs).outputs).not.toHaveProperty("cache-id");
   });
 
   it("compares a pull request with its target, which it fetches into a shallow clone", () => {

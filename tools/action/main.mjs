@@ -1,7 +1,7 @@
 /** The script of the GitHub Action in action.yml. It gets its inputs from the environment, and uses no shell. */
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { targetCommit } from "./target-commit.mjs";
@@ -13,14 +13,17 @@ const INTERNAL_ERROR = 3;
 process.exitCode = main();
 
 function main() {
-  const invalid = ["fixes", "fetch", "strict", "summary", "upload-sarif"].filter(
+  const invalid = ["fixes", "fetch", "strict", "cache", "summary", "upload-sarif"].filter(
     (name) => !/^(true|false)$/i.test(input(name)),
   );
   for (const name of invalid)
     console.error(`${name}: expected true or false, got ${JSON.stringify(input(name))}`);
   const out = input("out") || "results/check";
+  const restored = new Set(cacheEntries());
   const code = invalid.length > 0 ? BAD_INPUT : check(out);
   setOutput("exit-code", String(code));
+  // Only a cache with new entries is worth an upload.
+  if (cacheEntries().some((name) => !restored.has(name))) setOutput("cache-id", randomUUID());
   // After an error, the folder may still hold the results of an earlier check.
   const hasResults = code < BAD_INPUT;
   if (hasResults) {
@@ -53,6 +56,7 @@ function check(out) {
     `--out=${out}`,
     ...(isOn("fetch") ? ["--fetch"] : []),
     ...(isOn("fixes") ? [] : ["--no-fixes"]),
+    ...(isOn("cache") ? [] : ["--no-cache"]),
     ...(isOn("strict") ? ["--strict"] : []),
     "--",
     ...paths,
@@ -63,6 +67,11 @@ function check(out) {
   const { status } = spawnSync(process.execPath, [MAIN, "check", ...args], { stdio: ["ignore", 1, 1] });
   console.log(`::${token}::`);
   return status ?? INTERNAL_ERROR;
+}
+
+function cacheEntries() {
+  const folder = process.env.SEATRIAL_CACHE_DIR;
+  return existsSync(folder) ? readdirSync(folder, { recursive: true }) : [];
 }
 
 function baseOf(paths) {

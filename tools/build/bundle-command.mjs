@@ -3,12 +3,15 @@
  * would add a third of a second to the start of each command and each worker. The npm dependencies are not
  * bundled.
  */
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
-await build({
+const { metafile } = await build({
   absWorkingDir: root,
   // One build for all entry points, so that they share a single copy of each module.
   entryPoints: [
@@ -27,4 +30,10 @@ await build({
   target: "node20",
   charset: "utf8",
   logLevel: "warning",
+  metafile: true,
 });
+
+// The cache of trial results uses this hash to tell builds apart.
+const hash = createHash("sha256");
+for (const path of Object.keys(metafile.outputs).sort()) hash.update(readFileSync(join(root, path)));
+writeFileSync(join(root, "dist/code.sha256"), `${hash.digest("hex")}\n`);

@@ -22,29 +22,35 @@ import { findingId, type Observation, type Symptom, type TrialResults } from "./
 import type { Assess, Assessment, CheckInput } from "./types.js";
 import { listUnchecked } from "./unchecked/list.js";
 
+/** The results of the jobs that have run, by their key. Once `get` has found results, it must keep finding them. */
+export interface KnownResults {
+  get(key: string): readonly TrialResults[] | undefined;
+  set(key: string, results: readonly TrialResults[]): void;
+}
+
 export interface AssessorOptions {
   /** The results folder, for the commands that replay trials. */
   readonly out: string;
   readonly runner: RunnerOptions;
   readonly onProgress?: ((finished: number, total: number) => void) | undefined;
-  /** The results of the jobs that have run, by their key. Several checks can share it. */
-  readonly known?: Map<string, readonly TrialResults[]> | undefined;
+  /** Several checks can share it. */
+  readonly known?: KnownResults | undefined;
   /** Runs every trial by itself instead of the pruned set, and shares no results. It is the reference for tests. */
   readonly exhaustive?: boolean;
 }
 
 export function createAssessor(options: AssessorOptions): Assess {
-  const { known = new Map<string, readonly TrialResults[]>() } = options;
+  const known: KnownResults = options.known ?? new Map();
   return async (input, changed = [], focus = undefined) => {
     const cluster = describeCluster(input, changed);
     const grouping = groupsOf(cluster.model);
     const jobs = jobsOf(cluster, grouping.groups, options.exhaustive === true, focus);
     const shapes = new Map(jobs.map((job) => [job.key, job]));
-    const missing = [...shapes.values()].filter(({ key }) => !known.has(key));
-    for (const [key, results] of await runJobs(missing, options)) known.set(key, results);
+    const missing = [...shapes.values()].filter(({ key }) => known.get(key) === undefined);
+    await runJobs(missing, known, options);
     const jobByReplay = new Map<Observation["replay"], PendingJob>();
     const results = jobs.flatMap((job) =>
-      (known.get(job.key) ?? []).map(job.restored).map((part) => {
+      (known.get(job.key) ?? fail("every job has run")).map(job.restored).map((part) => {
         for (const { replay } of [...part.symptoms, ...part.observations, ...part.verifications])
           jobByReplay.set(replay, job);
         return part;
@@ -95,32 +101,36 @@ export function createAssessor(options: AssessorOptions): Assess {
   };
 }
 
+/** Adds each job to `known` as it ends, so that an interrupted check does not lose its work. */
 async function runJobs(
   jobs: readonly PendingJob[],
+  known: KnownResults,
   { runner, onProgress }: AssessorOptions,
-): Promise<Map<string, TrialResults[]>> {
-  if (jobs.length === 0) return new Map();
+): Promise<void> {
+  if (jobs.length === 0) return;
+  const ended = jobs.map((): TrialResults[] => []);
   const jobAt = (index: number): PendingJob => jobs[index] ?? fail("every variant is a job");
-  const outcomes = await runPlan<"trials", TrialResults>(
+  const outcomes = await runPlan<"trials", void>(
     {
       variantCount: jobs.length,
       simulation: (variant) => ({ kind: "trials", ...jobAt(variant).job() }),
       runs: (variant) =>
         Array.from({ length: jobAt(variant).parts }, (_, replication) => ({ policyIndex: 0, replication })),
       workInStarts: jobs.reduce((sum, job) => sum + job.workInStarts, 0),
-      keep: (output) => output,
+      keep: (output, { variant, replication }) => {
+        const { key, parts } = jobAt(variant);
+        const results = ended[variant] ?? fail("every variant is a job");
+        results[replication] = output;
+        if (Object.keys(results).length === parts) known.set(key, results);
+      },
     },
     { ...runner, onProgress: ({ finished, total }) => onProgress?.(finished, total) },
   );
-  const results = outcomes.map((outcome) => {
+  for (const outcome of outcomes) {
     if (outcome.status === "skipped") throw new Error("the check was interrupted");
     if (outcome.status === "failed")
-      return fail(`the trials of ${jobAt(outcome.variant).original.name} failed: ${outcome.error}`);
-    return { key: jobAt(outcome.variant).key, result: outcome.read() };
-  });
-  return new Map(
-    [...groupedBy(results, ({ key }) => key)].map(([key, parts]) => [key, parts.map(({ result }) => result)]),
-  );
+      fail(`the trials of ${jobAt(outcome.variant).original.name} failed: ${outcome.error}`);
+  }
 }
 
 function coverageOf(

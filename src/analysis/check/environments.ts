@@ -10,7 +10,7 @@ export interface CheckedInput extends EnvironmentInput {
   readonly output: CheckOutput;
 }
 
-export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProgress" | "known"> {
+export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProgress"> {
   readonly skip: (environment: EnvironmentInput, finding: Finding) => boolean;
   readonly onProgress?: (stage: "environments" | "trials" | "fixes", finished: number, total: number) => void;
 }
@@ -24,7 +24,7 @@ export async function checkEnvironments(
   // Environments have many workloads in common, and those are simulated once.
   const shared = {
     ...options,
-    known: new Map(),
+    known: options.known ?? new Map(),
     ...(isOnly && { onFindings }),
     ...(isOnly && onProgress && { onProgress }),
   };

@@ -15,6 +15,7 @@ import { openReport } from "./open-page.js";
 import { poolOf } from "./options.js";
 import { progressLine } from "./progress.js";
 import { type Terminal, warningsTo } from "./terminal.js";
+import { userTrialCache } from "./user-cache.js";
 
 export function checkAndShow(
   paths: readonly string[],
@@ -35,6 +36,7 @@ export function checkAndShow(
         signal,
         onWarning,
         openBase,
+        known: options.cache ? userTrialCache() : undefined,
         ...(options.quiet !== true && observers(options, terminal)),
       });
       terminal.status("");

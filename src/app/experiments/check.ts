@@ -36,7 +36,7 @@ export interface CheckManifestsOptions
   extends CheckFileOptions,
     PoolOptions,
     SourceOptions,
-    Pick<EnvironmentsOptions, "onProgress"> {
+    Pick<EnvironmentsOptions, "onProgress" | "known"> {
   /** Where the input is read. Default: the file system and the standard input. */
   readonly from?: FileSource;
   /** Provides the commit of `--base`, whose findings are then the baseline. */
@@ -211,6 +211,7 @@ export async function checkOnce(
         ...(signal && { signal }),
         ...(workerHeapMiB && { workerHeapMiB }),
       },
+      known: options.known,
       fixes,
       unsafeFixes: options.unsafeFixes,
       skip: ({ name }, finding) => configOf(name).accepted.some((entry) => accepts(entry, finding)),

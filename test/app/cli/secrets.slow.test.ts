@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { writeYaml } from "../../../src/kube/read/yaml.js";
 import { manifestText } from "../../../tools/generators/applications.js";
 import { seeds } from "../../analysis/check/harness.js";
@@ -24,8 +24,12 @@ let leaks: string[];
 beforeEach(() => {
   space = new Workspace();
   leaks = [];
+  vi.stubEnv("SEATRIAL_CACHE_DIR", join(space.folder, "cache"));
 });
-afterEach(() => space.remove());
+afterEach(() => {
+  vi.unstubAllEnvs();
+  space.remove();
+});
 
 /** Runs a command and records the markers that it prints. It must work, or it would have nothing to leak. */
 async function run(command: string, codes = [0, 1]): Promise<string> {
@@ -43,9 +47,11 @@ function writtenFiles(): string[] {
 }
 
 function expectNoLeaks(): void {
-  const inFiles = writtenFiles().flatMap((path) =>
-    markersIn(readFileSync(join(space.folder, path), "latin1")).map((marker) => `${path}: ${marker}`),
-  );
+  const inFiles = writtenFiles().flatMap((path) => {
+    // The cache can hold a text with two bytes for each character.
+    const text = readFileSync(join(space.folder, path), "latin1").replaceAll("\0", "");
+    return markersIn(text).map((marker) => `${path}: ${marker}`);
+  });
   expect([...leaks, ...inFiles]).toEqual([]);
   for (const path of writtenFiles().filter((one) => /\/manifests\/(?!assumed-).*\.yaml$/.test(one)))
     expect(space.read(path), path).toMatch(/^# Do not deploy/);
@@ -67,6 +73,7 @@ describe("No secret leaves the input", () => {
     await run(`check ${file} --workers 0 --details --out out-check`);
     expect(writtenFiles().join(" ")).toMatch(/check\/trials\/.*manifests/);
     expect(writtenFiles().join(" ")).toMatch(/check\/fixes\/patches/);
+    expect(writtenFiles().join(" ")).toContain("cache/trials/");
     expect(await run(`check ${file} --workers 0 --diff --unsafe-fixes --out out-diff`)).toMatch(
       /^\+.*replicas/m,
     );

@@ -42,6 +42,7 @@ export interface Options
     Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "unsafeFixes" | "diff" | "fixes" | "strict"> {
   readonly base?: string;
   readonly savesWorkers: boolean;
+  readonly cache: boolean;
   readonly failOn: FailOn;
   readonly format: (typeof FORMATS)[number];
 }
@@ -94,6 +95,10 @@ export function addCheckCommand(program: Command, run: Run): void {
       ]),
     )
     .option("--no-fixes", "skip the search for fixes, which is faster")
+    .option(
+      "--no-cache",
+      "neither read nor write the cache of trial results, which is in $SEATRIAL_CACHE_DIR or your cache folder",
+    )
     .addOption(strictOption())
     .addOption(
       new Option("--format <format>", "what to print; the results folder gets all formats")

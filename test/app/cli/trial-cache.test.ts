@@ -1,0 +1,180 @@
+import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import type { TrialResults } from "../../../src/analysis/check/trials/types.js";
+import { TrialCache } from "../../../src/app/cli/trial-cache.js";
+import { cacheFolder } from "../../../src/app/cli/user-cache.js";
+import { checkManifests } from "../../../src/app/experiments/check.js";
+import { weakApplication } from "./git-repository.js";
+import { Workspace } from "./harness.js";
+
+let space: Workspace;
+let folder: string;
+
+beforeEach(() => {
+  space = new Workspace();
+  folder = join(space.folder, "cache/seatrial/trials");
+  vi.stubEnv("SEATRIAL_CACHE_DIR", "");
+  vi.stubEnv("XDG_CACHE_HOME", join(space.folder, "cache"));
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  space.remove();
+});
+
+const entries = (): string[] => readdirSync(folder).map((name) => join(folder, name));
+/** An entry that is simulated again is written to a new file. */
+const inodes = (): number[] => entries().map((path) => statSync(path).ino);
+
+describe("the cache of trial results", () => {
+  const resultsOf = (value: unknown) => [value] as TrialResults[];
+  const store = (key: string, value: unknown, sizeMaxBytes?: number): void =>
+    new TrialCache(folder, "build", sizeMaxBytes).set(key, resultsOf(value));
+  const load = (key: string, build = "build") => new TrialCache(folder, build).get(key);
+
+  it("preserves what JSON would lose", () => {
+    const replay = { b: Number.POSITIVE_INFINITY, a: undefined, map: new Map([[1, -0]]) };
+    store("job", { symptoms: [{ replay }], observations: [{ replay }] });
+    const [loaded] = load("job") ?? [];
+    expect(Object.entries(loaded?.symptoms[0]?.replay ?? {})).toStrictEqual(Object.entries(replay));
+    expect(loaded?.symptoms[0]?.replay).toBe(loaded?.observations[0]?.replay);
+  });
+
+  it("has nothing for another build", () => {
+    store("job", 1);
+    expect([load("job"), load("job", "other")]).toEqual([[1], undefined]);
+  });
+
+  it("treats an entry as missing if it is cut off anywhere or has any bit flipped", () => {
+    store("job", { runs: 7 });
+    const [path = ""] = entries();
+    const bytes = readFileSync(path);
+    for (const index of bytes.keys()) {
+      const flipped = bytes.map((byte, at) => (at === index ? byte ^ (1 << (index % 8)) : byte));
+      for (const damaged of [bytes.subarray(0, index), flipped]) {
+        writeFileSync(path, damaged);
+        expect(load("job"), `byte ${index}`).toBeUndefined();
+      }
+    }
+  });
+
+  it("stays within its limit, however many entries one check writes", () => {
+    const cache = new TrialCache(folder, "build", 20_000);
+    for (const [index, length] of [...Array(60).fill(700), 9000, 30_000, 700].entries()) {
+      cache.set(`${index}`, resultsOf("x".repeat(length)));
+      expect(entries().reduce((sum, path) => sum + statSync(path).size, 0)).toBeLessThanOrEqual(20_000);
+    }
+    expect(entries().length).toBeGreaterThan(10);
+  });
+
+  it("evicts what was used least recently, including unfinished files, but no file of another program", () => {
+    const value = "x".repeat(1000);
+    for (const job of ["used", "unused"]) store(job, value);
+    const unfinished = `${entries()[0]}.${crypto.randomUUID()}`;
+    for (const path of [unfinished, join(folder, "notes")]) writeFileSync(path, value);
+    for (const path of entries()) utimesSync(path, 1, 1);
+    load("used");
+    store("new", value, 2500);
+    expect(["used", "unused", "new"].map((job) => load(job))).toEqual([[value], undefined, [value]]);
+    expect(entries()).toHaveLength(3);
+    expect(entries()).toContain(join(folder, "notes"));
+  });
+
+  it.each([
+    [{ HOME: "/h" }, "linux", "/h/.cache/seatrial"],
+    [{ HOME: "/h" }, "darwin", "/h/Library/Caches/seatrial"],
+    [{ HOME: "/h", LOCALAPPDATA: "/local" }, "win32", "/local/seatrial"],
+    [{ HOME: "/h", XDG_CACHE_HOME: "/x" }, "darwin", "/x/seatrial"],
+    [{ HOME: "/h", XDG_CACHE_HOME: "relative" }, "linux", "/h/.cache/seatrial"],
+    [{ XDG_CACHE_HOME: "/x", SEATRIAL_CACHE_DIR: "own" }, "linux", resolve("own")],
+    [{ HOME: "" }, "linux", undefined],
+  ] as const)("with %j on %s is in %s", (env, platform, expected) => {
+    expect(cacheFolder(env, platform)).toBe(expected);
+  });
+});
+
+describe("seatrial check with a cache", () => {
+  const ARGS = ["check", "app.yaml", "--details", "--out", "out"];
+  const withPassword = (password: string): string =>
+    weakApplication("cart").replace('"image"', `"env": [{"name": "PASSWORD", "value": "${password}"}], $&`);
+
+  function filesIn(out: string): Record<string, string> {
+    const paths = readdirSync(join(space.folder, out), { recursive: true, encoding: "utf8" });
+    const files = paths.filter((path) => statSync(join(space.folder, out, path)).isFile());
+    return Object.fromEntries(files.map((path) => [path, space.read(join(out, path))]));
+  }
+
+  async function check(...flags: string[]) {
+    return { ...(await space.inFolder(...ARGS, ...flags)), files: filesIn("out") };
+  }
+
+  it("gives the same bytes with no cache, and with a cold, a warm, a damaged and an unwritable one", async () => {
+    space.write("app.yaml", weakApplication("cart"));
+    const expected = await check("--no-cache");
+    expect(Object.keys(expected.files).join(" ")).toMatch(/fixes\/.*trials\/|trials\/.*fixes\//);
+    expect(space.has("cache")).toBe(false);
+    expect(await check()).toEqual(expected);
+    const written = inodes();
+    expect(await check()).toEqual(expected);
+    expect(inodes()).toEqual(written);
+
+    const [first = "", second = ""] = entries();
+    const intact = entries().map((path) => statSync(path).size);
+    writeFileSync(first, readFileSync(second));
+    writeFileSync(second, readFileSync(second).subarray(0, 100));
+    expect(await check()).toEqual(expected);
+    expect(entries().map((path) => statSync(path).size)).toEqual(intact);
+
+    vi.stubEnv("XDG_CACHE_HOME", join(space.folder, "app.yaml"));
+    expect(await check()).toEqual(expected);
+  });
+
+  it("simulates only the workload that has changed", async () => {
+    const paths = [join(space.folder, "app.yaml")];
+    const simulatedJobs = async (text: string): Promise<number> => {
+      space.write("app.yaml", `${weakApplication("shop")}---\n${text}`);
+      let jobs = 0;
+      const known = new TrialCache(folder, "build");
+      const options = { known, workers: 0, fixes: false, out: join(space.folder, "out") };
+      await checkManifests(paths, { ...options, onProgress: (_, __, total) => (jobs = total) });
+      return jobs;
+    };
+    expect(await simulatedJobs(weakApplication("cart"))).toBeGreaterThan(0);
+    expect(await simulatedJobs(weakApplication("cart"))).toBe(0);
+    expect(await simulatedJobs(weakApplication("cart").replace('"selector"', '"replicas": 2, $&'))).toBe(1);
+  });
+
+  it("has the same names for any password, so that none can be guessed from them", async () => {
+    expect(withPassword("first")).toContain("first");
+    space.write("app.yaml", withPassword("first"));
+    await check("--no-fixes");
+    const [names, written] = [entries(), inodes()];
+    space.write("app.yaml", withPassword("second"));
+    await check("--no-fixes");
+    expect([entries(), inodes()]).toEqual([names, written]);
+  });
+
+  it("is not used by a library call", async () => {
+    const paths = [join(space.folder, space.write("app.yaml", weakApplication("cart")))];
+    await checkManifests(paths, { workers: 0, fixes: false, out: join(space.folder, "out") });
+    expect(space.has("cache")).toBe(false);
+  });
+
+  it("keeps the work of a killed check, and serves checks that run at the same time", async () => {
+    space.write("app.yaml", weakApplication("cart"));
+    const { child, ended } = space.start(...ARGS, "--workers", "0");
+    const hasEntry = () => expect(entries().filter((path) => /[0-9a-f]{64}$/.test(path))).not.toEqual([]);
+    await vi.waitFor(hasEntry, { timeout: 120_000, interval: 5 });
+    child.kill("SIGKILL");
+    await ended;
+    const parallel = await Promise.all(
+      ["a", "b"].map((cwd) => {
+        space.write(`${cwd}/app.yaml`, space.read("app.yaml"));
+        return space.runPrinted(`npx seatrial ${ARGS.join(" ")} --workers 1`, cwd);
+      }),
+    );
+    const { files, ...printed } = await check("--no-cache");
+    expect(parallel).toEqual([printed, printed]);
+    expect([filesIn("a/out"), filesIn("b/out")]).toEqual([files, files]);
+  });
+});
