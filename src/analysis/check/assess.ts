@@ -12,7 +12,7 @@ import { inspectManifests, underDefect } from "./detection/inspect.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { weigher } from "./importance/weigh.js";
-import { jobsOf, type PendingJob } from "./jobs.js";
+import { jobsOf, type KnownShapes, type PendingJob } from "./jobs.js";
 import { connectionAssumptions } from "./long-lived-clients.js";
 import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.js";
 import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
@@ -41,10 +41,11 @@ export interface AssessorOptions {
 
 export function createAssessor(options: AssessorOptions): Assess {
   const known: KnownResults = options.known ?? new Map();
+  const knownShapes: KnownShapes = new Map();
   return async (input, changed = [], focus = undefined) => {
     const cluster = describeCluster(input, changed);
     const grouping = groupsOf(cluster.model);
-    const jobs = jobsOf(cluster, grouping.groups, options.exhaustive === true, focus);
+    const jobs = jobsOf(cluster, grouping.groups, options.exhaustive === true, focus, knownShapes);
     const shapes = new Map(jobs.map((job) => [job.key, job]));
     const missing = [...shapes.values()].filter(({ key }) => known.get(key) === undefined);
     await runJobs(missing, known, options);

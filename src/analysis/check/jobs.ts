@@ -46,6 +46,9 @@ export interface PendingJob {
   restored(results: TrialResults): TrialResults;
 }
 
+/** The search for fixes asks for most jobs again and again. This keeps their shapes, by the key of the original. */
+export type KnownShapes = Map<string, Pick<PendingJob, "key" | "job" | "restored">>;
+
 /** The trials of this many objects, or about eight Services, take as much CPU time as the start of a worker. */
 const OBJECTS_PER_WORKER_START = 24;
 
@@ -67,6 +70,7 @@ export function jobsOf(
   groups: readonly Group[],
   exhaustive: boolean,
   focus?: ReadonlySet<string>,
+  shapes: KnownShapes = new Map(),
 ): PendingJob[] {
   const { facts } = cluster;
   const unused = unusedServices(cluster);
@@ -102,7 +106,7 @@ export function jobsOf(
     if (main === undefined) return [];
     const name = scenarioName(main.metadata.name, "group");
     const ownUnused = unused.filter((one) => own.includes(one));
-    return [jobFor(cluster, objects, { name, scope, supporting, unused: ownUnused, exhaustive })];
+    return [jobFor(cluster, objects, { name, scope, supporting, unused: ownUnused, exhaustive }, [], shapes)];
   };
   return [
     ...(facts.knowsNodes || facts.own.cluster.controlPlane !== undefined ? [whole("capacity")] : []),
@@ -161,6 +165,7 @@ function jobFor(
   objects: readonly KubernetesObject[],
   settings: Pick<TrialJob, "name" | "scope" | "supporting" | "unused" | "exhaustive">,
   more: readonly ManifestGroup[] = [],
+  shapes: KnownShapes = new Map(),
 ): PendingJob {
   const { manifestOf, own } = cluster;
   const { knowsNodes } = cluster.facts;
@@ -208,9 +213,27 @@ function jobFor(
     files: own.files,
     uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
   };
-  const { job, restored } = shapeOf(original, kept);
   const workInStarts = (parts * kept.length) / OBJECTS_PER_WORKER_START;
-  return { key: keyOf(job), parts, workInStarts, job: () => job, original, restored };
+  return { ...knownShape(original, kept, shapes), parts, workInStarts, original };
+}
+
+function knownShape(original: TrialJob, objects: readonly KubernetesObject[], shapes: KnownShapes) {
+  const originalKey = keyOf(original);
+  const known = shapes.get(originalKey);
+  if (known !== undefined) return known;
+  const { job, restored } = shapeOf(original, objects);
+  const copies = new Map<TrialResults, TrialResults>();
+  const shape = {
+    key: job === original ? originalKey : keyOf(job),
+    job: () => job,
+    restored: (results: TrialResults): TrialResults => {
+      const copy = copies.get(results) ?? restored(results);
+      copies.set(results, copy);
+      return copy;
+    },
+  };
+  shapes.set(originalKey, shape);
+  return shape;
 }
 
 /** JSON by itself has no maps, big integers or infinite numbers. */

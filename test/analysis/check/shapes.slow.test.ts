@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { describeCluster } from "../../../src/analysis/check/cluster.js";
 import { groupsOf } from "../../../src/analysis/check/groups.js";
-import { jobsOf, type PendingJob } from "../../../src/analysis/check/jobs.js";
+import { jobsOf, type KnownShapes, type PendingJob } from "../../../src/analysis/check/jobs.js";
 import { runTrials } from "../../../src/analysis/check/trials/run-trials.js";
 import type { TrialJob, TrialResults } from "../../../src/analysis/check/trials/types.js";
 import type { CheckSettings } from "../../../src/analysis/check/types.js";
@@ -18,9 +18,13 @@ import { assessed, inputOf, seeds } from "./harness.js";
 
 type Manifest = Record<string, unknown>;
 
-function jobsFor(manifests: readonly Manifest[], settings: Partial<CheckSettings> = {}): PendingJob[] {
+function jobsFor(
+  manifests: readonly Manifest[],
+  settings: Partial<CheckSettings> = {},
+  shapes?: KnownShapes,
+): PendingJob[] {
   const cluster = describeCluster(inputOf(manifests, settings), []);
-  return jobsOf(cluster, groupsOf(cluster.model).groups, false);
+  return jobsOf(cluster, groupsOf(cluster.model).groups, false, undefined, shapes);
 }
 
 const jobFor = (manifests: readonly Manifest[], settings: Partial<CheckSettings> = {}): PendingJob =>
@@ -127,10 +131,14 @@ describe("the shape of a group", () => {
     const before = jobFor(input.manifests, { cluster: input.cluster });
     const results = runTrials(before.job(), 0);
     const counts = { changed: 0, unchanged: 0 };
+    const shapes: KnownShapes = new Map();
     for (const [path, edited] of leafEdits(input)) {
       const { manifests, cluster } = edited as typeof input;
       try {
         const [after] = jobsFor(manifests, { cluster });
+        const [remembered] = jobsFor(manifests, { cluster }, shapes);
+        expect.soft(remembered?.key, path).toBe(after?.key);
+        expect.soft(remembered?.restored(results), path).toEqual(after?.restored(results));
         counts[after?.key === before.key ? "unchanged" : "changed"]++;
         if (after?.key === before.key)
           expect.soft(after.restored(results), path).toEqual(unshared(after.original));

@@ -3,6 +3,7 @@
  * one after another. Each round simulates the next candidate of every lane in one assessment.
  */
 import type { Finding } from "../../../base/check/result.js";
+import { isDeepEqual } from "../../../base/units/plain-data.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { SlowStart } from "../trials/types.js";
 import type { Assess, Assessment, CheckInput } from "../types.js";
@@ -32,7 +33,11 @@ export interface Lane {
 }
 
 export function evaluator(input: CheckInput, original: Assessment, assess: Assess): Evaluate {
+  // The last round of a search often has exactly the changes that are then checked together.
+  let last: Evaluation | undefined;
   return async (changes, { spareNodesPerZone = 0, focus } = {}) => {
+    const isPlain = spareNodesPerZone === 0 && focus === undefined;
+    if (isPlain && last && isDeepEqual(last.changes, changes)) return { ...last, changes };
     const documents = applyEdits(input.documents, editsOf(changes));
     const slowStarts = slowStartsOf(original.findings).filter(({ of }) =>
       changes.some((one) => one.workload === of),
@@ -41,7 +46,7 @@ export function evaluator(input: CheckInput, original: Assessment, assess: Asses
     const rescheduled = new Set(
       changes.flatMap(({ edits, workload }) => (edits.some(changesPods) ? workload : [])),
     );
-    const isOriginal = changes.length === 0 && spareNodesPerZone === 0 && focus === undefined;
+    const isOriginal = isPlain && changes.length === 0;
     const assessment = isOriginal
       ? original
       : await assess({ ...input, documents, settings }, [...rescheduled], focus);
@@ -55,7 +60,9 @@ export function evaluator(input: CheckInput, original: Assessment, assess: Asses
       ...(spareNodesPerZone > 0 ? workloadsThatNodesMayHelp(original.findings) : []),
     ];
     const findings = withoutChance(original, assessment, new Set(reachable)).filter((one) => !needsUser(one));
-    return { changes, assessment, findings, manifests: read };
+    const evaluation = { changes, assessment, findings, manifests: read };
+    if (isPlain) last = evaluation;
+    return evaluation;
   };
 }
 

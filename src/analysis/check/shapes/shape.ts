@@ -116,19 +116,21 @@ function restorer(standIns: StandIns): Shape["restored"] {
   );
   // The last alternative never matches. Without it, a job without stand-ins would have a pattern that always does.
   const pattern = new RegExp([...originals.keys(), "(?!)"].join("|"), "gi");
+  const originalOf = (found: string): string => {
+    const original = originals.get(found.toLowerCase()) ?? found;
+    // A sentence starts with a capital letter.
+    return found.startsWith("Z") ? original.charAt(0).toUpperCase() + original.slice(1) : original;
+  };
+  // Each job has a pattern of its own, which is slow until it has been used often.
   const restoredText = (text: string): string =>
-    text.replace(pattern, (found) => {
-      const original = originals.get(found.toLowerCase()) ?? found;
-      // A sentence starts with a capital letter.
-      return found.startsWith("Z") ? original.charAt(0).toUpperCase() + original.slice(1) : original;
-    });
+    STAND_IN.test(text) ? text.replace(pattern, originalOf) : text;
   const restored = (value: unknown): unknown => {
     if (typeof value === "string") return restoredText(value);
     if (Array.isArray(value)) return value.map(restored);
     if (!isMapping(value)) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, member]) => [restoredText(key), restored(member)]),
-    );
+    const copy: Record<string, unknown> = {};
+    for (const key in value) copy[restoredText(key)] = restored(value[key]);
+    return copy;
   };
   return (results) => restored(results) as TrialResults;
 }
