@@ -28,7 +28,7 @@ export function openCheckout(
   const disk = new Disk(root, cwd);
   const linksOut = new Set<string>();
   return {
-    ...createRenderer({ root, cwd, ...options }),
+    ...createRenderer({ root, cwd, onRead: from.onRead, ...options }),
     root,
     isGit: gitRoot !== undefined,
     from: confined(from, disk, linksOut),

@@ -1,6 +1,7 @@
 /** Runs a check, shows its progress, prints its result and chooses the exit code. */
 import { dirname, join } from "node:path";
 import { userFiles } from "../../analysis/input/files.js";
+import type { FileSource } from "../../kube/read/file-source.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { checkLines } from "../../report/terminal/check.js";
 import { editedLines } from "../../report/terminal/fixes.js";
@@ -23,24 +24,12 @@ export function checkAndShow(
   terminal: Terminal,
 ): Promise<number> {
   const from = userFiles();
-  const onWarning = warningsTo(terminal, options);
-  const openBase = options.base === undefined ? undefined : baseCommit(options.base, paths, onWarning);
   // Waiting for the standard input blocks the thread, so it must come before the handler of Ctrl-C is installed.
-  if (paths.includes("-") && options.fix !== true && options.diff !== true) from.readFile("-");
+  const refusesStdin = options.fix === true || options.diff === true || options.base !== undefined;
+  if (paths.includes("-") && !refusesStdin) from.readFile("-");
   return interruptible(async ({ signal, exitCode }) => {
     try {
-      const execution = await checkManifests(paths, {
-        ...options,
-        ...poolOf(options),
-        from,
-        signal,
-        onWarning,
-        openBase,
-        known: options.cache ? userTrialCache() : undefined,
-        ...(options.quiet !== true && observers(options, terminal)),
-      });
-      terminal.status("");
-      return await show(execution, options, terminal);
+      return await checkWith(from, paths, options, terminal, signal);
     } catch (error) {
       const code = exitCode();
       if (code === undefined) throw error;
@@ -48,6 +37,30 @@ export function checkAndShow(
       return code;
     }
   });
+}
+
+/** Runs one check and returns its exit code. It rejects if `signal` is aborted. */
+export async function checkWith(
+  from: FileSource,
+  paths: readonly string[],
+  options: Options,
+  terminal: Terminal,
+  signal: AbortSignal,
+): Promise<number> {
+  const onWarning = warningsTo(terminal, options);
+  const openBase = options.base === undefined ? undefined : baseCommit(options.base, paths, onWarning);
+  const execution = await checkManifests(paths, {
+    ...options,
+    ...poolOf(options),
+    from,
+    signal,
+    onWarning,
+    openBase,
+    known: options.cache ? userTrialCache() : undefined,
+    ...(options.quiet !== true && observers(options, terminal)),
+  });
+  terminal.status("");
+  return await show(execution, options, terminal);
 }
 
 const STAGE_LABELS = { environments: "environments", trials: "trials", fixes: "trying fixes" } as const;

@@ -7,6 +7,8 @@ const EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 export interface Interruptible {
   readonly signal: AbortSignal;
+  /** Aborts `signal` for a reason of the caller. */
+  abort(): void;
   /** The exit code for the signal that was received, if any. */
   exitCode(): number | undefined;
 }
@@ -26,7 +28,11 @@ export async function interruptible<Result>(
   guardMainThread(controller.signal, (simulate) => whileBlocking(simulate, listeners));
   for (const [name, listener] of Object.entries(listeners)) process.on(name, listener);
   try {
-    return await work({ signal: controller.signal, exitCode: () => exitCode });
+    return await work({
+      signal: controller.signal,
+      abort: () => controller.abort(),
+      exitCode: () => exitCode,
+    });
   } finally {
     for (const [name, listener] of Object.entries(listeners)) process.off(name, listener);
   }

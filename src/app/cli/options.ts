@@ -80,7 +80,7 @@ export function addWorkerOptions(command: Command): Command {
     .addOption(
       wholeNumber("--workers <n>", "worker threads; 0 runs everything in the main thread", 0).default(
         availableParallelism(),
-        "one for each core",
+        "up to one for each core",
       ),
     )
     .addOption(wholeNumber("--heap <MiB>", "heap limit of each worker thread", 16));

@@ -5,9 +5,11 @@ import { isAbsolute, join, resolve } from "node:path";
 import { builtFile, packageFile } from "../../base/package-files.js";
 import { TrialCache } from "./trial-cache.js";
 
+export const TRIALS_FOLDER = "trials";
+
 export function userTrialCache(): TrialCache | undefined {
   const folder = cacheFolder(process.env, process.platform);
-  return folder === undefined ? undefined : new TrialCache(join(folder, "trials"), buildIdentity());
+  return folder === undefined ? undefined : new TrialCache(join(folder, TRIALS_FOLDER), buildIdentity());
 }
 
 /** Returns undefined for a user without a home folder, as in some containers. */

@@ -116,6 +116,14 @@ export function withoutCheckResults(from: FileSource): FileSource {
   };
 }
 
+/** Returns the absolute paths of what the last check wrote into `folder`, and of all folders above those files. */
+export function resultPaths(folder: string): string[] {
+  const withParents = (path: string): string[] =>
+    path === dirname(path) ? [] : [path, ...withParents(dirname(path))];
+  const files = [CHECK_FILES.json, ...listedFiles(folder, fileSource())];
+  return files.flatMap((file) => withParents(resolve(folder, file)));
+}
+
 /** The files that the findings.json in `folder` lists, as far as they are inside that folder. */
 function listedFiles(folder: string, from: FileSource): string[] {
   try {

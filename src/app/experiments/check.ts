@@ -32,6 +32,8 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { checkBase, type OpenBase } from "./check-base.js";
 import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "./check-folder.js";
 
+export const RESULTS_FOLDER = "results/check";
+
 export interface CheckManifestsOptions
   extends CheckFileOptions,
     PoolOptions,
@@ -77,7 +79,7 @@ export async function checkManifests(
   paths: readonly string[],
   options: CheckManifestsOptions,
 ): Promise<CheckExecution> {
-  const { out = "results/check", fix = false, diff = false, from = userFiles() } = options;
+  const { out = RESULTS_FOLDER, fix = false, diff = false, from = userFiles() } = options;
   if ((fix || diff) && paths.includes("-"))
     throw new BadInput([`${diff ? "--diff" : "--fix"}: expected files to edit, got - (standard input)`]);
   const reported = new Set<string>();

@@ -17,6 +17,8 @@ export interface FileSource {
   readChunks?(path: string, range?: ByteRange): Iterable<Uint8Array> | undefined;
   /** The folder on the disk at which relative paths start. Files in memory have none, so no program can read them. */
   readonly folder?: string;
+  /** Code that reads the disk without this source calls it before it reads a file or lists a folder. */
+  readonly onRead?: ((kind: "file" | "folder", path: string) => void) | undefined;
   /** If set, an object without a namespace is in `default` even in the output of `helm template`. */
   readonly keepsDefaultNamespace?: true;
 }

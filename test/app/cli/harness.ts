@@ -170,6 +170,13 @@ spec:
   plan: { pool: one/web, min: 1, max: 6 }
 `;
 
+/** The manifest of a Service for `deployment`. */
+export const SERVICE = `apiVersion: v1
+kind: Service
+metadata: { name: web }
+spec: { selector: { app: web }, ports: [{ port: 80 }] }
+`;
+
 /** The manifest of a Deployment named web. */
 export function deployment(replicas: number, cpu = "1"): string {
   return `apiVersion: apps/v1

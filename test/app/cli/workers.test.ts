@@ -3,13 +3,7 @@ import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
-
-const SERVICE = `apiVersion: v1
-kind: Service
-metadata: { name: web }
-spec: { selector: { app: web }, ports: [{ port: 80 }] }
-`;
+import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
 
 let workspace: Workspace;
 let started: Worker[];

@@ -1,8 +1,10 @@
 /** Renders the sources of a repository, which is untrusted input, with the user's own programs. */
+
 import { resolve } from "node:path";
 import type { Unchecked } from "../../../base/check/result.js";
 import { valueAt } from "../../../base/units/plain-data.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
 import type { ChartSource, Render, Rendered, Source } from "../types.js";
 import { inNamespace, textAt } from "./documents.js";
 import { downloader } from "./download.js";
@@ -14,7 +16,7 @@ import { renderPlain } from "./plain.js";
 import { Programs } from "./programs.js";
 import { Disk, RepositoryFiles } from "./repository-files.js";
 
-export interface RendererOptions {
+export interface RendererOptions extends Pick<FileSource, "onRead"> {
   /** Nothing outside this folder is read. */
   readonly root: string;
   /** The folder that relative paths, including `root`, are resolved against. */
@@ -42,7 +44,7 @@ interface CacheEntry {
 
 export function createRenderer(options: RendererOptions): Renderer {
   const { root, cwd = ".", kubernetesVersion = DEFAULT_KUBERNETES_VERSION, timeLimitSeconds = 60 } = options;
-  const disk = new Disk(root, cwd);
+  const disk = new Disk(root, cwd, options.onRead);
   const programs = new Programs(resolve(cwd, root), timeLimitSeconds, options.signal);
   const download = downloader(programs, options.fetch === true);
   const cache = new Map<string, CacheEntry[]>();

@@ -11,12 +11,14 @@ export class Disk {
   readonly #cwd: string;
   readonly #root: string;
   readonly #realRoot: string;
+  readonly #onRead: FileSource["onRead"];
   readonly #realPath = remembered((path: string): string => {
     const real = attempt(() => realpathSync.native(path));
     return real ?? (dirname(path) === path ? path : join(this.#realPath(dirname(path)), basename(path)));
   });
 
-  constructor(root: string, cwd: string) {
+  constructor(root: string, cwd: string, onRead?: FileSource["onRead"]) {
+    this.#onRead = onRead;
     this.#cwd = this.#realPath(resolve(cwd));
     this.#root = resolve(cwd, root);
     this.#realRoot = this.#realPath(this.#root);
@@ -40,17 +42,19 @@ export class Disk {
   });
 
   /** Reading a pipe or a device could block. */
-  readonly bytesAt = remembered((real: string): Uint8Array | undefined =>
-    attempt(() => (statSync(real).isFile() ? readFileSync(real) : undefined)),
-  );
+  readonly bytesAt = remembered((real: string): Uint8Array | undefined => {
+    this.#onRead?.("file", real);
+    return attempt(() => (statSync(real).isFile() ? readFileSync(real) : undefined));
+  });
 
-  readonly namesAt = remembered((real: string): readonly string[] | undefined =>
-    attempt(() => readdirSync(real, { withFileTypes: true }))?.map((entry) => {
+  readonly namesAt = remembered((real: string): readonly string[] | undefined => {
+    this.#onRead?.("folder", real);
+    return attempt(() => readdirSync(real, { withFileTypes: true }))?.map((entry) => {
       const target = entry.isSymbolicLink() ? this.locate(join(real, entry.name)) : undefined;
       const isFolder = target === undefined ? entry : attempt(() => statSync(target));
       return isFolder?.isDirectory() === true ? `${entry.name}/` : entry.name;
-    }),
-  );
+    });
+  });
 }
 
 /** What one render sees: the disk with the edited texts on top. It records what the render depends on. */

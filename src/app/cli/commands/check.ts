@@ -41,6 +41,7 @@ export interface Options
     SourceOptions,
     Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "unsafeFixes" | "diff" | "fixes" | "strict"> {
   readonly base?: string;
+  readonly watch?: boolean;
   readonly savesWorkers: boolean;
   readonly cache: boolean;
   readonly failOn: FailOn;
@@ -99,6 +100,14 @@ export function addCheckCommand(program: Command, run: Run): void {
       "--no-cache",
       "neither read nor write the cache of trial results, which is in $SEATRIAL_CACHE_DIR or your cache folder",
     )
+    .addOption(
+      new Option("--watch", "check again whenever an input file changes, until Ctrl-C").conflicts([
+        "fix",
+        "diff",
+        "format",
+        "json",
+      ]),
+    )
     .addOption(strictOption())
     .addOption(
       new Option("--format <format>", "what to print; the results folder gets all formats")
@@ -135,7 +144,9 @@ function addSourceOptions(command: Command): void {
 
 /** The modules of the check are imported dynamically, because the help and the other commands do not need them. */
 async function start(paths: readonly string[], options: Options, terminal: Terminal): Promise<number> {
-  const { checkAndShow } = await import("../check.js");
+  const check = options.watch
+    ? (await import("../watch.js")).watchAndShow
+    : (await import("../check.js")).checkAndShow;
   // Each round of the search for fixes is a set of jobs, and would otherwise start its own workers.
-  return keepingWorkers(() => checkAndShow(paths, options, terminal));
+  return keepingWorkers(() => check(paths, options, terminal));
 }

@@ -1,0 +1,82 @@
+/** `seatrial check --watch`: repeats a check whenever its input changes. */
+import { statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import { userFiles } from "../../analysis/input/files.js";
+import { isInside } from "../../analysis/repository/render/repository-files.js";
+import { listText } from "../../base/words.js";
+import { attempt } from "../../kube/read/files.js";
+import { RESULTS_FOLDER } from "../experiments/check.js";
+import { resultPaths } from "../experiments/check-folder.js";
+import { checkWith } from "./check.js";
+import type { Options } from "./commands/check.js";
+import { interruptible } from "./interrupt.js";
+import { type Terminal, warningsTo } from "./terminal.js";
+import { cacheFolder, TRIALS_FOLDER } from "./user-cache.js";
+import { WatchedInputs } from "./watched-inputs.js";
+
+/** Runs until Ctrl-C or SIGTERM. A change abandons the check in progress, whose answer would be out of date. */
+export async function watchAndShow(
+  paths: readonly string[],
+  options: Options,
+  terminal: Terminal,
+): Promise<number> {
+  const { out = RESULTS_FOLDER, values = [], config = [], baseline = [] } = options;
+  const ownFiles = ownFilesOf(out);
+  refuseUnwatchable([paths, values, config, baseline].flat());
+  if (typeof baseline === "string" && ownFiles()(resolve(baseline)))
+    throw new BadInput([
+      `--watch: expected a baseline that the check does not replace, got ${baseline}; copy it`,
+    ]);
+  const note = warningsTo(terminal, options);
+  let open = options.open === true;
+  for (;;) {
+    const code = await interruptible(async ({ signal, abort, exitCode }) => {
+      ownFiles();
+      const inputs = new WatchedInputs();
+      const change = inputs.nextChange(ownFiles, signal).finally(abort);
+      try {
+        await checkWith(inputs.watching(userFiles()), paths, { ...options, open }, terminal, signal);
+        open = false;
+      } catch (error) {
+        if (!signal.aborted) {
+          // An error that comes before any file is read is one of the options, and no edit can correct it.
+          if (!(error instanceof BadInput) || inputs.isEmpty) {
+            abort();
+            throw error;
+          }
+          terminal.err(error.lines.join("\n"));
+        }
+      }
+      if (!signal.aborted) note("\nWatching for changes. Press Ctrl-C to stop.");
+      const changed = (await change).map((path) => relative(".", path) || ".");
+      if (changed.length > 0) note(`\n${listText(changed)} changed. Checking again.\n`);
+      terminal.status("");
+      return exitCode();
+    });
+    if (code !== undefined) return code;
+  }
+}
+
+/** Each call of the returned function takes note of the current results, and returns a test for absolute paths. */
+function ownFilesOf(out: string): () => (path: string) => boolean {
+  const cache = cacheFolder(process.env, process.platform);
+  const isOfCache = (path: string): boolean =>
+    cache !== undefined && (isInside(path, join(cache, TRIALS_FOLDER)) || isInside(cache, path));
+  // The files of an earlier check stay in the set, because the next check deletes those that it does not write.
+  const results = new Set<string>();
+  return () => {
+    for (const path of resultPaths(out)) results.add(path);
+    return (path) => results.has(path) || isOfCache(path);
+  };
+}
+
+function refuseUnwatchable(paths: readonly string[]): void {
+  const lines = paths.flatMap((path) => {
+    if (path === "-") return "--watch: expected files to watch, got - (standard input)";
+    const stats = attempt(() => statSync(path));
+    const isStream = stats !== undefined && !stats.isFile() && !stats.isDirectory();
+    return isStream ? `--watch: expected files to watch, got ${path} (a pipe or a device)` : [];
+  });
+  if (lines.length > 0) throw new BadInput(lines);
+}

@@ -1,0 +1,108 @@
+/** Tests `seatrial check --watch` as a process, and what it counts as a change. */
+import { renameSync, rmSync } from "node:fs";
+import { join, relative } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { userFiles } from "../../../src/analysis/input/files.js";
+import { Disk } from "../../../src/analysis/repository/render/repository-files.js";
+import { WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
+import { deployment, SERVICE, Workspace } from "./harness.js";
+
+let workspace: Workspace;
+const pathOf = (path: string): string => join(workspace.folder, path);
+beforeEach(() => {
+  workspace = new Workspace();
+  workspace.write("k8s/web.yaml", deployment(1));
+});
+afterEach(() => workspace.remove());
+
+describe("the watched inputs", () => {
+  /** Reads some paths, makes the edits before the first poll, and returns the changes. */
+  async function changesAfter(edit: () => void): Promise<string[]> {
+    workspace.write("values.yaml", "a: 1");
+    workspace.write("chart/templates/web.yaml", "");
+    const inputs = new WatchedInputs();
+    const from = inputs.watching(userFiles(workspace.folder));
+    from.list("k8s");
+    from.readChunks?.("k8s/web.yaml");
+    from.readFile("seatrial.yaml");
+    const disk = new Disk(".", workspace.folder, from.onRead);
+    disk.bytesAt(pathOf("values.yaml"));
+    disk.namesAt(pathOf("chart/templates"));
+    edit();
+    // A later read must not hide the change.
+    from.list("k8s");
+    const changed = await inputs.nextChange(
+      () => (path) => path === pathOf("k8s/results"),
+      new AbortController().signal,
+    );
+    return changed.map((path) => relative(workspace.folder, path));
+  }
+
+  it.each([
+    "k8s/web.yaml",
+    "k8s/new.yaml",
+    "seatrial.yaml",
+    "values.yaml",
+    "chart/templates/_new.tpl",
+  ])("include %s, but no results, swap files or unread files", async (path) => {
+    const others = ["k8s/results/findings.json", "k8s/.web.yaml.swp", "k8s/web.yaml~", "other/web.yaml"];
+    const changed = await changesAfter(() => {
+      for (const one of [path, ...others]) workspace.write(one, "changed");
+    });
+    expect(changed).toEqual([path]);
+  });
+
+  it("include a file that is deleted, or replaced by one of the same size", async () => {
+    const changed = await changesAfter(() => {
+      renameSync(pathOf(workspace.write("k8s/next", deployment(2))), pathOf("k8s/web.yaml"));
+      rmSync(pathOf("values.yaml"));
+    });
+    expect(changed).toEqual(["k8s/web.yaml", "values.yaml"]);
+  });
+});
+
+describe("check --watch", () => {
+  it.each([
+    [["-"], "got - (standard input)"],
+    [["k8s", "--values", "-"], "got - (standard input)"],
+    [["/dev/null"], "got /dev/null (a pipe or a device)"],
+    [["k8s", "--fix"], "cannot be used with option '--fix'"],
+    [["k8s", "--diff"], "cannot be used with option '--diff'"],
+    [["k8s", "--base", "main"], "--base: expected paths in one Git repository"],
+    [["k8s", "--json"], "cannot be used with option '--json'"],
+    [["k8s", "--baseline", "results/check/findings.json"], "a baseline that the check does not replace"],
+  ])("refuses %j", async (args, message) => {
+    const { code, stderr } = await workspace.inFolder("check", "--watch", ...args);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  it("checks once for each change, survives invalid input, and ends on Ctrl-C", async () => {
+    workspace.write("k8s/service.yaml", SERVICE);
+    vi.stubEnv("SEATRIAL_CACHE_DIR", pathOf("cache"));
+    const { child, ended } = workspace.start("check", ".", "--watch", "--no-fixes");
+    vi.unstubAllEnvs();
+    let notes = "";
+    child.stderr.on("data", (chunk) => {
+      notes += chunk;
+    });
+    const waitForCheck = (count: number) =>
+      vi.waitFor(() => expect(notes.match(/^Watching for changes/gm)).toHaveLength(count), 60_000);
+    try {
+      await waitForCheck(1);
+      expect(workspace.has("results/check/trials")).toBe(true);
+      expect(workspace.list("cache/trials")).not.toEqual([]);
+      workspace.write("k8s/web.yaml", "kind: [");
+      await waitForCheck(2);
+      workspace.write("k8s/web.yaml", deployment(1).replace("name: web", "name: renamed"));
+      await waitForCheck(3);
+    } finally {
+      child.kill("SIGINT");
+    }
+    const { code, stdout, stderr } = await ended;
+    expect(code).toBe(130);
+    expect(stderr).toMatch(/k8s\/web.yaml:1:8: expected well-formed YAML/);
+    expect(stderr.match(/^.* changed\. /gm)).toEqual(Array(2).fill("k8s/web.yaml changed. "));
+    expect(stdout.match(/^(?:FAIL|WARN) /gm)).toHaveLength(2);
+    expect(workspace.read("results/check/findings.json")).toContain("default/renamed");
+  }, 180_000);
+});
