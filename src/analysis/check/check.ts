@@ -16,8 +16,8 @@ export interface CheckOptions
   /** False skips the search for fixes. */
   readonly fixes?: boolean | undefined;
   readonly onProgress?: (stage: "trials" | "fixes", finished: number, total: number) => void;
-  /** Called with the findings before the search for their fixes, which takes longer. */
-  readonly onFindings?: ((result: CheckResult) => void) | undefined;
+  /** Called with the safe fixes, before the search for the others. */
+  readonly onSafeFixes?: ((result: CheckResult) => void) | undefined;
 }
 
 export interface CheckOutput extends Pick<FoundFixes, "stages" | "without">, Pick<Assessment, "fields"> {
@@ -30,10 +30,20 @@ export interface CheckOutput extends Pick<FoundFixes, "stages" | "without">, Pic
   fixedTrials(): RepeatedTrials;
 }
 
-export async function runCheck(
+/** A check whose findings are known. The search for their fixes takes longer. */
+export interface StartedCheck {
+  readonly result: CheckResult;
+  finish(): Promise<CheckOutput>;
+}
+
+export async function runCheck(input: CheckInput, options: CheckOptions): Promise<CheckOutput> {
+  return (await startCheck(input, options)).finish();
+}
+
+export async function startCheck(
   input: CheckInput,
-  { out, runner, known, fixes = true, skip, unsafeFixes, onProgress, onFindings }: CheckOptions,
-): Promise<CheckOutput> {
+  { out, runner, known, fixes = true, skip, unsafeFixes, onProgress, onSafeFixes }: CheckOptions,
+): Promise<StartedCheck> {
   let hasFindings = false;
   const assess = createAssessor({
     out,
@@ -57,20 +67,23 @@ export async function runCheck(
     runs,
     assumptions,
   };
-  onFindings?.(result);
-  const { findings, files, edits, stages, without, fixed } = await findFixes(input, assessment, assess, {
-    out,
-    unsafeFixes,
-    skip: fixes ? skip : () => true,
-    onProgress: (finished, total) => onProgress?.("fixes", finished, total),
-  });
-  return {
-    result: { ...result, findings },
-    files: [...assessment.replayFiles(), ...files],
-    edits,
-    fields: assessment.fields,
-    stages,
-    without,
-    fixedTrials: () => fixed.repeatTrials(findings.filter(({ fix }) => fix?.patch)),
+  const finish = async (): Promise<CheckOutput> => {
+    const { findings, files, edits, stages, without, fixed } = await findFixes(input, assessment, assess, {
+      out,
+      unsafeFixes,
+      skip: fixes ? skip : () => true,
+      onProgress: (finished, total) => onProgress?.("fixes", finished, total),
+      onSafeFixes: onSafeFixes && ((findings) => onSafeFixes({ ...result, findings })),
+    });
+    return {
+      result: { ...result, findings },
+      files: [...assessment.replayFiles(), ...files],
+      edits,
+      fields: assessment.fields,
+      stages,
+      without,
+      fixedTrials: () => fixed.repeatTrials(findings.filter(({ fix }) => fix?.patch)),
+    };
   };
+  return { result, finish };
 }

@@ -1,21 +1,32 @@
 /** Checks each environment of a repository by itself. */
-import { type Finding, TRIAL_KINDS, type TrialKind, type Unchecked } from "../../base/check/result.js";
+import {
+  type CheckResult,
+  type Finding,
+  TRIAL_KINDS,
+  type TrialKind,
+  type Unchecked,
+} from "../../base/check/result.js";
 import { omittedPath } from "../../kube/read/omissions.js";
 import { BadInput } from "../input/bad-input.js";
 import type { EnvironmentInput } from "../input/open-environments.js";
-import { type CheckOptions, type CheckOutput, runCheck } from "./check.js";
+import { type CheckOptions, type CheckOutput, startCheck } from "./check.js";
 import type { CheckInput } from "./types.js";
 
 export interface CheckedInput extends EnvironmentInput {
   readonly output: CheckOutput;
 }
 
-export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProgress"> {
+export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProgress" | "onSafeFixes"> {
   readonly skip: (environment: EnvironmentInput, finding: Finding) => boolean;
   readonly onProgress?: (stage: "environments" | "trials" | "fixes", finished: number, total: number) => void;
+  /** Called with the result of each environment once all findings are known, and again when fixes arrive. */
+  readonly onFindings?: ((results: readonly CheckResult[]) => void) | undefined;
 }
 
-/** With several environments, the files of each are in a folder of its own, and only whole ones count as progress. */
+/**
+ * The findings of all environments come before any fix. With several environments, the files of each are in a folder of
+ * its own, and only whole ones count as progress.
+ */
 export async function checkEnvironments(
   environments: readonly EnvironmentInput[],
   { skip, onProgress, onFindings, ...options }: EnvironmentsOptions,
@@ -25,34 +36,51 @@ export async function checkEnvironments(
   const shared = {
     ...options,
     known: options.known ?? new Map(),
-    ...(isOnly && { onFindings }),
     ...(isOnly && onProgress && { onProgress }),
+    // A finding that environments share would appear twice while only some of them have its fix.
+    ...(isOnly && onFindings && { onSafeFixes: (result: CheckResult) => onFindings([result]) }),
   };
-  const checked: CheckedInput[] = [];
   const refusals: BadInput[] = [];
+  const refused = (error: unknown, { name, input }: EnvironmentInput): CheckOutput => {
+    if (!(error instanceof BadInput)) throw error;
+    refusals.push(error);
+    // An error that every environment has is most likely one of seatrial.yaml.
+    if (refusals.length === environments.filter(({ hasWorkload }) => hasWorkload).length) throw refusals[0];
+    return nothingChecked(input, [
+      omittedPath(`environment ${name}`, `it cannot be simulated: ${error.lines[0]}`),
+    ]);
+  };
+  const results: CheckResult[] = [];
   const folders = new Set<string>();
-  for (const environment of environments) {
-    if (!isOnly) onProgress?.("environments", checked.length, environments.length);
+  const finishers: (() => Promise<CheckedInput>)[] = [];
+  for (const [index, environment] of environments.entries()) {
+    if (!isOnly) onProgress?.("environments", index, environments.length);
     const { name, input, hasWorkload } = environment;
     const folder = isOnly ? "" : folderOf(name, folders);
-    const own = {
+    const own: CheckOptions = {
       ...shared,
       out: `${options.out}${folder && `/${folder}`}`,
-      skip: (one: Finding) => skip(environment, one),
+      skip: (one) => skip(environment, one),
     };
-    try {
-      const output = hasWorkload ? await runCheck(input, own) : nothingChecked(input, []);
-      checked.push({ ...environment, output: isOnly ? output : inFolder(output, folder) });
-    } catch (error) {
-      if (!(error instanceof BadInput)) throw error;
-      refusals.push(error);
-      const gap = omittedPath(`environment ${name}`, `it cannot be simulated: ${error.lines[0]}`);
-      checked.push({ ...environment, output: nothingChecked(input, [gap]) });
-    }
+    const started = hasWorkload
+      ? await startCheck(input, own).catch((error: unknown) => refused(error, environment))
+      : nothingChecked(input, []);
+    results.push(started.result);
+    finishers.push(async () => {
+      const output =
+        "finish" in started
+          ? await started.finish().catch((error: unknown) => refused(error, environment))
+          : started;
+      return { ...environment, output: isOnly ? output : inFolder(output, folder) };
+    });
   }
-  // An error that every environment has is most likely one of seatrial.yaml.
-  if (refusals[0] && refusals.length === environments.filter(({ hasWorkload }) => hasWorkload).length)
-    throw refusals[0];
+  onFindings?.(results);
+  const checked: CheckedInput[] = [];
+  for (const finish of finishers) {
+    if (!isOnly) onProgress?.("fixes", checked.length, environments.length);
+    checked.push(await finish());
+  }
+  onFindings?.(checked.map(({ output }) => output.result));
   return checked;
 }
 

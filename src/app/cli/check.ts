@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { userFiles } from "../../analysis/input/files.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
-import { checkLines } from "../../report/terminal/check.js";
+import { checkLines, previewLines } from "../../report/terminal/check.js";
 import { editedLines } from "../../report/terminal/fixes.js";
 import { plainText } from "../../report/terminal/styles.js";
 import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.js";
@@ -68,14 +68,21 @@ const STAGE_LABELS = { environments: "environments", trials: "trials", fixes: "t
 function observers(
   { format, diff = false }: Options,
   terminal: Terminal,
-): Pick<CheckManifestsOptions, "onProgress" | "onEdited"> {
+): Pick<CheckManifestsOptions, "onProgress" | "onFindings" | "onEdited"> {
   terminal.status("check: reading and rendering the manifests …");
+  const { preview } = terminal;
   let current: { readonly stage: string; readonly show: ReturnType<typeof progressLine> } | undefined;
   return {
     onProgress: (stage, finished, total) => {
       if (current?.stage !== stage) current = { stage, show: progressLine(terminal, STAGE_LABELS[stage]) };
       if (finished > 0) current.show({ finished, total });
     },
+    onFindings:
+      preview &&
+      ((review) => {
+        preview((width, height) => previewLines(review, width, height));
+        terminal.status("check: looking for fixes and source lines …");
+      }),
     onEdited: (files, applied, withheld) => {
       const lines = editedLines({ files, applied, withheld, isPreview: diff }, terminal.width);
       if (format === "text" && !diff) terminal.styled(lines);

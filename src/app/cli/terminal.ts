@@ -16,6 +16,11 @@ export interface Terminal {
   err(text: string): void;
   /** Replaces the status line on standard error. Does nothing if that is not a terminal. */
   status(text: string): void;
+  /**
+   * Replaces the lines above the status line with those that `linesFor` fits into the window. Other output takes their
+   * place. It exists only if both streams are terminals, because a pager must have the screen to itself.
+   */
+  readonly preview?: ((linesFor: (width: number, height: number) => readonly Line[]) => void) | undefined;
   /** The number of columns that a table may use. */
   readonly width: number;
 }
@@ -23,6 +28,8 @@ export interface Terminal {
 /** The line width when standard output is a file or a pipe. */
 const REDIRECTED_WIDTH = 80;
 const WIDTH_MIN = 72;
+/** The height of a terminal that does not report one. */
+const USUAL_HEIGHT = 24;
 
 export function processTerminal(): Terminal {
   const { stdout, stderr } = process;
@@ -32,10 +39,28 @@ export function processTerminal(): Terminal {
       if (error.code !== "EPIPE") throw error;
     });
   }
+  const hasColour = usesColour(stdout.isTTY, process.env);
+  const width = Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : REDIRECTED_WIDTH);
   let shown = false;
-  const clear = (): void => {
+  let previewHeight = 0;
+  const clearStatus = (): void => {
     if (shown) stderr.write("\r\x1b[K");
     shown = false;
+  };
+  const clear = (): void => {
+    clearStatus();
+    // Each line is erased by itself, because some terminals copy a window that is erased as a whole to their history.
+    if (previewHeight > 0) stderr.write(`\r\x1b[K${"\x1b[A\x1b[K".repeat(previewHeight)}`);
+    previewHeight = 0;
+  };
+  const preview: Terminal["preview"] = (linesFor) => {
+    clear();
+    // The cursor can return only to lines that are still in the window, and only if none of them has wrapped.
+    const height = (stderr.rows || USUAL_HEIGHT) - 1;
+    const text = linesFor(width, height).map((line) => renderedLine(line, hasColour).replaceAll("\n", " "));
+    const lines = text.slice(0, height);
+    if (lines.length > 0) stderr.write(`\x1b[?7l${lines.join("\n")}\n\x1b[?7h`);
+    previewHeight = lines.length;
   };
   return {
     out: (text) => {
@@ -44,7 +69,6 @@ export function processTerminal(): Terminal {
     },
     styled: (lines) => {
       clear();
-      const hasColour = usesColour(stdout.isTTY, process.env);
       stdout.write(lines.map((line) => `${renderedLine(line, hasColour)}\n`).join(""));
     },
     err: (text) => {
@@ -57,7 +81,7 @@ export function processTerminal(): Terminal {
     },
     status: (text) => {
       if (!stderr.isTTY) return;
-      clear();
+      clearStatus();
       if (text === "") return;
       stderr.write(
         printable(text)
@@ -66,7 +90,8 @@ export function processTerminal(): Terminal {
       );
       shown = true;
     },
-    width: Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : REDIRECTED_WIDTH),
+    preview: stdout.isTTY && stderr.isTTY && process.env.TERM !== "dumb" ? preview : undefined,
+    width,
   };
 }
 

@@ -55,6 +55,8 @@ export interface CheckManifestsOptions
   /** Returns the lines that `fix` would change, and writes nothing, not even the results. */
   readonly diff?: boolean;
   readonly onWarning?: Warn;
+  /** Called once the findings are known, and again when fixes arrive. Their lines are those of the rendered manifests. */
+  readonly onFindings?: ((review: CheckReview) => void) | undefined;
   /** With `fix` or `diff`, called with the files that change, and the findings whose fixes are and are not in them. */
   readonly onEdited?: (
     files: readonly string[],
@@ -138,8 +140,7 @@ export async function checkManifests(
 }
 
 /**
- * Checks the input without writing anything. `onRead` is called once the input is known to be valid, and `onFindings`
- * before the search for fixes.
+ * Checks the input without writing anything. `onRead` is called once the input is known to be valid.
  */
 export async function checkOnce(
   paths: readonly string[],
@@ -150,9 +151,8 @@ export async function checkOnce(
       readonly isBase?: boolean;
     },
   onRead: () => void,
-  onFindings?: (review: CheckReview) => void,
 ) {
-  const { out, failOn, fixes = true, workers, workerHeapMiB, signal, onProgress } = options;
+  const { out, failOn, fixes = true, workers, workerHeapMiB, signal, onProgress, onFindings } = options;
   const warnings = new Set<string>();
   const warn: Warn = (line) => {
     warnings.add(line);
@@ -218,7 +218,7 @@ export async function checkOnce(
       unsafeFixes: options.unsafeFixes,
       skip: ({ name }, finding) => configOf(name).accepted.some((entry) => accepts(entry, finding)),
       ...(onProgress && { onProgress }),
-      onFindings: onFindings && ((unfixed) => onFindings(reviewOf([unfixed]))),
+      onFindings: onFindings && ((results) => onFindings(reviewOf(results))),
     });
     const byName = new Map(checked.map(({ name, output }) => [name, output]));
     // A baseline needs no lines, and tracing them takes further renders.
@@ -249,6 +249,13 @@ export async function checkOnce(
 }
 
 async function reviewQuietly(paths: readonly string[], options: CheckManifestsOptions): Promise<CheckReview> {
-  const own = { ...options, edited: undefined, isBase: true, out: "", onWarning: () => {} };
+  const own = {
+    ...options,
+    edited: undefined,
+    onFindings: undefined,
+    isBase: true,
+    out: "",
+    onWarning: () => {},
+  };
   return (await checkOnce(paths, own, () => {})).review;
 }

@@ -27,6 +27,7 @@ export async function checkManifests(
   { workers, onProgress }: EngineOptions,
 ): Promise<Checked> {
   const paths = topLevelPaths(files);
+  let fixesFraction = 0;
   const checked = await checkOnce(
     paths,
     {
@@ -35,10 +36,13 @@ export async function checkManifests(
       out: "results/check",
       // The review lists the warnings.
       onWarning: () => {},
-      onProgress: (stage, finished, total) => onProgress(STAGES[stage], finished / total),
+      onProgress: (stage, finished, total) => {
+        fixesFraction = stage === "fixes" ? finished / total : 0;
+        onProgress(STAGES[stage], finished / total);
+      },
+      onFindings: (review) => onProgress(STAGES.fixes, fixesFraction, checkReport(review)),
     },
     () => onProgress(STAGES.trials, 0),
-    (review) => onProgress(STAGES.fixes, 0, checkReport(review)),
   );
   const words = ["npx", "seatrial", "check", ...paths.map((path) => `./${path}`)];
   return {

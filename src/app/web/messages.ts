@@ -75,7 +75,7 @@ export interface Progress {
   readonly text: string;
   /** It is 0 while the amount of work is unknown. */
   readonly fraction: number;
-  /** The findings of a check, without their fixes. They are sent once. */
+  /** The findings of a check, with the fixes that are known so far. They are sent only when they change. */
   readonly findings?: CheckReport | undefined;
 }
 

@@ -100,12 +100,28 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
   ]);
 }
 
+/** The verdict, and the title and fix of as many findings as fit into `height` lines, while the check is running. */
+export function previewLines(review: CheckReview, columns: number, height: number): Line[] {
+  const width = proseWidth(columns);
+  const findings = groupFindings(review, false).main.flat();
+  const lines = [...verdictLines(review, { width }), ""];
+  for (const [index, finding] of findings.entries()) {
+    const own = [
+      ...titleLines(finding, width),
+      ...(finding.fix ? labelledLines(labelOf("Fix"), { text: finding.fix.summary }, width) : []),
+    ];
+    if (lines.length + own.length >= height) return [...lines, `and ${findings.length - index} more`];
+    lines.push(...own);
+  }
+  return lines;
+}
+
 function detailsHint(hasFindings: boolean, isShortened: boolean): string[] {
   if (hasFindings) return ["Add --details to print every finding, with the command that replays it."];
   return isShortened ? ["Add --details to print everything that was not checked."] : [];
 }
 
-function verdictLines(review: CheckReview, { width }: Layout): Line[] {
+function verdictLines(review: CheckReview, { width }: Pick<Layout, "width">): Line[] {
   const { status, label, headline } = checkVerdict(review);
   const badge = { text: `${label}  `, style: STATUS_STYLES[status] };
   return [
@@ -116,11 +132,10 @@ function verdictLines(review: CheckReview, { width }: Layout): Line[] {
 
 function groupLines([first, ...similar]: FindingGroup, similarMax: number, layout: Layout): Line[] {
   const { width, details, max } = layout;
-  const labelOf = (label: string): Span => ({ text: `  ${label}`.padEnd(LABEL_WIDTH), style: "dim" });
   const factLines = ({ label, text }: Fact): Line[] => labelledLines(labelOf(label), { text }, width);
   const similarTexts = similar.map((finding) => `${titleOf(finding)} (${locationText(finding)})`);
   return [
-    ...labelledLines(severityLabel(first.severity), { text: titleOf(first), style: "bold" }, width),
+    ...titleLines(first, width),
     ...factLines({ label: "Rule", text: ruleText(first) }),
     ...factsOf(first, max).flatMap(factLines),
     ...(details && first.replay !== undefined
@@ -133,6 +148,14 @@ function groupLines([first, ...similar]: FindingGroup, similarMax: number, layou
       .flatMap((text) => wrapped(text, width - LABEL_WIDTH, "  "))
       .map((text, index) => [labelOf(index === 0 ? "Similar" : ""), { text }]),
   ];
+}
+
+function labelOf(label: string): Span {
+  return { text: `  ${label}`.padEnd(LABEL_WIDTH), style: "dim" };
+}
+
+function titleLines(finding: ReviewedFinding, width: number): Line[] {
+  return labelledLines(severityLabel(finding.severity), { text: titleOf(finding), style: "bold" }, width);
 }
 
 function titleOf(finding: ReviewedFinding): string {

@@ -22,6 +22,8 @@ export interface FixOptions {
   /** A finding for which it returns true, such as an accepted one, is left as it is. */
   readonly skip?: ((finding: Finding) => boolean) | undefined;
   readonly onProgress?: ((finished: number, total: number) => void) | undefined;
+  /** Called when the safe fixes have been simulated together. A single fix is not reported, as it may be dropped. */
+  readonly onSafeFixes?: ((findings: readonly Finding[]) => void) | undefined;
 }
 
 export interface FoundFixes {
@@ -58,7 +60,14 @@ export async function findFixes(
   const ids = new Set(wanted.map(({ id }) => id));
   const evaluate = evaluator(input, assessment, assess);
   const original = await evaluate([]);
-  const stages = await searchInStages(original, ids, evaluate, options.onProgress);
+  const stages = await searchInStages(original, ids, evaluate, options.onProgress, (safe) =>
+    options.onSafeFixes?.(
+      advised.map((one) => {
+        const solution = safe.solutions.get(one.id);
+        return solution === undefined ? one : { ...one, fix: describeFix(one, solution, safe) };
+      }),
+    ),
+  );
   const fixed = {
     ...(stages.at(-1)?.fixed ?? original),
     changes: stages.flatMap((one) => one.fixed.changes),

@@ -37,6 +37,7 @@ export async function searchInStages(
   wanted: ReadonlySet<string>,
   evaluate: Evaluate,
   onProgress: OnProgress,
+  onSafeStage: (safe: Stage) => void,
 ): Promise<Stage[]> {
   // The second half of the progress stands for the unsafe fixes.
   const half =
@@ -44,6 +45,7 @@ export async function searchInStages(
     (finished, total) =>
       onProgress?.(done * total + finished, 2 * total);
   const safe = await searchStage("safe", original, wanted, evaluate, half(0));
+  onSafeStage(safe);
   const start = { ...safe.fixed, changes: [] };
   const isOpen = ({ id }: Finding): boolean => wanted.has(id) && !safe.solutions.has(id);
   const hasUnsafeLeft = (one: Finding): boolean =>
