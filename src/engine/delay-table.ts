@@ -19,6 +19,8 @@ const VALUES_PER_INTERVAL = 2 ** OFFSET_BITS;
 const INTERVALS = 2 ** (32 - OFFSET_BITS);
 /** An upper bound, with a wide margin, on the relative floating-point error of a quantile. */
 const ROUNDING = 1e-12;
+/** The number of tables that are kept after their distributions are gone. Each takes 6 KiB. */
+const RECENT_MAX = 200;
 
 /**
  * A lookup table for the delays of one distribution. It returns the same delay as {@link sampleDelayUs} for
@@ -31,9 +33,11 @@ export class DelayTable {
    * value, the slope and a tolerance. An approximate value is used only if it is within the tolerance of an
    * integer, so a tolerance of 0 turns the approximation off.
    */
-  readonly #chords = new Float64Array(3 * INTERVALS);
+  readonly #chords: Float64Array;
 
   static readonly #cache = new WeakMap<Variate, DelayTable>();
+  /** The chords of recent distributions by their parameters, because each compiled scenario has its own objects. */
+  static readonly #recentChords = new Map<string, Float64Array>();
 
   /** Returns the cached table for a distribution. Building it costs about as much as a thousand samples. */
   static of(variate: Variate): DelayTable {
@@ -47,7 +51,12 @@ export class DelayTable {
 
   private constructor(variate: Variate) {
     this.variate = variate;
-    if (variate.kind !== "logNormal") return;
+    const key = variate.kind === "logNormal" ? JSON.stringify(variate) : "";
+    const known = DelayTable.#recentChords.get(key);
+    this.#chords = known ?? new Float64Array(3 * INTERVALS);
+    if (DelayTable.#recentChords.size > RECENT_MAX) DelayTable.#recentChords.clear();
+    DelayTable.#recentChords.set(key, this.#chords);
+    if (known !== undefined || variate.kind !== "logNormal") return;
     for (let interval = 1; interval < INTERVALS - 1; interval++) {
       // The error bound requires a convex or concave curve. exp(μ + σz) has an inflection point at z = −σ, so
       // the interval that contains it is not approximated.

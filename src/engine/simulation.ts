@@ -165,6 +165,12 @@ export class Simulation<Name extends string> {
     this.#stopped = true;
   }
 
+  /** Ends the run after the current event, with the clock at its end time. */
+  skipToEnd(): void {
+    this.#now = this.#until;
+    this.stop();
+  }
+
   /**
    * Handles every event up to and including `until`, then sets the clock to `until` unless the run was
    * stopped. Throws {@link StepLimitError} or {@link LivelockError} if a limit is exceeded.

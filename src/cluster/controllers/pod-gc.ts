@@ -20,7 +20,7 @@ const TERMINATED_MAX = 12_500;
  * How long a Node must have been missing before its pods are deleted (quarantineTime). It counts from the
  * first garbage collection round that finds the Node missing.
  */
-const QUARANTINE_US = 40 * SECOND;
+export const QUARANTINE_US = 40 * SECOND;
 
 export class PodGc implements Controller {
   readonly name = "pod-garbage-collector-controller";

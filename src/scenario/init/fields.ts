@@ -2,10 +2,10 @@
 
 import { Problems } from "../../kube/read/problems.js";
 import { NO_FILES } from "../../kube/read/texts.js";
-import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
 import { withTopologyTerms } from "../aliases.js";
 import { type CompiledScenario, type CompileOverrides, compile } from "../compile/compile.js";
-import { validateScenario } from "../scenario.js";
+import { type ParsedScenario, validateScenario } from "../scenario.js";
 import { SCENARIO_API_VERSION, type ScenarioFields, scenarioSchema } from "../schema/scenario.js";
 import type { OwnSettings } from "./facts.js";
 
@@ -22,11 +22,15 @@ export function compileFields(
   overrides: CompileOverrides,
   { document, from = NO_FILES }: Omit<OwnSettings, "cluster"> = {},
 ): Pick<CompiledScenario, "compiled" | "problems"> {
-  const data = scenarioData(name, fields);
-  const { scenario, problems } = validateScenario(
-    data,
-    document ?? generatedDocument("", data),
-    new Problems(),
-  );
+  const { scenario, problems } = validateFields(name, fields, document);
   return scenario === undefined ? { problems } : compile(scenario, from, overrides);
+}
+
+export function validateFields(
+  name: string,
+  fields: ScenarioFields,
+  document?: YamlDocument,
+): ParsedScenario {
+  const data = scenarioData(name, fields);
+  return validateScenario(data, document ?? generatedDocument("", data), new Problems());
 }

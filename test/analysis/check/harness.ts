@@ -1,7 +1,11 @@
 /** Checks manifests in memory, in the test's own thread. */
 import { createAssessor } from "../../../src/analysis/check/assess.js";
+import { describeCluster } from "../../../src/analysis/check/cluster.js";
+import { groupsOf } from "../../../src/analysis/check/groups.js";
 import { readCheckInput } from "../../../src/analysis/check/input.js";
+import { jobsOf, type KnownShapes, type PendingJob } from "../../../src/analysis/check/jobs.js";
 import type { Assessment, CheckInput, CheckSettings } from "../../../src/analysis/check/types.js";
+import { present } from "../../../src/base/assert.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { manifestText } from "../../../tools/generators/applications.js";
 
@@ -27,6 +31,18 @@ export function inputOf(
   const settings = { cluster: {}, objectives: [], ...own };
   return readCheckInput(["app.yaml"], files, { name: "test", settings, warn: () => {} });
 }
+
+export function jobsFor(
+  manifests: readonly Manifest[],
+  settings: Partial<CheckSettings> = {},
+  shapes?: KnownShapes,
+): PendingJob[] {
+  const cluster = describeCluster(inputOf(manifests, settings), []);
+  return jobsOf(cluster, groupsOf(cluster.model).groups, false, undefined, shapes);
+}
+
+export const jobFor = (manifests: readonly Manifest[], settings: Partial<CheckSettings> = {}): PendingJob =>
+  present(jobsFor(manifests, settings)[0], "the manifests have a workload");
 
 /** Returns `SEVERITY ID` for each finding, sorted. */
 export function verdicts({ findings }: Assessment): string[] {

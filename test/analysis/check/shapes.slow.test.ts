@@ -1,34 +1,18 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { describeCluster } from "../../../src/analysis/check/cluster.js";
-import { groupsOf } from "../../../src/analysis/check/groups.js";
-import { jobsOf, type KnownShapes, type PendingJob } from "../../../src/analysis/check/jobs.js";
+import type { KnownShapes, PendingJob } from "../../../src/analysis/check/jobs.js";
 import { runTrials } from "../../../src/analysis/check/trials/run-trials.js";
 import type { TrialJob, TrialResults } from "../../../src/analysis/check/trials/types.js";
-import type { CheckSettings } from "../../../src/analysis/check/types.js";
 import { BadInput } from "../../../src/analysis/input/bad-input.js";
-import { present } from "../../../src/base/assert.js";
 import { isMapping } from "../../../src/base/units/plain-data.js";
 import {
   generateApplication,
   WEAKNESSES,
   type WeaknessName,
 } from "../../../tools/generators/applications.js";
-import { assessed, inputOf, seeds } from "./harness.js";
+import { assessed, jobFor, jobsFor, seeds } from "./harness.js";
 
 type Manifest = Record<string, unknown>;
-
-function jobsFor(
-  manifests: readonly Manifest[],
-  settings: Partial<CheckSettings> = {},
-  shapes?: KnownShapes,
-): PendingJob[] {
-  const cluster = describeCluster(inputOf(manifests, settings), []);
-  return jobsOf(cluster, groupsOf(cluster.model).groups, false, undefined, shapes);
-}
-
-const jobFor = (manifests: readonly Manifest[], settings: Partial<CheckSettings> = {}): PendingJob =>
-  present(jobsFor(manifests, settings)[0], "the manifests have a workload");
 
 /** The order in which a ReplicaSet deletes pods is random, and moves the times of a rollout by tenths of a second. */
 function withCloseDurations(data: unknown, key = ""): unknown {

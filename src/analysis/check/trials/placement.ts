@@ -1,11 +1,13 @@
 /** Where the pods of a group run, and where they could run. Manifests do not say, so the scheduler is probed. */
+import { present } from "../../../base/assert.js";
 import type { PodRow } from "../../../base/metrics/replication.js";
+import { groupedBy } from "../../../base/units/lists.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import type { ScenarioFields } from "../../../scenario/schema/scenario.js";
 import type { TopologyNode } from "../../../topology/topology.js";
 import { apartProbe, emptyNodesProbe, type Probe, sampleProbe } from "./probes.js";
 import { type TrialSetup, zoneOf } from "./setup.js";
-import type { Simulator, TrialRun } from "./simulator.js";
+import type { Simulator } from "./simulator.js";
 
 export const SAMPLES = 100;
 
@@ -23,12 +25,14 @@ export interface Placement {
 
 export type Level = keyof Location;
 
+type PlacedPod = Pick<PodRow, "workload" | "outcome" | Level>;
+
 /**
  * The placement that spreads the pods best within their hard constraints, or the real one of a snapshot. What goes
  * wrong on it needs no unlucky placement.
  */
 export function bestPlacement(setup: TrialSetup, simulator: Simulator): Placement {
-  const started = { pods: locationsOf(setup.start, isReady), fields: {} };
+  const started = { pods: locationsOf(setup.start.result.pods, isReady), fields: {} };
   if (setup.job.scope !== "sampled") return started;
   const on = (probe: Probe) => placementOf(setup, simulator, started, probe);
   // Pods that share a volume start only on one node. It is the last one, so that their replacements leave it.
@@ -73,10 +77,10 @@ export function sampledPlacements(setup: TrialSetup, simulator: Simulator, best:
 
 /** The placement that separates the pods unless they prefer each other. Unlike in the others, they need not start. */
 export function separatedPlacement(setup: TrialSetup, simulator: Simulator): Placement {
-  const run = probed(setup, simulator, apartProbe(setup, true));
+  const pods = probed(setup, simulator, apartProbe(setup, true));
   return pinned(
     setup,
-    locationsOf(run, ({ node }) => node !== ""),
+    locationsOf(pods, ({ node }) => node !== ""),
   );
 }
 
@@ -126,8 +130,18 @@ function placementOf(
   return isComplete ? pinned(setup, pods) : undefined;
 }
 
-function probed({ model, warmUpUs }: TrialSetup, simulator: Simulator, probe: Probe): TrialRun {
-  return simulator.run({ ...model, traffic: [], horizonUs: warmUpUs }, probe);
+function probed(
+  { model, start, warmUpUs }: TrialSetup,
+  simulator: Simulator,
+  probe: Probe,
+): readonly PlacedPod[] {
+  const nodes = simulator.nodesUnder(probe);
+  if (nodes === undefined)
+    return simulator.run({ ...model, traffic: [], horizonUs: warmUpUs }, probe).result.pods;
+  return start.result.pods.map(({ workload, outcome }, index) => {
+    const node = present(model.topology.nodes[nodes[index] ?? -1], "every pod has a node");
+    return { workload, outcome, node: node.name, zone: zoneOf(model, node) };
+  });
 }
 
 function pinned({ model }: TrialSetup, pods: Placement["pods"]): Placement {
@@ -147,16 +161,19 @@ function pinned({ model }: TrialSetup, pods: Placement["pods"]): Placement {
   return { pods, fields };
 }
 
-function locationsOf({ pods }: TrialRun, counts: (pod: PodRow) => boolean): Map<string, Location[]> {
+function locationsOf(
+  pods: readonly PlacedPod[],
+  counts: (pod: PlacedPod) => boolean,
+): Map<string, Location[]> {
   return new Map(
-    [...pods].map(([workload, rows]) => [
+    [...groupedBy(pods, ({ workload }) => workload)].map(([workload, rows]) => [
       workload,
       rows.filter(counts).map(({ node, zone }) => ({ node, zone })),
     ]),
   );
 }
 
-function isReady({ outcome }: PodRow): boolean {
+function isReady({ outcome }: PlacedPod): boolean {
   return outcome === "Ready";
 }
 

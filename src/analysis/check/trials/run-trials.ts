@@ -19,8 +19,7 @@ import { type Evidence, merged, Trials } from "./trials.js";
 import { coversServices, findingId, type Symptom, type TrialJob, type TrialResults } from "./types.js";
 
 /** `part` counts from 0 to `job.parts - 1`. The first two parts are the drains and the rollouts. */
-export function runTrials(job: TrialJob, part: number): TrialResults {
-  const simulator = new Simulator(job);
+export function runTrials(job: TrialJob, part: number, simulator = new Simulator(job)): TrialResults {
   const setup = setupOf(job, simulator);
   const best = bestPlacement(setup, simulator);
   const trials = new Trials(setup, simulator);

@@ -22,7 +22,7 @@ import { causeSentence } from "./causes.js";
 import type { Simulator, TrialRun } from "./simulator.js";
 import { type Coverage, coversServices, type TrialJob, type UncheckedService } from "./types.js";
 
-/** Pods get this long to become Ready. It is idle for most of the time, which costs nothing. */
+/** Pods get this long to become Ready. The run ends as soon as nothing more can change. */
 const START_HORIZON = "3h";
 /** A Service with a lower success rate than this without any failure cannot be checked. */
 const HEALTHY_SUCCESS_RATE = 0.99;
@@ -71,7 +71,7 @@ export interface TrialSetup {
 
 export function setupOf(job: TrialJob, simulator: Simulator): TrialSetup {
   const model = simulator.compile({ horizon: START_HORIZON });
-  const start = simulator.run(model);
+  const start = simulator.start(model);
   const owners = topLevelObjects(model.objects).filter((object) => podSpecOf(object) !== undefined);
   const workloads = new Map(owners.map((object) => [subjectOf(object), object]));
   const down = new Set(model.downNodes);
