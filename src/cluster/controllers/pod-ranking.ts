@@ -16,7 +16,7 @@ interface Ranked {
   readonly ready: number;
   readonly readyUs: Micros;
   readonly createdUs: Micros;
-  /** A random number that stands in for the UID, which breaks ties between pods of similar age. */
+  /** A number that stands in for the UID, which breaks ties between pods of similar age. */
   readonly uid: number;
 }
 
@@ -75,7 +75,6 @@ function first(
 }
 
 function rank(core: ClusterCore, pod: PodRecord): Ranked {
-  const uids = core.streams.counted(`pod-uid/${pod.workload}/${pod.revision}`);
   return {
     pod,
     assigned: pod.node >= 0 ? 1 : 0,
@@ -83,8 +82,13 @@ function rank(core: ClusterCore, pod: PodRecord): Ranked {
     ready: pod.ready ? 1 : 0,
     readyUs: wholeSeconds(pod.readyChangedUs),
     createdUs: wholeSeconds(pod.createdUs),
-    uid: uids.uniform(pod.ordinal, pod.incarnation),
+    uid: uidOf(core, pod),
   };
+}
+
+function uidOf({ model, streams }: ClusterCore, pod: PodRecord): number {
+  if (model.controlPlane.controllerManager.deletesNewestOnTie) return -pod.id;
+  return streams.counted(`pod-uid/${pod.workload}/${pod.revision}`).uniform(pod.ordinal, pod.incarnation);
 }
 
 /** Unscheduled pods come first, then Pending pods, then pods that are not Ready. */

@@ -133,6 +133,8 @@ export interface ControllerManagerModel {
    * deleted.
    */
   readonly forceDetach: boolean;
+  /** Set if the order of creation, and not a random UID, decides between surplus pods of the same rank. */
+  readonly deletesNewestOnTie?: true;
   /** The Job controller batches pod events for this long. */
   readonly jobSyncDelayUs: Micros;
   /** The MaxUnavailableStatefulSet feature gate; undefined means off. */

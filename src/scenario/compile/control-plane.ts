@@ -144,6 +144,7 @@ function compileControllerManager(
     attachUs: variateUs(input.attach ?? defaults.attach),
     detachUs: variateUs(input.detach ?? defaults.detach),
     forceDetach: !(input.disableForceDetachOnTimeout ?? defaults.disableForceDetachOnTimeout),
+    ...(input.deletionTieBreak === "newest" && { deletesNewestOnTie: true }),
     jobSyncDelayUs: durationUs(input.jobSyncDelay ?? defaults.jobSyncDelay),
     ...((gates.MaxUnavailableStatefulSet ?? defaults.maxUnavailableStatefulSet)
       ? { maxUnavailableStatefulSet: true }

@@ -245,6 +245,11 @@ const controllerManager = z.strictObject({
     "If `true`, a volume is not detached by force from an unresponsive node after 6 minutes, but only once the node is tainted as out of service (`--disable-force-detach-on-timeout`).",
     CONTROLLER_MANAGER_DEFAULTS.disableForceDetachOnTimeout,
   ),
+  deletionTieBreak: optional(
+    oneOf(["random", "newest"]),
+    "Which of several equally ranked pods a ReplicaSet or Job deletes first. `random`: any, as the pods' UIDs decide in Kubernetes. `newest`: the one that was created last.",
+    "random",
+  ),
   jobSyncDelay: optional(
     duration,
     "How long the Job controller batches pod events before it syncs a Job.",

@@ -14,15 +14,7 @@ import { assessed, jobFor, jobsFor, seeds } from "./harness.js";
 
 type Manifest = Record<string, unknown>;
 
-/** The order in which a ReplicaSet deletes pods is random, and moves the times of a rollout by tenths of a second. */
-function withCloseDurations(data: unknown, key = ""): unknown {
-  if (typeof data === "number") return /seconds$/i.test(key) ? expect.closeTo(data, 0) : data;
-  if (Array.isArray(data)) return data.map((item) => withCloseDurations(item));
-  if (!isMapping(data)) return data;
-  return Object.fromEntries(Object.entries(data).map(([name, one]) => [name, withCloseDurations(one, name)]));
-}
-
-const unshared = (job: TrialJob): unknown => withCloseDurations(runTrials(job, 0));
+const unshared = (job: TrialJob): TrialResults => runTrials(job, 0);
 const shared = ({ job, restored }: PendingJob): TrialResults => restored(runTrials(job(), 0));
 
 /** The same application under each name. */
@@ -100,6 +92,9 @@ describe("the shape of a group", () => {
     const jobs = [
       jobFor(named("web"), withTimings({ of: "deployment/shop/w*", listen: "40s" })),
       jobFor(named("web"), withTimings({ listen: { uniform: { min: "5s", max: "60s" } } })),
+      jobFor(named("web"), {
+        cluster: { controlPlane: { controllerManager: { deletionTieBreak: "random" } } },
+      }),
       jobFor(named("web", "evenMembers")),
       jobFor(named("web", "noFailover")),
     ];

@@ -7,8 +7,7 @@
  * stays, and then the group merely shares with fewer others.
  *
  * A replay has the user's names, and random streams are named after workloads and Services. A job whose durations come
- * from such a stream is therefore its own shape. One such stream remains in the others: that of the pods' UIDs, which
- * decide which of two equally old pods a ReplicaSet deletes first.
+ * from such a stream is therefore its own shape.
  */
 import { isMapping, mappingAt } from "../../../base/units/plain-data.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
@@ -48,11 +47,12 @@ function isShareable(job: TrialJob, objects: readonly KubernetesObject[]): boole
   );
 }
 
-/** Elections, health checks, ejections and timings with a distribution take their times from streams with names. */
+/** UIDs, elections, health checks, ejections and timings with a distribution come from streams with names. */
 function samplesByName({ spec }: TrialJob, objects: readonly KubernetesObject[]): boolean {
   const ejects = ({ kind, metadata }: KubernetesObject): boolean =>
     kind === "DestinationRule" || "balancer.linkerd.io/failure-accrual" in metadata.annotations;
   return (
+    spec.controlPlane?.controllerManager?.deletionTieBreak !== "newest" ||
     (spec.applications?.rules ?? []).length > 0 ||
     (spec.network?.entryPoints ?? []).length > 0 ||
     (spec.workload?.timings ?? []).some((entry) => Object.values(entry).some(isMapping)) ||

@@ -9,7 +9,7 @@ export const BOOT_TIME = "3m";
  * A simulation samples these times for each pod and node, so alike workloads would fall on both sides of the limit
  * between two severities. The start of a pod and its volume take the medians of their default distributions.
  */
-const TIMES: ScenarioFields = {
+const TIMES = {
   kubelet: {
     sandbox: "600ms",
     imagePull: "2s",
@@ -18,12 +18,12 @@ const TIMES: ScenarioFields = {
     boot: BOOT_TIME,
   },
   controlPlane: { controllerManager: { attach: "3s", detach: "3s" } },
-};
+} satisfies ScenarioFields;
 
 /** The scores that read a pod's requests or its image. The probes imitate their effect instead. */
 const WEIGHTS = { NodeResourcesFit: 0, NodeResourcesBalancedAllocation: 0, ImageLocality: 0 };
 
-/** A random tie-break depends on the pod's name. Only a snapshot keeps it, because its pods are already placed. */
+/** Random tie-breaks depend on names. Only a snapshot keeps them, because its pods are already placed. */
 export function fixedSettings(scope: TrialScope): ScenarioFields {
   if (scope === "snapshot") return TIMES;
   const policy = {
@@ -31,5 +31,6 @@ export function fixedSettings(scope: TrialScope): ScenarioFields {
     tieBreak: "first" as const,
     ...(scope !== "capacity" && { weights: WEIGHTS }),
   };
-  return { ...TIMES, policies: [policy] };
+  const controllerManager = { ...TIMES.controlPlane.controllerManager, deletionTieBreak: "newest" as const };
+  return { ...TIMES, controlPlane: { controllerManager }, policies: [policy] };
 }
