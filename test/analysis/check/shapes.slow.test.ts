@@ -68,6 +68,16 @@ describe("the shape of a group", () => {
     }
   });
 
+  it("keeps a targetPort of 0, which means the Service's own port", () => {
+    const text = JSON.stringify(named("web-operator"))
+      .replace("registry.example/web-operator:1", "kube-rbac-proxy:1")
+      .replace('"ports":[{"port":8080}]', '"ports":[{"port":8080,"targetPort":0}]');
+    const job = jobFor(JSON.parse(text));
+    expect(job.key).toContain('"targetPort":0');
+    // Only a monitoring system calls the port of kube-rbac-proxy.
+    expect(shared(job).checked).toEqual([]);
+  });
+
   it("is the same for groups that differ in names, images, ports and requests", () => {
     const other = JSON.stringify(named("cart", "oneReplica", "other"))
       .replaceAll("8080", "3000")

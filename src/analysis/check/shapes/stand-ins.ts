@@ -99,8 +99,9 @@ function mayMeetGeneratedClaim(objects: readonly KubernetesObject[]): boolean {
 
 /** Whether the trials recognise this value. */
 function isValueRead(role: Role, value: Value, objects: readonly KubernetesObject[]): boolean {
+  // These mean that the field is not set, as in `targetPort: 0`.
+  if (value === "" || value === 0) return true;
   if (typeof value === "number") return role !== "port" || isDataStorePort(value) || TCP_PORTS.has(value);
-  if (value === "") return true;
   switch (role) {
     case "port":
       return true;
