@@ -103,6 +103,21 @@ describe("the summary of one policy", () => {
     expect(verdict.detail).toContain("No objective covers the outage of shop/cart.");
   });
 
+  it("says how soon the hidden failures end if no failure in the table does", () => {
+    const noteOf = (lasting: number): string => {
+      const names = Array.from({ length: 20 }, (_, index) => `failure-${index}`);
+      const runs = names.map((_, index) =>
+        runOf(index, [
+          { name: "db", seconds: index < lasting ? 900 : 30 + index, isLasting: index < lasting },
+        ]),
+      );
+      return screenOf(inTurn(runs, names)).join(" ");
+    };
+    expect(noteOf(15)).toContain("Of these, 5 recover within 49s.");
+    expect(noteOf(1)).not.toContain("Of these");
+    expect(noteOf(20)).not.toContain("Of these");
+  });
+
   it("counts the runs of one failure, and not all runs, if failures take turns", () => {
     const runs = [0, 1, 2, 3, 4, 5].map((replication) =>
       runOf(replication, [{ name: "db", seconds: 50, isLasting: replication === 1 }]),

@@ -1,5 +1,6 @@
 /** Prints the recovery table. */
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
+import { amountText } from "../../base/metrics/metric-text.js";
 import { tableBlocks, tableLines } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import {
@@ -80,11 +81,10 @@ export function recoverySection(
   ];
   const runs = first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "";
   return growing(ROW_RANKS, entries.length, showAll, (count) => {
+    const rows = entries.map(({ row }) => row);
     const note = [
-      hiddenText(
-        entries.slice(count).map(({ row }) => row),
-        isByService ? "Service" : "failure",
-      ),
+      hiddenText(rows.slice(count), isByService ? "Service" : "failure"),
+      ...hiddenRecoveries(rows.slice(0, count), rows.slice(count)),
       ...(rankings.length > 0 ? [`With ${recovery?.policy}.`] : []),
       runs,
       recovery?.sharedFailures ? sharedText(recovery.sharedFailures) : "",
@@ -95,6 +95,15 @@ export function recoverySection(
       ...styledLines(wrapped(note, width), "dim"),
     ] satisfies Line[];
   });
+}
+
+/** The worst rows come first, so a table in which nothing recovers can hide many rows that do. */
+function hiddenRecoveries(shown: readonly RecoveryRow[], hidden: readonly RecoveryRow[]): string[] {
+  const timeOf = ({ rto, wasDown }: RecoveryRow) => (rto?.end === "automatic" && !wasDown ? rto.value : []);
+  const times = hidden.flatMap(timeOf);
+  if (times.length === 0 || shown.flatMap(timeOf).length > 0) return [];
+  const verb = times.length === 1 ? "recovers" : "recover";
+  return [`Of these, ${times.length} ${verb} within ${amountText(Math.max(...times), "s")}.`];
 }
 
 /** Names are shortened only after the dispensable columns have been left out. With `showAll`, none is. */
