@@ -71,6 +71,15 @@ describe("the node order", () => {
 });
 
 describe("the cache", () => {
+  it("gives user-defined policies the non-zero requests as columns, and a version of the known images", () => {
+    const small = new SmallFramework({ a: "4" });
+    small.on(0, { containers: [{ requests: { cpu: "250m" } }] });
+    const { columns, imagesVersion } = small.cache;
+    expect([columns.nonZeroCpuMilli[0], columns.nonZeroMemoryBytes[0]]).toEqual([250, 200 * 2 ** 20]);
+    small.node("b", { images: [{ names: ["app:1"], sizeBytes: 1 }] });
+    expect(small.cache.imagesVersion).toBeGreaterThan(imagesVersion);
+  });
+
   it("keeps pods accounted to a deleted node until they are removed too", () => {
     const small = new SmallFramework({ a: "4", b: "4" });
     const pod = small.on(0, ANTI);

@@ -52,6 +52,9 @@ export interface CacheColumns {
   /** Indexed by resource, then by node. A resource that no node has may be missing. */
   readonly allocatable: readonly Float64Array[];
   readonly requested: readonly Float64Array[];
+  /** This column and the next are provided for user-defined policies. */
+  readonly nonZeroCpuMilli: Float64Array;
+  readonly nonZeroMemoryBytes: Float64Array;
   readonly podsMax: Int32Array;
   readonly podCount: Int32Array;
 }
@@ -111,6 +114,11 @@ export class SchedulerCache implements BaseView {
     return this.#version + (this.#volumes?.version ?? 0);
   }
 
+  /** Incremented when the set of known images changes. It is provided for user-defined policies. */
+  get imagesVersion(): number {
+    return this.#images.version;
+  }
+
   get nodeIdsEnd(): number {
     return this.#nodeIdsEnd;
   }
@@ -132,6 +140,8 @@ export class SchedulerCache implements BaseView {
     this.#columns ??= {
       allocatable: this.#allocatable,
       requested: this.#requested,
+      nonZeroCpuMilli: this.#nonZeroCpuMilli,
+      nonZeroMemoryBytes: this.#nonZeroMemoryBytes,
       podsMax: this.#podsMax,
       podCount: this.#podCount,
     };

@@ -11,6 +11,8 @@ interface ImageState {
  * for as long as any node has it.
  */
 export class ImageStates {
+  /** Incremented when an image first appears on a node or disappears from its last node. */
+  version = 0;
   readonly #states = new Map<string, ImageState>();
 
   get(name: string): { readonly sizeBytes: number; readonly nodes: number } | undefined {
@@ -20,8 +22,10 @@ export class ImageStates {
   add(info: NodeInfo): void {
     for (const [name, sizeBytes] of namesOf(info)) {
       const state = this.#states.get(name);
-      if (state === undefined) this.#states.set(name, { sizeBytes, nodes: 1 });
-      else state.nodes++;
+      if (state === undefined) {
+        this.#states.set(name, { sizeBytes, nodes: 1 });
+        this.version++;
+      } else state.nodes++;
     }
   }
 
@@ -30,7 +34,9 @@ export class ImageStates {
       const state = this.#states.get(name);
       if (state === undefined) continue;
       state.nodes--;
-      if (state.nodes === 0) this.#states.delete(name);
+      if (state.nodes > 0) continue;
+      this.#states.delete(name);
+      this.version++;
     }
   }
 }
