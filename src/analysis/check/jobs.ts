@@ -8,7 +8,13 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { type ManifestGroup, reducedSnapshot } from "../../kube/read/snapshot.js";
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
-import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import {
+  isScalable,
+  isWorkload,
+  podSpecOf,
+  subjectOf,
+  workloadSize,
+} from "../../kube/rules/workload-kinds.js";
 import type { ClusterFacts } from "../../scenario/init/facts.js";
 import { scenarioName } from "../../scenario/init/name.js";
 import { combined, mergedFields, type Part } from "../../scenario/init/part.js";
@@ -51,6 +57,9 @@ export type KnownShapes = Map<string, Pick<PendingJob, "key" | "job" | "restored
 
 /** The trials of this many objects, or about eight Services, take as much CPU time as the start of a worker. */
 const OBJECTS_PER_WORKER_START = 24;
+/** So do those of this many pods, or one part of a job on this many nodes. A few objects can stand for all of them. */
+const PODS_PER_WORKER_START = 60;
+const NODES_PER_WORKER_START = 1500;
 
 /** Calls and the ingress controller are left out, so that a Service fails only for reasons of its own. */
 const PARTS: readonly Part[] = [
@@ -213,8 +222,17 @@ function jobFor(
     files: own.files,
     uncheckedProfiles: new Map(facts.applications.profiles.map((one) => [one.name, one.unchecked])),
   };
-  const workInStarts = (parts * kept.length) / OBJECTS_PER_WORKER_START;
+  const workInStarts = parts * workOfPart(kept, isWhole ? cluster.model.topology.nodes.length : 0);
   return { ...knownShape(original, kept, shapes), parts, workInStarts, original };
+}
+
+function workOfPart(objects: readonly KubernetesObject[], nodeCount: number): number {
+  const podCount = objects.filter(isWorkload).reduce((sum, one) => sum + (workloadSize(one) ?? 0), 0);
+  return Math.max(
+    objects.length / OBJECTS_PER_WORKER_START,
+    podCount / PODS_PER_WORKER_START,
+    nodeCount / NODES_PER_WORKER_START,
+  );
 }
 
 function knownShape(original: TrialJob, objects: readonly KubernetesObject[], shapes: KnownShapes) {
