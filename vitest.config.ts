@@ -15,6 +15,7 @@ const BUILT = [
 const MOCKING = [
   "test/raft/injected-bug-*.test.ts",
   "test/cluster/autoscaling/elasticity-differential.test.ts",
+  "test/app/upgraded-build.test.ts",
 ];
 
 /** Tests that take tens of seconds. `npm test` leaves them to `npm run test:slow`. */

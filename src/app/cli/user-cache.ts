@@ -7,9 +7,14 @@ import { TrialCache } from "./trial-cache.js";
 
 export const TRIALS_FOLDER = "trials";
 
+/** It is read only once. After an upgrade during `--watch`, the files describe other code than the one that is running. */
+let build: string | undefined;
+
 export function userTrialCache(): TrialCache | undefined {
   const folder = cacheFolder(process.env, process.platform);
-  return folder === undefined ? undefined : new TrialCache(join(folder, TRIALS_FOLDER), buildIdentity());
+  if (folder === undefined) return undefined;
+  build ??= buildIdentity();
+  return new TrialCache(join(folder, TRIALS_FOLDER), build);
 }
 
 /** Returns undefined for a user without a home folder, as in some containers. */
