@@ -31,8 +31,10 @@ const WIDTH_MIN = 72;
 /** The height of a terminal that does not report one. */
 const USUAL_HEIGHT = 24;
 
-export function processTerminal(): Terminal {
-  const { stdout, stderr } = process;
+export function processTerminal({
+  stdout,
+  stderr,
+}: Pick<typeof process, "stdout" | "stderr"> = process): Terminal {
   // A closed pipe, as with `| head`, is not an error.
   for (const stream of [stdout, stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
@@ -40,7 +42,6 @@ export function processTerminal(): Terminal {
     });
   }
   const hasColour = usesColour(stdout.isTTY, process.env);
-  const width = Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : REDIRECTED_WIDTH);
   let shown = false;
   let previewHeight = 0;
   const clearStatus = (): void => {
@@ -57,6 +58,7 @@ export function processTerminal(): Terminal {
     clear();
     // The cursor can return only to lines that are still in the window, and only if none of them has wrapped.
     const height = (stderr.rows || USUAL_HEIGHT) - 1;
+    const width = stderr.columns || REDIRECTED_WIDTH;
     const text = linesFor(width, height).map((line) => renderedLine(line, hasColour).replaceAll("\n", " "));
     const lines = text.slice(0, height);
     if (lines.length > 0) stderr.write(`\x1b[?7l${lines.join("\n")}\n\x1b[?7h`);
@@ -91,7 +93,10 @@ export function processTerminal(): Terminal {
       shown = true;
     },
     preview: stdout.isTTY && stderr.isTTY && process.env.TERM !== "dumb" ? preview : undefined,
-    width,
+    // The window may be resized between two checks of `--watch`.
+    get width() {
+      return Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : REDIRECTED_WIDTH);
+    },
   };
 }
 

@@ -1,8 +1,8 @@
 /** Tests what a terminal shows while a check is running. */
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
-import type { Terminal } from "../../../src/app/cli/terminal.js";
+import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
 import { type Line, plainText } from "../../../src/report/terminal/styles.js";
 import { deployment, ROOT, SERVICE, Workspace } from "./harness.js";
 
@@ -47,3 +47,21 @@ it.each([
   },
   180_000,
 );
+
+it("fits the preview into a narrow window, follows a resize, and erases the preview before other output", () => {
+  vi.stubEnv("TERM", "xterm");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  let written = "";
+  const write = (text: string): void => {
+    written += text;
+  };
+  const window = { isTTY: true, columns: 120, rows: 3, on: () => {}, write };
+  const terminal = processTerminal({ stdout: window, stderr: window } as unknown as typeof process);
+  window.columns = 50;
+  terminal.preview?.((width, height) => [`${width} columns`, `${height} lines`, "too many"]);
+  expect(written).toBe("\x1b[?7l50 columns\n2 lines\n\x1b[?7h");
+  written = "";
+  window.columns = 90;
+  terminal.out(`${terminal.width} columns`);
+  expect(written).toBe("\r\x1b[K\x1b[A\x1b[K\x1b[A\x1b[K90 columns\n");
+});
