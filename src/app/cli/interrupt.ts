@@ -7,8 +7,8 @@ const EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 export interface Interruptible {
   readonly signal: AbortSignal;
-  /** Aborts `signal` for a reason of the caller. */
-  abort(): void;
+  /** Returns a signal for one part of the work. It is aborted together with `signal` or `own`. */
+  signalWith(own: AbortSignal): AbortSignal;
   /** The exit code for the signal that was received, if any. */
   exitCode(): number | undefined;
 }
@@ -25,12 +25,15 @@ export async function interruptible<Result>(
     controller.abort();
   };
   const listeners = { SIGINT: stop("SIGINT"), SIGTERM: stop("SIGTERM") };
-  guardMainThread(controller.signal, (simulate) => whileBlocking(simulate, listeners));
+  const guarded = (signal: AbortSignal): AbortSignal => {
+    guardMainThread(signal, (simulate) => whileBlocking(simulate, listeners));
+    return signal;
+  };
   for (const [name, listener] of Object.entries(listeners)) process.on(name, listener);
   try {
     return await work({
-      signal: controller.signal,
-      abort: () => controller.abort(),
+      signal: guarded(controller.signal),
+      signalWith: (own) => guarded(AbortSignal.any([controller.signal, own])),
       exitCode: () => exitCode,
     });
   } finally {

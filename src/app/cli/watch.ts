@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { userFiles } from "../../analysis/input/files.js";
-import { isInside } from "../../analysis/repository/render/repository-files.js";
+import { isInside, realPathOf } from "../../analysis/repository/render/repository-files.js";
 import { listText } from "../../base/words.js";
 import { attempt } from "../../kube/read/files.js";
 import { RESULTS_FOLDER } from "../experiments/check.js";
@@ -30,11 +30,14 @@ export async function watchAndShow(
     ]);
   const note = warningsTo(terminal, options);
   let open = options.open === true;
-  for (;;) {
-    const code = await interruptible(async ({ signal, abort, exitCode }) => {
+  // One handler serves all checks, because Node.js drops a pending Ctrl-C when its last listener is removed.
+  return interruptible(async ({ signalWith, exitCode }) => {
+    for (;;) {
+      const current = new AbortController();
+      const signal = signalWith(current.signal);
       ownFiles();
       const inputs = new WatchedInputs();
-      const change = inputs.nextChange(ownFiles, signal).finally(abort);
+      const change = inputs.nextChange(ownFiles, signal).finally(() => current.abort());
       try {
         await checkWith(inputs.watching(userFiles()), paths, { ...options, open }, terminal, signal);
         open = false;
@@ -42,7 +45,7 @@ export async function watchAndShow(
         if (!signal.aborted) {
           // An error that comes before any file is read is one of the options, and no edit can correct it.
           if (!(error instanceof BadInput) || inputs.isEmpty) {
-            abort();
+            current.abort();
             throw error;
           }
           terminal.err(error.lines.join("\n"));
@@ -52,22 +55,29 @@ export async function watchAndShow(
       const changed = (await change).map((path) => relative(".", path) || ".");
       if (changed.length > 0) note(`\n${listText(changed)} changed. Checking again.\n`);
       terminal.status("");
-      return exitCode();
-    });
-    if (code !== undefined) return code;
-  }
+      const code = exitCode();
+      if (code !== undefined) return code;
+    }
+  });
 }
 
-/** Each call of the returned function takes note of the current results, and returns a test for absolute paths. */
+/**
+ * Each call of the returned function takes note of the current results, and returns a test for absolute paths. The test
+ * resolves links, because a check that reached its own results by another path would start itself again forever.
+ */
 function ownFilesOf(out: string): () => (path: string) => boolean {
-  const cache = cacheFolder(process.env, process.platform);
+  const given = cacheFolder(process.env, process.platform);
+  const cache = given && realPathOf(given);
   const isOfCache = (path: string): boolean =>
     cache !== undefined && (isInside(path, join(cache, TRIALS_FOLDER)) || isInside(cache, path));
   // The files of an earlier check stay in the set, because the next check deletes those that it does not write.
   const results = new Set<string>();
   return () => {
-    for (const path of resultPaths(out)) results.add(path);
-    return (path) => results.has(path) || isOfCache(path);
+    for (const path of resultPaths(realPathOf(resolve(out)))) results.add(path);
+    return (path) => {
+      const real = realPathOf(path);
+      return results.has(real) || isOfCache(real);
+    };
   };
 }
 

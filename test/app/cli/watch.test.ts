@@ -1,7 +1,7 @@
 /** Tests `seatrial check --watch` as a process, and what it counts as a change. */
-import { renameSync, rmSync } from "node:fs";
+import { renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { userFiles } from "../../../src/analysis/input/files.js";
 import { Disk } from "../../../src/analysis/repository/render/repository-files.js";
 import { WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
@@ -74,6 +74,38 @@ describe("check --watch", () => {
   ])("refuses %j", async (args, message) => {
     const { code, stderr } = await workspace.inFolder("check", "--watch", ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  it("does not take its own results for a change if it reads them through a link", async () => {
+    symlinkSync("k8s", pathOf("link"));
+    const { child, ended } = workspace.start("check", "link", "--watch", "--no-fixes", "--out", "k8s/out");
+    onTestFinished(() => void child.kill("SIGKILL"));
+    const firstChange = new Promise((resolve) => {
+      child.stderr.on("data", (chunk) => {
+        // The results are older than this edit, so they would be reported no later.
+        if (String(chunk).includes("Watching for changes")) workspace.write("k8s/web.yaml", deployment(2));
+        if (String(chunk).includes("Checking again")) resolve(undefined);
+      });
+    });
+    await Promise.race([firstChange, ended]);
+    child.kill("SIGINT");
+    expect((await ended).stderr.match(/^.* changed\./m)?.[0]).toBe("link/web.yaml changed.");
+  });
+
+  it("ends on a Ctrl-C that arrives between two checks", async () => {
+    // The process signals itself while it announces the next check.
+    const hook = `const write = process.stderr.write.bind(process.stderr);
+      process.stderr.write = (text) => {
+        if (text.includes("Checking again")) process.kill(process.pid, "SIGINT");
+        return write(text);
+      };`;
+    vi.stubEnv("NODE_OPTIONS", `--import=data:text/javascript,${encodeURIComponent(hook)}`);
+    workspace.write("k8s/web.yaml", "kind: [");
+    const { child, ended } = workspace.start("check", "k8s", "--watch");
+    vi.unstubAllEnvs();
+    onTestFinished(() => void child.kill("SIGKILL"));
+    child.stderr.once("data", () => workspace.write("k8s/web.yaml", "kind: [["));
+    expect((await ended).code).toBe(130);
   });
 
   it("checks once for each change, survives invalid input, and ends on Ctrl-C", async () => {

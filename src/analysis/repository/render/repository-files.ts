@@ -12,10 +12,7 @@ export class Disk {
   readonly #root: string;
   readonly #realRoot: string;
   readonly #onRead: FileSource["onRead"];
-  readonly #realPath = remembered((path: string): string => {
-    const real = attempt(() => realpathSync.native(path));
-    return real ?? (dirname(path) === path ? path : join(this.#realPath(dirname(path)), basename(path)));
-  });
+  readonly #realPath = remembered(realPathOf);
 
   constructor(root: string, cwd: string, onRead?: FileSource["onRead"]) {
     this.#onRead = onRead;
@@ -116,6 +113,12 @@ export class RepositoryFiles implements FileSource {
 export function isInside(path: string, folder: string): boolean {
   const steps = relative(folder, path);
   return steps.split(sep)[0] !== ".." && !isAbsolute(steps);
+}
+
+/** Resolves the links in an absolute path, as far as it exists. */
+export function realPathOf(path: string): string {
+  const real = attempt(() => realpathSync.native(path));
+  return real ?? (dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path)));
 }
 
 export function remembered<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value {
