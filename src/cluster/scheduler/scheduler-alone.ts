@@ -19,6 +19,8 @@ export function isStartUpToScheduler({ model, store }: ClusterCore, rows: readon
   if (autoscaling?.nodes || descheduler || placement) return false;
   if (kubelet.cores || network.container || network.podAddresses) return false;
   if (downNodes.length > 0 || topology.nodes.some(({ joinsAtUs }) => joinsAtUs !== undefined)) return false;
+  // A pod that tolerates such a taint for a limited time is evicted again.
+  if (topology.nodes.some(({ taints }) => taints.some(({ effect }) => effect === "NoExecute"))) return false;
   return (
     rows.every(({ outcome, attempts }) => outcome === "Ready" && attempts === 1) &&
     hasFixedOrder(store.pods) &&

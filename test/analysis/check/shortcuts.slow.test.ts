@@ -1,16 +1,19 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
+import { bestPlacement } from "../../../src/analysis/check/trials/placement.js";
 import { apartProbe } from "../../../src/analysis/check/trials/probes.js";
 import { runTrials } from "../../../src/analysis/check/trials/run-trials.js";
 import { setupOf } from "../../../src/analysis/check/trials/setup.js";
 import { SHORTCUTS, type Shortcut, Simulator } from "../../../src/analysis/check/trials/simulator.js";
 import type { TrialJob } from "../../../src/analysis/check/trials/types.js";
+import { present } from "../../../src/base/assert.js";
 import type { ScenarioFields } from "../../../src/scenario/schema/scenario.js";
 import {
   generateApplication,
   WEAKNESSES,
   type WeaknessName,
 } from "../../../tools/generators/applications.js";
+import { generateNodes } from "../../../tools/generators/clusters.js";
 import { jobFor, jobsFor, seeds } from "./harness.js";
 
 const jobWith = (weakness: WeaknessName | undefined): TrialJob =>
@@ -35,6 +38,23 @@ describe("the shortcuts of the trials", () => {
   it.each(SHORTCUTS)("include %s, which changes no result by itself", (shortcut) => {
     const job = jobWith("oneReplica");
     expect(resultsWith(job, [shortcut])).toEqual(resultsWith(job, []));
+  });
+
+  it("start no pod on a node whose taint it tolerates only for a limited time", () => {
+    const taint = { key: "maintenance", effect: "NoExecute" };
+    const tolerations = JSON.stringify([{ ...taint, operator: "Exists", tolerationSeconds: 30 }]);
+    const text = JSON.stringify(generateApplication("1", "web", "oneReplica", 3).manifests);
+    const nodes = generateNodes({ zones: 3, nodesPerZone: 2, cores: 4 });
+    const jobs = jobsFor([
+      ...nodes.map((node) => (node === nodes.at(-1) ? { ...node, spec: { taints: [taint] } } : node)),
+      ...JSON.parse(text.replace('"containers":', `"tolerations":${tolerations},"containers":`)),
+    ]);
+    const { original } = present(jobs.at(-1), "the workload's job follows that of the whole cluster");
+    const placementWith = (shortcuts: readonly Shortcut[]) => {
+      const simulator = new Simulator(original, shortcuts);
+      return bestPlacement(setupOf(original, simulator), simulator);
+    };
+    expect(placementWith(["schedulerAlone"])).toEqual(placementWith([]));
   });
 
   const slowDetection = { controllerManager: { nodeMonitorGracePeriod: "20m" } };
