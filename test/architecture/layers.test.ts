@@ -30,6 +30,8 @@ const RULES = [
 ].map((component) => `cluster/${component}/rules`);
 /** Code that runs only in a browser's main thread, and cannot affect a result. */
 const PAGES = ["report/ui", "app/web/page"];
+/** It decides whether a command starts, and cannot affect a result. */
+const FOLDER_LOCK = "analysis/results/folder-lock.ts";
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
 const LIBRARY = [...MODEL, "scenario", "analysis", "report", "app/experiments"];
 
@@ -104,8 +106,9 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "analysis/results",
     "analysis/experiments",
     "app/experiments",
-    "analysis/search/worst.ts",
     "analysis/runner/journal.ts",
+    "analysis/runner/journal-folder.ts",
+    "analysis/runner/records.ts",
     "analysis/repository/render/programs.ts",
     "analysis/repository/render/repository-files.ts",
     "analysis/repository/checkout.ts",
@@ -129,6 +132,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "app/experiments",
     "analysis/search/worst.ts",
     "analysis/runner/journal.ts",
+    "analysis/runner/journal-folder.ts",
     "kube/read/files.ts",
     "kube/read/texts.ts",
     "kube/read/unlisted-files.ts",
@@ -140,16 +144,16 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:child_process": ["app/cli", "analysis/repository/render/programs.ts"],
   "node:url": ["policies/load.ts", "app/cli", "analysis/experiments/job", "analysis/input"],
   "node:timers/promises": ["app/cli"],
-  "node:os": ["app/cli", "analysis/repository/render/programs.ts"],
+  "node:os": [FOLDER_LOCK, "app/cli", "analysis/repository/render/programs.ts"],
   "node:util": ["app/cli", "analysis/runner/worker-messages.ts"],
-  "node:crypto": ["app/cli", "analysis/experiments/job", "analysis/input"],
+  "node:crypto": ["app/cli", "analysis/experiments/job", "analysis/input", "analysis/results"],
   "node:vm": ["app/cli/interrupt.ts"],
-  "node:v8": ["analysis/experiments/size-limits.ts", "analysis/runner/journal.ts", "app/cli/trial-cache.ts"],
+  "node:v8": ["analysis/experiments/size-limits.ts", "analysis/runner/records.ts", "app/cli/trial-cache.ts"],
   "node:zlib": [
     "analysis/repository/render/archive.ts",
     "analysis/experiments/job/packed-inputs.ts",
     "analysis/import/streams.ts",
-    "analysis/runner/journal.ts",
+    "analysis/runner/records.ts",
   ],
   "node:stream": ["analysis/import/streams.ts"],
   "@marcbachmann/cel-js": [
@@ -194,12 +198,16 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\btoLocale[A-Z]\w*\(/],
   [/\bIntl\./],
   // An arrival process is also called `process`; its fields are allowed.
-  [/\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/, "analysis/repository/render/programs.ts"],
+  [
+    /\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/,
+    "analysis/repository/render/programs.ts",
+    FOLDER_LOCK,
+  ],
   [/\brandomUUID\b/],
   [/\brandomBytes\b/],
   [/\bgetRandomValues\b/],
   [/\bsetTimeout\b/, ...PAGES],
-  [/\bsetInterval\b/],
+  [/\bsetInterval\b/, FOLDER_LOCK],
   // The pool yields between two runs in the main thread, so that signals are handled.
   [/\bsetImmediate\b/, "analysis/runner/pool.ts"],
 ];

@@ -16,7 +16,7 @@ const shims = join(root, "src/app/web/shims");
 /** Patterns of import paths, each with the shim that replaces the module. */
 const SHIMS = [
   [/^node:path$/, "path.ts"],
-  [/^node:(?:crypto|url|util|v8)$/, "node.ts"],
+  [/^node:(?:crypto|os|url|util|v8)$/, "node.ts"],
   [/\/(?:package-files|base\/version)\.js$/, "package.ts"],
   [/\/policies\/load\.js$/, "policies.ts"],
   [/\/pool\.js$/, "pool.ts"],

@@ -94,7 +94,7 @@ interface Campaign {
 }
 
 /** Executes all runs in batches on the workers. */
-function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> {
+async function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> {
   const first = options.seed ?? 1;
   const runs = options.runs ?? (options.seed === undefined ? DEFAULT_RUNS : 1);
   const jobs: FuzzBatch[] = [];
@@ -103,7 +103,7 @@ function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> 
   const common: FuzzOptions = options.injectBug === undefined ? {} : { bug: options.injectBug };
   let result = EMPTY_RESULT;
   let error: string | undefined;
-  return interruptible(async ({ signal, exitCode }) => {
+  const code = await interruptible(async ({ signal }) => {
     await runJobs<FuzzOptions, FuzzBatch, FuzzResult>(
       {
         common,
@@ -120,8 +120,9 @@ function runCampaign(options: Arguments, terminal: Terminal): Promise<Campaign> 
       { workers: options.workers, signal },
     );
     if (options.quiet !== true) terminal.status("");
-    return { result, error, interrupted: exitCode() };
+    return 0;
   });
+  return { result, error, interrupted: code === 0 ? undefined : code };
 }
 
 /** Prints the violations and coverage gaps, and returns true if there are none. */

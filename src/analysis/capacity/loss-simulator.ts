@@ -15,8 +15,8 @@ import { writeYaml } from "../../kube/read/yaml.js";
 import { withTopologyTerms } from "../../scenario/aliases.js";
 import { mapPaths } from "../../scenario/paths.js";
 import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
-import { writeFiles } from "../input/files.js";
 import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
+import type { ResultsFolder } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
 import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
@@ -64,7 +64,7 @@ export interface SimulatorInput {
   readonly sizing: Sizing;
   /** The `namespace/name` of the workloads whose pods must not stay Pending. */
   readonly mustRun: ReadonlySet<string>;
-  readonly folder: string;
+  readonly folder: ResultsFolder;
   readonly execution: PlanExecution;
 }
 
@@ -172,10 +172,10 @@ export class LossSimulator {
       options.until,
       batchOptions(this.#input.execution, label),
     );
-    if (this.#input.execution.signal?.aborted === true) throw new PlanStopped(this.#input.folder);
+    if (this.#input.execution.signal?.aborted === true) throw new PlanStopped(this.#input.folder.path);
     this.#input.execution.onFailedRuns?.(runs.result.failed);
     // A run that ended in an error says nothing about the node counts.
-    if (runs.result.failed.length > 0) throw new PlanStopped(this.#input.folder);
+    if (runs.result.failed.length > 0) throw new PlanStopped(this.#input.folder.path);
     return runs;
   }
 
@@ -184,17 +184,17 @@ export class LossSimulator {
     const name = `counter-example-${this.#simulations}.yaml`;
     const origin = dirname(this.#input.opened.parsed.file);
     const rebased = (path: string): string =>
-      isAbsolute(path) ? path : relative(this.#input.folder, join(origin, path)).replaceAll("\\", "/");
+      isAbsolute(path) ? path : relative(this.#input.folder.path, join(origin, path)).replaceAll("\\", "/");
     const { seed, terms } = this.#input.model;
     const { plan, ...spec } = mapPaths(scenarioSchema, scenario, rebased).spec;
     const text = writeYaml(
       withTopologyTerms(scenarioSchema, { ...scenario, spec: { ...spec, seed } }, terms),
     );
-    writeFiles(this.#input.folder, [{ path: name, text }]);
+    this.#input.folder.writeTexts([{ path: name, text }]);
     const policy = this.#input.opened.policies[0]?.argument ?? "default";
     const words = [
       "run",
-      join(this.#input.folder, name),
+      join(this.#input.folder.path, name),
       "--policy",
       policy,
       "--replication",

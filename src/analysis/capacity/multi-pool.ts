@@ -11,14 +11,15 @@ import { hasKueue } from "../../kube/api/kueue.js";
 import { workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
 import { managedBy, podSpecOf } from "../../kube/rules/workload-kinds.js";
 import { BadInput } from "../input/bad-input.js";
-import { type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
-import { makeFolder } from "../results/results-folder.js";
+import type { OpenedScenario } from "../input/open-scenario.js";
+import type { ResultsFolder } from "../results/results-folder.js";
 import { LossSimulator, type Proof, type SimulatorInput } from "./loss-simulator.js";
 import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
 import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { FitResult, PlanCluster } from "./plan-cluster.js";
+import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 import type { PlanPool } from "./pools.js";
 import { prove } from "./proof.js";
@@ -100,14 +101,14 @@ export interface MultiPoolPlan {
  */
 export async function planMultiPool(
   opened: OpenedScenario<PlanOptions>,
+  planFolder: PlanFolder,
   execution: PlanExecution,
 ): Promise<MultiPoolPlan> {
   const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
   const setup = await setUpPlan(opened);
   const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line));
-  const folder = resultsFolder(options, name, "-plan");
-  makeFolder(folder);
+  const folder = planFolder.claim(name, opened.read);
   for (const line of setup.warnings) execution.onWarning?.(line);
   const isStopped = (): boolean => isAborted(execution);
   const proceed = async (soFar?: SearchResult): Promise<boolean> => {
@@ -124,7 +125,7 @@ export async function planMultiPool(
   const isMonthly = projection?.months !== undefined;
   const now = planner.answer({});
   const first = await planner.search(1, { proceed });
-  if (isStopped() && first.counts === null) throw new PlanStopped(folder);
+  if (isStopped() && first.counts === null) throw new PlanStopped(folder.path);
   if (first.counts !== null && setup.cluster.nodes(first.counts).length === 0) rejectOnlyJobs(setup);
   const hasSizes = !isStopped() && (options.sizes === true || options.types !== undefined);
   const sizes = hasSizes ? { sizes: await sizesOf(planner, setup.pools, options.types !== undefined) } : {};
@@ -168,7 +169,7 @@ export async function planMultiPool(
   return {
     kind: "multiPool",
     isFeasible: report.byMonth ? report.byMonth.obstacle === undefined : search.counts !== null,
-    folder,
+    folder: folder.path,
     report,
     trials: planner.trials(),
     terms: setup.model.terms,
@@ -188,7 +189,7 @@ type SimulatorSetup = Omit<SimulatorInput, "mustRun">;
 /** Returns undefined if the plan is not simulated. An ideal control plane does not notice a loss. */
 function simulatorInput(
   { opened, model, sizing, cluster }: PlanSetup,
-  folder: string,
+  folder: ResultsFolder,
   execution: PlanExecution,
 ): SimulatorSetup | undefined {
   const isIdeal = opened.parsed.scenario.spec.controlPlane?.mode === "ideal";

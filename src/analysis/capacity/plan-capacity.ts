@@ -3,8 +3,10 @@
 import { versionOf } from "../../scenario/compile/version.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { openScenario } from "../input/open-scenario.js";
+import type { ResultsFolder } from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
+import { PlanFolder } from "./plan-folder.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
 import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
 import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
@@ -13,21 +15,39 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & { readonly kuberne
 
 /**
  * Finds the fewest nodes that meet a scenario's objectives. `file` is a scenario or a cluster snapshot. Throws
- * `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish.
+ * `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish. `save` is called while the
+ * results folder is still held.
  */
 export async function findPlan(
   file: string,
   options: PlanOptions,
   execution: PlanExecution,
+  save?: (plan: CapacityPlan, folder: ResultsFolder) => void,
+): Promise<CapacityPlan> {
+  const folder = new PlanFolder(file, options);
+  try {
+    const plan = await planIn(folder, file, options, execution);
+    save?.(plan, folder.claim(plan.report.name));
+    return plan;
+  } finally {
+    folder.release();
+  }
+}
+
+async function planIn(
+  folder: PlanFolder,
+  file: string,
+  options: PlanOptions,
+  execution: PlanExecution,
 ): Promise<CapacityPlan> {
   const warn = (line: string): void => execution.onWarning?.(line);
-  const converted = scenarioOfSnapshot(file, options, warn);
+  const converted = scenarioOfSnapshot(file, folder, warn);
   const given = await openScenario(converted ?? file, options, "first");
   const isMultiPool = needsAllPools(options, given.parsed.scenario);
-  const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, warn) : given;
+  const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
   const opened = pooled ? await withTimeToStart(pooled) : given;
   const search = isMultiPool ? planMultiPool : planSinglePool;
-  const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, execution));
+  const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, folder, execution));
   return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
 }
 

@@ -16,11 +16,11 @@ import { runTrial, TRIAL_US } from "../../scenario/init/trial.js";
 import { nameOfPath } from "../import/names.js";
 import { BadInput, stopOrWarn, type Warn } from "../input/bad-input.js";
 import { kindOfFile } from "../input/file-kind.js";
-import { userFiles, writeFiles } from "../input/files.js";
-import { compileAndValidate, type OpenedScenario, resultsFolder } from "../input/open-scenario.js";
+import { userFiles } from "../input/files.js";
+import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
 import { isScenario } from "../input/scenario-snapshot.js";
 import { writtenSnapshot } from "../input/written-manifests.js";
-import { makeFolder } from "../results/results-folder.js";
+import { CONVERTED_FOLDER, type PlanFolder } from "./plan-folder.js";
 import type { PlanOptions } from "./plan-options.js";
 import { poolsOf } from "./pools.js";
 import { withCounts, withScenario } from "./variant.js";
@@ -28,7 +28,7 @@ import { withCounts, withScenario } from "./variant.js";
 type Opened = OpenedScenario<PlanOptions>;
 
 /** If `file` is a cluster snapshot, writes a scenario for it into the results folder, and returns its path. */
-export function scenarioOfSnapshot(file: string, options: PlanOptions, warn: Warn): string | undefined {
+export function scenarioOfSnapshot(file: string, folder: PlanFolder, warn: Warn): string | undefined {
   const from = userFiles();
   if (file === "-" || from.list(file) !== undefined || from.readFile(file) === undefined) return undefined;
   if (isScenario(file, from) || kindOfFile(file, from) !== "manifests") return undefined;
@@ -38,27 +38,29 @@ export function scenarioOfSnapshot(file: string, options: PlanOptions, warn: War
   stopOrWarn(problems, warn);
   if (!snapshot.objects.some(({ kind }) => kind === "Node"))
     throw new BadInput([`${file}: expected a scenario, or a snapshot with its Node objects`]);
-  const folder = convertedFolder(options, name);
   const facts = clusterFacts(snapshot, { cluster: {} });
   const { spec, files } = pooledCluster(snapshot, facts, snapshotPlanSpec(facts), MANIFESTS_FOLDER, warn);
-  writeFiles(folder, [...files, { path: SCENARIO_FILE, text: writeYaml(scenarioData(name, spec)) }]);
-  return join(folder, SCENARIO_FILE);
+  folder.writeConverted(name, [...files, { path: SCENARIO_FILE, text: writeYaml(scenarioData(name, spec)) }]);
+  return join(folder.pathFor(name), CONVERTED_FOLDER, SCENARIO_FILE);
 }
 
 /** Returns undefined if the scenario has node pools of its own, or no Node objects. */
-export function withNodesAsPools(opened: Opened, warn: Warn): Opened | undefined {
-  const { parsed, from, options } = opened;
+export function withNodesAsPools(opened: Opened, folder: PlanFolder, warn: Warn): Opened | undefined {
+  const { parsed, from, read } = opened;
   const { scenario } = parsed;
   if (poolsOf(scenario).length > 0) return undefined;
   const problems = new Problems();
   const snapshot = { ...writtenSnapshot(parsed, from, problems), omissions: problems.omissions() };
   if (!snapshot.objects.some(({ kind }) => kind === "Node")) return undefined;
   stopOrWarn(problems, warn);
-  const folder = convertedFolder(options, scenario.metadata.name);
-  const manifests = relative(dirname(parsed.file), join(folder, MANIFESTS_FOLDER)).replaceAll("\\", "/");
+  const { name } = scenario.metadata;
+  const manifests = relative(
+    dirname(parsed.file),
+    join(folder.pathFor(name), CONVERTED_FOLDER, MANIFESTS_FOLDER),
+  ).replaceAll("\\", "/");
   const facts = clusterFacts(snapshot, { cluster: scenario.spec, document: parsed.document, from });
   const { spec, files } = pooledCluster(snapshot, facts, scenario.spec, manifests, warn);
-  writeFiles(folder, files);
+  folder.writeConverted(name, files, read);
   return withScenario(opened, { ...scenario, spec });
 }
 
@@ -77,10 +79,4 @@ export async function withTimeToStart(opened: Opened): Promise<Opened> {
   const warmUp = formatDuration(model.warmUpUs + addedUs);
   const horizon = formatDuration(model.horizonUs + addedUs);
   return withScenario(opened, { ...parsed.scenario, spec: { ...parsed.scenario.spec, warmUp, horizon } });
-}
-
-function convertedFolder(options: PlanOptions, name: string): string {
-  const folder = resultsFolder(options, name, "-plan");
-  makeFolder(folder);
-  return join(folder, "snapshot");
 }

@@ -5,26 +5,23 @@
 
 import { join } from "node:path";
 import { VERSION } from "../../base/version.js";
+import { fileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { BindingConstraint } from "../diagnosis/constraints.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
-import {
-  checkPool,
-  compileAndValidate,
-  type OpenedScenario,
-  repeatCommand,
-  resultsFolder,
-} from "../input/open-scenario.js";
+import { checkPool, compileAndValidate, type OpenedScenario, repeatCommand } from "../input/open-scenario.js";
 import { inputsOfScenario } from "../input/provenance.js";
-import { writeResult } from "../results/csv.js";
-import { makeFolder, writeCollectingErrors } from "../results/results-folder.js";
+import { MANIFEST_FILE, writeCollectingErrors, writeResult } from "../results/csv.js";
+import { type Claim, checkClaim, makeFolder, withResultsFolder } from "../results/results-folder.js";
+import { scenarioTableNames } from "../results/scenario-tables.js";
 import type { Verdict } from "../runner/objectives.js";
 import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
+import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 
 /** The result of simulating one node count. */
@@ -73,6 +70,8 @@ interface Search {
   readonly opened: OpenedScenario<PlanOptions>;
   readonly pool: string;
   readonly folder: string;
+  /** What each count writes into its sub-folder. */
+  readonly claim: Claim;
   readonly execution: PlanExecution;
   readonly results: Map<number, CountResults>;
 }
@@ -83,6 +82,7 @@ interface Search {
  */
 export async function planSinglePool(
   opened: OpenedScenario<PlanOptions>,
+  planFolder: PlanFolder,
   execution: PlanExecution,
 ): Promise<SinglePoolPlan> {
   const base = await compileAndValidate(opened);
@@ -97,15 +97,16 @@ export async function planSinglePool(
   // pool, the error is then reported before any run starts.
   await compileAndValidate(opened, [{ pool, count: min }]);
   const { name } = base.compiled.model;
-  const folder = resultsFolder(opened.options, name, "-plan");
-  makeFolder(folder);
+  const { path: folder } = planFolder.claim(name, opened.read);
+  const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
+  checkCountFolders(folder, range, claim);
   for (const line of base.warnings) execution.onWarning?.(line);
   execution.onSearch?.(range, base.compiled);
   const results = new Map<number, CountResults>();
   const found = await findCapacity({
     min,
     max,
-    evaluate: (count) => evaluateCount({ opened, pool, folder, execution, results }, count),
+    evaluate: (count) => evaluateCount({ opened, pool, folder, claim, execution, results }, count),
     onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
   });
   return {
@@ -117,6 +118,16 @@ export async function planSinglePool(
     scenario: opened,
     replayCommand: ({ count, replications }) => replayCommand(opened, { pool, count }, replications),
   };
+}
+
+/** Checks the sub-folders of all counts in the range, because the search can reach any of them. */
+function checkCountFolders(folder: string, { min, max }: PlanRange, claim: Claim): void {
+  for (const name of fileSource().list(folder) ?? []) {
+    const count = Number(/^nodes-([1-9][0-9]*|0)\/?$/.exec(name)?.[1]);
+    if (!(count >= min && count <= max)) continue;
+    makeFolder(join(folder, name));
+    checkClaim(join(folder, name), claim);
+  }
 }
 
 function rangeOf(
@@ -138,7 +149,7 @@ function rangeOf(
 }
 
 async function evaluateCount(
-  { opened, pool, folder, execution, results }: Search,
+  { opened, pool, folder, claim, execution, results }: Search,
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
@@ -159,9 +170,12 @@ async function evaluateCount(
   const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
   const inputs = inputsOfScenario(asRun, compiled, { nodes });
   const countFolder = join(folder, `nodes-${count}`);
-  const { writeErrors } = writeCollectingErrors(countFolder, () =>
-    writeResult(countFolder, result, { version: VERSION, inputs }),
-  );
+  const { writeErrors } = writeCollectingErrors(countFolder, () => {
+    makeFolder(countFolder);
+    return withResultsFolder(countFolder, claim, (own) =>
+      writeResult(own, result, { version: VERSION, inputs }),
+    );
+  });
   for (const line of writeErrors) execution.onWriteError?.(line);
   if (result.failed.length > 0) throw new PlanStopped(folder);
   results.set(count, { replications, verdicts, summary });

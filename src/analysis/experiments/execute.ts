@@ -2,18 +2,24 @@
  * Runs an experiment of any kind and writes its results. Finished runs are recorded in a journal file, so
  * that an interrupted experiment can be resumed.
  */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { quoted } from "../../base/shell-word.js";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
-import { isSystemError } from "../results/csv.js";
-import {
-  completeReplications,
-  folderFor,
-  makeFolder,
-  writeCollectingErrors,
-} from "../results/results-folder.js";
+import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.js";
+import { makeFolder, ResultsFolder, withResultsFolder } from "../results/results-folder.js";
+import { isSystemError } from "../results/system-errors.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
-import { FileJournal, journalFolder, journalHead, removeJournal } from "../runner/journal.js";
+import { FileJournal } from "../runner/journal.js";
+import {
+  checkJournalFolder,
+  journalFolder,
+  journalHead,
+  RUNS_FILE,
+  removeJournal,
+  setJournalAside,
+} from "../runner/journal-folder.js";
 import { type Journal, type RunnerOptions, type RunProgress, runPlan } from "../runner/runner.js";
 import type { RunOutcome, Shard } from "../runner/runs.js";
 import { headDifferences, otherVersionOf, withShard } from "./head.js";
@@ -37,6 +43,8 @@ export interface ExecuteOptions extends FollowUpOptions {
   /** Keeps the runs that an earlier attempt with the same inputs left in the results folder. */
   readonly resume?: boolean;
   readonly shard?: Shard;
+  /** Called with a message if the journal of a stopped experiment is moved. The default is `onWarning`. */
+  readonly onSetAside?: (line: string) => void;
   /** Called as each run ends, and from time to time during a long run. */
   readonly onProgress?: (progress: RunProgress) => void;
 }
@@ -69,25 +77,56 @@ export interface Execution<Details> {
 
 /**
  * Runs the experiment and writes its results. A run that fails is listed in the returned value and does not
- * throw. Throws {@link BadInput} if the results folder cannot be created, or if `resume` finds runs from
- * different inputs there.
+ * throw. Throws {@link BadInput} if the results folder cannot be created or is in use, if the results would replace a
+ * file of the user, or if `resume` finds runs from different inputs there.
  */
 export async function executeExperiment<Details, Setup, Result>(
   experiment: Experiment<Details, Setup, Result>,
-  { out, resume = false, ...options }: ExecuteOptions,
+  { out, ...options }: ExecuteOptions,
 ): Promise<Execution<Details>> {
-  const { kind, plan, sideFolder } = experiment;
-  const { shard, onWarning, onProgress } = options;
+  const { kind, setup, source, sideFolder, followUpFiles = [] } = experiment;
+  const { shard, onWarning } = options;
   const head = withShard(experiment.head, shard);
   const outFolder =
     out ?? resultsFolder({}, head.name, shard === undefined ? "" : `/${shardFolderName(shard)}`);
   makeFolder(outFolder, onWarning);
   const mainFolder = shard === undefined ? outFolder : claimShardFolder(outFolder, shard);
-  for (const line of experiment.warnings) onWarning?.(line);
+  const usesSideFolder =
+    sideFolder !== undefined && out === undefined && (completeReplications(mainFolder) ?? 0) > 1;
+  const path = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;
+  makeFolder(path);
+  const files = [...resultFiles({ kind, head, setup }), ...followUpFiles];
+  const folder = new ResultsFolder(path, { files, inputs: source.files });
+  try {
+    return { ...(await executeIn(folder, { ...experiment, head }, options)), mainFolder };
+  } finally {
+    folder.release();
+  }
+}
 
-  const finished = resume ? finishedRuns(mainFolder, head, kind) : undefined;
+/** The names of all files that the experiment can write. */
+export function resultFiles<Setup>({
+  kind,
+  head,
+  setup,
+}: Pick<Experiment<unknown, Setup>, "kind" | "head" | "setup">): string[] {
+  const storesRuns = kind.tables === undefined && head.shard !== undefined;
+  return [MANIFEST_FILE, ...(storesRuns ? [RUNS_FILE] : kind.files(setup, head))];
+}
+
+async function executeIn<Details, Setup, Result>(
+  folder: ResultsFolder,
+  experiment: Experiment<Details, Setup, Result>,
+  { resume = false, onSetAside, ...options }: Omit<ExecuteOptions, "out">,
+): Promise<Execution<Details>> {
+  const { kind, head, plan } = experiment;
+  const { onWarning, onProgress } = options;
+  const finished = resume ? finishedRuns(folder.path, head, kind) : undefined;
   const needsJournal = finished === undefined && (resume || experiment.isSingleReplication !== true);
-  const file = needsJournal ? openJournal(mainFolder, head, kind, resume, onWarning) : undefined;
+  if (needsJournal) checkJournalFolder(folder.path);
+  for (const line of experiment.warnings) onWarning?.(line);
+  if (needsJournal && !resume) keepStoppedRuns(folder.path, onSetAside ?? onWarning);
+  const file = needsJournal ? openJournal(folder.path, head, kind, resume, onWarning) : undefined;
   const journal = finished ?? file;
   let outcomes: RunOutcome<Result>[];
   let isJournalled: boolean;
@@ -110,14 +149,11 @@ export async function executeExperiment<Details, Setup, Result>(
   const isComplete = outcomes.every(({ status }) => status === "done");
   const setup =
     (isComplete ? await experiment.followUp?.(outcomes, followUpOptions) : undefined) ?? experiment.setup;
-  const usesSideFolder =
-    sideFolder !== undefined && out === undefined && (completeReplications(mainFolder) ?? 0) > 1;
-  const folder = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;
-  const execution = finishExperiment({ kind, head, setup }, outcomes, mainFolder, folder);
+  const execution = finishExperiment({ kind, head, setup }, outcomes, folder);
   const { planned, skipped } = execution.runs;
   const isUnfinished = skipped > 0 || execution.writeErrors.length > 0;
   if (isUnfinished && skipped < planned) return { ...execution, canResume: isJournalled };
-  if (file !== undefined) discardJournal(mainFolder, onWarning);
+  if (file !== undefined) discardJournal(folder.path, onWarning);
   return execution;
 }
 
@@ -128,8 +164,7 @@ export async function executeExperiment<Details, Setup, Result>(
 export function finishExperiment<Details, Setup, Result>(
   { kind, head, setup }: Pick<Experiment<Details, Setup, Result>, "kind" | "head" | "setup">,
   outcomes: readonly RunOutcome<Result>[],
-  mainFolder: string,
-  folder = mainFolder,
+  folder: ResultsFolder,
 ): Execution<Details> {
   const ended = outcomes.filter((run) => run.status !== "skipped");
   const failed = ended.flatMap((run) =>
@@ -146,15 +181,11 @@ export function finishExperiment<Details, Setup, Result>(
     warnings: [],
     failed,
     runs,
-    folder: mainFolder,
-    mainFolder,
+    folder: folder.path,
+    mainFolder: folder.path,
     files: [],
     writeErrors: [],
     canResume: false,
-  };
-  const written = (target: string, write: (folder: string) => readonly string[]) => {
-    const { files, writeErrors } = writeCollectingErrors(target, () => write(target));
-    return { folder: target, files, writeErrors };
   };
   // The results of a study or a shard are read back by `merge` and `--resume`, so they are written only if no
   // run was skipped.
@@ -163,17 +194,51 @@ export function finishExperiment<Details, Setup, Result>(
   if (kind.tables === undefined && head.shard !== undefined) {
     return {
       ...unwritten,
-      ...written(mainFolder, (target) => writeShard(target, head, setup, ended, failed)),
+      ...writeCollectingErrors(folder.path, () => writeShard(folder, head, setup, ended, failed)),
     };
   }
   const { write, ...evaluation } = kind.evaluate(setup, outcomes, head);
   if (!isReadBack && runs.completed === 0) return { ...unwritten, ...evaluation };
   const isPartial = !isReadBack && runs.completed < runs.planned;
-  return {
-    ...unwritten,
-    ...evaluation,
-    ...written(isPartial ? folderFor(mainFolder, "stopped") : folder, write),
-  };
+  if (!isPartial || completeReplications(folder.path) === undefined)
+    return { ...unwritten, ...evaluation, ...writeCollectingErrors(folder.path, () => write(folder)) };
+  const stopped = join(folder.path, "stopped");
+  const written = writeCollectingErrors(stopped, () => {
+    makeFolder(stopped);
+    return withResultsFolder(
+      stopped,
+      { files: resultFiles({ kind, head, setup }), inputs: folder.inputs },
+      write,
+    );
+  });
+  return { ...unwritten, ...evaluation, ...written, folder: stopped };
+}
+
+/** The number of replications of the complete results in a folder, or undefined if it holds none. */
+function completeReplications(folder: string): number | undefined {
+  try {
+    const text = readFileSync(join(folder, MANIFEST_FILE), "utf8");
+    const { complete, replications } = JSON.parse(text) as Readonly<Record<string, unknown>>;
+    return complete === true && typeof replications === "number" ? replications : undefined;
+  } catch {
+    return undefined; // The file is missing or truncated, or it is not a manifest of Seatrial.
+  }
+}
+
+/** A new journal replaces the one in the folder, whose runs may have taken hours. */
+function keepStoppedRuns(folder: string, notify: RunnerOptions["onWarning"]): void {
+  try {
+    const aside = setJournalAside(folder);
+    if (aside === undefined) return;
+    notify?.(
+      `warning: the journal of a stopped experiment was set aside; to continue it, repeat its command with --resume --out ${quoted(aside)}, or else delete that folder`,
+    );
+  } catch (error) {
+    if (!isSystemError(error)) throw error;
+    throw new BadInput([
+      `${journalFolder(folder)}: the journal of a stopped experiment could not be set aside (${error.message}); continue it with --resume, or choose another folder with --out`,
+    ]);
+  }
 }
 
 /**

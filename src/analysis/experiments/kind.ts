@@ -5,6 +5,7 @@
  * and merge.ts.
  */
 import type { ExperimentInputs } from "../results/csv.js";
+import type { ResultsFolder } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
 import type { RunnerOptions, RunPlan, RunProgress } from "../runner/runner.js";
 import type { EndedRun, FailedRun, RunOutcome } from "../runner/runs.js";
@@ -47,6 +48,8 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
    * complete results of several replications, so that they are not overwritten.
    */
   readonly sideFolder?: string;
+  /** The files that the follow-up adds to the results. */
+  readonly followUpFiles?: readonly string[];
   /** Further simulations that depend on the results. It is called if all runs completed, and returns the setup to evaluate. */
   followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions): Promise<Setup>;
 }
@@ -71,6 +74,8 @@ export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unk
    * Summarises the runs. They are sorted as in the result tables: by variant, then policy, then replication.
    */
   evaluate(setup: Setup, outcomes: readonly RunOutcome<Result>[], head: ExperimentHead): Evaluation<Details>;
+  /** The names of the files that the results can have, except the manifest. They are claimed before the runs start. */
+  files(setup: Setup, head: ExperimentHead): readonly string[];
   describeFailure(setup: Setup, run: FailedRun, head: ExperimentHead): RunError;
   /**
    * Present if the result tables of this kind of experiment contain all the data of every run, as those of a
@@ -92,7 +97,7 @@ export interface Evaluation<Details> {
    * Writes the result files and returns their names. If some cannot be written, it still tries the rest and
    * then throws `UnwrittenFilesError`.
    */
-  write(folder: string): readonly string[];
+  write(folder: ResultsFolder): readonly string[];
 }
 
 export interface VariantVerdict extends Verdict {

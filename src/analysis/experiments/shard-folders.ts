@@ -4,15 +4,15 @@
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { createFolder } from "../results/create-folder.js";
-import { isSystemError } from "../results/csv.js";
-import { makeFolder } from "../results/results-folder.js";
-import { journalHead } from "../runner/journal.js";
+import { refuseToOverwrite } from "../input/files.js";
+import { MANIFEST_FILE } from "../results/csv.js";
+import { makeFolder, type ResultsFolder } from "../results/results-folder.js";
+import { isSystemError } from "../results/system-errors.js";
+import { journalHead } from "../runner/journal-folder.js";
 import { parseShard, type Shard } from "../runner/runs.js";
 import type { ExperimentHead } from "./kind.js";
 import { finishedHead } from "./shards.js";
 
-const MANIFEST = "manifest.json";
 /** Holds the index of the shard that writes into the folder. Creating it exclusively settles a race between shards. */
 const CLAIM_FILE = ".shard";
 
@@ -40,12 +40,18 @@ export function shardFolders(folder: string): string[] {
 }
 
 /** Moves the files of the finished shard in `folder` into its sub-folder, and returns that sub-folder. */
-export function moveIntoSubFolder(folder: string, shard: Shard): string {
+export function moveIntoSubFolder({ path: folder }: ResultsFolder, shard: Shard): string {
   const subFolder = join(folder, shardFolderName(shard));
-  const { files } = JSON.parse(readFileSync(join(folder, MANIFEST), "utf8")) as { readonly files: string[] };
-  createFolder(subFolder);
-  for (const file of readdirSync(folder).filter((name) => name === MANIFEST || files.includes(name)))
-    renameSync(join(folder, file), join(subFolder, file));
+  const { files } = JSON.parse(readFileSync(join(folder, MANIFEST_FILE), "utf8")) as {
+    readonly files: string[];
+  };
+  const moved = readdirSync(folder).filter((name) => name === MANIFEST_FILE || files.includes(name));
+  refuseToOverwrite(
+    moved.map((file) => join(subFolder, file)),
+    "move it, or choose another place with --out",
+  );
+  makeFolder(subFolder);
+  for (const file of moved) renameSync(join(folder, file), join(subFolder, file));
   rmSync(join(folder, CLAIM_FILE), { force: true });
   return subFolder;
 }
@@ -54,7 +60,7 @@ function holdsOtherResults(folder: string, { index }: Shard): boolean {
   const head = (journalHead(folder) as Partial<ExperimentHead> | undefined) ?? finishedHead(folder);
   if (head !== undefined) return parseShard(head.shard ?? "")?.index !== index;
   // A manifest without a head belongs to a whole experiment, or to a shard that could not write all its files.
-  return existsSync(join(folder, MANIFEST)) && !existsSync(join(folder, CLAIM_FILE));
+  return existsSync(join(folder, MANIFEST_FILE)) && !existsSync(join(folder, CLAIM_FILE));
 }
 
 function claim(folder: string, { index }: Shard): boolean {

@@ -8,7 +8,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
 import { writeTables } from "../results/csv.js";
-import { encodeRecord, RUNS_FILE, type RunRecord, readRecords, recordOf, runOf } from "../runner/journal.js";
+import type { ResultsFolder } from "../results/results-folder.js";
+import { type RunRecord, recordOf, runOf } from "../runner/journal.js";
+import { RUNS_FILE } from "../runner/journal-folder.js";
+import { encodeRecord, readRecords } from "../runner/records.js";
 import type { EndedRun } from "../runner/runs.js";
 import type { ExperimentHead, ExperimentKind, RunError } from "./kind.js";
 
@@ -18,7 +21,7 @@ interface FirstRecord<Setup> {
 }
 
 export function writeShard<Result>(
-  folder: string,
+  folder: ResultsFolder,
   head: ExperimentHead,
   setup: unknown,
   runs: readonly EndedRun<Result>[],

@@ -1,6 +1,5 @@
 /** Writes a first scenario for the user's manifests into a folder. */
 
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Assumption } from "../../base/assumption.js";
 import { generateScenario } from "../../scenario/init/generate.js";
@@ -44,21 +43,24 @@ export async function initScenario(
   paths: readonly string[],
   { out, strict = false, warn, onStart, onNodes }: InitOptions,
 ): Promise<InitializedScenario> {
-  const file = join(out, SCENARIO_FILE);
-  if (existsSync(file)) {
-    throw new BadInput([`${file}: already exists; use --out DIR to write to another folder`]);
-  }
+  const refuse = (names: readonly string[]): void =>
+    refuseToOverwrite(
+      names.map((name) => join(out, name)),
+      "use --out DIR to write to another folder",
+    );
+  refuse([SCENARIO_FILE]);
   const name = projectName(paths, out);
   const generated = generateScenario({ paths, name, out, strict }, userFiles(), {
     warn,
     onSource: ({ files }) => {
-      refuseToOverwrite(out, files, false);
+      refuse(files.map(({ path }) => path));
       onStart?.(name);
     },
   });
   if ("errors" in generated) throw new BadInput(generated.errors);
   onNodes?.();
   const { files, source, starter, compiled } = generated;
+  refuse(files.map(({ path }) => path));
   return {
     paths: writeFiles(out, files),
     nodes:

@@ -3,12 +3,12 @@
  * `kubectl get`, and asks only for the kinds that have a reader, so it never reads a Secret. Operators' custom
  * resources are reduced to the fields that are simulated.
  */
-import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { reducedCustomResource } from "../../kube/read/reduce/reduce.js";
 import { type ApiResource, modelledResources } from "../../kube/read/resources.js";
 import { BadInput } from "../input/bad-input.js";
-import { createFolder } from "../results/create-folder.js";
+import { refuseToOverwrite } from "../input/files.js";
+import { openPartial, partialPath } from "../results/write-together.js";
 import { ListItems } from "./list-items.js";
 
 /** Runs kubectl, and passes each line of its standard output to `onLine`. */
@@ -36,14 +36,11 @@ export interface TakenSnapshot {
 /** Writes nothing if kubectl fails for any other reason than a missing permission. */
 export async function takeSnapshot(kubectl: Kubectl, options: SnapshotOptions): Promise<TakenSnapshot> {
   const { out, force = false } = options;
-  if (!force && existsSync(out)) throw new BadInput([`${out}: already exists; use --force to overwrite it`]);
+  if (!force) refuseToOverwrite([out]);
   const served = await servedResources(kubectl);
-  const partial = `${out}.partial`;
-  const file = writing(out, () => {
-    createFolder(dirname(out));
-    // Pod specs can hold credentials in environment variables, so only the owner may read the file.
-    return openSync(partial, "w", 0o600);
-  });
+  const partial = partialPath(out);
+  // Pod specs can hold credentials in environment variables, so only the owner may read the file.
+  const file = writing(out, () => openPartial(out, 0o600));
   try {
     const write = (text: string): void => writing(out, () => writeFileSync(file, text));
     let separator = "";
@@ -57,6 +54,7 @@ export async function takeSnapshot(kubectl: Kubectl, options: SnapshotOptions): 
         return result;
       })
       .finally(() => closeSync(file));
+    if (!force) refuseToOverwrite([out]);
     writing(out, () => renameSync(partial, out));
     return taken;
   } finally {

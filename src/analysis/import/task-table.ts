@@ -1,11 +1,11 @@
 /** Writes the tasks of a trace to `tasks.csv` as they are read, and keeps the totals that its scenario needs. */
 
-import { closeSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Machine, TraceTask } from "../../kube/traces/format.js";
 import { TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
-import { createFolder } from "../results/create-folder.js";
+import { openPartial, partialPath } from "../results/write-together.js";
 import { CHUNK_LENGTH } from "./streams.js";
 
 export const TASKS_FILE = "tasks.csv";
@@ -55,13 +55,12 @@ export class TaskTable {
     this.#fromSeconds = from / SECOND;
     this.#untilSeconds = span === undefined ? Number.POSITIVE_INFINITY : (from + span) / SECOND;
     this.#fraction = fraction;
-    createFolder(folder);
-    this.#file = openSync(this.#partial, "w");
+    this.#file = openPartial(join(folder, TASKS_FILE));
     this.#write(TASKS_HEADER);
   }
 
   get #partial(): string {
-    return join(this.#folder, `${TASKS_FILE}.partial`);
+    return partialPath(join(this.#folder, TASKS_FILE));
   }
 
   add(task: TraceTask): void {
@@ -94,7 +93,7 @@ export class TaskTable {
     return Math.max(cpu.mean(this.horizonSeconds), memory.mean(this.horizonSeconds));
   }
 
-  /** Flushes the table and renames it from `tasks.csv.partial` to `tasks.csv`. */
+  /** Flushes the table and gives it its final name. */
   keep(): void {
     this.#flush();
     renameSync(this.#partial, join(this.#folder, TASKS_FILE));

@@ -63,14 +63,7 @@ export async function importTrace(
   }
   stopOnErrors(problems);
   const { out, force = false } = options;
-  refuseToOverwrite(
-    out,
-    [
-      { path: TASKS_FILE, text: "" },
-      { path: "scenario.yaml", text: "" },
-    ],
-    force,
-  );
+  if (!force) refuseToOverwrite([join(out, TASKS_FILE), join(out, "scenario.yaml")]);
   const table = new TaskTable(out, options);
   try {
     const rows = new RowProblems();
@@ -102,9 +95,11 @@ export async function importTrace(
   } finally {
     table.close();
   }
-  const [scenario = ""] = writeFiles(out, [
-    { path: "scenario.yaml", text: scenarioText(format, files, options, table) },
-  ]);
+  const [scenario = ""] = writeFiles(
+    out,
+    [{ path: "scenario.yaml", text: scenarioText(format, files, options, table) }],
+    force,
+  );
   return { tasksFile: join(out, TASKS_FILE), scenarioFile: scenario, tasks: table.count, pods: table.pods };
 }
 

@@ -3,7 +3,7 @@
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { stopOrWarn, type Warn } from "../input/bad-input.js";
-import { refuseToOverwrite, writeFiles } from "../input/files.js";
+import { writeFiles } from "../input/files.js";
 
 export interface ImportTarget {
   /** The scenario's folder. */
@@ -27,9 +27,8 @@ export function writeScenario(
 ): ImportedScenario {
   const { compiled, problems } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", files));
   stopOrWarn(problems, warn);
-  refuseToOverwrite(out, files, force === true);
   return {
-    paths: writeFiles(out, files),
+    paths: writeFiles(out, files, force),
     nodes: compiled?.model.topology.nodes.length ?? 0,
     objects: compiled?.model.objects.length ?? 0,
   };

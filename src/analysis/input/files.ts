@@ -1,11 +1,12 @@
 /** Reads the files that the user names, including the standard input, and writes files other than results. */
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, isAbsolute, join } from "node:path";
+import { lstatSync, readFileSync } from "node:fs";
+import { isAbsolute, join } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
 import { chunksOf, type FileSource, fileSource } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { decompressedText } from "../import/streams.js";
-import { createFolder } from "../results/create-folder.js";
+import { isSystemError, unlessSystemError } from "../results/system-errors.js";
+import { writeTogether } from "../results/write-together.js";
 import { BadInput } from "./bad-input.js";
 
 export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
@@ -65,38 +66,24 @@ function readStdin(): string | undefined {
 }
 
 /**
- * Writes the files into `folder` and returns their paths. Throws {@link BadInput} if the folder cannot be
- * written.
+ * Writes all files into `folder` or none, and returns their paths. They belong to the user from then on, so an existing
+ * file is replaced only with `force`. Throws {@link BadInput} otherwise, and if the folder cannot be written.
  */
-export function writeFiles(folder: string, files: readonly TextFile[]): string[] {
+export function writeFiles(folder: string, files: readonly TextFile[], force = false): string[] {
+  const targets = files.map(({ path, text }) => ({ path: join(folder, path), chunks: [text] }));
+  const paths = targets.map(({ path }) => path);
+  if (!force) refuseToOverwrite(paths);
   try {
-    return files.map(({ path, text }) => {
-      const target = join(folder, path);
-      createFolder(dirname(target));
-      writeAtomically(target, text);
-      return target;
-    });
+    writeTogether(targets);
+    return paths;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new BadInput([`expected a writable folder, got "${folder}" (${reason})`]);
+    if (!isSystemError(error)) throw error;
+    throw new BadInput([`expected a writable folder, got "${folder}" (${error.message})`]);
   }
 }
 
-/** Throws {@link BadInput} if one of the files exists and `force` is false. */
-export function refuseToOverwrite(folder: string, files: readonly TextFile[], force: boolean): void {
-  if (force) return;
-  const existing = files.map(({ path }) => join(folder, path)).filter((path) => existsSync(path));
-  if (existing.length === 0) return;
-  throw new BadInput(existing.map((path) => `${path}: already exists; use --force to overwrite it`));
-}
-
-function writeAtomically(target: string, text: string): void {
-  const partial = `${target}.partial`;
-  try {
-    writeFileSync(partial, text);
-    renameSync(partial, target);
-  } catch (error) {
-    rmSync(partial, { force: true });
-    throw error;
-  }
+/** Throws {@link BadInput} if one of the paths exists, even as a broken link. */
+export function refuseToOverwrite(paths: readonly string[], remedy = "use --force to overwrite it"): void {
+  const existing = paths.filter((path) => unlessSystemError(() => lstatSync(path)) !== undefined);
+  if (existing.length > 0) throw new BadInput(existing.map((path) => `${path}: already exists; ${remedy}`));
 }

@@ -1,5 +1,5 @@
 /** Writes manifest.json and CSV tables. Each file is written atomically. */
-import { closeSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
@@ -7,6 +7,7 @@ import { asTextCell } from "../../base/csv-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Improvements } from "../improvements/types.js";
+import { BadInput } from "../input/bad-input.js";
 import type { RecoveryTable } from "../outages/types.js";
 import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
@@ -15,13 +16,15 @@ import { createFolder } from "./create-folder.js";
 import { IMPROVEMENTS_FILE, improvementsCsv } from "./improvements-csv.js";
 import { ISOLATION_FILES } from "./isolation-tables.js";
 import { RECOVERY_FILE, recoveryCsv } from "./recovery-csv.js";
+import { type ResultFile, type ResultsFolder, withResultsFolder } from "./results-folder.js";
 import type { WritableRun } from "./run-table.js";
-import { QUEUES_FILE, tablesOf } from "./scenario-tables.js";
+import { EVENTS_FILE, QUEUES_FILE, tablesOf } from "./scenario-tables.js";
+import { isSystemError } from "./system-errors.js";
 
 /** The number of rows per write, which balances speed against memory. */
 const BATCH = 500;
 
-const MANIFEST = "manifest.json";
+export const MANIFEST_FILE = "manifest.json";
 
 export interface WriteOptions {
   /** The version of Seatrial, which is needed to reproduce the files. */
@@ -54,6 +57,8 @@ export interface ExperimentInputs {
 export interface UnwrittenFile {
   readonly file: string;
   readonly reason: string;
+  /** Set if the folder is in use, or a file is not Seatrial's to replace. `reason` then names the path. */
+  readonly isRefused?: boolean;
 }
 
 /**
@@ -73,91 +78,95 @@ export class UnwrittenFilesError extends Error {
   }
 }
 
-/** A file that is not a table. */
-export interface ExtraFile {
-  readonly file: string;
-  readonly chunks: Iterable<string | Uint8Array>;
-}
+/** A folder that the command holds, or the path of one that is held only while the files are written. */
+export type Destination = ResultsFolder | string;
 
 /**
- * Writes all files of a result into `directory`, which is created if needed, and returns their names, the
+ * Writes all files of a result into a folder, which is created if needed, and returns their names, the
  * manifest first. Each file is written under a temporary name and then renamed, and the manifest is written
  * last. Equal results give equal bytes. If a file cannot be written, the others still are, and {@link
  * UnwrittenFilesError} is thrown at the end.
  */
 export function writeResult(
-  directory: string,
+  destination: Destination,
   result: ExperimentResult<WritableRun>,
   options: WriteOptions,
-  extra: readonly ExtraFile[] = [],
+  extra: readonly ResultFile[] = [],
 ): string[] {
   const tables = [
     ...tablesOf(result, options.events === true),
     ...recoveryCsv(options.recovery ?? []),
     ...improvementsCsv(options.improvements),
   ];
-  // Optional files from an earlier experiment are removed, because they would look like part of this one.
-  const written = new Set(tables.map(({ file }) => file));
-  const stale = ["events.csv", RECOVERY_FILE, IMPROVEMENTS_FILE, QUEUES_FILE, ...ISOLATION_FILES].filter(
-    (file) => !written.has(file),
-  );
-  return writeTables(directory, tables, (files) => manifestOf(result, options, files), extra, stale);
+  const optional = [EVENTS_FILE, RECOVERY_FILE, IMPROVEMENTS_FILE, QUEUES_FILE, ...ISOLATION_FILES];
+  return writeTables(destination, tables, (files) => manifestOf(result, options, files), extra, optional);
 }
 
 /**
- * Writes the tables and then manifest.json, and returns the file names with the manifest first. `stale` lists
- * files of earlier results to remove. If some files cannot be written, the rest are still tried, and {@link
- * UnwrittenFilesError} is thrown at the end.
+ * Writes the tables and then manifest.json, and returns the file names with the manifest first. `optional` lists
+ * the files that only some results have. Those of an earlier result are removed, because they would look like part
+ * of this one. If some files cannot be written, the rest are still tried, and {@link UnwrittenFilesError} is thrown at
+ * the end.
  */
 export function writeTables(
-  directory: string,
+  destination: Destination,
   tables: readonly Table[],
   manifestFor: (files: readonly string[]) => object,
-  extra: readonly ExtraFile[] = [],
-  stale: readonly string[] = [],
+  extra: readonly ResultFile[] = [],
+  optional: readonly string[] = [],
 ): string[] {
+  const all = [...tables.map((table) => ({ file: table.file, chunks: csvChunks(table) })), ...extra];
+  const names = all.map(({ file }) => file);
   const unwritten: UnwrittenFile[] = [];
   const attempt = (file: string, write: () => void): boolean => {
     try {
       write();
       return true;
     } catch (error) {
-      if (!isSystemError(error)) throw error;
-      unwritten.push({ file, reason: error.message });
+      if (!isSystemError(error) && !(error instanceof BadInput)) throw error;
+      unwritten.push({ file, reason: error.message, ...(error instanceof BadInput && { isRefused: true }) });
       return false;
     }
   };
-  if (!attempt(directory, () => createFolder(directory))) {
-    throw new UnwrittenFilesError([], unwritten);
-  }
-  for (const file of stale) attempt(file, () => rmSync(join(directory, file), { force: true }));
-  const all = [...tables.map((table) => ({ file: table.file, chunks: csvChunks(table) })), ...extra];
-  const files = all
-    .filter(({ file, chunks }) => attempt(file, () => writeAtomically(join(directory, file), chunks)))
-    .map(({ file }) => file);
-  const missing = unwritten.length === 0 ? {} : { notWritten: unwritten.map(({ file }) => file) };
-  const manifest = `${JSON.stringify({ ...manifestFor(files), ...missing }, undefined, 2)}\n`;
-  const hasManifest = attempt(MANIFEST, () => writeAtomically(join(directory, MANIFEST), [manifest]));
-  const names = hasManifest ? [MANIFEST, ...files] : files;
-  if (unwritten.length > 0) throw new UnwrittenFilesError(names, unwritten);
-  return names;
+  const written: string[] = [];
+  const writeInto = (folder: ResultsFolder): void => {
+    for (const file of optional) if (!names.includes(file)) attempt(file, () => folder.removeEarlier(file));
+    for (const one of all) if (attempt(one.file, () => folder.write([one]))) written.push(one.file);
+    const missing = unwritten.length === 0 ? {} : { notWritten: unwritten.map(({ file }) => file) };
+    const chunks = [`${JSON.stringify({ ...manifestFor(written), ...missing }, undefined, 2)}\n`];
+    if (attempt(MANIFEST_FILE, () => folder.write([{ file: MANIFEST_FILE, chunks }])))
+      written.unshift(MANIFEST_FILE);
+  };
+  if (typeof destination !== "string") writeInto(destination);
+  else
+    attempt(destination, () => {
+      createFolder(destination);
+      withResultsFolder(destination, { files: [MANIFEST_FILE, ...names] }, writeInto);
+    });
+  if (unwritten.length > 0) throw new UnwrittenFilesError(written, unwritten);
+  return written;
 }
 
-/**
- * Whether the operating system refused an operation, for example because the disk is full. Any other error is
- * a bug.
- */
-export function isSystemError(error: unknown): error is Error {
-  return error instanceof Error && "code" in error && typeof error.code === "string" && "syscall" in error;
+export interface Written {
+  readonly files: readonly string[];
+  /** A line for each file that could not be written. */
+  readonly writeErrors: readonly string[];
 }
 
-/** Returns undefined if the action fails with a system error. */
-export function unlessSystemError<Result>(action: () => Result): Result | undefined {
+/** Calls `write`, which returns the names of its files, and turns write errors into lines for the user. */
+export function writeCollectingErrors(folder: string, write: () => readonly string[]): Written {
   try {
-    return action();
+    return { files: write(), writeErrors: [] };
   } catch (error) {
-    if (!isSystemError(error)) throw error;
-    return undefined;
+    if (error instanceof BadInput) return { files: [], writeErrors: error.lines };
+    if (!(error instanceof UnwrittenFilesError)) throw error;
+    const writeErrors = error.unwritten.map(({ file, reason, isRefused }) => {
+      if (isRefused) return reason;
+      const path = file === folder ? folder : join(folder, file);
+      const older = file !== folder && existsSync(path) ? "; the existing file is from earlier results" : "";
+      return `${path} could not be written: ${reason}${older}`;
+    });
+    return { files: error.written, writeErrors };
   }
 }
 
@@ -240,24 +249,4 @@ function runEntry(policies: readonly string[], outcome: ScenarioOutcome<CompactR
   const head = { policy: policies[policyIndex], replication, status: outcome.status };
   if (outcome.status !== "done") return head;
   return { ...head, digest: outcome.replication.digest, steps: outcome.replication.steps };
-}
-
-function writeAtomically(path: string, chunks: Iterable<string | Uint8Array>): void {
-  const partial = `${path}.partial`;
-  try {
-    const file = openSync(partial, "w");
-    try {
-      for (const chunk of chunks) writeFileSync(file, chunk);
-    } finally {
-      closeSync(file);
-    }
-    renameSync(partial, path);
-  } catch (error) {
-    try {
-      rmSync(partial, { force: true });
-    } catch {
-      // Ignore a failed cleanup, so that the original write error is the one that is reported.
-    }
-    throw error;
-  }
 }

@@ -6,7 +6,7 @@ import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { Edit } from "../check/fixes/edits.js";
 import { type EditedFile, editInPlace, type InPlaceResult } from "../check/fixes/in-place.js";
-import { isSystemError, unlessSystemError } from "./csv.js";
+import { isSystemError, unlessSystemError } from "./system-errors.js";
 
 export interface PlannedEdits extends InPlaceResult {
   /** Reads the input as it will be once the files have been written. */

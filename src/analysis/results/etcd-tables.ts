@@ -13,25 +13,35 @@ import {
   type Table,
   type TableCell,
 } from "./columns.js";
-import { type ExperimentInputs, type ExtraFile, writeTables } from "./csv.js";
+import { type Destination, type ExperimentInputs, writeTables } from "./csv.js";
 import type { EtcdExperimentResult, EtcdJob } from "./etcd-result.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
+import type { ResultFile } from "./results-folder.js";
 
-/** Writes all files of a result into `directory` and returns their names, the manifest first. Equal results give equal bytes. */
+/** The tables that every result has. */
+export const ETCD_TABLES = [
+  "replications.csv",
+  "summary.csv",
+  "comparison.csv",
+  "elections.csv",
+  "occurrences.csv",
+];
+
+/** Writes all files of a result and returns their names, the manifest first. Equal results give equal bytes. */
 export function writeEtcdResult(
-  directory: string,
+  destination: Destination,
   result: EtcdExperimentResult,
   version: string,
   inputs?: Omit<ExperimentInputs, "policies">,
   verdicts: readonly VariantVerdict[] = [],
-  extra: readonly ExtraFile[] = [],
+  extra: readonly ResultFile[] = [],
 ): string[] {
   const manifest = (files: readonly string[]): object => ({
     ...manifestOf(result, version, files),
     ...(inputs === undefined ? {} : { inputs }),
   });
   const tables = [...etcdTablesOf(result), ...objectiveTables(verdicts)];
-  return writeTables(directory, tables, manifest, extra, [OBJECTIVES_FILE]);
+  return writeTables(destination, tables, manifest, extra, [OBJECTIVES_FILE]);
 }
 
 /** Every CSV file of a result. */

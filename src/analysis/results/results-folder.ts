@@ -1,15 +1,181 @@
 /**
- * Helpers for the results folder. They keep partial results from replacing complete ones, and they report the
- * files that could not be written.
+ * The owner of a results folder. Every command writes its results through it.
+ *
+ * It replaces or removes a file only if Seatrial wrote it, it is unchanged, and the command does not read it. A command
+ * claims its files before it simulates, so that a collision costs no time. Each file is checked again when it is written.
  */
-import { accessSync, constants, existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { BadInput } from "../input/bad-input.js";
+import {
+  accessSync,
+  constants,
+  existsSync,
+  lstatSync,
+  readdirSync,
+  realpathSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { dirname, join, posix, sep } from "node:path";
+import type { TextFile } from "../../kube/read/texts.js";
+import { BadInput, type Warn } from "../input/bad-input.js";
 import { createFolder } from "./create-folder.js";
-import { UnwrittenFilesError } from "./csv.js";
+import { FileRecord, hashing } from "./file-record.js";
+import { lockFolder } from "./folder-lock.js";
+import { isSystemError, unlessSystemError } from "./system-errors.js";
+import { isWorstCaseFile } from "./unrecorded-results.js";
+import { writeTogether } from "./write-together.js";
+
+export interface Claim {
+  /** The "/"-separated names of the files that the command may write. */
+  readonly files: readonly string[];
+  /** The paths of the files and folders that the command reads. */
+  readonly inputs?: Iterable<string>;
+}
+
+export interface ResultFile {
+  readonly file: string;
+  readonly chunks: Iterable<string | Uint8Array>;
+}
+
+const COLLISIONS = {
+  input: "this command reads this file, and its results would replace it",
+  foreign: "the results would replace this file, which is not from an earlier result",
+  changed: "the results would replace this file, which has changed since Seatrial wrote it",
+  folder: "the results need a folder of this name",
+};
+
+export class ResultsFolder {
+  readonly path: string;
+  /** Real paths, so that a link or another spelling does not hide an input. */
+  readonly #inputs = new Set<string>();
+  readonly #record: FileRecord;
+  readonly #unlock: () => void;
+
+  /**
+   * Locks the folder until `release` is called. Throws {@link BadInput} if another command uses it, or if a claimed file
+   * may not be replaced. It does not create the folder.
+   */
+  constructor(path: string, claim: Claim) {
+    this.path = path;
+    this.#unlock = lockFolder(path);
+    try {
+      this.#record = new FileRecord(path);
+      this.claim(claim);
+    } catch (error) {
+      this.#unlock();
+      throw error;
+    }
+  }
+
+  get inputs(): Iterable<string> {
+    return this.#inputs;
+  }
+
+  /** Adds files and inputs that became known later. Throws like the constructor. */
+  claim({ files, inputs = [] }: Claim): void {
+    for (const input of inputs) {
+      const real = realPathOf(input);
+      if (real !== undefined) this.#inputs.add(real);
+    }
+    const lines = new Set(files.flatMap((file) => this.#collisionOf(file) ?? []));
+    if (lines.size > 0)
+      throw new BadInput([...lines].map((line) => `${line}; move it, or choose another place with --out`));
+  }
+
+  /** Writes all files or none. Throws {@link BadInput} for a collision, and the system's error for a failed write. */
+  write(files: readonly ResultFile[]): void {
+    this.claim({ files: files.map(({ file }) => file) });
+    const hashes = new Map<string, string>();
+    try {
+      writeTogether(
+        files.map(({ file, chunks }) => ({
+          path: join(this.path, file),
+          chunks: hashing(chunks, (hash) => hashes.set(file, hash)),
+        })),
+        () => this.#record.announce(hashes),
+      );
+    } catch (error) {
+      for (const { file } of files) unlessSystemError(() => this.#removeEmptyFolders(file));
+      throw error;
+    }
+    this.#record.confirm(hashes);
+  }
+
+  /** Like `write`, but a failed write is {@link BadInput} too. */
+  writeTexts(files: readonly TextFile[]): void {
+    try {
+      this.write(files.map(({ path, text }) => ({ file: path, chunks: [text] })));
+    } catch (error) {
+      if (!isSystemError(error)) throw error;
+      throw new BadInput([`${this.path} could not be written: ${error.message}`]);
+    }
+  }
+
+  /** Removes a file of an earlier result. Any other file of that name stays. */
+  removeEarlier(file: string): void {
+    if (this.#isInput(file) || this.#record.stateOf(file) !== "own") return;
+    rmSync(join(this.path, file));
+    this.#record.forget(file);
+    this.#removeEmptyFolders(file);
+  }
+
+  release(): void {
+    this.#record.compact();
+    this.#unlock();
+  }
+
+  #collisionOf(file: string): string | undefined {
+    const path = join(this.path, file);
+    const blocked = parentsOf(file)
+      .map((parent) => join(this.path, parent))
+      .find(isOtherThanFolder);
+    if (blocked !== undefined) return `${blocked}: ${COLLISIONS.folder}`;
+    const state = this.#record.stateOf(file);
+    if (state === "missing") return undefined;
+    if (this.#isInput(file)) return `${path}: ${COLLISIONS.input}`;
+    if (state === "own" || (state === "foreign" && isWorstCaseFile(path))) return undefined;
+    return `${path}: ${COLLISIONS[state]}`;
+  }
+
+  /** A folder that contains the whole results folder is read without the results, so it does not count. */
+  #isInput(file: string): boolean {
+    const inside = `${realPathOf(this.path)}${sep}`;
+    let path = realPathOf(join(this.path, file));
+    for (; path !== undefined; path = dirname(path).startsWith(inside) ? dirname(path) : undefined)
+      if (this.#inputs.has(path)) return true;
+    return false;
+  }
+
+  #removeEmptyFolders(file: string): void {
+    for (const parent of parentsOf(file)) {
+      const path = join(this.path, parent);
+      if (existsSync(path) && lstatSync(path).isDirectory() && readdirSync(path).length === 0)
+        rmdirSync(path);
+    }
+  }
+}
+
+/** Holds the folder while `work` runs, which must be synchronous. */
+export function withResultsFolder<Result>(
+  path: string,
+  claim: Claim,
+  work: (folder: ResultsFolder) => Result,
+): Result {
+  const folder = new ResultsFolder(path, claim);
+  try {
+    return work(folder);
+  } finally {
+    folder.release();
+  }
+}
+
+/** Throws like the constructor of {@link ResultsFolder}. It is for a command that needs the folder only at its end. */
+export function checkClaim(path: string, claim: Claim): void {
+  withResultsFolder(path, claim, () => {});
+}
 
 /** Creates the folder. Call it before anything runs, so that an invalid path does not waste the runs. */
-export function makeFolder(folder: string, warn?: (line: string) => void): void {
+export function makeFolder(folder: string, warn?: Warn): void {
   try {
     createFolder(folder);
   } catch (error) {
@@ -23,51 +189,21 @@ export function makeFolder(folder: string, warn?: (line: string) => void): void 
   }
 }
 
-/**
- * Returns the path of `subFolder` if `folder` holds complete results, which partial ones must not replace.
- * Otherwise returns `folder`.
- */
-export function folderFor(folder: string, subFolder: string | undefined): string {
-  return subFolder !== undefined && completeReplications(folder) !== undefined
-    ? join(folder, subFolder)
-    : folder;
+/** The folders above a file in the results folder, the innermost first. */
+function parentsOf(file: string): string[] {
+  const parent = posix.dirname(file);
+  return parent === "." ? [] : [parent, ...parentsOf(parent)];
 }
 
-/** The number of replications of the complete results in a folder, or undefined if it holds none. */
-export function completeReplications(folder: string): number | undefined {
-  const file = join(folder, "manifest.json");
-  if (!existsSync(file)) return undefined;
-  try {
-    const manifest: unknown = JSON.parse(readFileSync(file, "utf8"));
-    if (typeof manifest !== "object" || manifest === null) return undefined;
-    const { complete, replications } = manifest as Readonly<Record<string, unknown>>;
-    return complete === true && typeof replications === "number" ? replications : undefined;
-  } catch {
-    return undefined; // The file is truncated, or it is not a manifest of Seatrial.
-  }
+/** Whether the path exists, and is neither a folder nor a link to one. */
+export function isOtherThanFolder(path: string): boolean {
+  const exists = unlessSystemError(() => lstatSync(path)) !== undefined;
+  return exists && unlessSystemError(() => statSync(path).isDirectory()) !== true;
 }
 
-export interface Written {
-  readonly files: readonly string[];
-  /** A line for each file that could not be written. */
-  readonly writeErrors: readonly string[];
-}
-
-/** Calls `write`, which returns the names of its files, and turns write errors into lines for the user. */
-export function writeCollectingErrors(folder: string, write: () => readonly string[]): Written {
-  try {
-    return { files: write(), writeErrors: [] };
-  } catch (error) {
-    if (!(error instanceof UnwrittenFilesError)) throw error;
-    const writeErrors = error.unwritten.map(({ file, reason }) => {
-      const older =
-        file !== folder && existsSync(join(folder, file))
-          ? "; the existing file is from earlier results"
-          : "";
-      return `${file === folder ? folder : join(folder, file)} could not be written: ${reason}${older}`;
-    });
-    return { files: error.written, writeErrors };
-  }
+/** Returns undefined if the path does not exist. */
+export function realPathOf(path: string): string | undefined {
+  return unlessSystemError(() => realpathSync.native(path));
 }
 
 function textOf(error: unknown): string {

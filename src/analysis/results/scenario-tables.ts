@@ -1,6 +1,9 @@
 /** The result tables of a scenario. docs/reference/output-files.md explains every column. */
 import type { StageSpan } from "../../base/metrics/recovery-breakdown.js";
 import { STAGES } from "../../base/metrics/replication.js";
+import { isAudited } from "../../cluster/isolation/is-audited.js";
+import type { ScenarioModel } from "../../cluster/model/model.js";
+import { hasKueue } from "../../kube/api/kueue.js";
 import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
 import {
   comparisonCells,
@@ -14,10 +17,23 @@ import {
   type Table,
   type TableCell,
 } from "./columns.js";
-import { isolationTables } from "./isolation-tables.js";
+import { ISOLATION_FILES, isolationTables } from "./isolation-tables.js";
 import { byRuns, type WritableRun } from "./run-table.js";
 
 export const QUEUES_FILE = "queues.csv";
+export const EVENTS_FILE = "events.csv";
+
+/** The files of {@link tablesOf}, as far as they can be known before the runs. */
+export function scenarioTableNames({ model, policies, eventsOf }: ScenarioModel): string[] {
+  const hasQueues = [model.objects, ...policies.map(({ kueue = [] }) => kueue)].some(hasKueue);
+  return [
+    ...["replications.csv", "summary.csv", "comparison.csv", "failures.csv", "ledgers.csv"],
+    ...["conditions.csv", "causes.csv", "pods.csv", "nodes.csv", "timeseries.csv"],
+    ...(isAudited(model) ? ISOLATION_FILES : []),
+    ...(hasQueues ? [QUEUES_FILE] : []),
+    ...(eventsOf === undefined ? [] : [EVENTS_FILE]),
+  ];
+}
 
 /** Every CSV file of a result; `events.csv` only on request. */
 export function tablesOf(result: ExperimentResult<WritableRun>, events: boolean): Table[] {
@@ -353,7 +369,7 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
 
 function eventsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
-    file: "events.csv",
+    file: EVENTS_FILE,
     header: ["policy", "replication", "timeSeconds", "kind", "subject", "detail"],
     rowsOf: (run) =>
       run.events.map((event) => [seconds(event.atUs), event.kind, event.subject, event.detail]),

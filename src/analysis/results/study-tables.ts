@@ -17,9 +17,20 @@ import {
   summaryCells,
   type Table,
 } from "./columns.js";
-import { type ExtraFile, writeTables } from "./csv.js";
+import { type Destination, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
+import type { ResultFile } from "./results-folder.js";
 import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
+
+/** The tables that every result has. */
+export const STUDY_TABLES = [
+  "cells.csv",
+  "replications.csv",
+  "summary.csv",
+  "primary.csv",
+  "comparison.csv",
+  "tornado.csv",
+];
 
 /** The first fields of a study's manifest.json, which identify the study and describe its design. */
 export interface StudyHead extends StudyPlan, ExperimentHead {
@@ -49,10 +60,10 @@ function namesOf(plan: StudyPlan): StudyNames {
  * written, it still tries the rest and then throws `UnwrittenFilesError`.
  */
 export function writeStudyResults(
-  folder: string,
+  destination: Destination,
   head: StudyHead,
   { ended, rows, summary, verdicts }: StudyResults,
-  extra: readonly ExtraFile[],
+  extra: readonly ResultFile[],
 ): string[] {
   const names = namesOf(head);
   const tables = [
@@ -73,7 +84,7 @@ export function writeStudyResults(
       ...policyFileOf(head, run),
     })),
   });
-  return writeTables(folder, tables, manifest, extra, [OBJECTIVES_FILE]);
+  return writeTables(destination, tables, manifest, extra, [OBJECTIVES_FILE]);
 }
 
 /** Names the policy file that threw a run's error, relative to the study's folder. */

@@ -13,7 +13,6 @@ import {
   type JobReply,
   type JobRequest,
   jobFunction,
-  PLAIN_CONTEXT,
   type SharedData,
   type TaskModule,
 } from "./worker-messages.js";
@@ -63,14 +62,24 @@ export interface JobSet<Common, Job, Result> extends WorkEstimate {
   readonly onJobProgress?: (index: number, fraction: number) => void;
 }
 
-const guards = new WeakMap<AbortSignal, JobContext["blocking"]>();
+type Guard = <Result>(work: () => Result) => Result;
+
+const guards = new WeakMap<AbortSignal, Guard>();
 
 /**
  * A job that blocks the main thread keeps `signal` from being aborted. The signal's owner can register a function
  * that runs the blocking part of each such job, and that aborts the signal and throws to interrupt it.
  */
-export function guardMainThread(signal: AbortSignal, guard: JobContext["blocking"]): void {
+export function guardMainThread(signal: AbortSignal, guard: Guard): void {
   guards.set(signal, guard);
+}
+
+/**
+ * Resolves once the listeners of every signal that has arrived have run. The event loop reads signals in its poll phase.
+ * An immediate that is set during that phase runs before the next poll, so a second one is needed.
+ */
+export function deliverSignals(): Promise<void> {
+  return new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 }
 
 /**
@@ -134,15 +143,15 @@ async function runInline<Common, Job, Result>(
   const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : import(set.task));
   const runJob = jobFunction<Common, Job, Result>(await task);
   // Jobs that are too short for a worker need no guard. A signal can wait for their end, and temporary files are removed.
-  const guard = (signal && workers === 0 ? guards.get(signal) : undefined) ?? PLAIN_CONTEXT.blocking;
-  const blocking: JobContext["blocking"] = (work) => {
-    // The signal may have been aborted while the job loaded its modules.
+  const guard = signal && workers === 0 ? guards.get(signal) : undefined;
+  const blocking: JobContext["blocking"] = async (work) => {
+    // The guard replaces the signal listeners, and Node.js drops a pending signal with them. No work may come in between.
+    await deliverSignals();
     signal?.throwIfAborted();
-    return guard(work);
+    return guard === undefined ? work() : guard(work);
   };
   for (const index of set.order) {
-    // Yields to the event loop between jobs, so that a signal can be handled.
-    await new Promise((resolve) => setImmediate(resolve));
+    await deliverSignals();
     if (signal?.aborted) return;
     const [common, job] = [commonOf(set, index), jobOf(set, index)];
     let outcome: JobOutcome<Result>;

@@ -58,7 +58,9 @@ export async function runJob(
     case "etcd": {
       const { runEtcdVariant } = await import("../../etcd/standalone/run.js");
       return checked(
-        context.blocking(() => runEtcdVariant(simulation.study, 0, run.replication, context.onProgress)),
+        await context.blocking(() =>
+          runEtcdVariant(simulation.study, 0, run.replication, context.onProgress),
+        ),
       );
     }
     case "commitLatency": {

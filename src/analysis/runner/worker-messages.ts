@@ -28,11 +28,11 @@ export interface JobProgress {
 export interface JobContext {
   /** Reports the fraction of the job that is done. */
   readonly onProgress?: (fraction: number) => void;
-  /** Runs the job's long synchronous part. In the main thread, it throws if the job is interrupted. */
-  readonly blocking: <Result>(work: () => Result) => Result;
+  /** Runs the job's long synchronous part. In the main thread, it rejects if the job is interrupted. */
+  readonly blocking: <Result>(work: () => Result) => Promise<Result>;
 }
 
-export const PLAIN_CONTEXT: JobContext = { blocking: (work) => work() };
+export const PLAIN_CONTEXT: JobContext = { blocking: async (work) => work() };
 
 /** Passes on only steps of at least a thousandth, so that a long job does not flood the receiver. */
 export function inSteps(onProgress: (fraction: number) => void): (fraction: number) => void {

@@ -3,8 +3,7 @@
  * candidate schedule is simulated once, in place of the scenario's own failures.
  */
 
-import { writeFileSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
+import { basename, dirname, relative, resolve } from "node:path";
 import { present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -20,7 +19,7 @@ import {
   openScenario,
 } from "../input/open-scenario.js";
 import type { ScenarioOptions } from "../input/options.js";
-import { createFolder } from "../results/create-folder.js";
+import { checkClaim, makeFolder, withResultsFolder } from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { evaluateObjectives, isUntested } from "../runner/objectives.js";
 import type { PoolOptions } from "../runner/pool.js";
@@ -85,6 +84,9 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       `${file}: expected objectives, because the search looks for failures that break one`,
     ]);
   }
+  const { out } = options;
+  const claim = { files: [basename(out ?? "")], inputs: opened.read };
+  if (out !== undefined) checkClaim(dirname(out), claim);
   const untested = new Set(objectives);
   /** Returns the first missed objective of each schedule, or undefined if the schedule meets all of them. */
   const missedBy = async (schedules: readonly Schedule[]): Promise<(string | undefined)[]> =>
@@ -115,10 +117,10 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   if (worst === undefined) return { kind: "notFound", tried, untested: [...untested] };
   const { failures } = worst;
   const [detail = ""] = await missedBy([failures]);
-  const { out } = options;
   if (out !== undefined) {
-    createFolder(dirname(out));
-    writeFileSync(out, studyText(failures, opened.parsed.file, out, firstObjective.metric));
+    const text = studyText(failures, opened.parsed.file, out, firstObjective.metric);
+    makeFolder(dirname(out));
+    withResultsFolder(dirname(out), claim, (folder) => folder.writeTexts([{ path: basename(out), text }]));
   }
   return { kind: "found", failures, detail, tried };
 }

@@ -8,7 +8,7 @@ import { dirname, isAbsolute, join, resolve } from "node:path";
 import { BadInput, type Warn } from "../../analysis/input/bad-input.js";
 import { CONFIG_NAMES } from "../../analysis/input/open-check.js";
 import { remotesOf } from "../../analysis/repository/checkout.js";
-import { isSystemError } from "../../analysis/results/csv.js";
+import { isSystemError } from "../../analysis/results/system-errors.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import { fileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";

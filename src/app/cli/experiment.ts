@@ -28,11 +28,12 @@ export async function runAndShow(
   const first = experiment.plan.simulation(0);
   if ("policies" in first && first.policies.some(({ file }) => file !== undefined))
     await (await import("../../analysis/input/policy-trial.js")).stopOnPolicyError(first);
-  return interruptible(async ({ signal, exitCode }) => {
+  return interruptible(async ({ signal }) => {
     const execution = await executeExperiment(experiment, {
       ...poolOf(options),
       signal,
       resume,
+      onSetAside: terminal.err,
       ...(out !== undefined && { out }),
       ...(shard !== undefined && { shard }),
       ...(quiet !== true && {
@@ -45,7 +46,7 @@ export async function runAndShow(
     const code = await show(execution, options, terminal);
     if (execution.runs.skipped > 0) terminal.err(stoppedLine(execution));
     if (execution.canResume) terminal.err("To continue, run the same command with --resume.");
-    return exitCode() ?? code;
+    return code;
   });
 }
 

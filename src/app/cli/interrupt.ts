@@ -1,6 +1,6 @@
 /** Handles Ctrl-C and SIGTERM. The first signal asks the work to stop, and the second ends the process. */
 import { createContext, Script } from "node:vm";
-import { guardMainThread } from "../../analysis/runner/pool.js";
+import { deliverSignals, guardMainThread } from "../../analysis/runner/pool.js";
 
 /** By convention, the exit code after a signal is 128 plus the signal's number. */
 const EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
@@ -13,10 +13,11 @@ export interface Interruptible {
   exitCode(): number | undefined;
 }
 
-/** Runs `work` with an AbortSignal that is aborted on Ctrl-C or SIGTERM. */
-export async function interruptible<Result>(
-  work: (interrupt: Interruptible) => Promise<Result>,
-): Promise<Result> {
+/**
+ * Runs `work` with an AbortSignal that is aborted on Ctrl-C or SIGTERM. Returns the exit code for the signal if there was
+ * one, even after the work's last step, and otherwise that of the work.
+ */
+export async function interruptible(work: (interrupt: Interruptible) => Promise<number>): Promise<number> {
   const controller = new AbortController();
   let exitCode: number | undefined;
   const stop = (name: keyof typeof EXIT_CODES) => (): void => {
@@ -31,11 +32,13 @@ export async function interruptible<Result>(
   };
   for (const [name, listener] of Object.entries(listeners)) process.on(name, listener);
   try {
-    return await work({
+    const code = await work({
       signal: guarded(controller.signal),
       signalWith: (own) => guarded(AbortSignal.any([controller.signal, own])),
       exitCode: () => exitCode,
     });
+    await deliverSignals();
+    return exitCode ?? code;
   } finally {
     for (const [name, listener] of Object.entries(listeners)) process.off(name, listener);
   }

@@ -1,9 +1,10 @@
 /** `seatrial check --watch`: repeats a check whenever its input changes. */
 import { statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { userFiles } from "../../analysis/input/files.js";
 import { isInside, realPathOf } from "../../analysis/repository/render/repository-files.js";
+import { RESERVED_PREFIX } from "../../analysis/results/write-together.js";
 import { listText } from "../../base/words.js";
 import { attempt, type FileSource } from "../../kube/read/files.js";
 import { RESULTS_FOLDER } from "../experiments/check.js";
@@ -94,7 +95,7 @@ function ownFilesOf(out: string): () => (path: string) => boolean {
     for (const path of resultPaths(realPathOf(resolve(out)))) results.add(path);
     return (path) => {
       const real = realPathOf(path);
-      return results.has(real) || isOfCache(real);
+      return results.has(real) || isOfCache(real) || basename(real).startsWith(RESERVED_PREFIX);
     };
   };
 }

@@ -1,13 +1,15 @@
 /**
  * The results folder of a check. Its findings.json lists all files that the check wrote. The next check uses
- * that list to remove stale files without touching others, and to keep its own patches out of its input.
+ * that list to remove stale files, and to keep its own patches out of its input.
  */
-import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
-import { dirname, join, posix, relative, resolve, sep } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { ORIGINAL_FILE } from "../../analysis/check/fixes/kustomize.js";
-import { isSystemError } from "../../analysis/results/csv.js";
-import type { Written } from "../../analysis/results/results-folder.js";
-import { writeTogether } from "../../analysis/results/write-together.js";
+import { BadInput } from "../../analysis/input/bad-input.js";
+import type { Written } from "../../analysis/results/csv.js";
+import { checkClaim, makeFolder, withResultsFolder } from "../../analysis/results/results-folder.js";
+import { isSystemError } from "../../analysis/results/system-errors.js";
+import { isRelativeName } from "../../analysis/results/unrecorded-results.js";
 import type { CheckReview } from "../../base/check/review.js";
 import { VERSION } from "../../base/version.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
@@ -16,6 +18,7 @@ import { checkJunit } from "../../report/check/junit.js";
 import { checkMarkdown } from "../../report/check/markdown.js";
 import { checkSarif } from "../../report/check/sarif.js";
 import { checkReport } from "../../report/data/check.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { reportFile } from "./report-page.js";
 
 /** The file that holds each format in the results folder. */
@@ -62,8 +65,39 @@ function repositoryPaths(): (file: string) => string {
   return (file) => relative(base, file).replaceAll(sep, "/");
 }
 
+/** The names of the other files in `fixes`, and of those in `trials`, depend on the findings. */
+const FIX_FILES = [
+  "README.md",
+  "kustomization.yaml",
+  "patches/kustomization.yaml",
+  "unsafe-patches/kustomization.yaml",
+];
+
+/**
+ * Creates the folder, and throws {@link BadInput} if the results are likely to collide with a file there. The folder is
+ * locked only while it is written, so that several checks can run at the same time.
+ */
+export function prepareCheckFolder(folder: string, inputs: readonly string[], withFixes: boolean): void {
+  makeFolder(folder);
+  const from = fileSource();
+  const environments = (from.list(join(folder, "environments")) ?? []).filter((name) => name.endsWith("/"));
+  const fixes = ["", ...environments.map((name) => `environments/${name}`)].flatMap((start) =>
+    FIX_FILES.map((name) => `${start}fixes/${name}`),
+  );
+  const always = [REPORT_FILE, ...Object.values(CHECK_FILES)];
+  checkClaim(folder, {
+    files: [...always, ...listedFiles(folder, from), ...(withFixes ? fixes : [])],
+    inputs,
+  });
+}
+
 /** Writes the report, all formats and `extra`. If one file cannot be written, the folder stays as it was. */
-export function writeCheckFolder(folder: string, review: CheckReview, extra: readonly TextFile[]): Written {
+export function writeCheckFolder(
+  folder: string,
+  review: CheckReview,
+  extra: readonly TextFile[],
+  inputs: readonly string[] = [],
+): Written {
   const report = reportFile(checkReport(review));
   const files = [report.file, ...Object.values(CHECK_FILES), ...extra.map(({ path }) => path)];
   const formats = (Object.keys(CHECK_FILES) as CheckFormat[]).map((format) => ({
@@ -71,32 +105,17 @@ export function writeCheckFolder(folder: string, review: CheckReview, extra: rea
     text: formatCheck({ review, folder, files }, format),
   }));
   const current = new Set(files);
-  const stale = listedFiles(folder, fileSource()).filter((file) => !current.has(file));
   try {
-    const texts = [{ path: report.file, text: [...report.chunks].join("") }, ...extra, ...formats];
-    writeTogether(texts.map(({ path, text }) => ({ path: join(folder, path), content: text })));
-    for (const file of stale) removeWithEmptyFolders(folder, file);
+    withResultsFolder(folder, { files, inputs }, (results) => {
+      const stale = listedFiles(folder, fileSource()).filter((file) => !current.has(file));
+      results.writeTexts([{ path: report.file, text: [...report.chunks].join("") }, ...extra, ...formats]);
+      for (const file of stale) results.removeEarlier(file);
+    });
     return { files, writeErrors: [] };
   } catch (error) {
+    if (error instanceof BadInput) return { files: [], writeErrors: error.lines };
     if (!isSystemError(error)) throw error;
-    try {
-      for (const { path } of extra) removeEmptyFolders(folder, path);
-    } catch {
-      // The first error is the one to report.
-    }
     return { files: [], writeErrors: [`${folder} could not be written: ${error.message}`] };
-  }
-}
-
-function removeWithEmptyFolders(folder: string, file: string): void {
-  rmSync(join(folder, file), { force: true });
-  removeEmptyFolders(folder, file);
-}
-
-function removeEmptyFolders(folder: string, file: string): void {
-  for (let parent = posix.dirname(file); parent !== "."; parent = posix.dirname(parent)) {
-    const path = join(folder, parent);
-    if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path);
   }
 }
 
@@ -132,7 +151,7 @@ function listedFiles(folder: string, from: FileSource): string[] {
       unknown
     >;
     if (kind !== "Check" || !Array.isArray(files)) return [];
-    return files.filter((file) => typeof file === "string" && !/(?:^|\/)\.{0,2}(?:\/|$)|[\\:]/.test(file));
+    return files.filter((file) => typeof file === "string" && isRelativeName(file));
   } catch {
     return []; // The file is truncated, or another program wrote it.
   }

@@ -24,13 +24,17 @@ import {
 } from "../../analysis/input/open-environments.js";
 import type { EditedTexts } from "../../analysis/repository/types.js";
 import { planEdits, plannedFiles, writeEdits } from "../../analysis/results/edited-files.js";
-import { makeFolder } from "../../analysis/results/results-folder.js";
-import type { PoolOptions } from "../../analysis/runner/pool.js";
+import { deliverSignals, type PoolOptions } from "../../analysis/runner/pool.js";
 import type { CheckResult, Finding } from "../../base/check/result.js";
 import type { CheckReview, FailOn } from "../../base/check/review.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { checkBase, type OpenBase } from "./check-base.js";
-import { type SavedCheck, withoutCheckResults, writeCheckFolder } from "./check-folder.js";
+import {
+  prepareCheckFolder,
+  type SavedCheck,
+  withoutCheckResults,
+  writeCheckFolder,
+} from "./check-folder.js";
 
 export const RESULTS_FOLDER = "results/check";
 
@@ -89,16 +93,21 @@ export async function checkManifests(
     if (!reported.has(line)) options.onWarning?.(line);
     reported.add(line);
   };
+  const inputs = [paths, options.config ?? [], options.baseline ?? [], options.values ?? []].flat();
+  const onRead = (files: readonly string[]): void => {
+    for (const file of files) inputs.push(file);
+    if (!diff) prepareCheckFolder(out, inputs, options.fixes !== false);
+  };
   const check = async (source: FileSource, edited?: EditedTexts) => {
     const own = { ...options, from: source, edited, out, onWarning: warnOnce };
-    const checked = await checkOnce(paths, own, () => (diff ? undefined : makeFolder(out)));
+    const checked = await checkOnce(paths, own, onRead);
     for (const line of checked.review.warnings) warnOnce(line);
     return checked;
   };
   const save = ({ review, files }: typeof first): CheckExecution => ({
     review,
     folder: out,
-    ...writeCheckFolder(out, review, files),
+    ...writeCheckFolder(out, review, files, inputs),
   });
   const first = await check(from);
   if (!fix && !diff) return save(first);
@@ -140,7 +149,7 @@ export async function checkManifests(
 }
 
 /**
- * Checks the input without writing anything. `onRead` is called once the input is known to be valid.
+ * Checks the input without writing anything. `onRead` is called with the manifests' files once the input is known to be valid.
  */
 export async function checkOnce(
   paths: readonly string[],
@@ -150,7 +159,7 @@ export async function checkOnce(
       readonly onWarning: Warn;
       readonly isBase?: boolean;
     },
-  onRead: () => void,
+  onRead: (files: readonly string[]) => void,
 ) {
   const { out, failOn, fixes = true, workers, workerHeapMiB, signal, onProgress, onFindings } = options;
   const warnings = new Set<string>();
@@ -170,7 +179,7 @@ export async function checkOnce(
       ...written,
       accepted: [...names.flatMap((one) => annotated.get(one) ?? []), ...written.accepted],
     });
-    onRead();
+    onRead([...new Set(opened.environments.flatMap(({ input }) => input.documents.map(({ file }) => file)))]);
     const baseline =
       (await options.openBase?.((base) => checkBase(base, paths, options, reviewQuietly, warn))) ?? stored;
     const names = [...annotated.keys()];
@@ -225,6 +234,7 @@ export async function checkOnce(
     const sources = options.isBase
       ? undefined
       : await opened.fixAtSource?.(byName, options.unsafeFixes === true);
+    await deliverSignals();
     signal?.throwIfAborted();
     const outputs = checked.map(({ output }) => output);
     const results = checked.map(({ name, output: { result } }) => ({

@@ -6,7 +6,8 @@
 import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
 import { type EtcdStudyOptions, openEtcdStudy } from "../../analysis/input/open-etcd-study.js";
 import type { EtcdExperimentResult, EtcdJob } from "../../analysis/results/etcd-result.js";
-import { writeEtcdResult } from "../../analysis/results/etcd-tables.js";
+import { ETCD_TABLES, writeEtcdResult } from "../../analysis/results/etcd-tables.js";
+import { OBJECTIVES_FILE } from "../../analysis/results/objective-table.js";
 import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../analysis/results/rankings.js";
 import { evaluateObjectives } from "../../analysis/runner/objectives.js";
 import type { JobOutcome, PoolOptions } from "../../analysis/runner/pool.js";
@@ -21,6 +22,7 @@ import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import type { EtcdDetails } from "../../report/experiment-details.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { reportFile } from "./report-page.js";
@@ -64,6 +66,11 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
         ]),
     };
   },
+  files: ({ objectives }) => [
+    ...ETCD_TABLES,
+    REPORT_FILE,
+    ...(objectives.length > 0 ? [OBJECTIVES_FILE] : []),
+  ],
   describeFailure({ study, file, horizon }, { variant, replication, error }) {
     const { name } = present(study.cells[variant], "a run belongs to a variant");
     const selection = ["--variant", name, "--replication", String(replication), "--seed", study.seed];

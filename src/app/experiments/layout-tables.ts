@@ -5,21 +5,25 @@
 
 import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import type { Table } from "../../analysis/results/columns.js";
-import { type ExtraFile, writeTables } from "../../analysis/results/csv.js";
+import { writeTables } from "../../analysis/results/csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "../../analysis/results/objective-table.js";
 import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../analysis/results/recovery-csv.js";
+import type { ResultFile, ResultsFolder } from "../../analysis/results/results-folder.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
 import type { LayoutsView } from "../../report/layouts-view.js";
 
+/** The tables that every result has. */
+export const LAYOUT_TABLES = ["layouts.csv", RECOVERY_FILE, "waterfalls.csv", "latencies.csv"];
+
 /** Writes the tables, the HTML report and manifest.json. Returns the file names, with the manifest first. */
 export function writeLayoutResults(
-  folder: string,
+  folder: ResultsFolder,
   view: LayoutsView,
   complete: boolean,
   verdicts: readonly VariantVerdict[],
-  report: ExtraFile,
+  report: ResultFile,
 ): string[] {
   return writeTables(
     folder,

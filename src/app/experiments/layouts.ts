@@ -11,6 +11,7 @@ import { compileAndValidate, type OpenedScenario, openScenario } from "../../ana
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
 import { inputsOfScenario, policyFiles } from "../../analysis/input/provenance.js";
 import { recoveryTable } from "../../analysis/outages/recovery-table.js";
+import { OBJECTIVES_FILE } from "../../analysis/results/objective-table.js";
 import { type ExperimentHeader, policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
 import { evaluateObjectives, isUntested } from "../../analysis/runner/objectives.js";
 import type { RunPlan } from "../../analysis/runner/runner.js";
@@ -26,10 +27,11 @@ import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
 import { sketchOf } from "../../report/layout-sketch.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../report/layouts-view.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { writeLayoutResults } from "./layout-tables.js";
+import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { reportFile } from "./report-page.js";
 
 interface Layout {
@@ -80,6 +82,11 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
         writeLayoutResults(folder, view, complete, verdicts, reportFile(layoutsReport(details))),
     };
   },
+  files: ({ layouts }) => [
+    ...LAYOUT_TABLES,
+    REPORT_FILE,
+    ...(layouts.some(({ objectives }) => objectives.length > 0) ? [OBJECTIVES_FILE] : []),
+  ],
   describeFailure(setup, { variant, replication, error }) {
     const { layout } = present(setup.variants[variant], "a run belongs to a variant");
     const source = policyFileIfThrownIn(setup.layouts[layout]?.policyFile, error);

@@ -1,13 +1,12 @@
 /** Combines the shards of an experiment into the results that a single machine would have written. */
-import { resolve } from "node:path";
-import { type Execution, finishExperiment } from "../../analysis/experiments/execute.js";
+import { type Execution, finishExperiment, resultFiles } from "../../analysis/experiments/execute.js";
 import { headDifferences } from "../../analysis/experiments/head.js";
 import type { ExperimentHead, ExperimentKind } from "../../analysis/experiments/kind.js";
 import { moveIntoSubFolder, shardFolders } from "../../analysis/experiments/shard-folders.js";
 import { finishedHead, readFinishedRuns } from "../../analysis/experiments/shards.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { resultsFolder } from "../../analysis/input/open-scenario.js";
-import { makeFolder } from "../../analysis/results/results-folder.js";
+import { makeFolder, realPathOf, withResultsFolder } from "../../analysis/results/results-folder.js";
 import { compareTableOrder, parseShard, type Shard } from "../../analysis/runner/runs.js";
 import { VERSION } from "../../base/version.js";
 import { ETCD_STUDY } from "./etcd.js";
@@ -51,18 +50,23 @@ export function mergeShards(
     ]);
   }
   const out = resultsFolder(options, head.name);
-  let setup: unknown;
-  const runs = shards.flatMap((shard) => {
-    // The merged files would replace those of a shard that is in the same folder.
-    const folder = resolve(shard.folder) === resolve(out) ? moveIntoSubFolder(out, shard) : shard.folder;
+  const isInOut = (shard: FinishedShard): boolean => realPathOf(shard.folder) === realPathOf(out);
+  const read = (folder: string) => {
     const stored = readFinishedRuns(folder, head, kind);
     if (stored === undefined)
       throw new BadInput([`${folder}: its runs are missing or damaged; run the shard again`]);
-    if (shard.index === 0) setup = stored.setup;
-    return stored.runs;
-  });
+    return stored;
+  };
+  const stored = new Map(shards.map((shard) => [shard.index, read(shard.folder)]));
+  const experiment = { kind, head, setup: stored.get(0)?.setup };
   makeFolder(out);
-  const execution = finishExperiment({ kind, head, setup }, runs.sort(compareTableOrder), out);
+  const execution = withResultsFolder(out, { files: resultFiles(experiment) }, (folder) => {
+    // The merged files would replace those of a shard in the same folder. A study's runs are read from their new place.
+    for (const shard of shards.filter(isInOut))
+      stored.set(shard.index, read(moveIntoSubFolder(folder, shard)));
+    const runs = [...stored.values()].flatMap((one) => one.runs);
+    return finishExperiment(experiment, runs.sort(compareTableOrder), folder);
+  });
   if (head.seatrial === VERSION) return execution;
   const outdated = `these runs were simulated by Seatrial ${head.seatrial}; version ${VERSION} may give different results, so run the shards again to update them`;
   return { ...execution, warnings: [outdated, ...execution.warnings] };

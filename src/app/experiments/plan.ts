@@ -1,7 +1,9 @@
 /** Plans a cluster's capacity, and writes `plan.json`, the report and, for several months, `plan.csv`. */
 import { type CapacityPlan, findPlan } from "../../analysis/capacity/plan-capacity.js";
+import { PLAN_FILES } from "../../analysis/capacity/plan-folder.js";
 import type { PlanExecution, PlanOptions } from "../../analysis/capacity/plan-options.js";
-import { writeFiles } from "../../analysis/input/files.js";
+import type { ResultsFolder } from "../../analysis/results/results-folder.js";
+import { unlessSystemError } from "../../analysis/results/system-errors.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
 import { planReport } from "../../report/data/plan.js";
@@ -9,21 +11,22 @@ import { monthsCsv } from "../../report/data/plan-months.js";
 import { reportFile } from "./report-page.js";
 
 /** Calls {@link findPlan}, and writes the result into the plan's folder. */
-export async function planCapacity(
+export function planCapacity(
   file: string,
   options: PlanOptions,
   execution: PlanExecution,
 ): Promise<CapacityPlan> {
-  const plan = await findPlan(file, options, execution);
-  const { file: page, chunks } = reportFile(planReport(plan));
-  writeFiles(plan.folder, [
-    { path: "plan.json", text: `${planJson(plan)}\n` },
-    { path: page, text: [...chunks].join("") },
-    ...(plan.kind === "multiPool" && plan.report.byMonth !== undefined
-      ? [{ path: "plan.csv", text: monthsCsv(plan, plan.report.byMonth) }]
-      : []),
+  return findPlan(file, options, execution, writePlan);
+}
+
+function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
+  const months = plan.kind === "multiPool" && plan.report.byMonth && monthsCsv(plan, plan.report.byMonth);
+  folder.writeTexts([
+    { path: PLAN_FILES.json, text: `${planJson(plan)}\n` },
+    { path: PLAN_FILES.report, text: [...reportFile(planReport(plan)).chunks].join("") },
+    ...(months ? [{ path: PLAN_FILES.months, text: months }] : []),
   ]);
-  return plan;
+  if (!months) unlessSystemError(() => folder.removeEarlier(PLAN_FILES.months));
 }
 
 /** The content of `plan.json`. */

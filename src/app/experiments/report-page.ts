@@ -1,13 +1,13 @@
 /** Builds report.html, which is written next to the tables. */
 import { readFileSync } from "node:fs";
-import type { ExtraFile } from "../../analysis/results/csv.js";
+import type { ResultFile } from "../../analysis/results/results-folder.js";
 import { builtFile } from "../../base/package-files.js";
 import { VERSION } from "../../base/version.js";
 import type { ReportData } from "../../report/data/report.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { reportHtml } from "../../report/report-html.js";
 
-export function reportFile(data: ReportData): ExtraFile {
+export function reportFile(data: ReportData): ResultFile {
   const script = readFileSync(builtFile("report/page.js"), "utf8");
   return { file: REPORT_FILE, chunks: reportHtml(data, VERSION, script) };
 }

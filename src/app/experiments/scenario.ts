@@ -22,9 +22,12 @@ import { checkMeasured } from "../../analysis/input/primary.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
 import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
 import { type ExperimentInputs, writeResult } from "../../analysis/results/csv.js";
+import { IMPROVEMENTS_FILE } from "../../analysis/results/improvements-csv.js";
 import { unmeasuredWarnings } from "../../analysis/results/rankings.js";
+import { RECOVERY_FILE } from "../../analysis/results/recovery-csv.js";
 import { renderRun } from "../../analysis/results/rendered-runs.js";
 import type { RenderedRun } from "../../analysis/results/run-table.js";
+import { scenarioTableNames } from "../../analysis/results/scenario-tables.js";
 import {
   type CompactResult,
   failedScenarioRun,
@@ -41,6 +44,7 @@ import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { ReportInput } from "../../report/report-input.js";
 import { reportInputOf } from "../../report/report-input.js";
 import { summaryOf } from "../../report/summary/summary.js";
@@ -152,6 +156,11 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         ),
     };
   },
+  files: ({ scenario }) => [
+    ...scenarioTableNames(scenario),
+    ...(scenario.model.failures.length > 0 ? [RECOVERY_FILE] : []),
+    REPORT_FILE,
+  ],
   describeFailure: ({ scenario, repeat, nodes }, run) =>
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
@@ -242,6 +251,7 @@ export async function openScenarioExperiment(
   if (options.tryFixes !== true) return experiment;
   return {
     ...experiment,
+    followUpFiles: [IMPROVEMENTS_FILE],
     followUp: async (outcomes, runner) => {
       const { tryFixes } = await import("./improvements.js");
       const improvements = await tryFixes(opened, { compiled, objectives }, outcomes, runner);

@@ -10,11 +10,13 @@ import { findWarmUps } from "../../analysis/experiments/study-warm-up.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../../analysis/input/open-study.js";
 import type { ScenarioOptions } from "../../analysis/input/options.js";
 import { inputsOfStudy, policyFiles } from "../../analysis/input/provenance.js";
+import { OBJECTIVES_FILE } from "../../analysis/results/objective-table.js";
 import { studyRankings } from "../../analysis/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../analysis/results/study-runs.js";
 import {
   policyFileOf,
   readStudyResults,
+  STUDY_TABLES,
   type StudyHead,
   writeStudyResults,
 } from "../../analysis/results/study-tables.js";
@@ -33,6 +35,7 @@ import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
+import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import { reportFile } from "./report-page.js";
@@ -61,6 +64,11 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       warnings,
       write: (folder) => writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }, pages()),
     };
+  },
+  files(_, head) {
+    const { shard, objectives = [] } = head as StudyHead;
+    if (shard !== undefined) return STUDY_TABLES;
+    return [...STUDY_TABLES, REPORT_FILE, ...(objectives.length > 0 ? [OBJECTIVES_FILE] : [])];
   },
   describeFailure({ file, filesOfPolicies }, run, head) {
     const { variant, policyIndex, replication, error } = run;

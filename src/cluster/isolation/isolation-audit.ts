@@ -7,16 +7,15 @@
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { BlastRadiusRow, IsolationRow, IsolationTables } from "../../base/metrics/isolation.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isTerminal, type PodTemplate } from "../../kube/api/pods.js";
 import { isSandbox } from "../../kube/api/runtime-classes.js";
-import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf } from "../failures/failure-targets.js";
 import type { ClusterRecorder } from "../results/recorder.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange, ScalableKind } from "../store/writes.js";
 import type { CoreAdmission } from "./core-admission.js";
+import { isAudited } from "./is-audited.js";
 import { isolationMetrics } from "./isolation-metrics.js";
 import { Audit } from "./rules/audit/audit.js";
 import type { Check, PodKind } from "./rules/audit/check.js";
@@ -59,7 +58,7 @@ export class IsolationAudit {
     cores: CoreAdmission | undefined,
   ): IsolationAudit | undefined {
     const { model, store } = core;
-    if (model.isolation === undefined && !model.objects.some(hasPlacementConstraints)) return undefined;
+    if (!isAudited(model)) return undefined;
     const written = workloadsOf(model.isolation?.plain?.objects ?? model.objects);
     const labels = new Map(
       model.objects.flatMap(({ kind, metadata }) =>
@@ -320,15 +319,4 @@ export class IsolationAudit {
     this.#nodesUsed.finish(horizonUs);
     return { rules, blastRadius, nodesUsed: this.#nodesUsed.mean, observedUs: horizonUs - warmUpUs };
   }
-}
-
-/** Whether the object's pods have topology spread constraints, pod anti-affinity or required node labels. */
-function hasPlacementConstraints(object: KubernetesObject): boolean {
-  const { topologySpreadConstraints = [], affinity, nodeSelector = {} } = podSpecOf(object) ?? {};
-  return (
-    topologySpreadConstraints.length > 0 ||
-    affinity?.podAntiAffinity !== undefined ||
-    affinity?.nodeAffinity?.required !== undefined ||
-    Object.keys(nodeSelector).length > 0
-  );
 }

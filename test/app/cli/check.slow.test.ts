@@ -48,7 +48,8 @@ describe("seatrial check", () => {
     expect(workspace.read("k8s/out/findings.json")).toBe(before.stdout);
     workspace.write("k8s/out/notes.txt", "mine");
 
-    const after = await check("k8s", "--out", "k8s/out", "--fix", "--baseline", "k8s/out/findings.json");
+    workspace.write("baseline.json", before.stdout);
+    const after = await check("k8s", "--out", "k8s/out", "--fix", "--baseline", "baseline.json");
     expect(after).toMatchObject({
       code: 0,
       findings: [],

@@ -2,9 +2,11 @@
  * Tests how commands write their results folder. Partial results must not replace complete ones. If one file
  * cannot be written, the command must still print its summary and write the other files.
  */
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { executeExperiment } from "../../../src/analysis/experiments/execute.js";
+import { openExperiment } from "../../../src/app/experiments/open.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 let workspace: Workspace;
@@ -27,35 +29,119 @@ spec:
   members: { a: 1, b: 1, c: 1 }
 `;
 
-describe("a result file that cannot be written", () => {
-  it("is reported with its cause and exit code 2, while the summary and the other files are still produced", async () => {
-    mkdirSync(join(workspace.folder, "blocked/summary.csv"), { recursive: true });
-    const { code, stdout, stderr } = await workspace.inProcess(
-      "run",
-      "scenario.yaml",
-      "--workers",
-      "0",
-      "--out",
-      "blocked",
+describe("a name that is taken while the experiment runs", () => {
+  it("is reported with exit code 2, while the summary and the other files are still produced", async () => {
+    const blocked = JSON.stringify(join(workspace.folder, "blocked/summary.csv"));
+    workspace.write(
+      "blocking.ts",
+      `import { writeFileSync } from "node:fs";
+       import { definePolicy } from "seatrial";
+       export default definePolicy({
+         name: "Blocking", dependsOn: "node",
+         create: () => ({ score: () => { try { writeFileSync(${blocked}, "mine"); } catch {} return 0; } }),
+       });`,
     );
+    const args = ["scenario.yaml", "--policy", "blocking.ts", "--out", "blocked"];
+    const { code, stdout, stderr } = await workspace.inProcess("run", ...args);
     expect(code).toBe(2);
     expect(stdout).toMatch(/^placement: /m);
-    expect(stderr).toMatch(/blocked\/summary\.csv could not be written: EISDIR/);
-    expect(stderr).not.toContain("internal error");
+    expect(stderr).toMatch(/blocked\/summary\.csv: the results would replace this file/);
+    expect(workspace.read("blocked/summary.csv")).toBe("mine");
     const manifest = JSON.parse(workspace.read("blocked/manifest.json"));
     expect(manifest).toMatchObject({ complete: true, notWritten: ["summary.csv"] });
     expect(manifest.files).not.toContain("summary.csv");
     for (const file of manifest.files) expect(workspace.read(`blocked/${file}`), file).not.toBe("");
-    expect(workspace.list("blocked").filter((name) => name.endsWith(".partial"))).toEqual([]);
+    expect(workspace.list("blocked").filter((name) => name.includes("partial"))).toEqual([]);
   });
+});
 
-  it("is handled in the same way for an EtcdStudy", async () => {
-    mkdirSync(join(workspace.folder, "blocked-etcd/elections.csv"), { recursive: true });
+describe("a result file that cannot be written", () => {
+  it("is reported with its cause, while the summary and the other files are still produced", async () => {
+    mkdirSync(join(workspace.folder, "blocked-etcd/.seatrial-partial-elections.csv"), { recursive: true });
     const ended = await workspace.inProcess("etcd", "study.yaml", "--workers", "0", "--out", "blocked-etcd");
-    expect(ended.stderr).toMatch(/blocked-etcd\/elections\.csv could not be written: EISDIR/);
+    expect(ended.stderr).toMatch(/blocked-etcd\/elections\.csv could not be written: .*EISDIR/);
     expect(ended.code).toBe(2);
     expect(ended.stdout).toMatch(/^small: /m);
     expect(workspace.has("blocked-etcd/summary.csv")).toBe(true);
+  });
+});
+
+describe("an input in the results folder", () => {
+  it("is not replaced by a plan, which has it as its forecast", async () => {
+    workspace.write("budget/plan.csv", "month,load\n2027-01,100\n2027-02,150\n");
+    const args = ["scenario.yaml", "--forecast", "budget/plan.csv", "--out", "budget"];
+    expect(await workspace.inProcess("plan", ...args)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("budget/plan.csv: this command reads this file"),
+    });
+    expect(workspace.list("budget")).toEqual(["plan.csv"]);
+  });
+
+  it("is not replaced by a check that has it as its baseline", async () => {
+    const check = (...args: string[]) =>
+      workspace.inProcess("check", "pods.yaml", "--no-fixes", "--out", "checked", ...args);
+    await check();
+    const before = workspace.read("checked/findings.json");
+    expect(await check("--baseline", "checked/findings.json")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("checked/findings.json: this command reads this file"),
+    });
+    expect(workspace.read("checked/findings.json")).toBe(before);
+  });
+});
+
+describe("a second command on a folder", () => {
+  it("is refused while the first one lives, and needs no cleaning after a kill", async () => {
+    const { child, ended } = workspace.start(
+      "run",
+      "scenario.yaml",
+      "--replications=9000",
+      "--workers=0",
+      "--out=busy",
+    );
+    const journal = join(workspace.folder, "busy/unfinished/runs.bin");
+    while (!statSync(journal, { throwIfNoEntry: false })?.size && child.exitCode === null)
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    child.kill("SIGSTOP");
+    const runs = readFileSync(journal);
+    try {
+      expect(await workspace.inProcess("run", "scenario.yaml", "--out", "busy")).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining(
+          `another Seatrial command (process ${child.pid}) is using this folder`,
+        ),
+      });
+      expect(readFileSync(journal).subarray(0, runs.length)).toEqual(runs);
+    } finally {
+      child.kill("SIGKILL");
+      await ended;
+    }
+    expect(await workspace.inProcess("run", "scenario.yaml", "--out", "busy")).toMatchObject({ code: 0 });
+    expect(workspace.list("busy").filter((name) => name.includes("lock"))).toEqual([]);
+  });
+
+  it("sets the journal of a stopped experiment aside, from where it can be resumed", async () => {
+    const experiment = await openExperiment([join(workspace.folder, "scenario.yaml")], { replications: 3 });
+    const stop = new AbortController();
+    const out = join(workspace.folder, "paused");
+    const onProgress = ({ finished }: { finished: number }) => finished === 2 && stop.abort();
+    await executeExperiment(experiment, { out, workers: 0, signal: stop.signal, onProgress });
+
+    const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", "--quiet", "--out", "paused");
+    expect(code).toBe(0);
+    expect(stderr).toContain(
+      `was set aside; to continue it, repeat its command with --resume --out ${out}/set-aside-1,`,
+    );
+    expect(workspace.has("paused/unfinished")).toBe(false);
+
+    const resumed: number[] = [];
+    const { runs } = await executeExperiment(experiment, {
+      out: join(out, "set-aside-1"),
+      workers: 0,
+      resume: true,
+      onProgress: (progress) => resumed.push(progress.resumed),
+    });
+    expect([runs.completed, resumed.at(-1)]).toEqual([3, 2]);
   });
 });
 

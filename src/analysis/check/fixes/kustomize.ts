@@ -78,7 +78,7 @@ Answer their questions first, and then list \`unsafe-patches\` after \`patches\`
 ${bullets(withheld)}`;
   return `# Fixes from seatrial check
 
-The next check overwrites this folder, so copy what you keep.
+The next check replaces this folder's files, so copy them before you edit them.
 
 ${patches}${withheld.changes.length === 0 ? "" : unsafe}
 

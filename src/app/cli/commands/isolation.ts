@@ -3,7 +3,7 @@
  * manifests.
  */
 import type { Command } from "commander";
-import { refuseToOverwrite, writeFiles } from "../../../analysis/input/files.js";
+import { writeFiles } from "../../../analysis/input/files.js";
 import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../analysis/isolation/audit.js";
 import { exportIsolation, type IsolationExportOptions } from "../../../analysis/isolation/export.js";
 import { auditLines } from "../../../report/terminal/isolation-audit.js";
@@ -99,9 +99,6 @@ async function exportRules(file: string, options: ExportOptions, terminal: Termi
   for (const command of commands) terminal.err(`  ${command}`);
   const { out, force = false } = options;
   if (out === undefined) terminal.out(text.trimEnd());
-  else {
-    refuseToOverwrite(out, files, force);
-    for (const path of writeFiles(out, files)) terminal.out(path);
-  }
+  else for (const path of writeFiles(out, files, force)) terminal.out(path);
   return EXIT.success;
 }

@@ -212,7 +212,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
   const { policy, ...rest } = flags;
   const options = policy === undefined ? rest : { ...rest, policy: [policy] };
   const isSilent = flags.quiet === true || flags.json === true;
-  return interruptible(async ({ signal, exitCode }) => {
+  return interruptible(async ({ signal }) => {
     try {
       const found = await planCapacity(file, options, {
         ...poolOf(flags),
@@ -229,11 +229,11 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
           `${await planText(found)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}${found.kind === "multiPool" && found.report.byMonth ? " (each month: plan.csv)" : ""}`,
         );
       await openReport(flags, join(found.folder, REPORT_FILE), terminal);
-      return exitCode() ?? (found.isFeasible ? EXIT.success : EXIT.missed);
+      return found.isFeasible ? EXIT.success : EXIT.missed;
     } catch (error) {
       if (!(error instanceof PlanStopped)) throw error;
       terminal.err(error.message);
-      return exitCode() ?? EXIT.internal;
+      return EXIT.internal;
     }
   });
 }

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
-import { refuseToOverwrite, writeFiles } from "../../../analysis/input/files.js";
+import { writeFiles } from "../../../analysis/input/files.js";
 import { builtFile } from "../../../base/package-files.js";
 import { EXIT } from "../exit.js";
 import { openPage } from "../open-page.js";
@@ -40,8 +40,7 @@ async function ui({ out, force }: Options, terminal: Terminal): Promise<number> 
   const page = fileURLToPath(builtFile("seatrial.html"));
   if (out !== undefined) {
     const files = [{ path: basename(out), text: readFileSync(page, "utf8") }];
-    refuseToOverwrite(dirname(out), files, force === true);
-    for (const path of writeFiles(dirname(out), files)) terminal.out(path);
+    for (const path of writeFiles(dirname(out), files, force)) terminal.out(path);
     return EXIT.success;
   }
   terminal.out(page);

@@ -1,7 +1,7 @@
-/** Replaces node:crypto, node:url, node:util and node:v8 in the web page. */
+/** Replaces node:crypto, node:os, node:url, node:util and node:v8 in the web page. */
 
-/** Only files on disk are hashed. */
-export { unavailable as createHash } from "./unavailable.js";
+/** Only files on disk are hashed and locked. */
+export { unavailable as createHash, unavailable as hostname } from "./unavailable.js";
 
 export function fileURLToPath(url: URL): string {
   return url.pathname;

@@ -28,6 +28,9 @@ interface SimulationJobs extends JobSet<Simulation, RunIndex, unknown> {
   readonly jobs: readonly RunIndex[];
 }
 
+/** A page gets no signals. */
+export async function deliverSignals(): Promise<void> {}
+
 let scriptUrl: string | undefined;
 /** Workers are kept between experiments, because a new one has to compile the simulator again. */
 const idleWorkers: Worker[] = [];

@@ -1,0 +1,233 @@
+/** Points every command that writes at folders with a user's files, under every name that any command uses. */
+import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { basename, delimiter, join, relative } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { RECORD_FILE } from "../../../src/analysis/results/file-record.js";
+import { deployment, PLACEMENT, ROOT, SERVICE, Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+const OUT = "out";
+
+/** Commands whose files are results, which the next command may replace. */
+const WITH_RESULTS: Readonly<Record<string, string>> = {
+  run: "run scenario.yaml --out out",
+  "run with events": "run scenario.yaml --events --out out",
+  "run with fixes": "run outage.yaml --try-fixes --out out",
+  "run with queues": "run queues.yaml --out out",
+  compare: "compare scenario.yaml --policy default --policy BestFit --out out",
+  layouts: "compare outage.yaml other-outage.yaml --objectives --out out",
+  study: "run study.yaml --out out",
+  etcd: "etcd etcd.yaml --out out",
+  shard: "run scenario.yaml --shard 1/2 --out out/shard-1-of-2",
+  merge: "merge shards --out out",
+  "plan of one pool": "plan scenario.yaml --out out",
+  "plan by month": "plan scenario.yaml --forecast forecast.csv --out out",
+  "plan with a counter-example": "plan strict.yaml --survive anyNode --out out",
+  "plan of a snapshot": "plan cluster.yaml --no-simulate --out out",
+  check: "check k8s --out out",
+  worst: "worst outage.yaml --max-failures 1 --out out/worst.yaml",
+};
+
+/** Commands whose files belong to the user once they are written. */
+const WITH_USER_FILES: Readonly<Record<string, string>> = {
+  init: "init k8s --out out",
+  "import snapshot": "import snapshot cluster.yaml --out out",
+  "import openb": "import openb --nodes openb-nodes.csv --pods openb-pods.csv --out out",
+  "import of a trace": "import alibaba-2018 trace.csv --out out",
+  "isolation export": `isolation export ${join(ROOT, "scenarios/isolation-eight-ways")} --out out`,
+  snapshot: "snapshot --out out/cluster.json",
+  ui: "ui --out out/seatrial.html",
+};
+
+const COMMANDS = { ...WITH_RESULTS, ...WITH_USER_FILES };
+const JOURNAL = ["study.json", "runs.bin", "cells.csv", "replications.csv"].map(
+  (file) => `unfinished/${file}`,
+);
+
+/** The outcome of each command in an empty folder. */
+const clean = new Map<string, { readonly code: number; readonly files: readonly string[] }>();
+let allNames: string[];
+
+const run = (name: string) => workspace.inFolder(...(COMMANDS[name] ?? "").split(" "));
+const filesOf = (name: string): readonly string[] => clean.get(name)?.files ?? [];
+
+function contents(): Record<string, string> {
+  const folder = join(workspace.folder, OUT);
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
+  return Object.fromEntries(files.map((path) => [relative(folder, path), readFileSync(path, "latin1")]));
+}
+
+/** Leaves only the user's files of these names in the folder, and returns their contents. */
+function fill(names: readonly string[]): Record<string, string> {
+  rmSync(join(workspace.folder, OUT), { recursive: true, force: true });
+  const files = Object.fromEntries(names.map((name) => [name, `my own ${name}\n`]));
+  for (const [name, text] of Object.entries(files)) workspace.write(`${OUT}/${name}`, text);
+  return files;
+}
+
+beforeAll(async () => {
+  writeInputs();
+  for (const shard of ["1/2", "2/2"])
+    await workspace.inFolder("run", "study.yaml", "--shard", shard, "--out", "shards");
+  for (const name of Object.keys(COMMANDS)) {
+    fill([]);
+    const { code, stderr } = await run(name);
+    expect(code, `${name}: ${stderr}`).toBeLessThan(2);
+    clean.set(name, {
+      code,
+      files: Object.keys(contents()).filter((file) => basename(file) !== RECORD_FILE),
+    });
+  }
+  const names = [...new Set([...clean.values()].flatMap(({ files }) => files)), ...JOURNAL];
+  allNames = [...names, ...names.map((name) => `${name}.partial`)];
+});
+afterAll(() => {
+  vi.unstubAllEnvs();
+  workspace.remove();
+});
+
+it("covers the optional files, and every command that has --out", () => {
+  const optional = ["events", "recovery", "improvements", "queues", "isolation", "objectives", "plan"];
+  expect(allNames).toEqual(expect.arrayContaining(optional.map((name) => `${name}.csv`)));
+  for (const start of ["counter-example-", "nodes-", "snapshot/", "fixes/", "trials/"])
+    expect(
+      allNames.filter((name) => name.startsWith(start)),
+      start,
+    ).not.toEqual([]);
+  const commands = join(ROOT, "src/app/cli/commands");
+  const writing = readdirSync(commands).filter((file) =>
+    readFileSync(join(commands, file), "utf8").includes('"--out <'),
+  );
+  const tested = Object.values(COMMANDS).map((line) => `${line.split(" ")[0]}.ts`);
+  expect(tested).toEqual(expect.arrayContaining(writing));
+});
+
+describe.each(Object.keys(COMMANDS))("%s", (name) => {
+  it("refuses a folder with a user's files under every name, and leaves it as it is", async () => {
+    const mine = fill(allNames);
+    expect(await run(name)).toMatchObject({ code: 2, stdout: "" });
+    expect(contents()).toEqual(mine);
+  });
+
+  it("refuses each single collision before it writes anything", async () => {
+    for (const file of filesOf(name)) {
+      const mine = fill([file]);
+      // These names are known only once the findings are, and the findings are still printed.
+      const dependsOnFindings = /^trials\/|-deployment\.yaml$/.test(file);
+      expect(await run(name), file).toMatchObject({
+        code: 2,
+        stdout: dependsOnFindings ? expect.stringMatching(/^FAIL/) : "",
+        stderr: expect.stringContaining(file),
+      });
+      expect(contents(), file).toEqual(mine);
+    }
+  });
+
+  it("writes beside a user's files under all other names, and replaces only its own results", async () => {
+    const needed = [...filesOf(name), ...JOURNAL.slice(0, 2)];
+    // A plan claims these names as a whole, because the search decides which of them it needs.
+    const isPossible = (file: string): boolean =>
+      name.startsWith("plan") && /^counter-example-\d+\.yaml$/.test(file);
+    // The scenario that these commands write reads every manifest in its folder.
+    const isRead = (file: string): boolean => name === "init" && file.startsWith("manifests/");
+    const mine = fill(
+      allNames.filter((file) => !needed.includes(file) && !isPossible(file) && !isRead(file)),
+    );
+    const { code } = clean.get(name) ?? {};
+    expect(await run(name)).toMatchObject({ code });
+    const first = contents();
+    expect(first).toMatchObject(mine);
+    expect(Object.keys(first)).toEqual(expect.arrayContaining([...filesOf(name)]));
+    expect(await run(name)).toMatchObject({ code: name in WITH_RESULTS ? code : 2 });
+    expect(contents()).toEqual(first);
+  });
+});
+
+it.each(Object.keys(WITH_RESULTS))("%s replaces its results in a folder without a record", async (name) => {
+  fill([]);
+  await run(name);
+  const first = contents();
+  for (const file of Object.keys(first).filter((one) => basename(one) === RECORD_FILE))
+    rmSync(join(workspace.folder, OUT, file));
+  expect(await run(name)).toMatchObject({ code: clean.get(name)?.code });
+  expect(contents()).toEqual(first);
+});
+
+it("lets each command replace the results of the others", async () => {
+  fill([]);
+  for (const name of Object.keys(WITH_RESULTS))
+    expect(await run(name), name).toMatchObject({ code: clean.get(name)?.code });
+});
+
+function writeInputs(): void {
+  const spread = "    spec:\n      nodeSelector: { kubernetes.io/os: linux }\n      containers:";
+  const outage = PLACEMENT.replace("ideal", "full")
+    .replace("horizon: 1m", "horizon: 8m")
+    .replace("replications: 2", "replications: 1")
+    .replace("[pods.yaml]", "[k8s]\n    defaultTraffic: { rate: 10/s }")
+    .replace(
+      "metric: podsPendingAtEnd, atMost: 0",
+      "metric: fullCapacity, of: deployment/default/web, atMost: 1s",
+    )
+    .concat("  failures: [{ name: lost, kind: power, scope: { node: one-web-0 }, at: 30s }]\n");
+  const openb = (file: string): string =>
+    `${readFileSync(join(ROOT, "scenarios/gpu-packing/trace", file), "utf8")
+      .split("\n", 4)
+      .join("\n")}\n`;
+  const files = {
+    "scenario.yaml": PLACEMENT,
+    "pods.yaml": deployment(6),
+    "k8s/web.yaml": `${SERVICE}---\n${deployment(1).replace("    spec:\n      containers:", spread)}`,
+    "outage.yaml": outage,
+    "other-outage.yaml": outage
+      .replace("name: placement", "name: other")
+      .replace(/metric: fullCapacity.+1s/, "metric: podsPendingAtEnd, atMost: 0"),
+    "strict.yaml": outage.replace(/ {2}(?:plan|failures): .+\n/g, ""),
+    "queues.yaml": PLACEMENT.replace("[pods.yaml]", "[pods.yaml, kueue.yaml]"),
+    "kueue.yaml": `apiVersion: kueue.x-k8s.io/v1beta1
+kind: ResourceFlavor
+metadata: { name: plain }
+---
+apiVersion: kueue.x-k8s.io/v1beta1
+kind: ClusterQueue
+metadata: { name: team }
+spec:
+  namespaceSelector: {}
+  resourceGroups: [{ coveredResources: [cpu], flavors: [{ name: plain, resources: [{ name: cpu, nominalQuota: 4 }] }] }]
+`,
+    "study.yaml": `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: sweep }
+spec: { base: scenario.yaml, vary: { spec.horizon: [1m, 2m] }, primary: { metric: podsPendingAtEnd } }
+`,
+    "etcd.yaml": `apiVersion: seatrial.dev/v1alpha1
+kind: EtcdStudy
+metadata: { name: small }
+spec:
+  replications: 1
+  horizon: 20s
+  network: { centres: [a, b, c] }
+  members: { a: 1, b: 1, c: 1 }
+  objectives: [{ metric: leaderChanges, atMost: 5 }]
+`,
+    "cluster.yaml": `apiVersion: v1
+kind: Node
+metadata: { name: a, labels: { topology.kubernetes.io/zone: east } }
+status: { allocatable: { cpu: "4", memory: 8Gi, pods: "110" }, conditions: [{ type: Ready, status: "True" }] }
+---
+${deployment(2)}`,
+    "forecast.csv": "month,load\n2027-01,100\n2027-02,150\n",
+    "trace.csv": "M1,2,j_1,1,Terminated,1,61,100.0,0.5\n",
+    "openb-nodes.csv": openb("openb_node_list_all_node.csv"),
+    "openb-pods.csv": openb("openb_pod_list_default.csv"),
+    "bin/kubectl": `#!/bin/sh
+[ "$1" = api-resources ] && echo nodes && exit
+echo '${JSON.stringify({ items: [{ apiVersion: "v1", kind: "Node", metadata: { name: "a" } }] }, undefined, 4)}'
+`,
+  };
+  for (const [path, text] of Object.entries(files)) workspace.write(path, text);
+  chmodSync(join(workspace.folder, "bin/kubectl"), 0o755);
+  vi.stubEnv("PATH", `${join(workspace.folder, "bin")}${delimiter}${process.env.PATH}`);
+}
