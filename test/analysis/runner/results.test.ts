@@ -390,6 +390,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(readdirSync(folder)).toContain("events.csv");
     write(resultWith(runs()));
     expect(readdirSync(folder).sort()).toEqual([
+      ".seatrial-files",
       "causes.csv",
       "comparison.csv",
       "conditions.csv",
@@ -413,7 +414,7 @@ default,0,0.000042,bind,shop/web-1,web-7
       "replications.csv, column value: NaN is not a finite number",
     );
     expect(readFileSync(join(folder, "replications.csv"), "utf8")).toBe(before["replications.csv"]);
-    expect(readdirSync(folder).filter((name) => name.endsWith(".partial"))).toEqual([]);
+    expect(readdirSync(folder).filter((name) => name.includes("partial"))).toEqual([]);
   });
 
   it("have headers and no rows if no run finished", () => {

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { RECORD_FILE } from "../../../src/analysis/results/file-record.js";
 import { main } from "../../../src/app/cli/program.js";
 import { type Line, plainText } from "../../../src/report/terminal/styles.js";
 import { WORKER_COMMANDS } from "../../worker-commands.js";
@@ -48,14 +49,17 @@ export class Workspace {
     return existsSync(join(this.folder, path));
   }
 
-  /** The sorted names of a folder's entries. */
+  /** The sorted names of a folder's entries, without the hidden record of its results. */
   list(path = "."): string[] {
-    return readdirSync(join(this.folder, path)).sort();
+    return readdirSync(join(this.folder, path))
+      .filter((name) => name !== RECORD_FILE)
+      .sort();
   }
 
   /** Maps each file name in a folder to its contents. */
   texts(path: string): Record<string, string> {
-    return Object.fromEntries(this.list(path).map((name) => [name, this.read(join(path, name))]));
+    const names = readdirSync(join(this.folder, path)).sort();
+    return Object.fromEntries(names.map((name) => [name, this.read(join(path, name))]));
   }
 
   /** Runs the command as a child process and waits for it to exit. */
