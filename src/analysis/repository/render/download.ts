@@ -3,8 +3,8 @@ import type { RemoteChart } from "../types.js";
 import { chartInArchive } from "./chart-files.js";
 import type { Download } from "./chart-stage.js";
 import { RenderFailure } from "./failure.js";
+import { downloadMessage } from "./helm-wording.js";
 import { withoutCredentials } from "./kustomization.js";
-import { helmMessage } from "./messages.js";
 import type { Programs } from "./programs.js";
 
 export function downloader(programs: Programs, isAllowed: boolean): Download {
@@ -37,9 +37,7 @@ async function pull(
     true,
   );
   if (error === "" && download !== undefined) return chartInArchive(download, `${url}/${name}`);
-  // The ports of a connection differ between runs.
-  const message = helmMessage(error.replaceAll(repository, url).replace(/\S+->\S+ /g, ""), []);
   throw new RenderFailure(
-    `${subject}, and helm could not download it (${message}); if it needs a login, copy it into the repository`,
+    `${subject}, and helm could not download it (${downloadMessage(error)}); if it needs a login, copy it into the repository`,
   );
 }

@@ -12,7 +12,7 @@ import { chartInFolder } from "./chart-files.js";
 import { ChartStage, type Download } from "./chart-stage.js";
 import { objectsOf, parseRequired, textAt } from "./documents.js";
 import { missingPath, missingProgram, type Output, RenderFailure } from "./failure.js";
-import { helmMessage } from "./messages.js";
+import { helmMessage } from "./helm-wording.js";
 import type { Programs, Stage } from "./programs.js";
 import type { RepositoryFiles } from "./repository-files.js";
 import { positionInTemplate } from "./template-lines.js";
@@ -109,14 +109,8 @@ function readOutput(output: string, chart: ChartStage): Output {
 }
 
 function failureOf(error: string, { values }: ChartSource, chart: ChartStage): RenderFailure {
-  const texts = [...chart.stage].filter(([path]) => /^values-\d+$|\/values\.yaml$/.test(path));
-  const given = [
-    ...texts.map(([, text]) => dataIn(typeof text === "string" ? text : decodeText(text))),
-    ...values.flatMap((one) =>
-      "assignment" in one ? { secret: one.assignment.split(/(?:^|,)[^=,]*=/) } : [],
-    ),
-  ];
-  const message = helmMessage(error, given).replace(/[\w./-]+/g, (name) => {
+  const texts = new Map([...chart.templates].map(([name, { bytes }]) => [name, decodeText(bytes)]));
+  const message = helmMessage(error, texts).replace(/[\w./-]+/g, (name) => {
     const staged = values[Number(/^values-(\d+)$/.exec(name)?.[1])];
     return staged?.type === "file" ? staged.file : (chart.templates.get(name)?.origin ?? name);
   });

@@ -6,7 +6,7 @@ import { missingProgram, type Output, RenderFailure } from "./failure.js";
 import type { RenderContext } from "./helm.js";
 import type { Kustomization } from "./kustomization.js";
 import { KustomizeStage, STAGED_NAME } from "./kustomize-stage.js";
-import { kustomizeMessage } from "./messages.js";
+import { kustomizeMessage } from "./kustomize-wording.js";
 import type { Programs } from "./programs.js";
 import { remembered } from "./repository-files.js";
 

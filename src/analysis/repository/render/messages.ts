@@ -1,69 +1,75 @@
-/** Shortens the errors of helm and kustomize to one line, without the values that they quote. */
+/**
+ * Quotes an error of helm or kustomize in one line, without text from values or manifests.
+ *
+ * The programs repeat their input in many forms: whole, in part, encoded or without quotes. A search for the values
+ * cannot find all of these, so only the wording that is known to be the program's own is kept. All other text becomes
+ * an ellipsis, which also makes an error of an unknown form safe to show.
+ */
+
+/** Text that may be quoted. A pattern needs the flag `g`, and `accepts` can reject some of its matches. */
+export type Phrase = RegExp | { readonly pattern: RegExp; accepts(text: string): boolean };
+
 const LENGTH_MAX = 300;
-const SECRET_KEY = /pass|secret|token|key|credential|auth|cert|dsn/i;
+const ONLY_SEPARATORS = /^[\s:;,.()'"/-]*$/;
 
-/** `values` are the data that the chart was given. */
-export function helmMessage(printed: string, values: readonly unknown[]): string {
-  let text = errorIn(printed)
-    .replace(/Use --debug flag.*/s, "")
-    // The violations of a schema come in the order of a Go map, which is random.
-    .replace(/(?:\n *- .*)+/g, (list) => list.split("\n").sort().join("\n"));
-  const hidden = values.flatMap((data) => sensitiveTexts(data, false)).sort((a, b) => b.length - a.length);
-  for (const value of hidden.filter((one) => text.includes(one))) {
-    // The same word may be a step of a path, as in `.Values.redis.auth` or `templates/redis/`.
-    const literal = value.replace(/[^\w\s]/g, "\\$&");
-    text = text.replace(
-      new RegExp(/^[a-z-]+$/.test(value) ? `(?<![\\w./-])${literal}(?![\\w/-])` : literal, "g"),
-      "…",
-    );
+/** Matches whole phrases, of which each is the source of a regular expression. */
+export function anyOf(...sources: readonly string[]): RegExp {
+  return new RegExp(`(?<!\\w)(?:${sources.join("|")})(?!(?<=\\w)\\w)`, "gm");
+}
+
+/** The name of a field. A key with other characters may be a password that was taken for a key. */
+export const FIELD_NAME = "[a-z][A-Za-z_-]{0,39}";
+
+/** Both programs parse with go-yaml (scannerc.go, parserc.go and decode.go), and then with encoding/json. */
+const PARSER_WORDING = anyOf(
+  "yaml: line \\d+",
+  "yaml: unmarshal errors(?::\\s+line \\d+)?",
+  `(?:mapping )?key (?:"${FIELD_NAME}" )?already (?:defined at line \\d+|set in map)`,
+  "mapping key|already defined at line \\d+",
+  "(?:mapping (?:keys|values)|block sequence entries) are not allowed in this context",
+  "(?:did|could) not find expected (?:'.'(?: or '.'| indicator)?|<document start>|key|node content|comment or line break|whitespace(?: or line break)?|alphabetic or numeric character|hexdecimal number|tag URI)",
+  "found character that cannot start any token",
+  "found unexpected (?:end of stream|document indicator|non-alphabetical character|':')",
+  "found (?:unknown (?:escape character|directive name)|undefined tag handle|invalid Unicode character escape code)",
+  "found a tab character (?:that violates indentation|where an indentation space is expected)",
+  "control characters are not allowed|invalid (?:leading|trailing) UTF-8 octet",
+  "yaml: (?:unknown anchor|anchor|invalid map key|cannot decode)|value contains itself",
+  "map merge requires map or sequence of maps as the value|unsupported map key",
+  "invalid Yaml document separator|document contains excessive aliasing",
+  "cannot unmarshal (?:array|bool|number|object|string|!!(?:str|seq|map|int|float|bool))",
+  "into Go (?:value|struct field [A-Za-z.]+) of type [\\w.[\\]]+(?: \\{\\})?",
+  `unknown field(?: "${FIELD_NAME}")?`,
+  "invalid character|unexpected end of JSON input",
+  "no such file or directory|permission denied|^it ended with \\w+$",
+);
+
+/** Returns the error without the warnings before it. A template can print any amount of text. */
+export function errorIn(printed: string): string {
+  const start = Math.max(0, printed.search(/^error: /im));
+  return printed.slice(start, start + 20_000).replace(/^error: /i, "");
+}
+
+export function quoteError(error: string, wording: readonly Phrase[]): string {
+  const spans = [PARSER_WORDING, ...wording].flatMap((phrase) =>
+    [...error.matchAll(phrase instanceof RegExp ? phrase : phrase.pattern)]
+      .filter(([text]) => phrase instanceof RegExp || phrase.accepts(text))
+      .map(({ 0: text, index }) => ({ start: index, end: index + text.length })),
+  );
+  let quoted = "";
+  let done = 0;
+  for (const { start, end } of spans.sort((a, b) => a.start - b.start)) {
+    quoted += elided(error.slice(done, start)) + error.slice(Math.max(done, start), end);
+    done = Math.max(done, end);
   }
-  // Of a chain of `include` calls, the last one has the cause.
-  text = text.replace(/^Error: .*error calling (?:include|tpl):\s*/s, "");
-  return oneLine(text.replace(/map\[.*/s, "…"));
-}
-
-export function kustomizeMessage(printed: string): string {
-  const text = errorIn(printed)
-    .replace(/\\+"/g, '"')
-    .replace(/\[patch: .*/s, "…")
-    // Go prints a pointer and the ID of an object as structs.
-    .replace(/ &\{0x[^}]*\}/g, "")
-    .replace(/id resid\.ResId\{.*?Kind:"(\w*)".*?Name:"([^"]*)".*?\}/g, "$1 $2")
-    // Each level of kustomizations adds to the front, and the cause comes last.
-    .replace(/^.*(?:recursed accumulation of path '[^']*'|accumulating (?:resources|components)): /s, "")
-    .replace(/(?<=^[^"]*)"+\s*$/, "")
-    .replace(/"[^"]*"|`[^`]*`/g, (quoted, at: number, all: string) =>
-      /^"(?:[\w./-]*staged-\d+|[A-Z]\w+\.v\d[\w./[\]-]+)"$/.test(quoted) || all.endsWith("unknown field ", at)
-        ? quoted
-        : "…",
-    )
-    .replace(
-      /(?:\n(?! +line \d)|map\[|\{|\[\]byte|(?<=(?:literal sources?|node contents|utf8 bytes[^:]*):? )).*/s,
-      "…",
-    );
-  return oneLine(text);
-}
-
-/** Warnings come before the error, and a template can print any amount of text. */
-function errorIn(printed: string): string {
-  return printed.slice(Math.max(0, printed.search(/^error: /im))).slice(0, 20_000);
-}
-
-function oneLine(text: string): string {
-  const line = text
-    .replace(/^error: /i, "")
+  const line = (quoted + elided(error.slice(done)))
     .replace(/[\s\p{Cc}]+/gu, " ")
-    .replace(/[ .]+$/, "");
+    .replace(/^(?:…?:)? |[ .]+$/g, "");
+  if (line === "…") return "run it yourself to see its error";
   return line.length > LENGTH_MAX ? `${line.slice(0, LENGTH_MAX)}…` : line;
 }
 
-/** Returns the values below a key that suggests a secret, and all others that are not short or plain words. */
-function sensitiveTexts(data: unknown, isSecret: boolean): string[] {
-  if (typeof data === "object" && data !== null)
-    return Object.entries(data).flatMap(([key, value]) =>
-      sensitiveTexts(value, isSecret || SECRET_KEY.test(key)),
-    );
-  const text = typeof data === "boolean" || data === null ? "" : String(data);
-  const isSensitive = isSecret ? text.length >= 4 : text.length >= 8 && /[^a-z-]/.test(text);
-  return isSensitive ? [text, JSON.stringify(text).slice(1, -1), Buffer.from(text).toString("base64")] : [];
+/** Keeps the separators at both ends of the text. */
+function elided(text: string): string {
+  if (ONLY_SEPARATORS.test(text)) return text;
+  return `${/^(?:[,;:]?\s|\/)/.exec(text)?.[0] ?? ""}…${/[,;:]?\s$/.exec(text)?.[0] ?? ""}`;
 }
