@@ -75,10 +75,11 @@ export async function openEnvironments(
     fetch: options.fetch,
     signal: options.signal,
     kubernetesVersion,
+    values: (options.values ?? []).map(normalised),
   });
   try {
     const scanned = scan(inputs, checkout.from);
-    const chart = chartOfOptions(options, scanned, from, checkout.root);
+    const chart = chartOfOptions(options, scanned, from, checkout);
     const listed = config.sources.filter(({ path }) =>
       inputs.some((one) => one !== "-" && isInside(path, normalised(one))),
     );

@@ -1,7 +1,8 @@
 /** The repository on the disk, and the programs that render it. The web page replaces this module with a shim. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, posix, resolve, sep } from "node:path";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { attempt } from "../../kube/read/files.js";
 import { isKustomization } from "../../kube/read/unrendered-sources.js";
 import { repositoryName } from "./deployers/context.js";
 import { ENVIRONMENTS_FOLDER, environmentOfPath } from "./discovery/names.js";
@@ -12,11 +13,16 @@ import { type Checkout, checkoutInMemory } from "./in-memory.js";
 import { createRenderer, type RendererOptions } from "./render/renderer.js";
 import { Disk, remembered } from "./render/repository-files.js";
 
-/** `folders` are the checked folders, and those of the checked files. */
+/** `folders` are the checked folders, and those of the checked files. `values` are the files of `--values`. */
 export function openCheckout(
   folders: readonly string[],
   from: FileSource,
-  options: Pick<RendererOptions, "fetch" | "kubernetesVersion" | "signal">,
+  {
+    values = [],
+    ...options
+  }: Pick<RendererOptions, "fetch" | "kubernetesVersion" | "signal"> & {
+    readonly values?: readonly string[];
+  },
 ): Checkout {
   const cwd = from.folder;
   if (cwd === undefined) return checkoutInMemory(from);
@@ -25,10 +31,16 @@ export function openCheckout(
   );
   const gitRoot = gitRootOf(common, cwd);
   const root = gitRoot ?? rootWithoutGit(common, cwd, from);
-  const disk = new Disk(root, cwd);
+  // A file in the repository gets no exception, because a pull request can replace it with a link.
+  const named = values.filter(
+    (file) =>
+      !isInside(slashed(resolve(cwd, file)), slashed(resolve(cwd, root))) &&
+      isRegularFile(resolve(cwd, file)),
+  );
+  const disk = new Disk(root, cwd, undefined, named);
   const linksOut = new Set<string>();
   return {
-    ...createRenderer({ root, cwd, onRead: from.onRead, ...options }),
+    ...createRenderer({ root, cwd, named, onRead: from.onRead, ...options }),
     root,
     isGit: gitRoot !== undefined,
     from: confined(from, disk, linksOut),
@@ -47,6 +59,11 @@ export function isLinkOut(path: string, { folder: cwd }: FileSource): boolean {
 
 function slashed(path: string): string {
   return path.replaceAll(sep, "/");
+}
+
+/** A pipe can be read only once, and /dev/stdin cannot be edited even if it leads to a file. */
+function isRegularFile(path: string): boolean {
+  return !/^\/(?:dev|proc)\//.test(path) && attempt(() => statSync(path).isFile()) === true;
 }
 
 function gitRootOf(folder: string, cwd: string): string | undefined {

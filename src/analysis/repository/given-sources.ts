@@ -14,6 +14,7 @@ import { parseValues } from "./deployers/context.js";
 import { chartDefaults } from "./discovery/chart-roots.js";
 import { normalised, type Scan } from "./discovery/scan.js";
 import { isInside } from "./discovery/walk.js";
+import type { Checkout } from "./in-memory.js";
 import type { Source, Values } from "./types.js";
 
 export interface GivenSource {
@@ -90,7 +91,7 @@ export function chartOfOptions(
   options: ChartOptions,
   { charts }: Scan,
   from: FileSource,
-  root: string,
+  checkout: Pick<Checkout, "root" | "from">,
 ): GivenSource | undefined {
   const { values = [], set = [], setString = [], release, namespace } = options;
   const flags = { "--values": values[0], "--set": set[0], "--set-string": setString[0] };
@@ -110,10 +111,9 @@ export function chartOfOptions(
     const text = from.readFile(file);
     const data = text === undefined ? undefined : parseValues(text);
     if (data === undefined) errors.push(`--values: expected a file with a YAML mapping, got "${file}"`);
-    // The renderer reads nothing outside the repository, but the user has asked for this file.
-    return file !== "-" && isInside(file, root)
-      ? { type: "file", file }
-      : { type: "inline", data: data ?? {} };
+    // The renderer cannot read the standard input or a pipe.
+    const isOnDisk = isInside(file, checkout.root) || checkout.from.readFile(file) !== undefined;
+    return file !== "-" && isOnDisk ? { type: "file", file } : { type: "inline", data: data ?? {} };
   });
   if (chart === undefined || errors.length > 0) throw new BadInput(errors);
   const assignments = (type: "set" | "set-string", list: readonly string[]) =>

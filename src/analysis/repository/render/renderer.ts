@@ -19,6 +19,8 @@ import { Disk, RepositoryFiles } from "./repository-files.js";
 export interface RendererOptions extends Pick<FileSource, "onRead"> {
   /** Nothing outside this folder is read. */
   readonly root: string;
+  /** The exceptions: files outside `root` that the user has named. */
+  readonly named?: readonly string[];
   /** The folder that relative paths, including `root`, are resolved against. */
   readonly cwd?: string | undefined;
   /** Whether remote charts and dependencies are downloaded. */
@@ -44,7 +46,7 @@ interface CacheEntry {
 
 export function createRenderer(options: RendererOptions): Renderer {
   const { root, cwd = ".", kubernetesVersion = DEFAULT_KUBERNETES_VERSION, timeLimitSeconds = 60 } = options;
-  const disk = new Disk(root, cwd, options.onRead);
+  const disk = new Disk(root, cwd, options.onRead, options.named);
   const programs = new Programs(resolve(cwd, root), timeLimitSeconds, options.signal);
   const download = downloader(programs, options.fetch === true);
   const cache = new Map<string, CacheEntry[]>();

@@ -11,19 +11,23 @@ export class Disk {
   readonly #cwd: string;
   readonly #root: string;
   readonly #realRoot: string;
+  readonly #named: ReadonlySet<string>;
   readonly #onRead: FileSource["onRead"];
   readonly #realPath = remembered(realPathOf);
 
-  constructor(root: string, cwd: string, onRead?: FileSource["onRead"]) {
+  /** `named` are files outside `root` that the user has named, and that count as part of the repository. */
+  constructor(root: string, cwd: string, onRead?: FileSource["onRead"], named: readonly string[] = []) {
     this.#onRead = onRead;
     this.#cwd = this.#realPath(resolve(cwd));
     this.#root = resolve(cwd, root);
     this.#realRoot = this.#realPath(this.#root);
+    this.#named = new Set(named.map((file) => resolve(this.#cwd, file)));
   }
 
   /** Returns the absolute path without links, if it is in the repository. `.git` is not, since it may hold a token. */
   readonly locate = remembered((path: string): string | undefined => {
     const real = this.#realPath(resolve(this.#cwd, path));
+    if (this.#named.has(resolve(this.#cwd, path))) return real;
     const isOfGit = /(?:^|[/\\])\.git(?:[/\\]|$)/i.test(relative(this.#realRoot, real));
     return isInside(real, this.#realRoot) && !isOfGit ? real : undefined;
   });
@@ -31,7 +35,7 @@ export class Disk {
   /** Returns the path without links, in the form in which it was given. */
   readonly canonical = remembered((path: string): string => {
     const real = this.locate(path);
-    if (real === undefined) return path;
+    if (real === undefined || !isInside(real, this.#realRoot)) return path;
     const own = isAbsolute(path)
       ? join(this.#root, relative(this.#realRoot, real))
       : relative(this.#cwd, real);
