@@ -88,6 +88,15 @@ export interface Rendered {
   readonly failure?: string;
   /** The parts that are missing from `documents`, such as a dependency that was not downloaded. */
   readonly gaps: readonly Unchecked[];
+  /** The keys that a chart has written twice. Helm uses the last value, but kustomize rejects such output. */
+  readonly duplicateKeys?: readonly DuplicateKey[];
+}
+
+export interface DuplicateKey {
+  readonly kind: string;
+  readonly name: string;
+  /** Such as `spec.template.spec.affinity`. */
+  readonly field: string;
 }
 
 /** Never rejects because of the repository's content. Rendering an unchanged source again costs nothing. */

@@ -6,7 +6,7 @@ import type { Change } from "../../check/fixes/remedies/candidates.js";
 import { changesOf } from "../../check/fixes/search.js";
 import type { Tree } from "../expand.js";
 import { remembered } from "../render/repository-files.js";
-import type { EditedTexts, Environment, Repository } from "../types.js";
+import type { EditedTexts, Environment, Render, Repository } from "../types.js";
 import { outcomesOf } from "./added-budgets.js";
 import { type Need, type Origin, type Place, together } from "./origins.js";
 import { type Placement, place, type Wish, writesOf } from "./placement.js";
@@ -37,10 +37,11 @@ export async function fixAtSource(
     releases.flatMap((release) => release.documents.map((one) => [one, release] as const)),
   );
   const readersOf = remembered((file: string) => releases.filter((one) => one.files.has(file)).length);
-  const plans = repository.environments.flatMap((environment) => {
+  const planned = repository.environments.flatMap((environment) => {
     const output = checked.get(environment.name);
-    return output === undefined ? [] : [planOf(environment, output)];
+    return output === undefined ? [] : [planOf(environment, output, repository.render)];
   });
+  const plans = await Promise.all(planned);
   const changes = plans.flatMap((plan) => plan.changes);
   const origins = await trace(
     [
@@ -49,15 +50,14 @@ export async function fixAtSource(
     ],
     { files, render: repository.render, releaseOf: (document) => owners.get(document), readersOf },
   );
-  const wishes = changes.flatMap(({ variants, ...wish }) => {
-    const traced = variants.map(({ needs, ...variant }) => ({
+  const choices = changes.map(({ variants, ...wish }) =>
+    variants.map(({ needs, ...variant }) => ({
       ...wish,
       ...variant,
       origin: together(needs.map((need) => origins.get(need))),
-    }));
-    return traced.find(({ origin }) => origin.routes.length > 0) ?? traced.slice(0, 1);
-  });
-  const { safe, all, writable } = await settle(wishes, checked, files, verifier(repository));
+    })),
+  );
+  const { safe, all, writable } = await settle(choices, checked, files, verifier(repository));
   const places = new Map(
     all.accepted.flatMap(({ route, wishes }) => wishes.map(({ change }) => [change, route.places])),
   );
@@ -76,36 +76,41 @@ export async function fixAtSource(
 }
 
 /** Returns the field behind each finding, and the forms of each change. */
-function planOf(environment: Environment, { fields, stages }: Pick<CheckOutput, "fields" | "stages">) {
-  const objects = new RenderedObjects(environment);
+async function planOf(
+  environment: Environment,
+  { fields, stages }: Pick<CheckOutput, "fields" | "stages">,
+  render: Render,
+) {
+  const objects = new RenderedObjects(environment, render);
   // A finding without a setting points to the name of its object.
   const blamed = [...fields].flatMap(([id, field]) =>
     (field && field.path[0] !== "metadata" ? objects.needOf(field) : []).map((need) => [id, need] as const),
   );
-  const changes = stages.flatMap(({ applicability, fixed }) =>
-    fixed.changes.map((change) => ({
+  const changes = stages.flatMap(({ applicability, fixed }, index) => {
+    const planned = stages.slice(0, index + 1).flatMap((stage) => stage.fixed.changes);
+    return fixed.changes.map(async (change) => ({
       environment,
       change,
       applicability,
-      variants: objects.variantsOf(change),
-    })),
-  );
-  return { environment, stages, blamed: new Map(blamed), changes };
+      variants: await objects.variantsOf(change, planned),
+    }));
+  });
+  return { environment, stages, blamed: new Map(blamed), changes: await Promise.all(changes) };
 }
 
 /** Places the changes, and simulates those that have a place. One that does not help by itself is taken back. */
 async function settle(
-  wishes: readonly (Wish & { readonly applicability: "safe" | "unsafe" })[],
+  choices: readonly (readonly (Wish & { readonly applicability: "safe" | "unsafe" })[])[],
   checked: Checked,
   files: SourceFiles,
   verify: Verify,
 ) {
   const obstacles = new Map<Change, string>();
   for (;;) {
-    const open = wishes.filter(({ change }) => !obstacles.has(change));
+    const open = choices.filter((forms) => forms.every(({ change }) => !obstacles.has(change)));
     const placed = (applicability: string, earlier: Placement): Promise<Placement> =>
       place(
-        open.filter((wish) => wish.applicability === applicability),
+        open.filter(([wish]) => wish?.applicability === applicability),
         earlier,
         files,
         verify,
@@ -119,7 +124,7 @@ async function settle(
     for (const [name, output] of checked) {
       const { findings, kept } = await output.without(obstacles, revised);
       writable.set(name, findings);
-      for (const { change, environment } of open)
+      for (const { change, environment } of open.flat())
         if (environment.name === name && !kept.has(change) && !obstacles.has(change))
           obstacles.set(change, "");
     }

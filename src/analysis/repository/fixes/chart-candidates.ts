@@ -12,12 +12,15 @@ export interface Candidate {
   readonly companions?: readonly Assignment[];
 }
 
-/** The fields that charts copy from their values, and what such values are called. */
-const FIELDS: readonly { field: RegExp; shape: Candidate["shape"]; names: RegExp }[] = [
+export const LIMITS = ["maxUnavailable", "minAvailable"] as const;
+export type Limit = (typeof LIMITS)[number];
+
+/** The fields that charts copy from their values, and what such values are called. `related` ones may serve as well. */
+const FIELDS: readonly { field: RegExp; shape: Candidate["shape"]; names: RegExp; related?: RegExp }[] = [
   { field: /^(?:replicas|instances)$/, shape: "scalar", names: /replica(?:s|Count)$|^instances$/i },
-  { field: /^topologySpreadConstraints$/, shape: "list", names: /spread/i },
+  { field: /^topologySpreadConstraints$/, shape: "list", names: /spread/i, related: /spread|antiAffinity/i },
   { field: /^tolerations$/, shape: "list", names: /tolerations$/i },
-  { field: /affinity$/i, shape: "mapping", names: /affinity$/i },
+  { field: /affinity$/i, shape: "mapping", names: /affinity$/i, related: /affinity/i },
   { field: /^nodeSelector$/, shape: "mapping", names: /nodeSelector$/i },
   { field: /^(?:lifecycle|preStop)$/, shape: "mapping", names: /lifecycle|preStop/i },
   { field: /^(?:strategy|rollingUpdate)$/, shape: "mapping", names: /strategy$|^rollingUpdate$/i },
@@ -63,22 +66,58 @@ export function guessedCandidates(chart: ProbedChart, needs: readonly Need[]): C
   );
 }
 
-/** Returns `maxUnavailable` in each section for a PodDisruptionBudget, with the switch that enables the section. */
-export function budgetCandidates(chart: ProbedChart, needs: readonly Need[]): Candidate[] {
-  const existing = entriesBelow(chart.values)
+/** Returns `limit` in each section for a PodDisruptionBudget, with the switch that enables the section. */
+export function budgetCandidates(chart: ProbedChart, needs: readonly Need[], limit: Limit): Candidate[] {
+  const entries = entriesBelow(chart.values);
+  const named = entries
     .filter(({ path, value }) => BUDGET_NAMES.test(String(path.at(-1))) && fits(value, "mapping"))
     .map(({ path }) => path);
+  // Some charts have the limit among the other settings of the workload.
+  const besideLimit = [...entries.map(({ path }) => path), ...valuesReadBy(templatesOf(chart, needs))]
+    .filter((path) => LIMITS.some((key) => key === path.at(-1)) && !/strategy|rolling/i.test(path.join()))
+    .map((path) => path.slice(0, -1));
   return distinct(
-    [...existing, ...unsetPaths(chart, needs, BUDGET_NAMES, [])].map((section) => {
+    [...named, ...unsetPaths(chart, needs, BUDGET_NAMES, []), ...besideLimit].map((section) => {
       const at = (key: string): unknown => valueAt(chart.values, [...section, key]);
-      const switches = ["enabled", "create"].filter((key) => at(key) === false);
+      const isForBudget = /pdb|budget/i.test(String(section.at(-1)));
+      const switches = ["enabled", "create"].filter((key) => isForBudget && at(key) === false);
       const companions = [
         ...switches.map((key) => ({ path: [...section, key], value: true })),
-        ...(at("minAvailable") ? [{ path: [...section, "minAvailable"], value: undefined }] : []),
+        ...LIMITS.filter((key) => key !== limit && at(key)).map((key) => ({
+          path: [...section, key],
+          value: undefined,
+        })),
       ];
-      return { path: [...section, "maxUnavailable"], shape: "scalar", companions };
+      return { path: [...section, limit], shape: "scalar", companions };
     }),
   );
+}
+
+/** Returns the values that are off, and whose names suggest that they add a PodDisruptionBudget. */
+export function budgetSwitches({ values }: ProbedChart): YamlPath[] {
+  return entriesBelow(values)
+    .filter(
+      ({ path, value }) =>
+        value === false && /(?:pdb|disruptionBudget)s?\.?(?:enabled?|create)?$/i.test(path.join(".")),
+    )
+    .map(({ path }) => path);
+}
+
+/** Returns the values that a template reads, and whose names suggest that they have a say in the field. */
+export function relatedValues(template: string, need: Need): YamlPath[] {
+  const patterns = fieldsOf([need]).map(({ names, related }) => related ?? names);
+  const paths = valuesReadBy(template).filter((path) =>
+    path.some((step) => patterns.some((one) => one.test(step))),
+  );
+  return [...new Map(paths.map((path) => [identityOf(path), path])).values()];
+}
+
+function valuesReadBy(template: string): string[][] {
+  return Array.from(template.matchAll(/\.Values\.([\w.]+)/g), ([, path = ""]) => path.split("."));
+}
+
+function templatesOf(chart: ProbedChart, needs: readonly Need[]): string {
+  return [...new Set(needs.map(({ document }) => chart.templatesOf(document)))].join("\n");
 }
 
 function fieldsOf(needs: readonly Need[]) {
@@ -90,7 +129,7 @@ function fieldsOf(needs: readonly Need[]) {
 
 /** `usual` has the names to try even if no template shows them, as those of a downloaded chart do not. */
 function unsetPaths(chart: ProbedChart, needs: readonly Need[], names: RegExp, usual: readonly string[]) {
-  const text = [...new Set(needs.map(({ document }) => chart.templatesOf(document)))].join("\n");
+  const text = templatesOf(chart, needs);
   const isNamed = (name = ""): boolean => names.test(name);
   const mentioned = new Set(Array.from(text.matchAll(/\.(\w+)/g), ([, name = ""]) => name).filter(isNamed));
   if (text === "") for (const name of usual) mentioned.add(name);
@@ -98,9 +137,8 @@ function unsetPaths(chart: ProbedChart, needs: readonly Need[], names: RegExp, u
   const sections = entriesBelow(chart.values)
     .filter(({ value }) => isMapping(value) && Object.keys(value).some((key) => WORKLOAD_KEYS.test(key)))
     .map(({ path }) => path);
-  const written = Array.from(text.matchAll(/\.Values\.([\w.]+)/g), ([, path = ""]) => path.split("."));
   return [
-    ...written.filter((path) => isNamed(path.at(-1))),
+    ...valuesReadBy(text).filter((path) => isNamed(path.at(-1))),
     ...[[], ...sections].flatMap((section) => [...mentioned].map((name) => [...section, name])),
   ].filter((path) => valueAt(chart.values, path) === undefined);
 }

@@ -6,8 +6,16 @@ import { isDeepEqual, isMapping, valueAt } from "../../../base/units/plain-data.
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
 import { withValue } from "../../check/fixes/edits.js";
 import { listOf, textAt } from "../render/documents.js";
-import { budgetCandidates, type Candidate, guessedCandidates, knownCandidates } from "./chart-candidates.js";
-import { deepValue } from "./data.js";
+import {
+  budgetCandidates,
+  budgetSwitches,
+  type Candidate,
+  guessedCandidates,
+  knownCandidates,
+  LIMITS,
+  type Limit,
+} from "./chart-candidates.js";
+import { deepValue, differingPaths, withDeepValue } from "./data.js";
 import { counterpartOf, selects } from "./differences.js";
 import type { Need } from "./origins.js";
 
@@ -29,12 +37,22 @@ export interface ProbedChart {
 const MARKER_KEY = "seatrialMarker";
 /** A chart may reject a marker. The candidates are then halved, until this many renders have failed. */
 const FAILURES_MAX = 12;
+const SWITCHES_MAX = 12;
 
-/** Returns the assignments that meet each need, the deciding value first. A need without a value is absent. */
-export async function findValues(
-  chart: ProbedChart,
-  needs: readonly Need[],
-): Promise<Map<Need, Assignment[]>> {
+export interface FoundValues {
+  /** The assignments that meet each need, the deciding value first. A need without a value is absent. */
+  readonly assignments: ReadonlyMap<Need, Assignment[]>;
+  /** For a workload whose budget no value sets as needed, the one that the chart can render. */
+  readonly ownBudgets: ReadonlyMap<YamlDocument, OwnBudget>;
+}
+
+export interface OwnBudget {
+  readonly budget: YamlDocument;
+  /** It is undefined if the budget comes with the replicas. */
+  readonly enabledBy: YamlPath | undefined;
+}
+
+export async function findValues(chart: ProbedChart, needs: readonly Need[]): Promise<FoundValues> {
   const found = new Map<Need, Assignment[]>();
   let failures = 0;
   const probe = async (start: unknown, candidates: readonly Candidate[], open: readonly Need[]) => {
@@ -43,7 +61,7 @@ export async function findValues(
     const marked = candidates.map((candidate, index) => ({ ...candidate, marker: 23 + 7 * index }));
     const documents = await chart.render(marked.reduce(withMarker, start));
     for (const need of open) {
-      const assignments = assignmentsFor(need, marked, documents);
+      const assignments = assignmentsFor(need, marked, documents, chart.values);
       if (assignments !== undefined) found.set(need, assignments);
     }
     const hidden = open.filter((need) => !found.has(need) && !counterpartOf(need.document, documents));
@@ -58,7 +76,7 @@ export async function findValues(
       );
   };
   const openFields = (): Need[] =>
-    needs.filter((need) => !found.has(need) && !isForBudget(need) && !need.isNewObject);
+    needs.filter((need) => !found.has(need) && limitOf(need) === undefined && !need.isNewObject);
   await probe(chart.values, knownCandidates(chart, openFields()), openFields());
   await probe(chart.values, guessedCandidates(chart, openFields()), openFields());
   // Many charts have a budget only with several replicas.
@@ -66,14 +84,54 @@ export async function findValues(
     .flat()
     .filter(({ value }) => typeof value === "number")
     .reduce((values, { path, value }) => withValue(values, path, value), chart.values);
-  const budgets = needs.filter(isForBudget);
-  await probe(scaled, budgetCandidates(chart, budgets), budgets);
+  const openBudgets = (): Need[] => {
+    const budgets = needs.filter((need) => limitOf(need) !== undefined);
+    return budgets.filter(
+      ({ document }) => !budgets.some((one) => one.document === document && found.has(one)),
+    );
+  };
+  for (const limit of LIMITS) {
+    const budgets = openBudgets().filter((need) => limitOf(need) === limit);
+    await probe(scaled, budgetCandidates(chart, budgets, limit), budgets);
+  }
+  const newBudgets = openBudgets().filter(({ isNewObject }) => isNewObject);
+  const ownBudgets = await findOwnBudgets(chart, scaled, newBudgets);
+  for (const need of newBudgets) {
+    const { budget, enabledBy } = ownBudgets.get(need.document) ?? {};
+    const isAsNeeded = LIMITS.every(
+      (key) => valueAt(budget?.data, ["spec", key]) === valueAt(need.value, ["spec", key]),
+    );
+    if (enabledBy !== undefined && isAsNeeded) found.set(need, [{ path: enabledBy, value: true }]);
+  }
+  return { assignments: found, ownBudgets };
+}
+
+/** Returns the field of a PodDisruptionBudget that the need sets. */
+function limitOf({ document, path, value, isNewObject }: Need): Limit | undefined {
+  if (textAt(isNewObject ? value : document.data, "kind") !== "PodDisruptionBudget") return undefined;
+  if (isNewObject) return LIMITS.find((key) => valueAt(value, ["spec", key]) !== undefined);
+  return path.at(-1) === "maxUnavailable" && value !== undefined ? "maxUnavailable" : undefined;
+}
+
+/** A switch cannot hold a marker, so each one needs a render of its own. */
+async function findOwnBudgets(chart: ProbedChart, values: unknown, needs: readonly Need[]) {
+  const found = new Map<YamlDocument, OwnBudget>();
+  for (const enabledBy of [undefined, ...budgetSwitches(chart).slice(0, SWITCHES_MAX)]) {
+    const open = needs.filter(({ document }) => !found.has(document));
+    if (open.length === 0) break;
+    const documents = await chart.render(enabledBy ? withValue(values, enabledBy, true) : values);
+    for (const { document } of open) {
+      const [budget] = budgetsOf(document, documents);
+      if (budget !== undefined) found.set(document, { budget, enabledBy });
+    }
+  }
   return found;
 }
 
-function isForBudget({ document, path, value, isNewObject }: Need): boolean {
-  const isBudget = textAt(isNewObject ? value : document.data, "kind") === "PodDisruptionBudget";
-  return isBudget && (isNewObject === true || (path.at(-1) === "maxUnavailable" && value !== undefined));
+function budgetsOf(workload: YamlDocument, documents: readonly YamlDocument[]): YamlDocument[] {
+  return documents.filter(
+    ({ data }) => textAt(data, "kind") === "PodDisruptionBudget" && selects(data, workload.data),
+  );
 }
 
 type Marked = Candidate & { readonly marker: number };
@@ -89,16 +147,16 @@ function assignmentsFor(
   need: Need,
   marked: readonly Marked[],
   documents: readonly YamlDocument[],
+  values: unknown,
 ): Assignment[] | undefined {
   const markedWith = (shape: Candidate["shape"], value: unknown): Marked | undefined =>
     marked.find((one) => one.shape === shape && String(one.marker) === String(value));
   if (need.isNewObject) {
-    const [candidate] = documents
-      .filter(
-        ({ data }) => textAt(data, "kind") === "PodDisruptionBudget" && selects(data, need.document.data),
-      )
-      .flatMap(({ data }) => markedWith("scalar", valueAt(data, ["spec", "maxUnavailable"])) ?? []);
-    const value = valueAt(need.value, ["spec", "maxUnavailable"]);
+    const limit = ["spec", limitOf(need) ?? ""];
+    const [candidate] = budgetsOf(need.document, documents).flatMap(
+      ({ data }) => markedWith("scalar", valueAt(data, limit)) ?? [],
+    );
+    const value = valueAt(need.value, limit);
     return candidate && [{ path: candidate.path, value }, ...(candidate.companions ?? [])];
   }
   const data = counterpartOf(need.document, documents)?.data;
@@ -110,8 +168,36 @@ function assignmentsFor(
       markedWith("mapping", deepValue(data, [...field, MARKER_KEY])) ??
       (isMapping(value) ? undefined : markedWith("scalar", value)) ??
       listOf(value).flatMap((item) => markedWith("list", valueAt(item, ["maxSkew"])) ?? [])[0];
-    if (candidate !== undefined)
-      return [{ path: [...candidate.path, ...rest], value: need.value }, ...(candidate.companions ?? [])];
+    if (candidate === undefined) continue;
+    const path = [...candidate.path, ...rest];
+    // The items before the marker are the template's own.
+    const ownCount =
+      candidate.shape === "list" && rest.length === 0
+        ? listOf(value).findIndex((item) => markedWith("list", valueAt(item, ["maxSkew"])))
+        : 0;
+    const rendered = listOf(deepValue(need.document.data, need.path)).slice(ownCount);
+    const written = Array.isArray(need.value)
+      ? asWritten(need.value.slice(ownCount), rendered, listOf(valueAt(values, path)))
+      : need.value;
+    return [{ path, value: written }, ...(candidate.companions ?? [])];
   }
   return undefined;
+}
+
+/** Keeps the existing items of a list as the values have them: without what the template adds or fills in. */
+function asWritten(
+  wanted: readonly unknown[],
+  rendered: readonly unknown[],
+  written: readonly unknown[],
+): readonly unknown[] {
+  if (written.length !== rendered.length) return wanted;
+  return wanted.map((item, index) => {
+    const same = rendered.findIndex((one) => isDeepEqual(one, item));
+    if (same >= 0) return written[same];
+    if (!isMapping(item) || !isMapping(written[index])) return item;
+    return differingPaths(rendered[index], item).reduce<unknown>(
+      (data, path) => withDeepValue(data, path, valueAt(item, path)),
+      written[index],
+    );
+  });
 }

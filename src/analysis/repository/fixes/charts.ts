@@ -1,9 +1,11 @@
 /** Traces fields of a chart's output to its values, and those to the layers that set them. */
 import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
+import { listText } from "../../../base/words.js";
 import { formatPath } from "../../../kube/read/field.js";
 import { textAt } from "../render/documents.js";
 import type { ChartSource, Release } from "../types.js";
-import { type Assignment, findValues } from "./chart-probes.js";
+import { relatedValues } from "./chart-candidates.js";
+import { type Assignment, findValues, type OwnBudget } from "./chart-probes.js";
 import { type Layer, layersOf, openChart } from "./chart-values.js";
 import { deepValue, entriesBelow, isEmpty, isScalar } from "./data.js";
 import { type Need, type Origin, type Place, together } from "./origins.js";
@@ -11,6 +13,8 @@ import type { TraceContext } from "./trace.js";
 
 /** An origin that may depend on those of fields in deployers, which are traced for all releases at once. */
 export type Pending = (upward: ReadonlyMap<Need, Origin>) => Origin;
+
+const RELATED_MAX = 3;
 
 /** Adds the fields of deployers that the result depends on to `upward`. */
 export async function traceChart(
@@ -24,19 +28,33 @@ export async function traceChart(
   const found = await findValues(chart, needs);
   const layers = layersOf(source, context.files);
   return needs.map((need) => {
-    const assignments = found.get(need);
-    if (assignments === undefined) return [need, () => ({ routes: [], obstacle: noValueText(need) })];
+    const assignments = found.assignments.get(need);
+    if (assignments === undefined) {
+      const obstacle = need.isNewObject
+        ? noObjectText(need, found.ownBudgets.get(need.document))
+        : noValueText(need, context.files.text(need.document.file) ?? "");
+      return [need, () => ({ routes: [], obstacle })];
+    }
     const parts = assignments.map((one) => traceValue(one, layers, context, upward));
     return [need, (known) => together(parts.map((part) => part(known)))];
   });
 }
 
-function noValueText({ document, path, value, isNewObject }: Need): string {
-  if (isNewObject)
+function noObjectText({ document, value }: Need, own: OwnBudget | undefined): string {
+  if (own === undefined)
     return `No value of the chart adds this ${textAt(value, "kind")}. Add it beside ${document.file}.`;
+  return own.enabledBy === undefined
+    ? `With several replicas, the chart has its own PodDisruptionBudget. Its limit is in ${own.budget.file}.`
+    : `The chart's value ${formatPath(own.enabledBy)} adds a PodDisruptionBudget with another limit. Set it by hand, and check again.`;
+}
+
+function noValueText(need: Need, template: string): string {
+  const { document, path } = need;
   const missing = path.find((_, depth) => deepValue(document.data, path.slice(0, depth + 1)) === undefined);
-  const { line } = document.positionOf(path);
-  return `No value of the chart sets ${missing ?? path.at(-1)}. Change the template ${document.file}:${line}.`;
+  const [field, place] = [missing ?? path.at(-1), `${document.file}:${document.positionOf(path).line}`];
+  const related = relatedValues(template, need).slice(0, RELATED_MAX).map(formatPath);
+  if (related.length === 0) return `No value of the chart sets ${field}. Change the template ${place}.`;
+  return `No value of the chart is copied to ${field}, but the template reads ${listText(related)}. Try ${related.length === 1 ? "that value" : "those values"} before you change ${place}.`;
 }
 
 function traceValue(

@@ -1,12 +1,12 @@
 /** Compares a release that was rendered from edited files with what was simulated. */
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, valueAt } from "../../../base/units/plain-data.js";
 import type { LabelSelector, Labels } from "../../../kube/api/metadata.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
 import { applyEdits, type Edit, WrittenObjects } from "../../check/fixes/edits.js";
 import { listOf, textAt } from "../render/documents.js";
-import type { Render, Source } from "../types.js";
+import type { DuplicateKey, Render, Rendered, Source } from "../types.js";
 import { differingPaths, startsWith } from "./data.js";
 
 /** The path is empty if only one side has the object. */
@@ -16,6 +16,8 @@ export interface Difference {
   readonly path: YamlPath;
   /** The object, if it was not expected. */
   readonly added?: Mapping;
+  /** The field that the object now has twice. `path` then leads to it as far as it has no list. */
+  readonly duplicateKey?: string;
 }
 
 /** `neighbours` has all documents of the environment, for the pods that a new PodDisruptionBudget selects. */
@@ -26,22 +28,68 @@ export function differences(
   neighbours: readonly YamlDocument[],
 ): Difference[] {
   const known = new WrittenObjects(original);
-  const byMeaning = (documents: readonly YamlDocument[]): Map<string, Mapping> =>
-    new Map(
-      new WrittenObjects(documents).all().map(({ key, manifest }) => {
-        if (manifest.kind !== "PodDisruptionBudget" || known.get(key) !== undefined) return [key, manifest];
-        // A chart gives its own budget another name, other labels and maybe another selector.
-        const selected = neighbours.flatMap(({ data }, index) => (selects(manifest, data) ? [index] : []));
-        return [`budget for ${selected.join()}`, manifest];
-      }),
-    );
+  const byMeaning = (documents: readonly YamlDocument[]): Map<string, Mapping> => {
+    const objects = new Map<string, Mapping>();
+    for (const { key, manifest } of new WrittenObjects(documents).all()) {
+      // A chart gives its own budget another name, other labels and maybe another selector.
+      const isNewBudget = manifest.kind === "PodDisruptionBudget" && known.get(key) === undefined;
+      const selected = isNewBudget
+        ? neighbours.flatMap(({ data }, index) => (selects(manifest, data) ? [index] : []))
+        : [];
+      const meaning = `budget for ${selected.join()}`;
+      // A second budget for the same pods blocks every eviction, so it must not hide behind the first.
+      objects.set(isNewBudget && !objects.has(meaning) ? meaning : key, manifest);
+    }
+    return objects;
+  };
   const [expected, found] = [byMeaning(applyEdits(original, edits)), byMeaning(actual)];
   return [...new Map([...found, ...expected])].flatMap(([key, manifest]) => {
     const isNewBudget = manifest.kind === "PodDisruptionBudget" && known.get(key) === undefined;
     return differingPaths(expected.get(key), found.get(key))
       .filter((path) => !isNewBudget || !(path[0] === "metadata" || path[1] === "selector"))
+      .filter((path) => !isInEquivalentSelector(path, manifest, found.get(key), neighbours))
       .map((path) => ({ ...nameOf(manifest), path, ...(!expected.has(key) && { added: manifest }) }));
   });
+}
+
+/** A template that adds the selector of a spread constraint may use other labels for the same pods. */
+function isInEquivalentSelector(
+  path: YamlPath,
+  expected: Mapping,
+  found: unknown,
+  neighbours: readonly YamlDocument[],
+): boolean {
+  const depth = path.indexOf("labelSelector");
+  if (depth < 0) return false;
+  const [wanted, term] = [expected, found].map((data) => valueAt(data, path.slice(0, depth)));
+  const [first, second] = [wanted, term].map((one) => valueAt(one, ["labelSelector"]));
+  // The API rejects a key that is also in matchLabelKeys.
+  const hasConflict = listOf(valueAt(term, ["matchLabelKeys"])).some(
+    (key) => valueAt(second, ["matchLabels", String(key)]) !== undefined,
+  );
+  const workloads = neighbours.filter(({ data }) => namespaceOf(data) === namespaceOf(expected));
+  return (
+    !hasConflict &&
+    isSelectedBy(second, expected) &&
+    workloads.every(({ data }) => isSelectedBy(first, data) === isSelectedBy(second, data))
+  );
+}
+
+/** Returns the keys that the output has twice only after an edit. */
+export function newDuplicateKeys(
+  { duplicateKeys: old = [] }: Rendered,
+  { duplicateKeys = [] }: Rendered,
+): Difference[] {
+  const count = (keys: readonly DuplicateKey[], key: DuplicateKey): number =>
+    keys.filter((one) => isDeepEqual(one, key)).length;
+  return duplicateKeys
+    .filter((key) => count(duplicateKeys, key) > count(old, key))
+    .map(({ kind, name, field }) => ({
+      kind,
+      name,
+      path: field.replace(/\[.*/, "").split("."),
+      duplicateKey: field,
+    }));
 }
 
 export function nameOf(manifest: unknown): Pick<Difference, "kind" | "name"> {
@@ -50,10 +98,24 @@ export function nameOf(manifest: unknown): Pick<Difference, "kind" | "name"> {
 
 /** Whether a PodDisruptionBudget selects the pods of a workload. */
 export function selects(budget: unknown, workload: unknown): boolean {
-  const selector = valueAt(budget, ["spec", "selector"]);
+  return (
+    namespaceOf(budget) === namespaceOf(workload) &&
+    isSelectedBy(valueAt(budget, ["spec", "selector"]), workload)
+  );
+}
+
+function namespaceOf(manifest: unknown): string {
+  return textAt(manifest, "metadata", "namespace") || "default";
+}
+
+export function podLabelsOf(workload: unknown): Mapping | undefined {
   const labels = valueAt(workload, ["spec", "template", "metadata", "labels"]);
-  const [own, other] = [budget, workload].map((one) => textAt(one, "metadata", "namespace") || "default");
-  if (!isMapping(selector) || !isMapping(labels) || own !== other) return false;
+  return isMapping(labels) ? labels : undefined;
+}
+
+export function isSelectedBy(selector: unknown, workload: unknown): boolean {
+  const labels = podLabelsOf(workload);
+  if (!isMapping(selector) || labels === undefined) return false;
   const matchExpressions = listOf(selector.matchExpressions).map((one) => ({
     values: [],
     ...(one as Mapping),

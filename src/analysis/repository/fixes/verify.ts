@@ -3,11 +3,13 @@ import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { Edit } from "../../check/fixes/edits.js";
 import { filesOfRelease } from "../discovery/discover.js";
+import { isInside } from "../discovery/walk.js";
 import type { Tree } from "../expand.js";
 import { remembered } from "../render/repository-files.js";
-import type { EditedTexts, Environment, Release, Repository, Source } from "../types.js";
+import type { ChartSource, EditedTexts, Environment, Release, Repository, Source } from "../types.js";
 import { identityOf, startsWith } from "./data.js";
-import { type Difference, differences, nameOf, noiseOf } from "./differences.js";
+import { type Difference, differences, nameOf, newDuplicateKeys, noiseOf } from "./differences.js";
+import { differencesInOtherRelease } from "./other-release.js";
 
 export interface ExpectedEdit {
   readonly environment: Environment;
@@ -20,6 +22,8 @@ export interface Mismatch {
   readonly release: Release;
   /** It is undefined if the release is affected but cannot be rendered. */
   readonly difference?: Difference;
+  /** Set if the mismatch appears only when the chart is installed under another name. */
+  readonly isUnderOtherName?: true;
 }
 
 export type Verify = (texts: EditedTexts, expected: readonly ExpectedEdit[]) => Promise<Mismatch[]>;
@@ -59,10 +63,25 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
         ({ kind, name, path }) =>
           !passedOn.some((one) => one.kind === kind && one.name === name && startsWith(path, one.path)),
       );
-      const isNoise = found.length === 0 ? undefined : await noise(release);
-      return found
-        .filter((one) => !isNoise?.(one))
-        .map((difference) => ({ environment, release, difference }));
+      const withoutNoise = async (all: readonly Difference[]): Promise<Difference[]> => {
+        const isNoise = all.length === 0 ? undefined : await noise(release);
+        return all.filter((one) => !isNoise?.(one));
+      };
+      const wrong = [...newDuplicateKeys(release, after), ...(await withoutNoise(found))];
+      if (wrong.length > 0) return wrong.map((difference) => ({ environment, release, difference }));
+      const { source } = release;
+      if (
+        own.length === 0 ||
+        source.kind !== "chart" ||
+        after.source.kind !== "chart" ||
+        !mayBeRenamed(release, source, texts)
+      )
+        return [];
+      const mismatch = { environment, release, isUnderOtherName: true } as const;
+      const others = await differencesInOtherRelease(source, after.source, texts, repository.render);
+      return others === undefined
+        ? [mismatch]
+        : (await withoutNoise(others)).map((difference) => ({ ...mismatch, difference }));
     };
     const all = repository.environments.flatMap((environment) =>
       [...new Set(environment.releases.flatMap(lineageOf))].map((release) => check(environment, release)),
@@ -74,6 +93,21 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
 /** Returns the release and those that deploy it. */
 export function lineageOf(release: Release): Release[] {
   return [release, ...(release.deployer === undefined ? [] : lineageOf(release.deployer.parent))];
+}
+
+/** A deployer keeps its values and its name together, but the chart's own files also serve other releases. */
+function mayBeRenamed(
+  { deployer }: Release,
+  { chart, overrides = [] }: ChartSource,
+  texts: EditedTexts,
+): boolean {
+  if (deployer === undefined) return true;
+  // The patches of a post-renderer select objects by their names.
+  return (
+    overrides.length === 0 &&
+    typeof chart === "string" &&
+    [...texts.keys()].some((file) => isInside(file, chart))
+  );
 }
 
 function inputsOf(source: Source): unknown {

@@ -1,12 +1,13 @@
 /** Turns the findings and changes of an environment into the fields that must be traced. */
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
-import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { type Edit, editedObject, keyOfManifest, type ObjectField } from "../../check/fixes/edits.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
-import { listOf, objectsOf } from "../render/documents.js";
-import type { Environment, Release } from "../types.js";
-import { differingPaths, entriesBelow } from "./data.js";
+import { objectsOf } from "../render/documents.js";
+import type { Environment, Release, Render } from "../types.js";
+import { asItIs, budgetForms, type Form, selectorForms, writesSelector } from "./chart-forms.js";
+import { differingPaths } from "./data.js";
 import type { Need } from "./origins.js";
+import { releaseLabelsOf } from "./other-release.js";
 import type { ExpectedEdit } from "./verify.js";
 
 /** One form in which a change can be made. */
@@ -18,9 +19,11 @@ export interface Variant {
 
 export class RenderedObjects {
   readonly #environment: Environment;
+  readonly #render: Render;
   readonly #owners = new Map<string, Pick<Need, "document"> & { release: Release }>();
 
-  constructor(environment: Environment) {
+  constructor(environment: Environment, render: Render) {
+    this.#render = render;
     this.#environment = environment;
     for (const release of environment.releases)
       for (const document of release.documents.flatMap(objectsOf))
@@ -32,22 +35,36 @@ export class RenderedObjects {
     return owner === undefined ? [] : [{ ...owner, path, value }];
   }
 
-  /** Returns the change itself, and then what can stand in for it in a chart. */
-  variantsOf(change: Change): Variant[] {
-    const [edit] = change.edits;
-    const { release, document } = (edit && this.#owners.get(edit.object)) ?? {};
-    const isChart = change.topic === "spread" && release?.source.kind === "chart";
-    const all = isChart
-      ? [change, ...asAntiAffinity(change, document?.data)].map((one) => withCaveat(one, release))
-      : [change];
-    return all.map((simulated) => ({
+  /** Returns the change itself, or the forms that it can take in a chart. `planned` are the changes made with it. */
+  async variantsOf(change: Change, planned: readonly Change[]): Promise<Variant[]> {
+    return (await this.#formsOf(change, planned)).map(({ simulated, written }) => ({
       simulated,
-      needs: simulated.edits.flatMap((one) => this.#needsOf(one)),
+      needs: written.flatMap((one) => this.#needsOf(one)),
       expected: simulated.edits.flatMap((one) => {
         const owner = this.#owners.get(editedObject(one));
         return owner ? [{ environment: this.#environment, release: owner.release, edit: one }] : [];
       }),
     }));
+  }
+
+  async #formsOf(change: Change, planned: readonly Change[]): Promise<Form[]> {
+    const [edit] = change.edits;
+    const owner = edit && this.#owners.get(editedObject(edit));
+    if (owner?.release.source.kind !== "chart") return [asItIs(change)];
+    const { document } = owner;
+    if (writesSelector(change))
+      return selectorForms(
+        change,
+        document.data,
+        await releaseLabelsOf(document, owner.release.source, this.#render),
+      );
+    const scaled = planned
+      .filter(({ workload }) => workload === change.workload)
+      .flatMap(({ edits }) => edits)
+      .findLast((one) => one.op === "set" && /^(?:replicas|minReplicas)$/.test(String(one.path.at(-1))));
+    // If an autoscaler sets the replicas, the lowest number that needs a budget is assumed.
+    const replicas = scaled?.op === "set" ? scaled.value : valueAt(document.data, ["spec", "replicas"]);
+    return budgetForms(change, typeof replicas === "number" ? replicas : 2);
   }
 
   /** A chart may have a value for each member of a mapping, and none for the whole. */
@@ -64,35 +81,4 @@ export class RenderedObjects {
       this.needOf({ object: edit.object, path: [...edit.path, ...path] }, valueAt(value, path)),
     );
   }
-}
-
-/** Most charts without a value for spread constraints have one for `affinity`. */
-function asAntiAffinity(change: Change, manifest: unknown): Change[] {
-  const [edit] = change.edits;
-  if (edit?.op !== "set" || valueAt(manifest, edit.path) !== undefined) return [];
-  const constraints = listOf(edit.value) as readonly Mapping[];
-  if (constraints.some(({ whenUnsatisfiable }) => whenUnsatisfiable !== "ScheduleAnyway")) return [];
-  const path = [
-    ...edit.path.slice(0, -1),
-    "affinity",
-    "podAntiAffinity",
-    "preferredDuringSchedulingIgnoredDuringExecution",
-  ];
-  const terms = constraints.map(({ topologyKey, labelSelector }) => ({
-    weight: 100,
-    podAffinityTerm: { topologyKey, labelSelector },
-  }));
-  const value = [...listOf(valueAt(manifest, path)), ...terms];
-  return [{ ...change, summary: `${change.summary} (podAntiAffinity)`, edits: [{ ...edit, path, value }] }];
-}
-
-/** Without a deployer, the name of the release may be only the check's own choice. */
-function withCaveat(change: Change, { source, deployer }: Release): Change {
-  if (source.kind !== "chart" || deployer !== undefined) return change;
-  const isNamed = entriesBelow(change.edits).some(
-    ({ path, value }) =>
-      /^(?:release|app\.kubernetes\.io\/instance)$/.test(String(path.at(-1))) && value === source.release,
-  );
-  const caveat = `The selector has the release name ${source.release}. Change it if you install the chart under another name.`;
-  return isNamed ? { ...change, caveat: `${change.caveat ?? ""} ${caveat}`.trim() } : change;
 }

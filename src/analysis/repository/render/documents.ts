@@ -24,9 +24,8 @@ export function readPlainFile(file: string, from: FileSource, gaps: Unchecked[])
   return [];
 }
 
-/** Parses a file without which the source cannot be rendered. */
-export function parseRequired(text: string, file: string): YamlDocument[] {
-  const problems = new Problems();
+/** Parses a file without which the source cannot be rendered. `problems` gets the warnings. */
+export function parseRequired(text: string, file: string, problems = new Problems()): YamlDocument[] {
   const documents = readManifestYaml(text, file, problems);
   const error = problems.list().find(({ severity }) => severity === "error");
   if (error === undefined) return documents;

@@ -7,7 +7,7 @@ import { isEncryptedDocument, SOPS_ADVICE } from "../../../kube/read/sops.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
-import type { ChartSource, Values } from "../types.js";
+import type { ChartSource, DuplicateKey, Values } from "../types.js";
 import { chartInFolder } from "./chart-files.js";
 import { ChartStage, type Download } from "./chart-stage.js";
 import { objectsOf, parseRequired, textAt } from "./documents.js";
@@ -92,6 +92,7 @@ function valuesArgument(values: Values, name: string, stage: Stage, from: Reposi
 function readOutput(output: string, chart: ChartStage): Output {
   const gaps = new Set<Unchecked>(chart.gaps);
   const documents: YamlDocument[] = [];
+  const duplicateKeys: DuplicateKey[] = [];
   for (const part of output.split(/^---\r?\n# Source: /m).slice(1)) {
     const name = part.slice(0, part.indexOf("\n")).trim();
     const missing = chart.missing.get(name);
@@ -100,12 +101,20 @@ function readOutput(output: string, chart: ChartStage): Output {
       continue;
     }
     const { origin: file = name, bytes = new Uint8Array() } = chart.templates.get(name) ?? {};
-    for (const { data } of parseRequired(`#${part}`, `the output of ${file}`).flatMap(objectsOf)) {
+    const problems = new Problems();
+    const parsed = parseRequired(`#${part}`, `the output of ${file}`, problems);
+    // Helm starts a part for each document, and the only warning of the parser is for a duplicate key.
+    const object = {
+      kind: textAt(parsed[0]?.data, "kind"),
+      name: textAt(parsed[0]?.data, "metadata", "name"),
+    };
+    duplicateKeys.push(...problems.list().map(({ path }) => ({ ...object, field: path })));
+    for (const { data } of parsed.flatMap(objectsOf)) {
       const kind = textAt(data, "kind");
       documents.push({ file, data, positionOf: (path) => positionInTemplate(decodeText(bytes), kind, path) });
     }
   }
-  return { documents, gaps: [...gaps] };
+  return { documents, gaps: [...gaps], duplicateKeys };
 }
 
 function failureOf(error: string, { values }: ChartSource, chart: ChartStage): RenderFailure {

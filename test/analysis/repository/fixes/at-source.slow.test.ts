@@ -66,7 +66,7 @@ function checker(files: Files) {
     check: (options: Omit<CheckManifestsOptions, "workers"> = {}, paths = ["."]) =>
       checkManifests(paths, { from, out: join(root, "../out"), workers: 0, ...options }),
     /** Returns the findings, and the files as --fix would write them, without its second check and its report. */
-    plan: async (options: Pick<CheckManifestsOptions, "environment"> = {}, paths = ["."]) => {
+    plan: async (options: Pick<CheckManifestsOptions, "environment" | "values"> = {}, paths = ["."]) => {
       const own = { from, out: "", workers: 0, onWarning: () => {}, ...options };
       const { review, sources } = await checkOnce(paths, own, () => {});
       return { findings: review.findings, texts: Object.fromEntries(sources?.texts ?? []) };
@@ -115,6 +115,49 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     expect(review.findings[0]?.fix?.obstacle).toContain(
       "spec.template.spec.hostname of Deployment web differs",
     );
+  });
+
+  it("leaves the selector to a template that adds one", async () => {
+    const spread = `      topologySpreadConstraints:
+      {{- range .Values.topologySpreadConstraints }}
+      - {{ toYaml . | nindent 8 }}
+        labelSelector: {matchExpressions: [{key: app, operator: In, values: [web]}]}
+      {{- end }}
+`;
+    const { texts } = await checker(chart(application("{{ .Values.size }}", spread))).plan();
+    expect(texts["chart/values.yaml"]).toMatch(/^(?!.*labelSelector).*topologyKey/s);
+  });
+
+  it("spreads by labels that depend on the release without writing its name", async () => {
+    const template = application("{{ .Values.size }}", SPREAD).replaceAll(
+      "{app: web}",
+      "{app: {{ .Release.Name }} }",
+    );
+    const { check, read } = checker(chart(template));
+    await check({ fix: true });
+    expect(read("chart/values.yaml")).not.toContain("web");
+    expect((await check({ release: "blue" }, ["chart"])).review.findings).toMatchObject([
+      { rule: "drain-outage" },
+    ]);
+  });
+
+  it("names a value that the template reads before it advises a change to the template", async () => {
+    const preset = "      {{- if .Values.antiAffinity.topologyKey }}{{ end }}\n";
+    const { findings } = await checker(
+      chart(application("{{ .Values.size }}", preset), "{size: 1, antiAffinity: {}}"),
+    ).plan();
+    expect(findings[0]?.fix?.omitted).toContain(
+      "the template reads antiAffinity.topologyKey. Try that value",
+    );
+  });
+
+  it("edits a values file that is named outside the repository", async () => {
+    const { plan } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "../own.yaml": "size: 1\n",
+    });
+    const { texts } = await plan({ values: ["../own.yaml"] }, ["chart"]);
+    expect(texts).toEqual({ "../own.yaml": expect.stringMatching(/^size: 2\n/) });
   });
 
   it("follows the values of an Application into the chart that generates it", async () => {
