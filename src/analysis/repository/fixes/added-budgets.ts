@@ -7,7 +7,7 @@ import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { changesPods, keyOfManifest } from "../../check/fixes/edits.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
 import { textAt } from "../render/documents.js";
-import { nameOf, selects } from "./differences.js";
+import { selects, subjectOfManifest } from "./differences.js";
 import type { Trial, Wish } from "./placement.js";
 import type { ExpectedEdit, Mismatch } from "./verify.js";
 
@@ -21,11 +21,10 @@ export function adoptBudget(
   if (kind !== "PodDisruptionBudget" || !/^\d+%?$/.test(limits.join())) return false;
   const [workload, other] = release.documents.filter(({ data }) => selects(added, data));
   if (workload === undefined || other !== undefined) return false;
-  const own = nameOf(workload.data);
   const namespace = textAt(added, "metadata", "namespace") || "default";
   const isCause = (wish: Wish): boolean =>
     wish.environment === environment &&
-    wish.change.workload === `${own.kind.toLowerCase()}/${namespace}/${own.name}` &&
+    wish.change.workload === subjectOfManifest(workload.data) &&
     wish.change.edits.every((edit) => edit.op === "set" && !changesPods(edit));
   const trial = batch.find(({ wishes }) => wishes.some(isCause));
   const wish = trial?.wishes.find(isCause);

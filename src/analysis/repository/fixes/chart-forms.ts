@@ -1,10 +1,11 @@
 /** The forms in which a change can be made in a chart, best first. Only a render shows which one the chart accepts. */
-import { isDeepEqual, isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { type Edit, withValue } from "../../check/fixes/edits.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
 import { listOf } from "../render/documents.js";
 import { entriesBelow, identityOf } from "./data.js";
+import { nameOf } from "./differences.js";
 import type { IsReleaseLabel } from "./other-release.js";
 
 export interface Form {
@@ -19,6 +20,10 @@ export function asItIs(change: Change): Form {
 
 export function writesSelector({ edits }: Change): boolean {
   return entriesBelow(edits).some(({ path }) => path.at(-1) === "labelSelector");
+}
+
+export function setsBudgetLimit({ edits }: Change): boolean {
+  return edits.some((edit) => edit.op === "create" || edit.path.join(".") === "spec.maxUnavailable");
 }
 
 /** Returns the forms of a change to the spread constraints or affinity terms of `workload`. */
@@ -44,20 +49,43 @@ export function selectorForms(change: Change, workload: unknown, isReleaseLabel:
   return [...new Map(forms.map((form) => [identityOf(form), form])).values()];
 }
 
-/** Many charts have a value only for `minAvailable`. `replicas` is the number that the workload will have. */
-export function budgetForms(change: Change, replicas: number): Form[] {
-  const [edit, other] = change.edits;
-  if (edit?.op !== "create" || other !== undefined || replicas < 2) return [asItIs(change)];
-  const { maxUnavailable, ...spec } = isMapping(edit.manifest.spec) ? edit.manifest.spec : {};
-  if (maxUnavailable !== 1) return [asItIs(change)];
+/**
+ * Many charts have a value only for `minAvailable`. `replicas` is the number that the workload will have, and
+ * `edited` is the object that the change edits.
+ */
+export function budgetForms(change: Change, edited: unknown, replicas: number): Form[] {
   const minAvailable = replicas - 1;
-  const equivalent = {
-    ...change,
-    summary: `a PodDisruptionBudget with minAvailable ${minAvailable}`,
-    edits: [{ ...edit, manifest: { ...edit.manifest, spec: { ...spec, minAvailable } } }],
-    caveat: "Change minAvailable together with the number of replicas. It blocks drains unless it is lower.",
+  const equivalent = minAvailable < 1 ? undefined : withMinAvailable(change, edited, minAvailable);
+  const caveat =
+    "Change minAvailable together with the number of replicas. It blocks drains unless it is lower.";
+  return [change, ...(equivalent ? [{ ...change, ...equivalent, caveat }] : [])].map(asItIs);
+}
+
+/** Returns undefined unless the change gives a PodDisruptionBudget a `maxUnavailable` of 1. */
+function withMinAvailable(
+  { edits }: Change,
+  edited: unknown,
+  minAvailable: number,
+): Pick<Change, "summary" | "edits"> | undefined {
+  const [edit] = edits;
+  if (edit?.op === "create") {
+    const { maxUnavailable, ...spec } = mappingAt(edit.manifest, "spec");
+    const manifest = { ...edit.manifest, spec: { ...spec, minAvailable } };
+    const summary = `a PodDisruptionBudget with minAvailable ${minAvailable}`;
+    return maxUnavailable === 1 ? { summary, edits: [{ ...edit, manifest }] } : undefined;
+  }
+  const { kind, name } = nameOf(edited);
+  const path = ["spec", "minAvailable"];
+  const old = valueAt(edited, path);
+  const limit = edits.find(
+    (one) => one.op === "set" && one.path.at(-1) === "maxUnavailable" && one.value === 1,
+  );
+  if (kind !== "PodDisruptionBudget" || limit === undefined || old === undefined || old === minAvailable)
+    return undefined;
+  return {
+    summary: `PodDisruptionBudget ${name}: minAvailable ${old} -> ${minAvailable}`,
+    edits: [{ op: "set", object: limit.object, path, value: minAvailable }],
   };
-  return [change, equivalent].map(asItIs);
 }
 
 /** Replaces each constraint or term whose selector `old` does not have in the same place. */

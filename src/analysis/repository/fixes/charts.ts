@@ -122,7 +122,9 @@ function traceLayer(
   const { document, path: start = [] } = layer.writtenIn ?? {};
   if (document === undefined) {
     const holder =
-      layer.type === "inline" ? "A source that is not edited, such as a Secret," : `--${layer.type}`;
+      layer.type === "inline"
+        ? "A source that is not edited, such as a Secret or a pipe,"
+        : `--${layer.type}`;
     return () => ({ routes: [], obstacle: `${holder} decides ${name}. Change it there.` });
   }
   const holder = { release: context.releaseOf(document), document };

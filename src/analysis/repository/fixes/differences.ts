@@ -104,6 +104,12 @@ export function selects(budget: unknown, workload: unknown): boolean {
   );
 }
 
+/** Returns the name by which a change refers to its workload. */
+export function subjectOfManifest(manifest: unknown): string {
+  const { kind, name } = nameOf(manifest);
+  return `${kind.toLowerCase()}/${namespaceOf(manifest)}/${name}`;
+}
+
 function namespaceOf(manifest: unknown): string {
   return textAt(manifest, "metadata", "namespace") || "default";
 }

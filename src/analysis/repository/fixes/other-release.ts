@@ -21,16 +21,13 @@ export async function releaseLabelsOf(
   const [own, other] = await Promise.all([render(source), render(renamed(source))]);
   const name = nameOf(workload.data);
   const [place = ""] = [...byPlace(own.documents)].find(([, data]) => isDeepEqual(nameOf(data), name)) ?? [];
-  const [labels, otherLabels] = [own, other].map(({ documents }) =>
-    podLabelsOf(byPlace(documents).get(place)),
-  );
+  const [data, otherData] = [own, other].map(({ documents }) => byPlace(documents).get(place));
+  if (otherData === undefined) return () => false;
+  const labels = podLabelsOf(data);
+  if (labels !== undefined)
+    return (key, value) => labels[key] === value && podLabelsOf(otherData)?.[key] !== value;
   // An operator derives the labels of its pods from the name of its custom resource.
-  if (labels === undefined)
-    return (_, value) =>
-      other.failure === undefined &&
-      !isDeepEqual(nameOf(byPlace(other.documents).get(place)), name) &&
-      String(value).includes(name.name);
-  return (key, value) => otherLabels !== undefined && labels[key] === value && otherLabels[key] !== value;
+  return (_, value) => nameOf(otherData).name !== name.name && String(value).includes(name.name);
 }
 
 /**

@@ -38,6 +38,19 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
   const partial = new Set(repository.blocked.map(({ document }) => identityOf(nameOf(document.data))));
   const isVerifiable = ({ deployer }: Release): boolean =>
     deployer?.kind !== "ApplicationSet" || !partial.has(identityOf(nameOf(deployer.document.data)));
+  const withoutNoise = async (release: Release, found: readonly Difference[]): Promise<Difference[]> => {
+    const isNoise = found.length === 0 ? undefined : await noise(release);
+    return found.filter((one) => !isNoise?.(one));
+  };
+  const underOtherName = async (release: Release, { source: edited }: Release, texts: EditedTexts) => {
+    const { source } = release;
+    if (source.kind !== "chart" || edited.kind !== "chart" || !mayBeRenamed(release, source, texts))
+      return [];
+    const found = await differencesInOtherRelease(source, edited, texts, repository.render);
+    const mismatch = { isUnderOtherName: true } as const;
+    if (found === undefined) return [mismatch];
+    return (await withoutNoise(release, found)).map((difference) => ({ ...mismatch, difference }));
+  };
   return async (texts, expected) => {
     const rendered = await repository.renderEdited(texts);
     const children = groupedBy(
@@ -63,25 +76,15 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
         ({ kind, name, path }) =>
           !passedOn.some((one) => one.kind === kind && one.name === name && startsWith(path, one.path)),
       );
-      const withoutNoise = async (all: readonly Difference[]): Promise<Difference[]> => {
-        const isNoise = all.length === 0 ? undefined : await noise(release);
-        return all.filter((one) => !isNoise?.(one));
-      };
-      const wrong = [...newDuplicateKeys(release, after), ...(await withoutNoise(found))];
-      if (wrong.length > 0) return wrong.map((difference) => ({ environment, release, difference }));
-      const { source } = release;
-      if (
-        own.length === 0 ||
-        source.kind !== "chart" ||
-        after.source.kind !== "chart" ||
-        !mayBeRenamed(release, source, texts)
-      )
-        return [];
-      const mismatch = { environment, release, isUnderOtherName: true } as const;
-      const others = await differencesInOtherRelease(source, after.source, texts, repository.render);
-      return others === undefined
-        ? [mismatch]
-        : (await withoutNoise(others)).map((difference) => ({ ...mismatch, difference }));
+      const wrong = [...newDuplicateKeys(release, after), ...(await withoutNoise(release, found))];
+      // An added object may still be adopted, and the edit is then accepted without another render.
+      const isPlausible = own.length > 0 && wrong.every(({ added }) => added !== undefined);
+      const others = isPlausible ? await underOtherName(release, after, texts) : [];
+      return [...wrong.map((difference) => ({ difference })), ...others].map((one) => ({
+        environment,
+        release,
+        ...one,
+      }));
     };
     const all = repository.environments.flatMap((environment) =>
       [...new Set(environment.releases.flatMap(lineageOf))].map((release) => check(environment, release)),

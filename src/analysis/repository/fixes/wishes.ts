@@ -1,11 +1,19 @@
 /** Turns the findings and changes of an environment into the fields that must be traced. */
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import { type Edit, editedObject, keyOfManifest, type ObjectField } from "../../check/fixes/edits.js";
 import type { Change } from "../../check/fixes/remedies/candidates.js";
-import { objectsOf } from "../render/documents.js";
+import { objectsOf, textAt } from "../render/documents.js";
 import type { Environment, Release, Render } from "../types.js";
-import { asItIs, budgetForms, type Form, selectorForms, writesSelector } from "./chart-forms.js";
+import {
+  asItIs,
+  budgetForms,
+  type Form,
+  selectorForms,
+  setsBudgetLimit,
+  writesSelector,
+} from "./chart-forms.js";
 import { differingPaths } from "./data.js";
+import { selects, subjectOfManifest } from "./differences.js";
 import type { Need } from "./origins.js";
 import { releaseLabelsOf } from "./other-release.js";
 import type { ExpectedEdit } from "./verify.js";
@@ -58,13 +66,11 @@ export class RenderedObjects {
         document.data,
         await releaseLabelsOf(document, owner.release.source, this.#render),
       );
-    const scaled = planned
-      .filter(({ workload }) => workload === change.workload)
-      .flatMap(({ edits }) => edits)
-      .findLast((one) => one.op === "set" && /^(?:replicas|minReplicas)$/.test(String(one.path.at(-1))));
-    // If an autoscaler sets the replicas, the lowest number that needs a budget is assumed.
-    const replicas = scaled?.op === "set" ? scaled.value : valueAt(document.data, ["spec", "replicas"]);
-    return budgetForms(change, typeof replicas === "number" ? replicas : 2);
+    if (!setsBudgetLimit(change)) return [asItIs(change)];
+    const objects = [...this.#owners.values()].map((one) => one.document.data);
+    // The replicas of one workload say nothing about a budget that covers several.
+    if (objects.filter((one) => selects(document.data, one)).length > 1) return [asItIs(change)];
+    return budgetForms(change, document.data, replicasOf(change.workload, objects, planned));
   }
 
   /** A chart may have a value for each member of a mapping, and none for the whole. */
@@ -81,4 +87,22 @@ export class RenderedObjects {
       this.needOf({ object: edit.object, path: [...edit.path, ...path] }, valueAt(value, path)),
     );
   }
+}
+
+/** Returns the lowest number of replicas that the workload has after the `planned` changes. */
+function replicasOf(workload: string, objects: readonly unknown[], planned: readonly Change[]): number {
+  const scaled = planned
+    .flatMap((change) => (change.workload === workload ? change.edits : []))
+    .findLast((one) => one.op === "set" && /^(?:replicas|minReplicas)$/.test(String(one.path.at(-1))));
+  if (scaled?.op === "set") return Number(scaled.value);
+  const autoscaler = objects.find((one) => {
+    const { kind, name } = mappingAt(one, "spec", "scaleTargetRef");
+    const namespace = textAt(one, "metadata", "namespace");
+    return subjectOfManifest({ kind, metadata: { name, namespace } }) === workload;
+  });
+  const own = objects.find((one) => subjectOfManifest(one) === workload);
+  const replicas = autoscaler
+    ? valueAt(autoscaler, ["spec", "minReplicas"])
+    : valueAt(own, ["spec", "replicas"]);
+  return typeof replicas === "number" ? replicas : 1;
 }

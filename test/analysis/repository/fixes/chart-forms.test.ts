@@ -53,6 +53,12 @@ it.each([
     beside: "web",
     manifest: { spec: { maxUnavailable: 1 } },
   });
-  const forms = budgetForms(budget, replicas);
+  const forms = budgetForms(budget, {}, replicas);
   expect(forms.map(({ written: [edit] }) => edit?.op === "create" && edit.manifest.spec)).toEqual(specs);
+});
+
+it("an existing budget can keep its minAvailable, with a lower number", () => {
+  const edit = { op: "set", object: "a", path: ["spec", "maxUnavailable"], value: 1 } as const;
+  const forms = budgetForms(change(edit), { kind: "PodDisruptionBudget", spec: { minAvailable: 3 } }, 3);
+  expect(forms[1]?.written).toEqual([{ ...edit, path: ["spec", "minAvailable"], value: 2 }]);
 });
