@@ -6,6 +6,7 @@
 
 import { diagnosePending } from "../analysis/diagnosis/diagnose.js";
 import { chainText } from "../analysis/diagnosis/root-text.js";
+import { adviceFor } from "../analysis/remedies/table.js";
 import { CAUSES, type CauseName, type ConditionRow, type LaunchOutcome } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
@@ -85,10 +86,13 @@ export function pendingRootSentence({ row: { of, facts }, run }: ConditionGroup)
   );
   if (facts?.pending?.obstacles === undefined || isCause) return "";
   const atEnd = conditions.filter(({ untilUs }) => untilUs === null);
-  const { chain } = diagnosePending(atEnd, of, facts.pending);
+  const diagnosis = diagnosePending(atEnd, of, facts.pending);
+  const { chain, field } = diagnosis;
+  // Any other reason names a field of the pod, from which the remedy is plain.
+  const fix = field?.setting === "volumeBindingMode" ? ` Fix: ${capitalised(adviceFor(diagnosis))}.` : "";
   return chain.length === 0
     ? ""
-    : `${capitalised(subjectText(of))} has Pending pods because ${chainText(chain)}.`;
+    : `${capitalised(subjectText(of))} has Pending pods because ${chainText(chain)}.${fix}`;
 }
 
 function textOf(group: ConditionGroup): string {

@@ -824,7 +824,7 @@ describe("volume binding before and after scheduling", () => {
     expect(schedule(testPod)).toContain('persistentvolumeclaim "data-db-0" not found');
     const spec = { ...emptyPodSpec(), volumes: testPod.volumes ?? [] };
     ensureClaims(volumes, { namespace: "default", name: "db-0", uid: "" }, spec);
-    bindImmediateClaims(volumes);
+    bindImmediateClaims(volumes, () => []);
     expect(volumes.claim("default", "data-db-0")?.spec.storageClassName).toBe("wait");
     expect(schedule(testPod)).toBe("a1");
     expect(volumes.claim("default", "db-0-tmp")?.phase).toBe("Bound");
@@ -859,14 +859,14 @@ describe("volume binding before and after scheduling", () => {
       fresh("made", { storageClassName: "now" }),
       claim("old", { storageClassName: "now" }),
     );
-    bindImmediateClaims(volumes);
+    bindImmediateClaims(volumes, () => []);
     const bound = (name: string) => volumes.claim("default", name)?.spec.volumeName;
     expect(bound("by-name")).toBe("named");
     expect(bound("by-size")).toBe("small");
     expect(bound("pre-bound")).toBe("kept");
     expect(bound("waits")).toBeUndefined();
     expect(bound("made")).toBe("pvc-default-made");
-    expect(volumes.volume("pvc-default-made")?.object.nodeAffinity).toEqual(within(ZONE, "b"));
+    expect(volumes.volume("pvc-default-made")?.object.nodeAffinity).toEqual(within(ZONE, "a"));
     expect(bound("old"), "a snapshot's claim has a phase, so it is not bound again").toBeUndefined();
   });
 

@@ -3,12 +3,14 @@
  * search therefore only checks whether the scheduler can place all pods, without simulating time (`plan.ts`).
  * Simulation then verifies the counts that were found (`proof.ts`).
  */
+
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { hasKueue } from "../../kube/api/kueue.js";
 import { workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { managedBy, podSpecOf } from "../../kube/rules/workload-kinds.js";
 import { BadInput } from "../input/bad-input.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
@@ -339,6 +341,7 @@ function podAssumptions({ cluster: { objects, survive }, opened }: PlanSetup): s
       ? []
       : [`pods of ${listText(stateful)} wait for a failed node, so they get no capacity on another`]),
     ...(hasClaims ? [volumes] : []),
+    ...storageAssumptions(objects),
   ];
 }
 

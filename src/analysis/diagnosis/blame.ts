@@ -33,7 +33,15 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "noRule":
       return own("topologySpreadConstraints");
     case "rejected":
-      return own(settingOfBinding(root));
+      if (
+        root.immediateClass === undefined ||
+        root.reasons.every(({ code }) => code === "resource" || code === "pods")
+      )
+        return own(settingOfBinding(root));
+      return {
+        object: formatSubject({ kind: "storageclass", namespace: "", name: root.immediateClass }),
+        setting: "volumeBindingMode",
+      };
     case "blockedDrain":
       return root.budgets.map(({ of, field }) => ({ object: of, setting: field }))[0];
     case "overQuota":

@@ -106,7 +106,7 @@ function allowText(rules: readonly NodeRule[]): string {
 }
 
 function bindingText(binding: Binding): string {
-  const { reasons, rules, ownNodes } = binding;
+  const { reasons, rules, ownNodes, immediateClass } = binding;
   const only = `only nodes that are ${ownNodes}`;
   const clauses = reasons.map((reason) => {
     const { code } = reason;
@@ -117,7 +117,9 @@ function bindingText(binding: Binding): string {
     if (code === "taint" && ownNodes) return `${allowText(["tolerations"])} ${only}`;
     return pendingRemedy(reason, binding).problem;
   });
-  return [...new Set(clauses)].join(", and ");
+  const isConfined = immediateClass !== undefined && reasons.every(({ code }) => code !== "volumeZone");
+  const where = isConfined ? ` where StorageClass ${immediateClass} created its volume` : "";
+  return `${[...new Set(clauses)].join(", and ")}${where}`;
 }
 
 function evictionText(root: Extract<Root, { kind: "evicted" }>): string {

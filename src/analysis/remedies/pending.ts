@@ -87,14 +87,21 @@ const REMEDIES: Remedies = {
   }),
   cordon: () => ({ moreNodesHelp: true, problem: "the nodes are cordoned", advice: "run kubectl uncordon" }),
   nodeDown: () => ({ moreNodesHelp: false, problem: "the nodes that could run it are down" }),
-  volumeZone: (_, { ownNodes }) => ({
-    moreNodesHelp: ownNodes !== "down",
-    problem: "its volume cannot be mounted on the available nodes",
-    advice:
-      ownNodes === "down"
-        ? "replicate the data, or use storage that spans zones"
-        : "free some capacity where the volume is or, unless it is local to one node, add a node in its zone",
-  }),
+  volumeZone: (_, { ownNodes, immediateClass }) =>
+    immediateClass !== undefined
+      ? {
+          moreNodesHelp: false,
+          problem: `StorageClass ${immediateClass} binds immediately, and created its volume where the pod cannot run`,
+          advice: lateBindingAdvice(`StorageClass ${immediateClass}`),
+        }
+      : {
+          moreNodesHelp: ownNodes !== "down",
+          problem: "its volume cannot be mounted on the available nodes",
+          advice:
+            ownNodes === "down"
+              ? "replicate the data, or use storage that spans zones"
+              : "free some capacity where the volume is or, unless it is local to one node, add a node in its zone",
+        },
   volumeLimit: () => ({
     moreNodesHelp: true,
     problem: "the nodes have attached as many volumes as they can",
@@ -149,7 +156,17 @@ export function pendingRemedy<Code extends ReasonCode>(
 /** Returns what must be done about all of a pod's obstacles, as an imperative clause, or "" if nothing is known to help. */
 export function pendingAdvice(binding: Binding): string {
   const advice = binding.reasons.map((reason) => pendingRemedy(reason, binding).advice);
-  return advice.includes(undefined) ? "" : [...new Set(advice)].join("; and ");
+  if (advice.includes(undefined)) return "";
+  const { immediateClass, reasons } = binding;
+  const text = [...new Set(advice)].join("; and ");
+  return immediateClass === undefined || reasons.some(({ code }) => code === "volumeZone")
+    ? text
+    : `${text}; or ${lateBindingAdvice(`StorageClass ${immediateClass}`)}`;
+}
+
+/** The mode of a StorageClass is immutable, and a volume that exists does not move. */
+export function lateBindingAdvice(storageClass: string): string {
+  return `recreate ${storageClass} with volumeBindingMode: WaitForFirstConsumer, and then the claim if it holds no data`;
 }
 
 export function moreNodesHelp(binding: Binding): boolean {

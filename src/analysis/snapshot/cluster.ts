@@ -274,7 +274,8 @@ export class PlacementCluster {
     if (this.#volumes !== undefined && nodeName === undefined && object.metadata.uid === "") {
       const { version } = this.#volumes;
       ensureClaims(this.#volumes, object.metadata, object.spec);
-      if (this.#volumes.version !== version) bindImmediateClaims(this.#volumes);
+      if (this.#volumes.version !== version)
+        bindImmediateClaims(this.#volumes, () => labelledNodes(this.nodes));
     }
     const nominated = this.cache.nodeByName(nominatedNodeName ?? "");
     if (nodeName === undefined && nominated >= 0) this.#nominator.nominate(info, nominated);
@@ -419,8 +420,12 @@ export function keyOfInfo({ name, shape }: PodInfo): string {
 function volumesOf(objects: readonly KubernetesObject[], always: boolean): VolumeTable | undefined {
   if (!always && !objects.some(({ kind }) => VOLUME_KINDS.includes(kind))) return undefined;
   const table = VolumeTable.of(objects);
-  bindImmediateClaims(table);
+  bindImmediateClaims(table, () => labelledNodes(objects));
   return table;
+}
+
+function labelledNodes(objects: readonly KubernetesObject[]) {
+  return objects.flatMap(({ kind, metadata }) => (kind === "Node" ? metadata : []));
 }
 
 /** A snapshot that contains any of these kinds is assumed to include its volumes. */

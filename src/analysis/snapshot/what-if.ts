@@ -14,6 +14,7 @@ import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
 import { Quotas } from "../../kube/rules/quotas.js";
 import { keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { sliceForNode } from "../../policies/devices/pools.js";
 import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
@@ -252,6 +253,8 @@ class SnapshotEditor implements EditableCluster {
     // without storage objects, the claims of its own pods would all appear to be missing. Remove the claim
     // volumes from those pods.
     if (!this.volumes) return;
+    for (const text of storageAssumptions(this.objects, add))
+      this.#problems.add({ file: "--add", path: "", message: `assumed: ${text}`, severity: "warning" });
     for (const pod of before) {
       const volumes = pod.spec.volumes.filter(
         ({ claimName, ephemeral }) => (claimName ?? ephemeral) === undefined,

@@ -24,6 +24,8 @@ export interface Obstacle {
   readonly countsTaintedNodes?: true;
   /** The `minDomains` of a required spread constraint, if the cluster has fewer domains that count. */
   readonly minDomains?: number;
+  /** The StorageClass that put the pod's volume on healthy nodes without regard to the pod, which fits on others. */
+  readonly immediateClass?: string;
 }
 
 /** `nodes` is 0 for a reason that concerns the pod itself rather than any node. */

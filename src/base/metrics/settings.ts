@@ -14,6 +14,7 @@ export const SETTINGS = {
   updateStrategy: ["object", "spec", "updateStrategy"],
   minAvailable: ["object", "spec", "minAvailable"],
   maxUnavailable: ["object", "spec", "maxUnavailable"],
+  volumeBindingMode: ["object", "volumeBindingMode"],
   "spec.hard": ["object", "spec", "hard"],
   "karpenter.sh/do-not-disrupt": [
     "object",

@@ -10,7 +10,7 @@ import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/v
 import type { ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
-import { SchedulerView } from "./scheduler-view.js";
+import { provisionerNodes, SchedulerView } from "./scheduler-view.js";
 
 /** Whether {@link scheduleAlone} gives the placement of a whole run. `rows` are the results of the cluster's own. */
 export function isStartUpToScheduler({ model, store }: ClusterCore, rows: readonly PodRow[]): boolean {
@@ -36,7 +36,7 @@ export function scheduleAlone(
 ): number[] | undefined {
   const { pods } = core.store;
   const volumes = VolumeTable.of(core.model.objects);
-  bindImmediateClaims(volumes);
+  bindImmediateClaims(volumes, () => provisionerNodes(core));
   const view = new SchedulerView(
     core,
     {

@@ -21,6 +21,7 @@ import { ResourceTable } from "../../policies/framework/resources.js";
 import { ensureClaims, type VolumeTable } from "../../policies/framework/volumes.js";
 import { bindImmediateClaims } from "../../policies/kubernetes/volume-controller.js";
 import { bySchedulerName } from "../../policies/profiles.js";
+import type { TopologyNode } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
@@ -278,7 +279,7 @@ export class SchedulerView {
     if (pod.template.spec.volumes.length > 0) {
       const { namespace, name, template } = pod;
       ensureClaims(this.#setup.volumes, { namespace, name, uid: String(pod.id) }, template.spec);
-      bindImmediateClaims(this.#setup.volumes);
+      bindImmediateClaims(this.#setup.volumes, () => provisionerNodes(this.#core));
     }
     const info: PodInfo = {
       id: pod.id,
@@ -313,4 +314,10 @@ export class SchedulerView {
       this.#resources,
     );
   }
+}
+
+/** The nodes whose zones get new volumes. A provisioner waits for the first node, so without any, those to come count. */
+export function provisionerNodes({ model, store }: ClusterCore): readonly TopologyNode[] {
+  const existing = model.topology.nodes.filter(({ id }) => store.nodes[id]?.exists);
+  return existing.length > 0 ? existing : model.topology.nodes;
 }

@@ -34,7 +34,7 @@ import { DeviceUsage } from "./device-usage.js";
 import { InitialPlacement } from "./initial-placement.js";
 import { ObstacleFinder } from "./obstacles.js";
 import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
-import { type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
+import { provisionerNodes, type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
 import { attemptCostUs } from "./scheduling-cost.js";
 import type { WaitingPod } from "./scheduling-queue.js";
 
@@ -92,7 +92,7 @@ export class Scheduler {
   ) {
     this.#core = core;
     const volumes = VolumeTable.of(core.model.objects);
-    bindImmediateClaims(volumes);
+    bindImmediateClaims(volumes, () => provisionerNodes(core));
     this.#deviceUsage = new DeviceUsage(core.model.warmUpUs);
     const { warnings } = this;
     const placement = InitialPlacement.of(core.model);

@@ -70,7 +70,7 @@ export interface StorageClass {
   readonly allowedTopologies: readonly TopologySelectorTerm[];
   /** Whether it is annotated as the default class, which is used for claims that name none. */
   readonly isDefault: boolean;
-  /** Set if its disks are replicated to a second zone, or can be attached in every zone of the region. */
+  /** Set if its volumes are replicated to a second zone, or can be attached in every zone of the region. */
   readonly replication?: "twoZones" | "allZones";
 }
 

@@ -22,6 +22,7 @@ import type { SchedulingFramework } from "./framework.js";
 import { compileRequiredNodeAffinity } from "./node-selector.js";
 import type { PodInfo } from "./pod-info.js";
 import type { NodeInfo } from "./view.js";
+import { claimNameOf } from "./volumes.js";
 
 /** The scheduler's view in a simulation, or the cluster of a snapshot. */
 interface Cluster {
@@ -44,6 +45,7 @@ export function withObstacles(
         whenUnsatisfiable === "DoNotSchedule" && nodeTaintsPolicy === "Ignore",
     ) && all.some((one) => one.reasons.some(({ code }) => TAINT_CODES.includes(code)));
   const minDomains = unmetMinDomains(cluster, spec, all);
+  const immediateClass = misplacingClass(cluster, pod, all);
   const keyOf = (one: Obstacle): string =>
     [...one.reasons.map(({ reason }) => reason), ...one.rules, one.isTooLarge].join("\n");
   const obstacles = [...groupedBy(all, keyOf).values()].flatMap((same) =>
@@ -52,6 +54,7 @@ export function withObstacles(
       nodes: same.length,
       ...(countsTaintedNodes && { countsTaintedNodes }),
       ...(minDomains && { minDomains }),
+      ...(immediateClass && { immediateClass }),
     })),
   );
   return { ...reasons, obstacles };
@@ -74,6 +77,30 @@ function unmetMinDomains({ cache }: Cluster, spec: PodSpec, all: readonly Obstac
       return new Set(domains).size < minDomains;
     },
   )?.minDomains;
+}
+
+/** A volume whose own nodes are down or gone would be just as lost with WaitForFirstConsumer. */
+function misplacingClass({ cache }: Cluster, pod: PodInfo, all: readonly Obstacle[]): string | undefined {
+  const { volumes } = cache;
+  if (volumes === undefined || !all.some(({ reasons }) => reasons.every(({ code }) => code === "volumeZone")))
+    return undefined;
+  const isHealthy = (index: number): boolean =>
+    all[index]?.reasons.every(({ code }) => code !== "nodeDown" && code !== "cordon") === true;
+  const restricted = pod.shape.volumes.flatMap((one) => {
+    const claim =
+      one.kind === "disk" ? undefined : volumes.claim(pod.shape.namespace, claimNameOf(one, pod.name));
+    const volume = volumes.volume(claim?.spec.volumeName ?? "");
+    return volume?.object.nodeAffinity === undefined ? [] : volume;
+  });
+  const nodes = Array.from(cache.nodeOrder, (id) => cache.node(id));
+  const areHealthy = restricted.every((volume) => {
+    const health = nodes.flatMap((node, index) => (volume.reaches(node) ? isHealthy(index) : []));
+    return health.length > 0 && !health.includes(false);
+  });
+  if (!areHealthy) return undefined;
+  return restricted
+    .map(({ object }) => object.storageClassName)
+    .find((name) => volumes.storageClass(name)?.volumeBindingMode === "Immediate");
 }
 
 /** The keys are node names. A node that accepts the pod has no reasons. The map is empty if PreFilter rejects the pod. */

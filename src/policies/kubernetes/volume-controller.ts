@@ -30,25 +30,30 @@ import {
   NO_PROVISIONER,
   preBoundVolumes,
 } from "./volume-claims.js";
+import { immediateTopology, type LabelledNode } from "./volume-topology.js";
 
 /**
  * Processes the claims that have no status.phase yet, as is the case for claims from manifests rather than
  * from a cluster snapshot. It tries to bind claims that name their volume, have a pre-bound volume or use an
  * Immediate storage class. The others become Pending. A claim without a storage class gets the default class,
- * as it would from admission.
+ * as it would from admission. `nodesNow` is called only if a volume has to be created.
  */
-export function bindImmediateClaims(table: VolumeTable): void {
+export function bindImmediateClaims(table: VolumeTable, nodesNow: () => readonly LabelledNode[]): void {
   const defaultClass = [...table.storageClasses].find(({ isDefault }) => isDefault)?.metadata.name;
   for (const given of table.unseenClaims) {
     const named = given.spec.storageClassName !== undefined || defaultClass === undefined;
     const claim = named ? given : { ...given, spec: { ...given.spec, storageClassName: defaultClass } };
-    const volume = immediateVolume(table, claim);
+    const volume = immediateVolume(table, claim, nodesNow);
     if (volume !== undefined) bind(table, claim, volume.object);
     else table.set({ ...claim, phase: "Pending" });
   }
 }
 
-function immediateVolume(table: VolumeTable, claim: PersistentVolumeClaim): VolumeInfo | undefined {
+function immediateVolume(
+  table: VolumeTable,
+  claim: PersistentVolumeClaim,
+  nodesNow: () => readonly LabelledNode[],
+): VolumeInfo | undefined {
   const { volumeName } = claim.spec;
   if (volumeName !== undefined) {
     const volume = table.volume(volumeName);
@@ -63,14 +68,14 @@ function immediateVolume(table: VolumeTable, claim: PersistentVolumeClaim): Volu
   const found = findMatchingVolume(claim, candidates, undefined, new Set(), delayed);
   if (found !== undefined || delayed || storageClass === undefined || !canProvision(storageClass))
     return found;
-  // A real provisioner may choose any allowed topology. This one takes the first.
-  const [topology] = storageClass.allowedTopologies;
-  const terms = topology?.map(({ key, values }) => ({
+  if (storageClass.replication === "allZones") return provision(table, claim, storageClass);
+  const nodes = nodesNow();
+  const terms = immediateTopology(table, storageClass, claim.metadata.name, nodes).map(([key, value]) => ({
     key,
     operator: "In" as const,
-    values: values.slice(0, 1),
+    values: [value],
   }));
-  return provision(table, claim, storageClass, replicated(terms ?? [], storageClass, []));
+  return provision(table, claim, storageClass, replicated(terms, storageClass, nodes));
 }
 
 /**
@@ -129,7 +134,7 @@ function topologyOf(
 function replicated(
   terms: NodeSelectorTerm["matchExpressions"],
   { replication, allowedTopologies }: StorageClass,
-  nodes: readonly NodeInfo[],
+  nodes: readonly LabelledNode[],
 ): NodeSelectorTerm["matchExpressions"] {
   if (replication === undefined) return terms;
   return terms.flatMap((term) => {

@@ -37,6 +37,7 @@ import {
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snapshot/pod-additions.js";
 import { withPresentState } from "../../kube/rules/snapshot/present-state.js";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption, addKeyAssumption } from "../assumptions.js";
 import { pathBeside, pathFrom } from "../paths.js";
@@ -142,7 +143,7 @@ export function compileObjects(
   const given = [...(manifestObjects ?? []), ...readTogether(documents, inline, collected, context)];
   const { objects: completed, edited, warnings } = completeSnapshot(given, context.isPoolNode);
   const read = withPresentState(completed);
-  for (const text of presentStateAssumptions(read))
+  for (const text of [...presentStateAssumptions(read), ...storageAssumptions(read)])
     addKeyAssumption(context.place, ["workload", "manifests"], text, problems);
   if (edited.length > 0) {
     const text = `new pods for ${edited.map(subjectOf).join(", ")}, edited since the snapshot`;

@@ -43,6 +43,11 @@ export function hasLostItsVolume({ reasons }: PodRow): boolean {
   return up.length > 0 && up.every((one) => one.reasons.some(({ code }) => code === "volumeZone"));
 }
 
+/** Whether Immediate binding put the pod's volume where the pod cannot run. */
+export function hasMisplacedVolume({ reasons }: PodRow): boolean {
+  return reasons?.obstacles?.some(({ immediateClass }) => immediateClass !== undefined) === true;
+}
+
 function refusalOf({ result }: TrialRun, workload: string) {
   return refusalsToScale(result).find(({ facts }) => facts?.workloads?.includes(workload));
 }

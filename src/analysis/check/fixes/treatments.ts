@@ -2,6 +2,8 @@
 
 import type { Finding } from "../../../base/check/result.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
+import { capitalised } from "../../../base/words.js";
+import { lateBindingAdvice } from "../../remedies/pending.js";
 import { ruleOf } from "../rules/list.js";
 import type { Treatment } from "../rules/rule.js";
 
@@ -11,8 +13,17 @@ const MISSING_PODS: Treatment = {
   advice: "Remove what keeps its other replicas from having a pod, and check again.",
 };
 
-export function treatmentOf(finding: Pick<Finding, "rule" | "object" | "workloads" | "cause">): Treatment {
+/** No edit of a manifest moves a volume. */
+const MISPLACED_VOLUME: Treatment = {
+  candidates: [],
+  advice: `${capitalised(lateBindingAdvice("the StorageClass"))}.`,
+};
+
+export function treatmentOf(
+  finding: Pick<Finding, "rule" | "object" | "workloads" | "cause" | "setting">,
+): Treatment {
   if (finding.cause?.roots.includes("lastPod") === true) return MISSING_PODS;
+  if (finding.setting === "volumeBindingMode") return MISPLACED_VOLUME;
   const { treatment, treatmentOverQuota = treatment, treatmentOfWorkload } = ruleOf(finding);
   if (treatmentOfWorkload !== undefined && finding.object === finding.workloads[0])
     return treatmentOfWorkload;

@@ -5,7 +5,12 @@ import { formatDuration } from "../../../base/units/time.js";
 import { subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { quotaOf } from "../detection/changes.js";
-import { isBlockedByOwnRules, isRejectedFor, whyPending } from "../detection/pending-pods.js";
+import {
+  hasMisplacedVolume,
+  isBlockedByOwnRules,
+  isRejectedFor,
+  whyPending,
+} from "../detection/pending-pods.js";
 import { dropMinDomains, honorTaints, relaxAntiAffinity } from "../fixes/remedies/placement.js";
 import type { TrialSetup } from "../trials/setup.js";
 import type { Symptom } from "../trials/types.js";
@@ -43,7 +48,9 @@ function pendingAtStart(setup: TrialSetup): Detected<Symptom>[] {
       pod.outcome === "Pending" &&
       !job.supporting.includes(pod.workload) &&
       workloadKindOfSubject(pod.workload)?.controller !== "Job" &&
-      (job.knowsNodes || (isBlockedByOwnRules(pod) && !isRejectedFor(pod, ["affinity", "label"]))),
+      (job.knowsNodes ||
+        hasMisplacedVolume(pod) ||
+        (isBlockedByOwnRules(pod) && !isRejectedFor(pod, ["affinity", "label"]))),
   );
   return [...groupedBy(pending, ({ workload }) => workload)].flatMap(([workload, pods]) =>
     pods.slice(0, 1).map((pod) => {

@@ -40,6 +40,7 @@ function isShareable(job: TrialJob, objects: readonly KubernetesObject[]): boole
   return (
     objects.every((object) => POD_KINDS.has(object.kind) || podSpecOf(object) === undefined) &&
     !samplesByName(job, objects) &&
+    !objects.some(choosesZonesByName) &&
     // A pattern that matches a part of a name would not match its stand-in.
     !settings.includes("*") &&
     timings.every(({ of }) => /^[^/]+(?:\/(?:\*|[^/*]+)){2}$/.test(of)) &&
@@ -57,6 +58,15 @@ function samplesByName({ spec }: TrialJob, objects: readonly KubernetesObject[])
     (spec.network?.entryPoints ?? []).length > 0 ||
     (spec.workload?.timings ?? []).some((entry) => Object.values(entry).some(isMapping)) ||
     objects.some((object) => isAnnotated(object) || ejects(object))
+  );
+}
+
+/** With Immediate binding, the zone of a volume follows from the name of its claim. */
+function choosesZonesByName(object: KubernetesObject): boolean {
+  return (
+    object.kind === "StorageClass" &&
+    object.volumeBindingMode === "Immediate" &&
+    object.replication !== "allZones"
   );
 }
 

@@ -2,8 +2,10 @@
  * Reads PersistentVolumeClaims, PersistentVolumes, StorageClasses, CSI objects and pod volumes, with the API
  * server's defaults.
  */
+
 import { driverOf, handleOf, MIGRATED_SOURCES } from "../../api/migrated-volumes.js";
 import type { InTreeDisk, Volume } from "../../api/pods.js";
+import { isNetworkStorage } from "../../api/provisioners.js";
 import type {
   AccessMode,
   ClaimSpec,
@@ -140,11 +142,12 @@ function readCsiSource(spec: Field): PersistentVolume["csi"] {
 
 export function readStorageClass(object: Field): StorageClass {
   const metadata = readMetadata(object, "cluster");
-  const replication = replicationOf(object.at("parameters"));
+  const provisioner = object.at("provisioner").string();
+  const replication = replicationOf(provisioner, object.at("parameters"));
   return {
     kind: "StorageClass",
     metadata,
-    provisioner: object.at("provisioner").string(),
+    provisioner,
     volumeBindingMode: object
       .at("volumeBindingMode")
       .oneOf(["Immediate", "WaitForFirstConsumer"], "Immediate"),
@@ -155,9 +158,11 @@ export function readStorageClass(object: Field): StorageClass {
 }
 
 /** Sources: CreateVolume in azuredisk-csi-driver and in gcp-compute-persistent-disk-csi-driver. */
-function replicationOf(parameters: Field): StorageClass["replication"] {
+function replicationOf(provisioner: string, parameters: Field): StorageClass["replication"] {
   const has = (pattern: RegExp, ...keys: string[]): boolean =>
     keys.some((key) => pattern.test(String(parameters.at(key).value)));
+  // Ceph's block driver restricts a volume only if its class has a pool for each failure domain.
+  if (isNetworkStorage(provisioner) && !has(/domainSegments/, "topologyConstrainedPools")) return "allZones";
   if (has(/_ZRS$/i, "skuName", "skuname", "storageAccountType", "storageaccounttype")) return "allZones";
   const isRegional =
     has(/^regional-pd$/i, "replication-type") || has(/^hyperdisk-balanced-high-availability$/, "type");

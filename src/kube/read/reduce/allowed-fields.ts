@@ -121,7 +121,8 @@ export const CLOSED_FIELDS = closed({
   "httpGet tcpSocket grpc": "port",
   emptyDir: "medium",
   csi: "driver volumeHandle",
-  ".parameters": "skuName skuname storageAccountType storageaccounttype replication-type type",
+  ".parameters":
+    "skuName skuname storageAccountType storageaccounttype replication-type type topologyConstrainedPools",
   "awsElasticBlockStore cinder portworxVolume": "volumeID",
   azureDisk: "diskURI",
   gcePersistentDisk: "pdName readOnly",

@@ -1,4 +1,4 @@
-/** The features for disks that span zones, for other schedulers and for target groups. */
+/** The features for zonal disks and disks that span zones, for other schedulers and for target groups. */
 import type { Draft } from "./draft.js";
 
 export const DISKS_AND_CLASSES = {
@@ -6,9 +6,9 @@ export const DISKS_AND_CLASSES = {
     chance: 0.15,
     apply(d: Draft): void {
       const storageClass = {
-        provisioner: "disk.example.com",
+        provisioner: "pd.csi.storage.gke.io",
         volumeBindingMode: d.pick(["WaitForFirstConsumer", "Immediate"]),
-        parameters: d.pick([{ skuName: "Premium_ZRS" }, { "replication-type": "regional-pd" }]),
+        parameters: d.pick([{ skuName: "Premium_ZRS" }, { "replication-type": "regional-pd" }, {}]),
       };
       d.addObject(
         "storage.k8s.io/v1",

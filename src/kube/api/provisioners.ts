@@ -1,0 +1,31 @@
+/** What is known about where the volumes of well-known provisioners can be attached. */
+import { driverOf } from "./migrated-volumes.js";
+import type { StorageClass } from "./storage.js";
+
+/** The CSI drivers of cloud disks, which exist in one zone unless a parameter of their class says otherwise. */
+const ZONAL_DISKS: readonly string[] = [
+  "ebs.csi.aws.com",
+  "ebs.csi.eks.amazonaws.com",
+  "pd.csi.storage.gke.io",
+  "disk.csi.azure.com",
+  "cinder.csi.openstack.org",
+  "diskplugin.csi.alibabacloud.com",
+  "com.tencent.cloud.csi.cbs",
+  "blockvolume.csi.oraclecloud.com",
+  "vpc.block.csi.ibm.io",
+  "csi.hetzner.cloud",
+  "csi.scaleway.com",
+];
+
+/** Network file systems, and block storage that the cluster replicates itself. Rook adds a prefix to Ceph's names. */
+const NETWORK_STORAGE =
+  /\b(?:nfs|smb|cephfs|rbd|glusterfs|efs|fsx|filestore|azure-file|longhorn|portworx)\b|^file\.csi\.azure\.com$/i;
+
+export function isNetworkStorage(provisioner: string): boolean {
+  return NETWORK_STORAGE.test(provisioner);
+}
+
+/** Whether a new volume of the class is known to be created in particular zones. */
+export function isZonal({ provisioner, replication }: StorageClass): boolean {
+  return replication === undefined ? ZONAL_DISKS.includes(driverOf(provisioner)) : replication === "twoZones";
+}

@@ -1,0 +1,40 @@
+import { driverOf } from "../api/migrated-volumes.js";
+import type { KubernetesObject } from "../api/objects.js";
+import { isZonal } from "../api/provisioners.js";
+import { podSpecOf } from "./workload-kinds.js";
+
+/**
+ * Names the Immediate classes from which `users` need new volumes, although nothing in `objects` tells where those
+ * volumes can be attached.
+ */
+export function storageAssumptions(objects: readonly KubernetesObject[], users = objects): string[] {
+  const classes = objects.filter((one) => one.kind === "StorageClass");
+  const unknown = classes.filter(
+    (one) =>
+      one.volumeBindingMode === "Immediate" &&
+      one.provisioner !== "kubernetes.io/no-provisioner" &&
+      one.replication === undefined &&
+      one.allowedTopologies.length === 0 &&
+      !isZonal(one),
+  );
+  if (unknown.length === 0) return [];
+  const registered = new Set(
+    objects.flatMap((one) => (one.kind === "CSINode" ? one.drivers.map(({ name }) => name) : [])),
+  );
+  const defaultName = classes.find(({ isDefault }) => isDefault)?.metadata.name;
+  const claims = users.flatMap((one) => {
+    if (one.kind === "PersistentVolumeClaim") return one.phase === undefined ? one.spec : [];
+    // An object of a snapshot has a UID, and its claims exist already.
+    const volumes = one.metadata.uid === "" ? podSpecOf(one)?.volumes : undefined;
+    return volumes?.flatMap((volume) => (volume.ephemeral ?? volume.volumeClaimTemplate)?.spec ?? []) ?? [];
+  });
+  const used = new Set(
+    claims.flatMap((one) => (one.volumeName ? [] : (one.storageClassName ?? defaultName))),
+  );
+  return unknown
+    .filter(({ metadata, provisioner }) => used.has(metadata.name) && !registered.has(driverOf(provisioner)))
+    .map(
+      ({ metadata, provisioner }) =>
+        `volumes of StorageClass ${metadata.name} work in every zone, because it is not known whether ${provisioner} is zonal (if it is, list the zones in allowedTopologies)`,
+    );
+}
