@@ -22,6 +22,8 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       return { object: root.autoscaler, setting: "maxReplicas" };
     case "pinned":
       return own(root.rules[0]);
+    case "evictedWhileCutOff":
+      return own("tolerationSeconds");
     case "drawnTogether":
       return own("podAffinity");
     case "sharedClaim":

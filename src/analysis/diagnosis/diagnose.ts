@@ -100,11 +100,13 @@ export function conditionsDuring(
 
 function chainOf(
   conditions: readonly ConditionRow[],
-  { kind, effect, object, facts = {} }: CauseRow,
+  { kind, effect, object, fromUs, facts = {} }: CauseRow,
 ): Root[] {
   const { placement, eviction, pending, replicas, autoscaler, maxReplicas, operator, onePodService } = facts;
   if (onePodService !== undefined && POD_LOSSES.includes(kind))
     return [{ kind: "onePodService", service: onePodService }];
+  // If requests failed before the eviction, a longer toleration would not have helped.
+  if (facts.evictedUs !== undefined && facts.evictedUs < fromUs) return [{ kind: "evictedWhileCutOff" }];
   if (facts.outage === "noFailover") return [{ kind: "noFailover" }];
   if (operator !== undefined)
     return [

@@ -47,6 +47,8 @@ export function rootText(root: Root): string {
   switch (root.kind) {
     case "oneReplica":
       return `it has one replica${root.autoscaler ? " at the minimum of its autoscaler" : ""}`;
+    case "evictedWhileCutOff":
+      return "the pods were evicted during the partition, and their kubelets stopped them when it ended";
     case "lastPod":
       return "its other replicas had no pod before the failure";
     case "nowhereElse":

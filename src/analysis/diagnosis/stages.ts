@@ -239,8 +239,10 @@ function recoveryRow(
   { fromUs, untilUs }: Period,
 ): FailureRow | undefined {
   const service = rows[0]?.of ?? "";
-  const ended = failures.filter(({ workload, atUs, rtoUs, services, users = [] }) => {
-    const ownUs = services?.find(({ of }) => of === service)?.rtoUs ?? rtoUs ?? 0;
+  const ended = failures.filter((row) => {
+    const { workload, atUs, services, users = [] } = row;
+    const { rtoUs, outageAfterUs = 0 } = services?.find(({ of }) => of === service) ?? row;
+    const ownUs = outageAfterUs + (rtoUs ?? 0);
     const isBackend = backends?.[service]?.includes(workload) ?? true;
     return users.length > 0 && isBackend && Math.abs(atUs + ownUs - untilUs) <= SAME_TIME_US;
   });

@@ -22,6 +22,7 @@ export type Root =
   | PlacementCause
   | { readonly kind: "oneReplica"; readonly autoscaler: string | undefined }
   | { readonly kind: "lastPod" }
+  | { readonly kind: "evictedWhileCutOff" }
   | { readonly kind: "maxReplicas"; readonly autoscaler: string; readonly maxReplicas: number }
   | ({ readonly kind: "rejected" } & Binding)
   | { readonly kind: "cordoned"; readonly nodes: number }

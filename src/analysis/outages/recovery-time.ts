@@ -3,7 +3,12 @@ import { type TargetName, targetsOfScope } from "../../base/failures/target-name
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { isDown } from "../../base/metrics/down.js";
-import type { FailureRow, Replication, ServiceRecovery } from "../../base/metrics/replication.js";
+import {
+  type FailureRow,
+  outageStartUs,
+  type Replication,
+  type ServiceRecovery,
+} from "../../base/metrics/replication.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { ManualAction, OutageEnd, RecoveryTime } from "./types.js";
 
@@ -27,9 +32,18 @@ export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repa
 
 /** Returns the recovery of one of the workload's Services, which can differ from that of the workload. */
 export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
-  const { censored, preShare, minShare } = row;
+  const { censored, preShare, minShare, outageAfterUs } = row;
   const rtoUs = row.rtoUs ?? row.rtoAtLeastUs ?? 0;
-  return row.services?.find((service) => service.of === of) ?? { of, rtoUs, censored, preShare, minShare };
+  return (
+    row.services?.find((service) => service.of === of) ?? {
+      of,
+      rtoUs,
+      censored,
+      preShare,
+      minShare,
+      ...(outageAfterUs !== undefined && { outageAfterUs }),
+    }
+  );
 }
 
 /** Returns the time of the run's first failure, or Infinity if it had none. */
@@ -58,7 +72,7 @@ export function recoveryTimeOf(run: OutageRun, service: string, horizonUs: Micro
     const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs);
     return { replication, value: rtoUs / SECOND, censored: end === "none", end };
   });
-  // The metric ends with the first recovery, after which the same failure can cause a second, lasting outage.
+  // A lasting outage can also follow from a failure that is not its main cause, and that the metric therefore leaves out.
   const last = lastOutage(run, service);
   const atUs = firstFailureUs(run);
   const isByFailure = run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
@@ -137,9 +151,10 @@ function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionR
 }
 
 function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros): OutageEnd {
-  const { atUs, endedUs, users = [] } = row;
+  const { endedUs, users = [] } = row;
+  const atUs = outageStartUs({ atUs: row.atUs, ...recoveryIn(row, service) });
   const untilUs = atUs + rtoUs;
-  const stages = users.filter(({ toUs }) => toUs <= rtoUs).map(({ stage }) => stage);
+  const stages = users.filter(({ toUs }) => row.atUs + toUs <= untilUs).map(({ stage }) => stage);
   // A promoted replica becomes Ready by itself.
   const neededPods = stages.includes("podsReady") && !stages.includes("failover");
   const neededLeaders = stages.includes("controlPlane");
@@ -155,7 +170,13 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
     targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
   if (stages.includes("repaired") && !isBystander) return "repair";
   // The stages miss the repair of a link if some other change of the endpoints followed it.
-  if (!isBystander && endedUs !== null && endedUs <= untilUs && isCutOff(run, service, endedUs))
+  if (
+    !isBystander &&
+    endedUs !== null &&
+    endedUs > atUs &&
+    endedUs <= untilUs &&
+    isCutOff(run, service, endedUs)
+  )
     return "repair";
   // The control plane can have waited for the repair of another failure, or for an operator.
   const waits = (neededLeaders ? (run.conditions ?? []) : [])

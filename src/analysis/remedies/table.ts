@@ -58,6 +58,8 @@ const ROOT_REMEDIES: {
 } = {
   oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
   lastPod: (_, words) => `remove what keeps ${words.object} from having all its pods`,
+  evictedWhileCutOff: (_, { object }) =>
+    `let ${object} tolerate node.kubernetes.io/unreachable for longer than a partition lasts (tolerationSeconds)`,
   nowhereElse: () => "add nodes that do not fail together with these",
   pinned: (root, words) => thenReplicate(unpin(root, words), words),
   drawnTogether: (_, words) =>

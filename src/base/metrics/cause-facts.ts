@@ -2,6 +2,7 @@
  * What a run observed about a cause of failed requests, as data. The diagnosis (analysis/diagnosis) decides by these
  * facts, and only quotes the `detail` of causes.csv. Results stored by older versions lack them.
  */
+import type { Micros } from "../units/time.js";
 import type { CauseName } from "./conditions.js";
 import type { PendingReasons } from "./pending-reasons.js";
 
@@ -22,6 +23,8 @@ export interface CauseFacts {
   /** Why the scheduler found no node for the pods. */
   readonly pending?: PendingReasons;
   readonly eviction?: Eviction;
+  /** When the NoExecute taint evicted a pod that kept running behind a network partition. */
+  readonly evictedUs?: Micros;
   /** The HorizontalPodAutoscaler that sets the object's replicas, as `horizontalpodautoscaler/NAMESPACE/NAME`. */
   readonly autoscaler?: string;
   /** Set if that autoscaler had reached this value of `maxReplicas` during an overload. */

@@ -29,6 +29,11 @@ export interface CauseKind {
    * towards the recovery from an injected failure that happens to occur at the same time.
    */
   readonly isIndependent?: true;
+  /**
+   * True if the cause is not traced to a failure, but names whichever one is in effect. It then starts a later outage
+   * of that failure only while lost pods are missing, or shortly after the repair.
+   */
+  readonly isCircumstantial?: true;
 }
 
 /** The kubelet probes pods from their own node, so probes do not cross the degraded network. */
@@ -86,25 +91,30 @@ export const CAUSE_KINDS = {
     sentence: ({ detail }) => `users' requests entered at ${detail}, which was down`,
     anywhere: () => "users kept entering the cluster where it was down",
     setting: "network.entryFailover",
+    isCircumstantial: true,
   },
   noCentreLeft: {
     description:
       "Every centre that the clients could use was without power (detail: the one that they used).",
     sentence: ({ detail }) => `clients had nowhere else to go when ${detail} was down`,
     anywhere: () => "every location that clients could use was down",
+    isCircumstantial: true,
   },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",
     sentence: ({ object }) => `${object} was down or sent requests to a target that was down`,
+    isCircumstantial: true,
   },
   ejected: {
     description: "A proxy's passive health checks still kept working backends out of rotation.",
     sentence: ({ object }) =>
       `after earlier errors, the proxy kept the working backends of ${object} out of rotation`,
+    isCircumstantial: true,
   },
   deadTarget: {
     description: "A load balancer still used a node, or the address of a zone, that was down.",
     sentence: ({ object }) => `${object} kept sending requests to a node or zone that was down`,
+    isCircumstantial: true,
   },
   nodeWithoutPod: {
     description:
@@ -127,6 +137,7 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `load balancer ${detail} had not started to use the Ready pods of ${object}`,
     setting: "readinessGates",
+    isCircumstantial: true,
   },
   zoneWithoutTarget: {
     description:
@@ -134,10 +145,12 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `clients still used load balancer ${detail} in a zone where ${object} had no target`,
     setting: "load_balancing.cross_zone.enabled",
+    isCircumstantial: true,
   },
   entryPointCapacity: {
     description: "The hosts of an entry point received more requests than they can forward.",
     sentence: ({ object }) => `${object} received more requests than its hosts can forward`,
+    isCircumstantial: true,
   },
 
   // Containers
@@ -215,17 +228,20 @@ export const CAUSE_KINDS = {
     description: "Pods waited for an image because the registry was unreachable.",
     sentence: ({ object }) => `pods of ${object} could not pull their image from the unreachable registry`,
     setting: "image",
+    isCircumstantial: true,
   },
   imagePullAlways: {
     description: "The image was on the node, but `imagePullPolicy: Always` needs the unreachable registry.",
     sentence: ({ object }) =>
       `containers of ${object} could not start although their image was on the node: imagePullPolicy: Always needs the registry, which was unreachable`,
     setting: "imagePullPolicy",
+    isCircumstantial: true,
   },
   volume: {
     description: "Pods waited for a volume to be attached.",
     sentence: ({ object }) => `pods of ${object} waited for their volumes to be attached`,
     setting: "node.kubernetes.io/out-of-service",
+    isCircumstantial: true,
   },
   multiAttach: {
     description: "Pods could not start because a pod on another node used their ReadWriteOnce volume.",
@@ -255,10 +271,12 @@ export const CAUSE_KINDS = {
   noQuorum: {
     description: "Running members of an application refused requests because it had no quorum (detail: why).",
     sentence: ({ object, detail }) => `${object} had no quorum: ${detail}`,
+    isCircumstantial: true,
   },
   noPrimary: {
     description: "An application had no primary that accepted writes (detail: why).",
     sentence: ({ object, detail }) => `${object} had no primary that accepted writes: ${detail}`,
+    isCircumstantial: true,
   },
 
   // Scheduling and changes to workloads
@@ -341,6 +359,7 @@ export const CAUSE_KINDS = {
     sentence: ({ object }) => `the pods of ${object} got more requests than they could answer in time`,
     setting: "spec.replicas",
     isIndependent: true,
+    isCircumstantial: true,
   },
   retryStorm: {
     description: "Retries kept pods overloaded that had enough capacity for the new requests alone.",
@@ -358,6 +377,7 @@ export const CAUSE_KINDS = {
       "Pods used up their concurrency on requests that waited for a blocking call (detail: the callee). The note says why the callee was slow.",
     sentence: ({ object, detail }) => `the pods of ${object} were tied up waiting for ${detail}`,
     isIndependent: true,
+    isCircumstantial: true,
   },
   hotZone: {
     description:
@@ -366,6 +386,7 @@ export const CAUSE_KINDS = {
       `the pods of ${object} were overloaded in ${detail} kept requests from the spare capacity elsewhere`,
     setting: "trafficDistribution",
     isIndependent: true,
+    isCircumstantial: true,
   },
   localTrafficPolicy: {
     description: "A traffic policy of `Local` found no pod where the request arrived (detail: the field).",
@@ -387,6 +408,7 @@ export const CAUSE_KINDS = {
   staleEndpoints: {
     description: "Pods were Ready, but the EndpointSlices, the proxies or cached DNS answers lacked them.",
     sentence: ({ object }) => `the Ready pods of ${object} had not reached the proxies or DNS caches yet`,
+    isCircumstantial: true,
   },
   notReadyPublished: {
     description: "A Service with `publishNotReadyAddresses` kept pods as endpoints that were not Ready.",

@@ -98,6 +98,11 @@ export interface FailureRow extends InjectedFailure {
   readonly censored: boolean;
   /** A lower bound on the recovery time, if the run ended before the workload recovered. */
   readonly rtoAtLeastUs?: Micros;
+  /**
+   * Set if the failure's longest outage came after a recovery: the time from the fault to its start. The recovery time
+   * counts from there, and `minShare` is that outage's.
+   */
+  readonly outageAfterUs?: Micros;
   readonly lostRequests: number;
   /** The success rate before the fault, from 0 to 1. */
   readonly preShare: number;
@@ -110,7 +115,15 @@ export interface FailureRow extends InjectedFailure {
   readonly capacity?: CapacityLoss;
 }
 
-export interface ServiceRecovery {
+/** Returns the time from which the recovery time of a row counts. */
+export function outageStartUs({
+  atUs,
+  outageAfterUs = 0,
+}: Pick<FailureRow, "atUs" | "outageAfterUs">): Micros {
+  return atUs + outageAfterUs;
+}
+
+export interface ServiceRecovery extends Pick<FailureRow, "outageAfterUs"> {
   /** `service/NAMESPACE/NAME` */
   readonly of: string;
   /** The recovery time, or a lower bound on it if `censored` is set. */

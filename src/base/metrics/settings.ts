@@ -39,6 +39,7 @@ export const SETTINGS = {
   podAntiAffinity: ["pod", "affinity", "podAntiAffinity"],
   topologySpreadConstraints: ["pod", "topologySpreadConstraints"],
   tolerations: ["pod", "tolerations"],
+  tolerationSeconds: ["pod", "tolerations"],
   volumes: ["pod", "volumes"],
   priorityClassName: ["pod", "priorityClassName"],
   readinessGates: ["pod", "readinessGates"],

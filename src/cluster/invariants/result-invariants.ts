@@ -68,7 +68,7 @@ function* failureViolations(row: FailureRow, horizonUs: Micros): Violations {
     if (afterUs !== null && (afterUs < 0 || atUs + afterUs > horizonUs))
       yield `${name} reaches the stage ${stage} before it begins or after the run`;
   }
-  if (rtoUs !== null && users !== undefined && (users.at(-1)?.toUs ?? 0) !== rtoUs)
+  if (rtoUs !== null && users !== undefined && (users.at(-1)?.toUs ?? 0) - (row.outageAfterUs ?? 0) !== rtoUs)
     yield `the breakdown of ${name} does not add up to its recovery time`;
   if (capacity === undefined) return;
   const { lostPods, missingPods, fullUs } = capacity;

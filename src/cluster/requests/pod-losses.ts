@@ -54,6 +54,15 @@ const OBSTACLES_BY_CAUSE: Partial<Record<NonNullable<ConditionFact["cause"]>, Ca
   multiAttach: "multiAttach",
 };
 
+const PLANNED: readonly CauseKindName[] = [
+  "rollout",
+  "drain",
+  "consolidation",
+  "nodeExpired",
+  "nodeDrifted",
+  "descheduled",
+];
+
 interface Workload {
   /** Undefined for a kind of workload without `spec.replicas`. */
   readonly spec: { readonly replicas: number } | undefined;
@@ -259,16 +268,24 @@ export class PodLosses {
 
   #outageAt(pod: PodRecord, service: number | undefined): Cause | undefined {
     const outage = this.#serving.applicationOutage?.(pod, service);
+    if (outage === undefined) return undefined;
     const failure = this.failures.find()?.name;
+    return {
+      kind: outage.condition,
+      object: outage.of,
+      effect: "direct",
+      detail: CAUSES[outage.cause],
+      failure: failure === undefined || this.#lacksOnlyByPlan(pod.workload) ? undefined : failure,
+      facts: { outage: outage.cause },
+    };
+  }
+
+  /** Whether the workload lacks pods, and all of them because of a planned change such as a rollout. */
+  #lacksOnlyByPlan(workload: string): boolean {
+    const missing = this.missing(workload, "noReadyPod");
     return (
-      outage && {
-        kind: outage.condition,
-        object: outage.of,
-        effect: "direct",
-        detail: CAUSES[outage.cause],
-        failure,
-        facts: { outage: outage.cause },
-      }
+      missing.total > 0 &&
+      !missing.some(({ kind, failure }) => failure !== undefined || !PLANNED.includes(kind))
     );
   }
 
@@ -422,6 +439,11 @@ export class PodLosses {
       return { kind, facts: { replicas, eviction: { ...eviction, budgets } } };
     }
     const problem = this.#nodeProblem(pod);
+    const isCutOff =
+      problem?.kind === "nodeNotReady" &&
+      pod.disruptionReason === "DeletionByTaintManager" &&
+      this.failures.active(({ kind }) => hasTrait(kind, "partitionsNetwork")) !== undefined;
+    if (isCutOff) return { ...problem, facts: { evictedUs: this.#core.sim.now } };
     if (problem !== undefined) return problem;
     if (pod.disruptionReason === "EvictionByEvictionAPI" && pod.node >= 0) return this.#whyEvicted(pod);
     const known = this.#reasons.get(pod);

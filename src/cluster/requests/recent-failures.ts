@@ -8,7 +8,7 @@ import { nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 
 /** A repaired failure can have effects for this long, for example while its nodes boot. */
-const AFTERMATH_US = 5 * MINUTE;
+export const AFTERMATH_US = 5 * MINUTE;
 /** A place is described by the names of at most this many targets. */
 const NAMES_MAX = 3;
 

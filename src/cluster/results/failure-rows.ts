@@ -2,6 +2,7 @@
 
 import { recordedKind } from "../../base/failures/failure-kinds.js";
 import { scopeText } from "../../base/failures/target-names.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
@@ -9,11 +10,13 @@ import {
   STAGES,
   type StageName,
 } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
 import type { SuccessHistory } from "../requests/success-history.js";
+import { withLaterOutages } from "./later-outages.js";
 import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.js";
 import { recoveryAfterNotice } from "./recovery-after-notice.js";
 import type { FaultTimes } from "./recovery-causes.js";
@@ -31,6 +34,7 @@ export interface RowContext {
   /** The longest node monitor grace period. */
   readonly longestGraceUs: Micros;
   readonly horizonUs: Micros;
+  readonly causes: readonly CauseRow[];
   /** Returns the success rate over time of each Service with traffic that a workload backs. */
   historiesOf(workload: string): ReadonlyMap<string, SuccessHistory>;
   /** Splits the recovery time that users saw (`rtoUs`) into stages. */
@@ -40,7 +44,7 @@ export interface RowContext {
 
 export function failureRows(
   occurrences: readonly Occurrence[],
-  { model, longestGraceUs, horizonUs, historiesOf, userBreakdownOf, shortfallOf }: RowContext,
+  { model, longestGraceUs, horizonUs, causes, historiesOf, userBreakdownOf, shortfallOf }: RowContext,
 ): FailureRow[] {
   const histories = new Map<string, WorkloadHistory | undefined>();
   const historyOf = (workload: string): WorkloadHistory | undefined => {
@@ -48,30 +52,48 @@ export function failureRows(
       histories.set(workload, workloadHistory([...historiesOf(workload).values()]));
     return histories.get(workload);
   };
+  const byFailure = groupedBy(causes, ({ failure }) => failure);
+  const byService = groupedBy(causes, ({ of }) => of);
   return occurrences.flatMap((open, index) => {
     if (!hasTraitOf(model, open, "disruptsPods"))
       for (const loss of open.workloads.values()) loss.excludeReadyPods();
-    // A drop in the success rate that begins after the next failure is not attributed to this one.
+    // A drop in the success rate that begins after the next failure is attributed to this one only by its causes.
     const nextUs = occurrences[index + 1]?.atUs ?? horizonUs;
     const impactDeadlineUs = (faultUs: Micros): Micros =>
       Math.min(nextUs, faultUs + longestGraceUs + SETTLE_US);
     const noticeUs = model.failures[open.failure]?.spot?.noticeUs ?? 0;
     const leaders = controlPlaneMilestones(open);
-    const recoveryIn = (history: WorkloadHistory): Recovery =>
+    const firstRecoveryIn = (history: WorkloadHistory): Recovery =>
       recoveryAfterNotice(open.atUs + noticeUs < horizonUs ? noticeUs : 0, (delayUs) => {
         const faultUs = open.atUs + delayUs;
         return recoveryOf(history, faultUs, horizonUs, model.metrics, impactDeadlineUs(faultUs));
       });
+    const injected = describeFailure(model, open);
+    const harmed = new Set(byFailure.get(injected.failure)?.map(({ of }) => of));
+    const capacityOf = (loss: WorkloadLoss) =>
+      loss.capacity(leaders, loss.isRecovered ? 0 : shortfallOf(loss));
     return [...open.workloads].map(([workload, loss]) => {
+      const recoveryIn = (history: WorkloadHistory, services: readonly string[]): Recovery => {
+        const first = firstRecoveryIn(history);
+        if (!services.some((of) => harmed.has(of))) return first;
+        const aftermath = {
+          ...injected,
+          causes: services.flatMap((of) => byService.get(of) ?? []).sort((a, b) => a.fromUs - b.fromUs),
+          replacedUs: ({ object }: CauseRow) =>
+            open.atUs + (capacityOf(open.workloads.get(object) ?? loss).fullUs ?? horizonUs),
+        };
+        return withLaterOutages(first, history, aftermath, horizonUs, model.metrics);
+      };
       const history = historyOf(workload);
-      const recovery = history && recoveryIn(history);
+      const recovery = history && recoveryIn(history, [...historiesOf(workload).keys()]);
+      const afterUs = recovery?.outageAfterUs ?? 0;
       const services = differingRecoveries(historiesOf(workload), recoveryIn);
       const stages = Object.fromEntries(
         STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
       ) as Record<StageName, Micros | null>;
-      stages.recovered = recovery?.rtoUs ?? null;
+      stages.recovered = recovery?.rtoUs == null ? null : afterUs + recovery.rtoUs;
       return {
-        ...describeFailure(model, open),
+        ...injected,
         workload,
         stages,
         rtoUs: recovery?.rtoUs ?? null,
@@ -79,6 +101,7 @@ export function failureRows(
         ...(recovery === undefined || recovery.censoredAtUs === null
           ? {}
           : { rtoAtLeastUs: recovery.censoredAtUs }),
+        ...(afterUs > 0 && { outageAfterUs: afterUs }),
         lostRequests: recovery?.lostRequests ?? 0,
         preShare: recovery?.preShare ?? 0,
         minShare: recovery?.minShare ?? 0,
@@ -89,9 +112,11 @@ export function failureRows(
             : userBreakdownOf(
                 workload,
                 { ...open, leaders, milestonesOfPod: (pod) => loss.milestonesOfPod(pod) },
-                recovery.rtoUs,
+                afterUs + recovery.rtoUs,
+              ).flatMap((span) =>
+                span.toUs > afterUs ? { ...span, fromUs: Math.max(afterUs, span.fromUs) } : [],
               ),
-        capacity: loss.capacity(leaders, loss.isRecovered ? 0 : shortfallOf(loss)),
+        capacity: capacityOf(loss),
       };
     });
   });

@@ -145,6 +145,7 @@ export class ClusterRecorder implements Observer {
       this.#losses.failures.nodesOf(failure),
     );
     const failures = this.#recovery.rows(
+      causes,
       (workload) => this.#users.historiesOf(workload),
       (workload, fault, rtoUs) => this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
       horizonUs,

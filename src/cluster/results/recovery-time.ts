@@ -1,5 +1,6 @@
 /** Computes the recovery time (RTO) after a fault from the success rate of user requests. */
 
+import { isDown } from "../../base/metrics/down.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type FailureRow, type ServiceRecovery, STAGES } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
@@ -30,8 +31,8 @@ export function workloadHistory(services: readonly SuccessHistory[]): WorkloadHi
 /** How one success rate recovered from a fault. */
 export interface Recovery {
   /**
-   * The recovery time. It is null if the success rate had not recovered by the end of the run, or if no
-   * request succeeded before the fault.
+   * The recovery time. It is null if the success rate had not recovered by the end of the run, or if the
+   * Service was down before the fault.
    */
   readonly rtoUs: Micros | null;
   /**
@@ -39,6 +40,8 @@ export interface Recovery {
    * fault until the rate was last below the recovery threshold. Otherwise null.
    */
   readonly censoredAtUs: Micros | null;
+  /** Set if these values describe a later outage (later-outages.ts): the time from the fault to its start. */
+  readonly outageAfterUs?: Micros;
   readonly preShare: number;
   readonly minShare: number;
   /**
@@ -51,7 +54,7 @@ export interface Recovery {
 /**
  * Computes the RTO, which is the time from the fault until the success rate has recovered. To count as
  * recovered, the rate must stay at or above `recoveryThreshold` of its pre-fault level for `recoveryHoldUs`
- * before the run ends. If no request succeeded before the fault, there is no level to return to and no RTO.
+ * before the run ends. If the Service was down before the fault, there is no level to return to and no RTO.
  *
  * A fault may affect users only later, when the control plane reacts to it. A first drop before
  * `impactDeadlineUs` is therefore attributed to the fault, and the healthy time before that drop does not
@@ -59,6 +62,8 @@ export interface Recovery {
  *
  * Requests that begin to fail for independent reasons, such as a peak in demand or a rollout, are not held
  * against the fault. But once the fault has lowered the success rate, only the real rate can show a recovery.
+ *
+ * The level to return to is the one before `levelAtUs`.
  */
 export function recoveryOf(
   { services, combined }: WorkloadHistory,
@@ -66,13 +71,14 @@ export function recoveryOf(
   horizonUs: Micros,
   metrics: MetricsModel,
   impactDeadlineUs = faultUs,
+  levelAtUs = faultUs,
 ): Recovery {
-  const before = levelBefore(combined, faultUs, horizonUs);
+  const before = levelBefore(combined, levelAtUs, horizonUs);
   const preShare = before.successRate;
   const threshold = metrics.recoveryThreshold * preShare;
-  let isDown = false;
+  let hasDropped = false;
   const isBelow = (interval: Interval): boolean =>
-    (isDown ? interval.successRate : attributableRate(interval, before)) + 1e-12 < threshold;
+    (hasDropped ? interval.successRate : attributableRate(interval, before)) + 1e-12 < threshold;
   const hasImpact = [...intervalsOf(combined, faultUs, impactDeadlineUs, horizonUs)].some(isBelow);
   let since: Micros | null = faultUs;
   let hasImpactBegun = !hasImpact;
@@ -83,7 +89,7 @@ export function recoveryOf(
     const { fromUs, toUs, successRate } = interval;
     if (isBelow(interval)) {
       since = null;
-      isDown = true;
+      hasDropped = true;
       hasImpactBegun = true;
     } else if (hasImpactBegun) {
       since ??= fromUs;
@@ -97,15 +103,31 @@ export function recoveryOf(
   }
   const atLeastUs = since === null ? horizonUs - faultUs : since - faultUs;
   return {
-    rtoUs: preShare > 0 ? rtoUs : null,
-    censoredAtUs: rtoUs === null && preShare > 0 ? atLeastUs : null,
+    rtoUs: isDown(preShare) ? null : rtoUs,
+    censoredAtUs: rtoUs === null && !isDown(preShare) ? atLeastUs : null,
     preShare,
     minShare: Number.isFinite(minShare) ? minShare : preShare,
     lostRequests: services.reduce(
-      (sum, one) => sum + lostRequests(one, faultUs, countedUntilUs, horizonUs),
+      (sum, one) =>
+        sum + lostRequests(one, levelBefore(one, levelAtUs, horizonUs), faultUs, countedUntilUs, horizonUs),
       0,
     ),
   };
+}
+
+/** Yields the start of each interval of a period in which the success rate is too low for the level before `levelAtUs`. */
+export function* dropsIn(
+  { combined }: WorkloadHistory,
+  { fromUs, untilUs }: { readonly fromUs: Micros; readonly untilUs: Micros },
+  levelAtUs: Micros,
+  horizonUs: Micros,
+  { recoveryThreshold }: MetricsModel,
+): Generator<Micros> {
+  const before = levelBefore(combined, levelAtUs, horizonUs);
+  if (isDown(before.successRate)) return;
+  for (const interval of intervalsOf(combined, fromUs, untilUs, horizonUs))
+    if (attributableRate(interval, before) + 1e-12 < recoveryThreshold * before.successRate)
+      yield interval.fromUs;
 }
 
 /**
@@ -114,15 +136,22 @@ export function recoveryOf(
  */
 export function differingRecoveries(
   histories: ReadonlyMap<string, SuccessHistory>,
-  recoveryIn: (history: WorkloadHistory) => Recovery,
+  recoveryIn: (history: WorkloadHistory, services: readonly string[]) => Recovery,
 ): ServiceRecovery[] | undefined {
   if (histories.size < 2) return undefined;
   const all = [...histories].map(([of, history]) => {
-    const { rtoUs, censoredAtUs, preShare, minShare } = recoveryIn({
-      services: [history],
-      combined: history,
-    });
-    return { of, rtoUs: rtoUs ?? censoredAtUs ?? 0, censored: censoredAtUs !== null, preShare, minShare };
+    const { rtoUs, censoredAtUs, outageAfterUs, preShare, minShare } = recoveryIn(
+      { services: [history], combined: history },
+      [of],
+    );
+    return {
+      of,
+      rtoUs: rtoUs ?? censoredAtUs ?? 0,
+      censored: censoredAtUs !== null,
+      preShare,
+      minShare,
+      ...(outageAfterUs !== undefined && { outageAfterUs }),
+    };
   });
   const differs = all.some(({ rtoUs, minShare }) => rtoUs !== all[0]?.rtoUs || minShare !== all[0]?.minShare);
   return differs ? all : undefined;
@@ -147,8 +176,13 @@ function attributableRate({ successRate, independentRate }: Level, before: Level
   return successRate + Math.max(0, independentRate - before.independentRate);
 }
 
-function lostRequests(history: SuccessHistory, faultUs: Micros, untilUs: Micros, horizonUs: Micros): number {
-  const before = levelBefore(history, faultUs, horizonUs);
+function lostRequests(
+  history: SuccessHistory,
+  before: Level,
+  faultUs: Micros,
+  untilUs: Micros,
+  horizonUs: Micros,
+): number {
   let lost = 0;
   for (const interval of intervalsOf(history, faultUs, untilUs, horizonUs)) {
     const drop = before.successRate - attributableRate(interval, before);

@@ -367,6 +367,7 @@ export class RecoveryTracker {
 
   /** Returns the rows of failures.csv. */
   rows(
+    causes: RowContext["causes"],
     historiesOf: RowContext["historiesOf"],
     userBreakdownOf: RowContext["userBreakdownOf"],
     horizonUs: Micros,
@@ -376,6 +377,7 @@ export class RecoveryTracker {
       model: this.#model,
       longestGraceUs: this.#longestGraceUs,
       horizonUs,
+      causes,
       historiesOf,
       userBreakdownOf,
       shortfallOf: (loss: WorkloadLoss) => this.#shortfallOf(loss),

@@ -6,7 +6,7 @@ import {
   USER_STAGES,
   type UserStage,
 } from "../../base/metrics/recovery-breakdown.js";
-import type { FailureRow, Replication } from "../../base/metrics/replication.js";
+import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
@@ -93,7 +93,7 @@ export function recoveryLanes(
 
 function userSegments(row: FailureRow, endSeconds: number): Segment[] {
   if (!row.censored) return stageSegments(row, row.users ?? [], USER_STAGES);
-  const from = row.atUs / SECOND;
+  const from = outageStartUs(row) / SECOND;
   const to = Math.min(endSeconds, from + (row.rtoAtLeastUs ?? Infinity) / SECOND);
   return [{ from, to, text: "did not recover", health: "down" }];
 }

@@ -1,7 +1,7 @@
 /** Builds the lanes, the marks and the opening range of the timeline for one run. */
 import { FAILURE_KINDS, kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
-import type { InjectedFailure, Replication } from "../../base/metrics/replication.js";
+import { type InjectedFailure, outageStartUs, type Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
@@ -76,7 +76,7 @@ function focusOf(
   const latest = (timesUs: readonly number[]): number => timesUs.reduce((a, b) => Math.max(a, b), 0) / SECOND;
   const start = injected.reduce((first, { atUs }) => Math.min(first, atUs), Infinity) / SECOND;
   const recovered = latest([
-    ...failures.map(({ atUs, rtoUs, censored }) => (censored ? Infinity : rtoUs ? atUs + rtoUs : 0)),
+    ...failures.map((row) => (row.censored ? Infinity : row.rtoUs ? outageStartUs(row) + row.rtoUs : 0)),
     ...conditions.map(({ condition, untilUs }) => (condition === "noLeader" ? (untilUs ?? Infinity) : 0)),
   ]);
   const settled = latest([

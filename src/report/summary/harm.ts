@@ -6,7 +6,7 @@ import { SECOND } from "../../base/units/time.js";
 import { capitalised, listText, subjectText } from "../../base/words.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { harmHeadline, lostRequestsClause, SIMILAR_RATE_MAX } from "./headline.js";
-import { furtherOutageSentence, lateRecovery, scalingSentence } from "./outage-course.js";
+import { furtherOutageSentence, lateRecovery, lateStartSentence, scalingSentence } from "./outage-course.js";
 import { isHarmed, isUnrecovered, runHarms } from "./services.js";
 import { type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";
@@ -93,6 +93,7 @@ function causeSentences(results: PolicyResults, service: ServiceRow): string[] {
   if (late?.cause !== undefined) return [scaling, late.text, cause, further];
   if (late !== undefined) return [cause, scaling, late.text, further];
   return [
+    lateStartSentence(row),
     ...(isObvious(main) && stages.length > 0 ? stageSentences(results, causes, stages) : [cause]),
     scaling,
     further,

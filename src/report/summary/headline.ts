@@ -6,14 +6,14 @@
 
 import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
-import type { FailureRow, RunValue } from "../../base/metrics/replication.js";
+import { type FailureRow, outageStartUs, type RunValue } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import { failingTimeText } from "../causes.js";
 import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
-import { isUnrecovered, type RunHarm, runHarms, slowestFailure } from "./services.js";
+import { isUnrecovered, type RunHarm, rowOfService, runHarms, slowestFailure } from "./services.js";
 import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
 
@@ -112,7 +112,8 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   const slowest = slowestFailure(run.failures, service);
   if (slowest === undefined) return undefined;
   const { row, minShare } = slowest;
-  const untilUs = row.atUs + Math.round(recovery.value * SECOND);
+  const fromUs = outageStartUs(rowOfService(row, service.of));
+  const untilUs = fromUs + Math.round(recovery.value * SECOND);
   const harmful = new Set(
     run.failures.filter((one) => one === row || isHarmful(one, service)).map(({ failure }) => failure),
   );
@@ -120,9 +121,9 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   const incidents = incidentsOf({ runs: [run] }).filter(({ name, atUs, endedUs }) =>
     waitedForLeaders
       ? atUs < untilUs && (endedUs ?? untilUs) > row.atUs
-      : atUs < untilUs && atUs >= row.atUs && harmful.has(name),
+      : name === row.failure || (atUs < untilUs && atUs >= fromUs && harmful.has(name)),
   );
-  const rates = isDown(minShare) ? successRates(run, service, row.atUs, untilUs) : [];
+  const rates = isDown(minShare) ? successRates(run, service, fromUs, untilUs) : [];
   const stayedDown = rates.length > 0 && isDown(rates.reduce((sum, rate) => sum + rate, 0) / rates.length);
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
   return { ...recovery, lowestSuccess: minShare, stayedDown, longestDownUs, incidents };

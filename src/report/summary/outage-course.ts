@@ -2,7 +2,7 @@
 
 import { rowsWithin } from "../../analysis/diagnosis/main-cause.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { FailureRow, SeriesTable } from "../../base/metrics/replication.js";
+import { type FailureRow, outageStartUs, type SeriesTable } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -42,6 +42,15 @@ export function lateRecovery(
     : { text: `${delay}.`, cause: undefined };
 }
 
+/** Says when an outage began that did not begin with its failure, or returns "". */
+export function lateStartSentence(row: FailureRow): string {
+  const startUs = outageStartUs(row);
+  if (startUs === row.atUs) return "";
+  const [event, eventUs] =
+    row.endedUs !== null && row.endedUs <= startUs ? ["repair", row.endedUs] : ["failure", row.atUs];
+  return `The outage began ${startUs - eventUs < SECOND ? "with" : `${durationText(startUs - eventUs)} after`} the ${event}.`;
+}
+
 /** Describes the longest outage of the same run that does not overlap the one of `row`, or returns "". */
 export function furtherOutageSentence(
   { terms }: PolicyResults,
@@ -52,14 +61,16 @@ export function furtherOutageSentence(
   const separate = run.failures
     .map((one) => rowOfService(one, service.of))
     .filter(
-      (one) => (one.rtoUs ?? 0) > 0 && (one.atUs >= recoveryTimeUs(row) || recoveryTimeUs(one) <= row.atUs),
+      (one) =>
+        (one.rtoUs ?? 0) > 0 &&
+        (outageStartUs(one) >= recoveryTimeUs(row) || recoveryTimeUs(one) <= outageStartUs(row)),
     );
   const other = slowestFailure(separate, service)?.row;
   if (other === undefined) return "";
   const incidents = incidentsOf({ runs: [run] }).filter(({ name }) => name === other.failure);
   const lateUs = recoveryTimeUs(other) - (other.endedUs ?? Number.POSITIVE_INFINITY);
   return [
-    `${other.atUs > row.atUs ? "Later" : "Earlier"}, requests failed for ${durationText(other.rtoUs ?? 0)}`,
+    `${outageStartUs(other) > outageStartUs(row) ? "Later" : "Earlier"}, requests failed for ${durationText(other.rtoUs ?? 0)}`,
     ` when ${incidentClause(incidents, true, terms) ?? `failure ${other.failure} occurred`}`,
     lateUs > 0 ? `, until ${durationText(lateUs)} after the repair.` : ".",
   ].join("");
@@ -150,6 +161,6 @@ function courseOf(
   };
 }
 
-function recoveryTimeUs({ atUs, rtoUs }: FailureRow): Micros {
-  return atUs + (rtoUs ?? 0);
+function recoveryTimeUs(row: FailureRow): Micros {
+  return outageStartUs(row) + (row.rtoUs ?? 0);
 }

@@ -140,7 +140,9 @@ export function slowestFailure(
 /** Returns the row with the recovery time of one Service, which can differ from that of its workload. */
 export function rowOfService(row: FailureRow, of: string): FailureRow {
   const own = ownPart(row, of);
-  return own === undefined ? row : { ...row, rtoUs: own.censored ? null : own.rtoUs };
+  return own === undefined
+    ? row
+    : { ...row, rtoUs: own.censored ? null : own.rtoUs, outageAfterUs: own.outageAfterUs ?? 0 };
 }
 
 export function isHarmed({ failedRequests }: ServiceRow): boolean {

@@ -4,7 +4,7 @@ import { OUTAGE_STAGES, stagesOf } from "../../analysis/diagnosis/stages.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { FailureRow } from "../../base/metrics/replication.js";
+import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { SECOND } from "../../base/units/time.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.js";
@@ -54,7 +54,8 @@ export function slowestRecovery(
   const row = slowestFailure(run?.failures ?? [], service)?.row;
   if (run === undefined || row === undefined) return { stages: [], row: undefined };
   const own = rowOfService(row, service.of);
-  const period = { fromUs: own.atUs, untilUs: own.atUs + (own.rtoUs ?? 0), ongoing: false };
+  const fromUs = outageStartUs(own);
+  const period = { fromUs, untilUs: fromUs + (own.rtoUs ?? 0), ongoing: false };
   const causes = (run.causes ?? []).filter(({ of }) => of === service.of);
   const stages = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => ({
     stage,

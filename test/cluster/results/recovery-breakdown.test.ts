@@ -17,11 +17,11 @@ function run({ model, policies }: ReturnType<typeof compiledOf>, replication = 0
 }
 
 /**
- * Checks that the stages start at 0 and follow each other without gaps, and returns the time at which the
- * last one ends.
+ * Checks that the stages start at `startUs` and follow each other without gaps, and returns the time at which
+ * the last one ends.
  */
-function endOf(spans: readonly StageSpan[]): number {
-  let at = 0;
+function endOf(spans: readonly StageSpan[], startUs = 0): number {
+  let at = startUs;
   for (const { fromUs, toUs } of spans) {
     expect(fromUs).toBe(at);
     expect(toUs).toBeGreaterThan(at);
@@ -63,7 +63,8 @@ describe("the users and capacity breakdowns", () => {
         );
         const options = { nodes: 2, replicas: 6, tolerationSeconds: 20, horizon: "9m" };
         for (const row of run(threeCentresScenario(lines.join("\n"), options)).failures) {
-          expect(endOf(row.users ?? [])).toBe(row.rtoUs ?? 0);
+          const startUs = row.outageAfterUs ?? 0;
+          expect(endOf(row.users ?? [], startUs) - startUs).toBe(row.rtoUs ?? 0);
           expect(endOf(row.capacity?.spans ?? [])).toBe(row.capacity?.fullUs ?? 0);
           expect(row.capacity?.fullUs === null).toBe((row.capacity?.missingPods ?? 0) > 0);
           if ((row.rtoUs ?? 0) > 0) recovered++;

@@ -50,6 +50,10 @@ describe("the recovery time of a success rate", () => {
       METRICS,
     );
 
+  it("is absent if only a rounding error of the requests succeeded before the fault", () => {
+    expect(recovery(history([0, 1e-13]), 100, 300)).toMatchObject({ rtoUs: null, censoredAtUs: null });
+  });
+
   it("runs from the fault until the rate recovers and stays up", () => {
     // The success rate drops at 100 s. It is back from 140 to 160 s, which is less than the 30 s required to
     // count as recovered. It stays up from 170 s on, so the recovery takes 70 s.

@@ -691,6 +691,20 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
         ...d.pick([{ loss: 0.3 }, { latency: 500 }]),
       }),
   },
+  // The partition outlasts the toleration, so the pods stop when it ends.
+  evictingPartition: {
+    chance: 0.1,
+    centres: 2,
+    apply(d) {
+      const tolerations = (d.web.pod.tolerations ?? []) as Mapping[];
+      const unreachable = { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" };
+      d.web.pod.tolerations = [...tolerations, { ...unreachable, tolerationSeconds: 60 }];
+      d.web.pod.nodeSelector = { "topology.kubernetes.io/zone": "west" };
+      Object.assign(d.traffic, { from: { west: "20/s" }, inCluster: true });
+      for (const other of d.centres.filter((centre) => centre !== "west"))
+        d.add("failures", { kind: "linkDown", scope: { between: [other, "west"] }, at: "200s", for: "240s" });
+    },
+  },
   randomFailures: {
     chance: 0.05,
     apply: (d) =>

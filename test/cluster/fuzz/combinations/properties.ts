@@ -5,10 +5,13 @@
  */
 
 import { diagnoseOutage } from "../../../../src/analysis/diagnosis/diagnose.js";
+import { rowsWithin } from "../../../../src/analysis/diagnosis/main-cause.js";
 import { shownStages } from "../../../../src/analysis/diagnosis/stage-text.js";
+import { recoveryIn } from "../../../../src/analysis/outages/recovery-time.js";
 import { summarise } from "../../../../src/analysis/statistics/summary.js";
+import { isDown } from "../../../../src/base/metrics/down.js";
 import { amountText } from "../../../../src/base/metrics/metric-text.js";
-import type { Replication } from "../../../../src/base/metrics/replication.js";
+import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
 import { durationText } from "../../../../src/base/units/duration-text.js";
 import { type Micros, SECOND } from "../../../../src/base/units/time.js";
 import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
@@ -39,7 +42,8 @@ export function summaryOfRun(run: Replication, { name, seed, warmUpUs, horizonUs
 
 /** Returns each recovery from a failure, and each period in which one cause made the requests to a Service fail. */
 function outagesOf({ failures, causes = [], backends = {} }: Replication, horizonUs: Micros) {
-  const recoveries = failures.flatMap(({ workload, atUs, rtoUs, censored }) => {
+  const recoveries = failures.flatMap(({ workload, rtoUs, censored, ...row }) => {
+    const atUs = outageStartUs(row);
     const period = { fromUs: atUs, untilUs: censored ? horizonUs : atUs + (rtoUs ?? 0), ongoing: censored };
     return Object.entries(backends).flatMap(([service, own]) =>
       own.includes(workload) ? { service, period } : [],
@@ -50,6 +54,21 @@ function outagesOf({ failures, causes = [], backends = {} }: Replication, horizo
     period: { fromUs, untilUs, ongoing },
   }));
   return [...recoveries, ...others];
+}
+
+/** Returns the intervals of the time series in which no request to a Service succeeded, all because of one failure. */
+function totalOutages(run: Replication) {
+  const { intervalUs } = run.series;
+  return Object.keys(run.backends ?? {}).flatMap((service) =>
+    seriesOf(run, service.replace("service/", "availability/")).flatMap((successRate, index) => {
+      const [fromUs, untilUs] = [index * intervalUs, (index + 1) * intervalUs];
+      const causes = successRate > 1e-9 ? [] : rowsWithin(run.causes ?? [], { fromUs, untilUs });
+      const [failure, ...others] = new Set(
+        causes.filter(({ of }) => of === service).map((one) => one.failure),
+      );
+      return failure === undefined || others.length > 0 ? [] : { service, failure, fromUs };
+    }),
+  );
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
@@ -88,6 +107,14 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       .filter(({ lostRequests }) => lostRequests > lost * (1 + 1e-6) + 1e-6)
       .map(({ failure, lostRequests }) => ({ failure, lostRequests, lost }));
   },
+  "a failure that caused a total outage never has an RTO of 0": (run) =>
+    totalOutages(run).flatMap(({ service, failure, fromUs }) =>
+      run.failures
+        .filter((row) => row.failure === failure && run.backends?.[service]?.includes(row.workload))
+        .map((row) => recoveryIn(row, service))
+        .filter(({ rtoUs, preShare }) => rtoUs === 0 && !isDown(preShare))
+        .map(() => ({ service, failure, fromUs })),
+    ),
   "every failed request has a known cause": ({ causes = [] }) =>
     causes.filter(({ kind, failedRequests }) => kind === "unknown" && failedRequests >= 1),
   "the summary has a headline of one sentence, and no broken value": (run, model) => {

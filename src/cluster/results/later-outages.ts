@@ -1,0 +1,69 @@
+/**
+ * Extends a recovery by the outages that the same failure causes later. Pods that keep serving behind a broken link,
+ * for example, are evicted meanwhile, and stop when the repair lets their kubelets see that.
+ *
+ * Timing cannot tell such an outage from an unrelated one, so the causes of the failed requests decide. The longest
+ * outage gives the recovery time, counted from its own start. The healthy time before it is left out, because it
+ * depends only on when the failure is repaired.
+ */
+import { causeKind } from "../../base/metrics/cause-kinds.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
+import type { InjectedFailure } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
+import type { MetricsModel } from "../model/model.js";
+import { AFTERMATH_US } from "../requests/recent-failures.js";
+import { dropsIn, type Recovery, recoveryOf, type WorkloadHistory } from "./recovery-time.js";
+
+export interface Aftermath extends Pick<InjectedFailure, "failure" | "atUs" | "endedUs"> {
+  /** The causes of all failed requests to the Services in question, in the order in which they began. */
+  readonly causes: readonly CauseRow[];
+  /** Returns when the pods were back that the object of a cause lost to the failure. */
+  replacedUs(cause: CauseRow): Micros;
+}
+
+export function withLaterOutages(
+  first: Recovery,
+  history: WorkloadHistory,
+  aftermath: Aftermath,
+  horizonUs: Micros,
+  metrics: MetricsModel,
+): Recovery {
+  if (first.rtoUs === null) return first;
+  const { atUs, causes, failure } = aftermath;
+  let [longest, { lostRequests }, recoveredUs] = [first, first, atUs + first.rtoUs];
+  for (const cause of causes) {
+    if (cause.failure !== failure || cause.untilUs <= recoveredUs) continue;
+    // Something else may have lowered the success rate since the recovery.
+    const levelAtUs = cause.fromUs > recoveredUs ? cause.fromUs : atUs;
+    for (const dropUs of dropsIn(history, cause, levelAtUs, horizonUs, metrics)) {
+      if (dropUs < recoveredUs || !isMainCause(aftermath, dropUs)) continue;
+      const later = recoveryOf(history, dropUs, horizonUs, metrics, dropUs, levelAtUs);
+      lostRequests += later.lostRequests;
+      const measured = { ...later, preShare: first.preShare, outageAfterUs: dropUs - atUs };
+      const longestUs = longest.rtoUs ?? 0;
+      if (later.rtoUs === null)
+        return { ...measured, censoredAtUs: Math.max(longestUs, later.censoredAtUs ?? 0), lostRequests };
+      if (later.rtoUs > longestUs) longest = measured;
+      recoveredUs = dropUs + later.rtoUs;
+    }
+  }
+  return { ...longest, lostRequests };
+}
+
+/** Whether the failure accounts for most of the requests that fail at a time. */
+function isMainCause(aftermath: Aftermath, nowUs: Micros): boolean {
+  let lead = 0;
+  for (const cause of aftermath.causes) {
+    if (cause.fromUs > nowUs || cause.untilUs <= nowUs) continue;
+    const rate = cause.failedRequests / (cause.untilUs - cause.fromUs);
+    lead += followsFrom(aftermath, cause, nowUs) ? rate : -rate;
+  }
+  return lead > 0;
+}
+
+/** A circumstantial cause names any failure that is in effect, even one that the cluster has long worked around. */
+function followsFrom({ failure, endedUs, replacedUs }: Aftermath, cause: CauseRow, nowUs: Micros): boolean {
+  if (cause.failure !== failure) return false;
+  if (causeKind(cause.kind).isCircumstantial !== true || nowUs < replacedUs(cause)) return true;
+  return endedUs !== null && nowUs >= endedUs && nowUs < endedUs + AFTERMATH_US;
+}

@@ -1,0 +1,141 @@
+import { describe, expect, it } from "vitest";
+import { diagnose } from "../../../src/analysis/diagnosis/diagnose.js";
+import { present } from "../../../src/base/assert.js";
+import { outageStartUs } from "../../../src/base/metrics/replication.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { summaryOfRun } from "../fuzz/combinations/properties.js";
+import { compiledOf } from "../scenarios.js";
+
+const LINK = { name: "link", kind: "linkDown", scope: { between: ["cloud", "edge"] }, at: "2m", for: "10m" };
+const IDLE_NODE = { name: "idle", kind: "power", scope: { node: "cloud-w-1" }, at: "2m" };
+
+/** Two pods of `web` and their clients are at the edge, and the control plane is in the cloud. */
+function run(
+  failures: readonly object[],
+  { workload = {}, pod = {}, horizon = "25m", objects = [] as object[] } = {},
+) {
+  const nodePools = [{ name: "w", count: 2, allocatable: { cpu: "4", memory: "16Gi" } }];
+  const labels = { app: "web" };
+  const container = {
+    name: "main",
+    image: "web:1",
+    readinessProbe: { tcpSocket: { port: 80 } },
+    resources: { requests: { cpu: "500m" } },
+  };
+  const template = {
+    metadata: { labels },
+    spec: { nodeSelector: { "topology.kubernetes.io/zone": "edge" }, containers: [container], ...pod },
+  };
+  const web = { replicas: 2, strategy: { type: "Recreate" }, selector: { matchLabels: labels }, template };
+  const spec = {
+    horizon,
+    warmUp: "1m",
+    topology: { regions: [{ name: "home", zones: ["cloud", "edge"].map((name) => ({ name, nodePools })) }] },
+    controlPlane: { etcd: { members: { cloud: 3 } } },
+    workload: {
+      objects: [
+        { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: web },
+        {
+          apiVersion: "v1",
+          kind: "Service",
+          metadata: { name: "web" },
+          spec: { selector: labels, ports: [{ port: 80 }] },
+        },
+        ...objects,
+      ],
+      traffic: [{ service: "default/web", from: { edge: "30/s" }, inCluster: true }],
+      ...workload,
+    },
+    failures,
+  };
+  const scenario = {
+    apiVersion: "seatrial.dev/v1alpha1",
+    kind: "Scenario",
+    metadata: { name: "edge" },
+    spec,
+  };
+  const { model, policies } = compiledOf(JSON.stringify(scenario));
+  const result = simulate(model, present(policies[0], "a scenario has a policy"), 0);
+  expect([...resultViolations(result, model.horizonUs)]).toEqual([]);
+  const rowOf = (name: string) =>
+    present(
+      result.failures.find(({ failure }) => failure === name),
+      "a failure has a row",
+    );
+  return { model, result, rowOf, failed: result.requests?.[0]?.failed ?? 0 };
+}
+
+describe("an outage that a failure causes after a recovery", () => {
+  it("gives the recovery time, counted from its first failed request", () => {
+    const { model, result, rowOf, failed } = run([LINK]);
+    const row = rowOf("link");
+    expect(outageStartUs(row)).toBeGreaterThanOrEqual(12 * MINUTE);
+    expect(row.minShare).toBe(0);
+    expect(row.lostRequests).toBeCloseTo(failed);
+    expect((row.rtoUs ?? 0) / SECOND).toBeCloseTo(failed / 30, -0.5);
+    expect(summaryOfRun(result, model).verdict.text).toMatch(/The outage began .* the repair\./);
+  });
+
+  it("blames tolerationSeconds, and a longer toleration shortens it", () => {
+    const { result, failed } = run([LINK]);
+    const cause = present(
+      result.causes?.find(({ kind }) => kind === "nodeNotReady"),
+      "the pods were stopped",
+    );
+    expect(diagnose(result, cause).field?.setting).toBe("tolerationSeconds");
+    const tolerations = [{ key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" }];
+    expect(run([LINK], { pod: { tolerations } }).failed).toBeLessThan(failed / 2);
+  });
+
+  it("is censored if the run ends during it", () => {
+    const startUs = outageStartUs(run([LINK]).rowOf("link"));
+    const horizon = `${Math.ceil(startUs / SECOND) + 5}s`;
+    expect(run([LINK], { horizon }).rowOf("link")).toMatchObject({ rtoUs: null, censored: true });
+  });
+
+  it("belongs to its own failure, and not to one that began in between", () => {
+    const { rowOf } = run([LINK, { ...IDLE_NODE, at: "5m" }]);
+    expect(rowOf("link").rtoUs).toBeGreaterThan(0);
+    expect(rowOf("idle").rtoUs).toBe(0);
+  });
+});
+
+describe("an unrelated later outage", () => {
+  it("does not count if another failure causes it", () => {
+    const { rowOf } = run([
+      IDLE_NODE,
+      { name: "edge", kind: "power", scope: { zone: "edge" }, at: "8m", for: "1m" },
+    ]);
+    expect(rowOf("edge").rtoUs).toBeGreaterThan(MINUTE);
+    expect(rowOf("idle").rtoUs).toBe(0);
+  });
+
+  it.each([{}, { for: "5m" }])("does not count if a rollout causes it (%o)", (repair) => {
+    const rollouts = [{ at: "8m", deployment: "default/web", change: "template" }];
+    const { rowOf, failed } = run([{ ...IDLE_NODE, ...repair }], { workload: { rollouts } });
+    expect(failed).toBeGreaterThan(30);
+    expect(rowOf("idle")).toMatchObject({ rtoUs: 0, lostRequests: 0 });
+  });
+
+  it("does not count if a peak in demand causes it, even with an autoscaler", () => {
+    const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+    const objects = [
+      {
+        apiVersion: "autoscaling/v2",
+        kind: "HorizontalPodAutoscaler",
+        metadata: { name: "web" },
+        spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 3 },
+      },
+    ];
+    const shape = { steps: [{ at: "8m", times: 100 }] };
+    const workload = {
+      load: [{ of: "deployment/default/web", cpu: "10ms" }],
+      traffic: [{ service: "default/web", from: { edge: "30/s" }, inCluster: true, shape }],
+    };
+    const { rowOf, failed } = run([IDLE_NODE], { workload, objects, horizon: "10m" });
+    expect(failed).toBeGreaterThan(30);
+    expect(rowOf("idle").rtoUs).toBe(0);
+  });
+});
