@@ -275,17 +275,17 @@ export class PodLosses {
       object: outage.of,
       effect: "direct",
       detail: CAUSES[outage.cause],
-      failure: failure === undefined || this.#lacksOnlyByPlan(pod.workload) ? undefined : failure,
+      failure: failure === undefined || this.#isChangingByPlan(pod.workload) ? undefined : failure,
       facts: { outage: outage.cause },
     };
   }
 
-  /** Whether the workload lacks pods, and all of them because of a planned change such as a rollout. */
-  #lacksOnlyByPlan(workload: string): boolean {
+  /** Whether the workload lacks a pod because of a planned change such as a rollout, and none because of a failure. */
+  #isChangingByPlan(workload: string): boolean {
     const missing = this.missing(workload, "noReadyPod");
     return (
-      missing.total > 0 &&
-      !missing.some(({ kind, failure }) => failure !== undefined || !PLANNED.includes(kind))
+      missing.some(({ kind }) => PLANNED.includes(kind)) &&
+      !missing.some(({ failure }) => failure !== undefined)
     );
   }
 

@@ -119,6 +119,38 @@ describe("an unrelated later outage", () => {
     expect(rowOf("idle")).toMatchObject({ rtoUs: 0, lostRequests: 0 });
   });
 
+  it("does not count if the rollout of a database moves its primary", () => {
+    const labels = { app: "db" };
+    const containers = [{ name: "main", image: "spilo:3", readinessProbe: { tcpSocket: { port: 5432 } } }];
+    const pod = { nodeSelector: { "topology.kubernetes.io/zone": "edge" }, containers };
+    const objects = [
+      {
+        apiVersion: "apps/v1",
+        kind: "StatefulSet",
+        metadata: { name: "db", annotations: { "seatrial.dev/application": "patroni" } },
+        spec: {
+          replicas: 3,
+          serviceName: "db",
+          selector: { matchLabels: labels },
+          template: { metadata: { labels }, spec: pod },
+        },
+      },
+      {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name: "db" },
+        spec: { selector: labels, ports: [{ port: 5432 }] },
+      },
+    ];
+    const workload = {
+      traffic: [{ service: "default/db", from: { edge: "30/s" }, inCluster: true }],
+      rollouts: [{ at: "8m", statefulSet: "default/db", change: "template" }],
+    };
+    const { result, rowOf } = run([{ ...IDLE_NODE, for: "5m" }], { workload, objects });
+    expect(result.causes?.filter(({ kind }) => kind === "noPrimary")).toMatchObject([{ failure: undefined }]);
+    expect(rowOf("idle").rtoUs).toBe(0);
+  });
+
   it("does not count if a peak in demand causes it, even with an autoscaler", () => {
     const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
     const objects = [
