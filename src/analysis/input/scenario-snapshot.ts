@@ -8,6 +8,7 @@ import { objectsAt } from "../../cluster/store/objects-at.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { DEFAULT_KUBERNETES_VERSION, type KubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
@@ -73,6 +74,7 @@ export function scenarioSnapshot(
   };
   if (compiled === undefined || scenario === undefined)
     return { snapshot: empty, added: empty, profiles, kubernetesVersion };
+  for (const text of storageAssumptions(compiled.model.objects)) warn(`assumed: ${text}`);
   const [policy] = compiled.policies;
   if (atUs !== undefined && policy !== undefined) {
     const { horizonUs } = compiled.model;
@@ -91,7 +93,9 @@ export function scenarioSnapshot(
   const pods = Array.from(placed.pods, ({ object, node }) =>
     node === undefined ? object : movedPod(object, node),
   );
-  const others = objects.filter(({ kind }) => kind !== "Pod");
+  const { volumeObjects } = placed;
+  const replaced = new Set(["Pod", ...volumeObjects.map(({ kind }) => kind)]);
+  const others = [...objects.filter(({ kind }) => !replaced.has(kind)), ...volumeObjects];
   return {
     snapshot: { ...empty, objects: [...others, ...pods], raw },
     added: empty,

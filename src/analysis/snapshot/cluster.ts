@@ -188,6 +188,11 @@ export class PlacementCluster {
     return this.#pods.values();
   }
 
+  /** The storage objects, with the volumes that have been bound or created for the pods. */
+  get volumeObjects(): readonly KubernetesObject[] {
+    return this.#volumes?.objects ?? [];
+  }
+
   get podCount(): number {
     return this.#pods.size;
   }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { constraintOf } from "../../../src/analysis/diagnosis/constraints.js";
+import { scenarioSnapshot } from "../../../src/analysis/input/scenario-snapshot.js";
 import { present } from "../../../src/base/assert.js";
 import { NO_REASONS } from "../../../src/base/metrics/pending-reasons.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -17,7 +18,7 @@ const CLAIM = {
 };
 
 /** The zones are declared out of order, because the provisioner sorts them. */
-function compiled(storageClass: object, objects: readonly object[], failures: readonly object[] = []) {
+function scenarioText(storageClass: object, objects: readonly object[], failures: readonly object[] = []) {
   const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "4", memory: "16Gi" } }];
   const disk = {
     apiVersion: "storage.k8s.io/v1",
@@ -32,14 +33,16 @@ function compiled(storageClass: object, objects: readonly object[], failures: re
     workload: { objects: [disk, ...objects] },
     failures,
   };
-  return compiledOf(
-    JSON.stringify({
-      apiVersion: "seatrial.dev/v1alpha1",
-      kind: "Scenario",
-      metadata: { name: "disks" },
-      spec,
-    }),
-  );
+  return JSON.stringify({
+    apiVersion: "seatrial.dev/v1alpha1",
+    kind: "Scenario",
+    metadata: { name: "disks" },
+    spec,
+  });
+}
+
+function compiled(...parts: Parameters<typeof scenarioText>) {
+  return compiledOf(scenarioText(...parts));
 }
 
 function claim(name: string): object {
@@ -116,6 +119,30 @@ describe("the zone of a volume with Immediate binding", () => {
     expect(zonesOf(unknown, ["a"], [csiNode])).toEqual([zoneAt(ofA)]);
     expect(assumed([claim("a"), csiNode])).toEqual([]);
     expect(assumed([]), "no claim uses the class").toEqual([]);
+  });
+});
+
+describe("a scenario that is opened as a snapshot", () => {
+  it.each([
+    "Immediate",
+    "WaitForFirstConsumer",
+  ])("keeps the volumes of its placed pods with %s", (volumeBindingMode) => {
+    const spec = {
+      containers: [{ name: "main", image: "db:1" }],
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName: "a" } }],
+    };
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "db" }, spec };
+    const text = scenarioText({ ...EBS, volumeBindingMode }, [claim("a"), pod]);
+    const from = { readFile: () => text, list: () => undefined };
+    const { snapshot } = scenarioSnapshot(
+      "scenario.yaml",
+      from,
+      { isSettled: true, atUs: undefined },
+      () => {},
+    );
+    expect(snapshot.objects.filter(({ kind }) => kind === "PersistentVolume")).toMatchObject([
+      { claimRef: { name: "a" }, nodeAffinity: [{ matchExpressions: [{ key: ZONE }] }] },
+    ]);
   });
 });
 
