@@ -108,9 +108,24 @@ export class PathDiagnosis {
       }
       default: {
         const kind = ENTRY_CAUSES[loss.kind];
-        return Blame.of({ kind, object: `entryPoint/${loss.name}`, effect: "direct", failure });
+        const ofHosts = loss.kind === "down" ? this.#failureOfHosts(loss.name) : undefined;
+        return Blame.of({
+          kind,
+          object: `entryPoint/${loss.name}`,
+          effect: "direct",
+          failure: ofHosts ?? failure,
+        });
       }
     }
+  }
+
+  /** Dedicated hosts that are down, or still booting after a repair, are not down because of a node's failure. */
+  #failureOfHosts(entryPoint: string): string | undefined {
+    const { hosts = [] } =
+      this.#core.model.network.entryPoints?.find(({ name }) => name === entryPoint) ?? {};
+    if (hosts.some(({ node }) => node >= 0)) return undefined;
+    return this.#losses.failures.find(({ kind, isOnHosts }) => isOnHosts && hasTrait(kind, "disruptsPods"))
+      ?.name;
   }
 
   #ofService(service: number, centre: number, client: Client): Blame {

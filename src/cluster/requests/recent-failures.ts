@@ -21,6 +21,8 @@ export interface RecentFailure {
   readonly place: string;
   /** Whether the failure kills containers rather than infrastructure. */
   readonly isOnPods: boolean;
+  /** Whether it can take a machine outside the cluster, such as the host of a load balancer. */
+  readonly isOnHosts: boolean;
   endedUs: Micros | undefined;
 }
 
@@ -44,7 +46,18 @@ export class RecentFailures {
     const name = this.#nameOf(failure, occurrence);
     this.#begun.set(name, { atUs: this.#core.sim.now, nodes });
     const isOnPods = targets.every((target) => target.kind === "podsOf");
-    const begun = { name, kind, isOnPods, nodes, place: this.#placeOf(targets), endedUs: undefined };
+    const isOnHosts = targets.some(
+      ({ kind }) => kind === "centre" || kind === "site" || kind === "entryPoint",
+    );
+    const begun = {
+      name,
+      kind,
+      isOnPods,
+      isOnHosts,
+      nodes,
+      place: this.#placeOf(targets),
+      endedUs: undefined,
+    };
     this.#failures = [...this.#failures.filter((one) => this.#isRecent(one)), begun];
     return begun;
   }
