@@ -9,6 +9,11 @@ export function packageFile(path: string): URL {
   return new URL(path, PACKAGE_ROOT);
 }
 
+/** The file that `bin` in package.json names. */
+export function commandFile(): URL {
+  return packageFile("dist/cli/main.js");
+}
+
 /** A file that `npm run build` writes. `path` is relative to `dist`. */
 export function builtFile(path: string): URL {
   const file = packageFile(`dist/${path}`);

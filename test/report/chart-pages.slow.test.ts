@@ -229,7 +229,9 @@ describe("the numbers in a report", () => {
     );
     expect(printed.pool?.replaceAll("\n", " ").startsWith(verdict.headline)).toBe(true);
     expect(printed.pool?.match(/^\d(?= +(?:met|MISSED))/gm)).toEqual(["2", "3", "4"]);
-    expect(printed.pool?.split("\n").filter((line) => line.length > 80 && !line.includes("npx"))).toEqual([]);
+    expect(
+      printed.pool?.split("\n").filter((line) => line.length > 80 && !line.includes("seatrial run")),
+    ).toEqual([]);
   });
 
   it("of a plan for all pools are those of plan.json, and its doubt is in the verdict", () => {

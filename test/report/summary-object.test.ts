@@ -16,7 +16,7 @@ import { inputOf, LOST_WRITES, RTO, type Run, runOf, SOMETIMES_DOWN } from "./ha
 function screenOf(input: ReportInput): string[] {
   const summary = summaryOf(
     input,
-    ({ replication }) => `npx seatrial run shop.yaml --replication ${replication}`,
+    ({ replication }) => `seatrial run shop.yaml --replication ${replication}`,
   );
   return fittedLines(summaryParagraphs(summary, 80, false)).map(plainText);
 }
@@ -54,7 +54,7 @@ describe("the summary of one policy", () => {
         "Worst run (replication 1): shop/cart recovered after 6m 27s.",
         "   6m 27s  until the lost pods are marked not Ready",
         "Replay it:",
-        "  npx seatrial run shop.yaml --replication 1",
+        "  seatrial run shop.yaml --replication 1",
       ]
     `);
   });
@@ -406,8 +406,8 @@ describe("the terminal", () => {
   });
 
   it("continues a long command with backslashes", () => {
-    expect(commandLines("npx seatrial run a.yaml --policy best-fit --replication 7", 40)).toEqual([
-      "  npx seatrial run a.yaml \\",
+    expect(commandLines("seatrial run a.yaml --policy best-fit --replication 7", 40)).toEqual([
+      "  seatrial run a.yaml \\",
       "    --policy best-fit --replication 7",
     ]);
   });

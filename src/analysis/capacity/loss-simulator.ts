@@ -4,11 +4,11 @@
  */
 
 import { dirname, isAbsolute, join, relative } from "node:path";
+import { commandLine } from "../../base/command-line.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import type { PodRow, Replication } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
-import { quoted } from "../../base/shell-word.js";
 import { counted } from "../../base/text-table.js";
 import type { Model } from "../../cluster/model/model.js";
 import { writeYaml } from "../../kube/read/yaml.js";
@@ -200,7 +200,7 @@ export class LossSimulator {
       "--replication",
       String(replication),
     ];
-    return ["npx", "seatrial", ...words].map(quoted).join(" ");
+    return commandLine(words);
   }
 }
 

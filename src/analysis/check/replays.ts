@@ -1,6 +1,7 @@
 /** The scenarios that repeat the trials of findings. */
+
 import type { Finding } from "../../base/check/result.js";
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { MANIFESTS_FOLDER, manifestFiles } from "../../scenario/init/snapshot.js";
@@ -31,7 +32,7 @@ export function withReplay(finding: Finding, scenario: string | undefined, out: 
   return {
     ...finding,
     scenario,
-    replay: `npx seatrial run ${quoted(`${out.replace(/\/$/, "")}/${scenario}`)}`,
+    replay: commandLine(["run", `${out.replace(/\/$/, "")}/${scenario}`]),
   };
 }
 

@@ -21,7 +21,7 @@ export function withShard(head: ExperimentHead, shard: Shard | undefined): Exper
  * names the other fields that differ. The list is empty if the heads are equal.
  */
 export function headDifferences(stored: unknown, head: ExperimentHead): string[] {
-  const other = (stored ?? {}) as Partial<ExperimentHead>;
+  const other = withCurrentCommand((stored ?? {}) as Partial<ExperimentHead>);
   const hashes = ({ inputs }: Partial<ExperimentHead>): object =>
     Object.fromEntries((inputs?.files ?? []).map(({ file, sha256 }) => [file, sha256]));
   const inputs = [
@@ -35,7 +35,7 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
   // Those versions also did not give every failure a run, so their runs can be a part of today's.
   const isOlder = "separateFailures" in head && !("separateFailures" in other);
   const ignored = ["seatrial", "caveats", "separateFailures", ...(isOlder ? ["replications"] : [])];
-  const fields = differingKeys(other, head).filter((key) => !ignored.includes(key));
+  const fields = differingKeys(other, withCurrentCommand(head)).filter((key) => !ignored.includes(key));
   const derived = fields.length > 1 ? fields.filter((key) => key !== "inputs") : fields;
   return [
     ...(other.seatrial === head.seatrial
@@ -49,6 +49,13 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
 export function otherVersionOf(stored: unknown, head: ExperimentHead): string | undefined {
   const { seatrial, name, shard } = (stored ?? {}) as Partial<ExperimentHead>;
   return name === head.name && shard === head.shard && seatrial !== head.seatrial ? seatrial : undefined;
+}
+
+/** Versions up to 0.3.0 started the stored command with `npx`. */
+export function withCurrentCommand<Head extends Partial<ExperimentHead>>(head: Head): Head {
+  const { inputs } = head;
+  if (typeof inputs?.command !== "string") return head;
+  return { ...head, inputs: { ...inputs, command: inputs.command.replace(/^npx /, "") } };
 }
 
 function differingKeys(a: object, b: object): string[] {

@@ -5,10 +5,13 @@ import { closestOf, formatProblem, type Problems } from "../../kube/read/problem
 export class BadInput extends Error {
   override readonly name = "BadInput";
   readonly lines: readonly string[];
+  /** The suggested command with which a line ends, if any. */
+  readonly command: string | undefined;
 
-  constructor(lines: readonly string[]) {
+  constructor(lines: readonly string[], command?: string) {
     super(lines.join("\n"));
     this.lines = lines;
+    this.command = command;
   }
 }
 

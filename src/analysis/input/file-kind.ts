@@ -1,6 +1,6 @@
 /** Determines the kind of a file from the `apiVersion` and `kind` of its first document. */
 
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
@@ -53,14 +53,14 @@ export function refuseOtherKind(file: string, from: FileSource, wanted: "Scenari
   if (kind === wanted || typeof kind !== "string") return;
   const command = COMMANDS.get(kind);
   if (command !== undefined) {
-    throw new BadInput([`${file}: kind: expected ${wanted}, got "${kind}"; run it with seatrial ${command}`]);
+    const run = commandLine([command, file]);
+    throw new BadInput([`${file}: kind: expected ${wanted}, got "${kind}"; run it with ${run}`], run);
   }
   if (isOurs || wanted !== "Scenario") return;
+  const init = commandLine(["init", file]);
   const more =
-    kind === "KubeSchedulerConfiguration"
-      ? "pass it with --policy"
-      : `create a scenario for it with npx seatrial init ${quoted(file)}`;
-  throw new BadInput([`${file}: kind: expected a Scenario, got "${kind}"; ${more}`]);
+    kind === "KubeSchedulerConfiguration" ? "pass it with --policy" : `create a scenario for it with ${init}`;
+  throw new BadInput([`${file}: kind: expected a Scenario, got "${kind}"; ${more}`], init);
 }
 
 const COMMANDS: ReadonlyMap<string, string> = new Map([

@@ -3,7 +3,7 @@
  * runs.
  */
 
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -263,8 +263,6 @@ export function replayCommand(
   // Which nodes are equivalent, and so the numbering of the runs, depends on the placements of all runs.
   const needsAll = eachFailure === true && policies.length > 1;
   const words = [
-    "npx",
-    "seatrial",
     needsAll ? "compare" : "run",
     file,
     ...(needsAll ? policies.flatMap((policy) => ["--policy", policy.argument]) : []),
@@ -283,7 +281,7 @@ export function replayCommand(
     ...nodes.flatMap(({ pool, count }) => ["--nodes", `${pool}=${count}`]),
     ...(check === true ? ["--check"] : []),
   ];
-  return words.map(quoted).join(" ");
+  return commandLine(words);
 }
 
 /** Returns `out`, or else the default results folder. */

@@ -2,9 +2,11 @@
  * Collects the information that manifest.json records for repeating an experiment: the command, the hashes of
  * the input files, and the policy definitions.
  */
+
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { dirname, isAbsolute, relative } from "node:path";
+import { commandLine } from "../../base/command-line.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
@@ -57,9 +59,9 @@ export function inputsOfEtcdStudy(
 ): Omit<ExperimentInputs, "policies"> {
   const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
-  const words = ["npx", "seatrial", "etcd", relativePath(file), ...optionWords(overrides)];
+  const words = ["etcd", relativePath(file), ...optionWords(overrides)];
   const files = hashedFiles([...read], relativePath, (path) => hashOf(path, from));
-  return { command: words.map(quoted).join(" "), files, overrides };
+  return { command: commandLine(words), files, overrides };
 }
 
 /**
@@ -74,10 +76,10 @@ export function inputsOfStudy(
 ): ExperimentInputs {
   const relativePath = (path: string): string => pathFrom(dirname(file), path);
   const overrides = givenOf(Object.entries(options));
-  const words = ["npx", "seatrial", "run", relativePath(file), ...optionWords(overrides)];
+  const words = ["run", relativePath(file), ...optionWords(overrides)];
   const code = policyFiles(model);
   return {
-    command: words.map(quoted).join(" "),
+    command: commandLine(words),
     files: hashedFiles([...read, ...code], relativePath, (path) => hashOf(path, from)),
     overrides,
     policies: model.policies.map((policy) => definitionOf(policy, relativePath)),
@@ -159,8 +161,6 @@ function commandOf(
   relativePath: (path: string) => string,
 ): string {
   const words = [
-    "npx",
-    "seatrial",
     policies.length === 1 ? "run" : "compare",
     relativePath(variantOf?.file ?? parsed.file),
     // A policy that comes from a file is given by its path, and any other by its name.
@@ -170,7 +170,7 @@ function commandOf(
     ]),
     ...optionWords(overrides),
   ];
-  return words.map(quoted).join(" ");
+  return commandLine(words);
 }
 
 /**

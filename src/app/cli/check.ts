@@ -101,7 +101,8 @@ async function show(execution: CheckExecution, options: Options, terminal: Termi
   else if (quiet !== true) {
     const [first, other] = files.filter((file) => file.endsWith("fixes/README.md"));
     const patches = first && join(folder, other ? "environments/*/fixes" : dirname(first), "/");
-    terminal.styled(checkLines(review, { width: terminal.width, details, report, patches }));
+    const { width, program } = terminal;
+    terminal.styled(checkLines(review, { width, program, details, report, patches }));
   }
   for (const line of writeErrors) terminal.err(line);
   await openReport(options, report, terminal);

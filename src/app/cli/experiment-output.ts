@@ -1,6 +1,8 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
+
 import type { Execution } from "../../analysis/experiments/execute.js";
 import { withoutRuns } from "../../analysis/statistics/summary.js";
+import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
@@ -15,11 +17,12 @@ import { studyTables } from "../../report/terminal/study.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
 import type { ExperimentDetails } from "../experiments/open.js";
+import type { Terminal } from "./terminal.js";
 
 export function resultLines(
   execution: Execution<ExperimentDetails>,
   showDetails: boolean,
-  width: number,
+  { width, program }: Pick<Terminal, "width" | "program">,
 ): Line[] {
   const { head, details, verdicts, runs, folder, files } = execution;
   const report = files.includes(REPORT_FILE) ? `${folder}/${REPORT_FILE}` : undefined;
@@ -29,10 +32,10 @@ export function resultLines(
     case undefined:
       return [
         `${head.name}, shard ${head.shard}: ${counted(runs.completed, "run")} in ${folder}`,
-        "When all shards have finished, combine them with npx seatrial merge.",
+        `When all shards have finished, combine them with ${withProgram(commandLine(["merge"]), program)}.`,
       ];
     case "Scenario":
-      return reportLines({ ...details, verdicts, details: showDetails, folder, files, width });
+      return reportLines({ ...details, verdicts, details: showDetails, folder, files, width, program });
     case "Study":
       return afterVerdict(details.answer, studyTables(details, folder, files, width, showDetails));
     case "EtcdStudy":

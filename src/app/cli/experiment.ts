@@ -61,7 +61,7 @@ export async function show(
     if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
     else if (options.quiet !== true) {
       for (const warning of warnings) terminal.err(`warning: ${warning}`);
-      terminal.styled(resultLines(execution, options.details === true, terminal.width));
+      terminal.styled(resultLines(execution, options.details === true, terminal));
     }
   }
   for (const line of writeErrors) terminal.err(line);

@@ -1,5 +1,7 @@
 /** Reports the runs that ended in an error. */
+
 import type { RunError } from "../../analysis/experiments/kind.js";
+import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import type { Terminal } from "./terminal.js";
 
@@ -22,6 +24,6 @@ export function reportFailures(failed: readonly RunError[], terminal: Terminal):
     const source = policyFile === undefined ? "internal error in" : `error in the policy file ${policyFile},`;
     terminal.err(`${source} ${run}: ${error}`);
     if (count > 1) terminal.err(`${counted(count, "run")} ended in this error`);
-    if (repeat !== undefined) terminal.err(`repeat it with: ${repeat}`);
+    if (repeat !== undefined) terminal.err(`repeat it with: ${withProgram(repeat, terminal.program)}`);
   }
 }

@@ -1,5 +1,7 @@
-/** Sorts the commands and the options under the headings of the help. */
+/** Arranges the help: the headings of commands and options, and the program that its examples start. */
+
 import type { Command } from "commander";
+import { PROGRAM } from "../../base/command-line.js";
 
 type Groups = readonly (readonly [heading: string, names: readonly string[]])[];
 
@@ -45,6 +47,13 @@ export function groupHelp(program: Command): void {
       if (heading !== undefined) option.helpGroup(heading);
     }
   }
+}
+
+/** An example is indented by two spaces, or follows a pipe. */
+const EXAMPLE_START = new RegExp(`(?<=^  |\\| )${PROGRAM}(?= )`, "gm");
+
+export function withExamplesFor(program: string | undefined, help: string): string {
+  return help.replace(EXAMPLE_START, (name) => program ?? name);
 }
 
 function headingFor(name: string, groups: Groups): string | undefined {

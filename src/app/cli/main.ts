@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The `seatrial` command. */
+import { thisInvocation } from "./invocation.js";
 import { main } from "./program.js";
 import { processTerminal } from "./terminal.js";
 
-process.exitCode = await main(process.argv.slice(2), processTerminal());
+process.exitCode = await main(process.argv.slice(2), processTerminal(process, thisInvocation()));

@@ -2,14 +2,15 @@
 
 import { Command, CommanderError } from "commander";
 import { BadInput } from "../../analysis/input/bad-input.js";
+import { withProgram } from "../../base/command-line.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
-import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
 import { addFlagAliases, withDocumentedCommand } from "./aliases.js";
 import { COMPLETE_COMMAND, completions } from "./completion.js";
 import { EXIT } from "./exit.js";
-import { groupHelp } from "./help.js";
+import { groupHelp, withExamplesFor } from "./help.js";
 import type { Terminal } from "./terminal.js";
+import { commandFor } from "./terminal.js";
 
 /** Performs a command and resolves to its exit code. */
 export type Work = (terminal: Terminal) => Promise<number>;
@@ -48,10 +49,10 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
 
 const HELP_FOOTER = `
 Examples:
-  npx seatrial check k8s/                  find what would take a Service down
-  npx seatrial run node-failure-defaults   run a shipped scenario
-  npx seatrial init k8s/                   create a scenario from manifests
-  npx seatrial run --help                  show a command's options
+  seatrial check k8s/                  find what would take a Service down
+  seatrial run node-failure-defaults   run a shipped scenario
+  seatrial init k8s/                   create a scenario from manifests
+  seatrial run --help                  show a command's options
 
 Exit codes:
   0  success
@@ -76,8 +77,10 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
     .version(VERSION)
     .exitOverride()
     .configureOutput({
-      writeOut: (text) => terminal.out(text.trimEnd()),
-      writeErr: (text) => terminal.err(text.trimEnd()),
+      writeOut: (text) => terminal.out(withExamplesFor(terminal.program, text.trimEnd())),
+      writeErr: (text) => terminal.err(withExamplesFor(terminal.program, text.trimEnd())),
+      // Unlike the help, an error quotes the user's words.
+      outputError: (text) => terminal.err(text.trimEnd()),
     })
     .showHelpAfterError("(add --help for usage)")
     .addHelpText("after", HELP_FOOTER);
@@ -110,7 +113,11 @@ export async function addCommands(program: Command, run: Run, name = ""): Promis
 function exitCodeOf(error: unknown, args: readonly string[], terminal: Terminal): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.success : EXIT.badInput;
   if (error instanceof BadInput) {
-    for (const line of error.lines) terminal.err(line);
+    const { lines, command = "" } = error;
+    for (const line of lines) {
+      const start = line.slice(0, line.length - command.length);
+      terminal.err(line.endsWith(command) ? start + withProgram(command, terminal.program) : line);
+    }
     return EXIT.badInput;
   }
   if ((error as NodeJS.ErrnoException | undefined)?.syscall === "uv_cwd") {
@@ -121,6 +128,6 @@ function exitCodeOf(error: unknown, args: readonly string[], terminal: Terminal)
   const source =
     error instanceof PolicyRunError ? `error in the policy file ${error.file}` : "internal error";
   terminal.err(`${source}: ${text}`);
-  terminal.err(`repeat it with: npx seatrial ${args.map(quoted).join(" ")}`);
+  terminal.err(`repeat it with: ${commandFor(terminal, args)}`);
   return EXIT.internal;
 }

@@ -3,6 +3,7 @@
  */
 
 import type { Warn } from "../../analysis/input/bad-input.js";
+import { commandLine, withProgram } from "../../base/command-line.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { renderedLine, usesColour } from "./colour.js";
 import { fittedMessage, printable } from "./terminal-text.js";
@@ -23,6 +24,8 @@ export interface Terminal {
   readonly preview?: ((linesFor: (width: number, height: number) => readonly Line[]) => void) | undefined;
   /** The number of columns that a table may use. */
   readonly width: number;
+  /** The shell words that start Seatrial in this terminal. The default is `seatrial`. */
+  readonly program?: string | undefined;
 }
 
 /** The line width when standard output is a file or a pipe. */
@@ -31,10 +34,10 @@ const WIDTH_MIN = 72;
 /** The height of a terminal that does not report one. */
 const USUAL_HEIGHT = 24;
 
-export function processTerminal({
-  stdout,
-  stderr,
-}: Pick<typeof process, "stdout" | "stderr"> = process): Terminal {
+export function processTerminal(
+  { stdout, stderr }: Pick<typeof process, "stdout" | "stderr"> = process,
+  program?: string,
+): Terminal {
   // A closed pipe, as with `| head`, is not an error.
   for (const stream of [stdout, stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
@@ -65,6 +68,7 @@ export function processTerminal({
     previewHeight = lines.length;
   };
   return {
+    program,
     out: (text) => {
       clear();
       stdout.write(printable(`${text}\n`));
@@ -98,6 +102,11 @@ export function processTerminal({
       return Math.max(WIDTH_MIN, stdout.isTTY ? stdout.columns : REDIRECTED_WIDTH);
     },
   };
+}
+
+/** Returns the command that runs Seatrial with `args` in this terminal. */
+export function commandFor({ program }: Terminal, args: readonly string[]): string {
+  return withProgram(commandLine(args), program);
 }
 
 /** Writes warnings to the standard error, unless `--quiet` is given. */

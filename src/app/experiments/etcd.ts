@@ -15,7 +15,7 @@ import { type RunPlan, runPlan } from "../../analysis/runner/runner.js";
 import { type RunOutcome, resultsOf } from "../../analysis/runner/runs.js";
 import { summarise } from "../../analysis/statistics/summary.js";
 import { present } from "../../base/assert.js";
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
@@ -75,8 +75,8 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
     const { name } = present(study.cells[variant], "a run belongs to a variant");
     const selection = ["--variant", name, "--replication", String(replication), "--seed", study.seed];
     const overrides = horizon === undefined ? [] : ["--horizon", formatDuration(horizon)];
-    const words = ["npx", "seatrial", "etcd", file, ...selection, ...overrides, "--workers", "0"];
-    return { variant: name, replication, error, repeat: words.map(quoted).join(" ") };
+    const words = ["etcd", file, ...selection, ...overrides, "--workers", "0"];
+    return { variant: name, replication, error, repeat: commandLine(words) };
   },
 };
 

@@ -19,7 +19,7 @@ import { planRuns, type RunOutcome, resultsOf } from "../../analysis/runner/runs
 import type { SimulationOutputs } from "../../analysis/runner/task.js";
 import { summarise } from "../../analysis/statistics/summary.js";
 import { present } from "../../base/assert.js";
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -144,16 +144,12 @@ export async function openLayoutsExperiment(
       kind: "Layouts",
       ...identity,
       inputs: {
-        command: [
-          "npx",
-          "seatrial",
+        command: commandLine([
           "compare",
           ...opened.map(({ parsed }) => basename(parsed.file)),
           ...(options.eachFailure === true ? ["--each-failure"] : []),
           ...(options.publishedRates === true ? ["--published-rates"] : []),
-        ]
-          .map(quoted)
-          .join(" "),
+        ]),
         // Each path is relative to its layout's folder, so two layouts can have the same path. The layout's
         // name is appended to tell them apart.
         files: inputs.flatMap(({ files: read }, index) =>

@@ -1,6 +1,6 @@
 /** Combines the shards of an experiment into the results that a single machine would have written. */
 import { type Execution, finishExperiment, resultFiles } from "../../analysis/experiments/execute.js";
-import { headDifferences } from "../../analysis/experiments/head.js";
+import { headDifferences, withCurrentCommand } from "../../analysis/experiments/head.js";
 import type { ExperimentHead, ExperimentKind } from "../../analysis/experiments/kind.js";
 import { moveIntoSubFolder, shardFolders } from "../../analysis/experiments/shard-folders.js";
 import { finishedHead, readFinishedRuns } from "../../analysis/experiments/shards.js";
@@ -40,7 +40,7 @@ export function mergeShards(
   const [first] = shards;
   if (first === undefined) throw new BadInput(["expected the results of at least one shard"]);
   checkShards(shards, first);
-  const { head } = first;
+  const head = withCurrentCommand(first.head);
   const kind = KINDS[head.kind];
   // Result tables have a stable format, so any version can merge them. The format of `runs.bin` is internal,
   // so only the version of Seatrial that wrote it can.

@@ -28,8 +28,8 @@ import { type EndedRun, planRuns } from "../../analysis/runner/runs.js";
 import type { Observation } from "../../analysis/statistics/statistics.js";
 import { isOf, StudySummariser, type VariantRun } from "../../analysis/statistics/study-summary.js";
 import { summarise } from "../../analysis/statistics/summary.js";
+import { commandLine } from "../../base/command-line.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -96,19 +96,8 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       const value = inputs.overrides[option];
       return value === undefined ? [] : [`--${option}`, String(value)];
     });
-    const words = [
-      "npx",
-      "seatrial",
-      "run",
-      file,
-      ...selection,
-      "--seed",
-      seed,
-      ...overrides,
-      "--workers",
-      "0",
-    ];
-    return { ...failure, repeat: words.map(quoted).join(" ") };
+    const words = ["run", file, ...selection, "--seed", seed, ...overrides, "--workers", "0"];
+    return { ...failure, repeat: commandLine(words) };
   },
   tables: {
     read: (folder, head) => ({ setup: {}, runs: readStudyResults(folder, head as StudyHead) }),

@@ -1,6 +1,7 @@
 /** The command line that repeats what the page shows. */
+
 import type { ExperimentHead } from "../../analysis/experiments/kind.js";
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import { ALL_POLICIES, type RunChoice } from "./messages.js";
 
 /** `file` is the argument that names the scenario, the study or the folder of layouts. */
@@ -16,13 +17,14 @@ export function commandOf(kind: ExperimentHead["kind"], file: string, choice: Ru
     Layouts: "compare",
   };
   const words = [
-    ...["npx", "seatrial", verbs[kind], file],
+    verbs[kind],
+    file,
     ...option("--variant", variant),
     ...named.flatMap((policy) => ["--policy", policy]),
     ...option("--replications", runs),
     ...option("--horizon", horizon),
   ];
-  return words.map(quoted).join(" ");
+  return commandLine(words);
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { projectName } from "../../analysis/import/names.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
-import { quoted } from "../../base/shell-word.js";
+import { commandLine } from "../../base/command-line.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { checkReport } from "../../report/data/check.js";
 import { generateScenario } from "../../scenario/init/generate.js";
@@ -44,11 +44,11 @@ export async function checkManifests(
     },
     () => onProgress(STAGES.trials, 0),
   );
-  const words = ["npx", "seatrial", "check", ...paths.map((path) => `./${path}`)];
+  const words = ["check", ...paths.map((path) => `./${path}`)];
   return {
     kind: "checked",
     report: checkReport(checked.review),
-    command: words.map(quoted).join(" "),
+    command: commandLine(words),
     files: checked.files,
     fixed: checked.fixedTrials(),
   };

@@ -1,5 +1,6 @@
 import type { Severity } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { withProgram } from "../../base/command-line.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
 import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";
 import {
@@ -54,6 +55,8 @@ const ASSUMPTIONS_MAX = 20;
 
 export interface CheckTextOptions {
   readonly width: number;
+  /** The shell words that start Seatrial. */
+  readonly program?: string | undefined;
   /** Shows every finding in full, with the command that replays it. */
   readonly details: boolean;
   /** The paths of the report and of the folder of patches, if they were written. */
@@ -63,6 +66,7 @@ export interface CheckTextOptions {
 
 interface Layout {
   readonly width: number;
+  readonly program: string | undefined;
   readonly details: boolean;
   /** The most entries that a list shows. */
   readonly max: number;
@@ -72,6 +76,7 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
   const { details, report, patches } = options;
   const layout = {
     width: proseWidth(options.width),
+    program: options.program,
     details,
     max: details ? Number.POSITIVE_INFINITY : LIST_MAX,
   };
@@ -141,7 +146,7 @@ function groupLines([first, ...similar]: FindingGroup, similarMax: number, layou
     ...(details && first.replay !== undefined
       ? [
           [{ text: "  Replay", style: "dim" } as const],
-          ...commandLines(first.replay, width - 2).map((line) => `  ${line}`),
+          ...commandLines(withProgram(first.replay, layout.program), width - 2).map((line) => `  ${line}`),
         ]
       : []),
     ...shortened(similarTexts, similarMax)

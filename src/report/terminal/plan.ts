@@ -1,8 +1,10 @@
 /** The terminal output of `seatrial plan`. */
+
 import type { Evaluation } from "../../analysis/capacity/bisection.js";
 import type { MonthlyPlan } from "../../analysis/capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
+import { withProgram } from "../../base/command-line.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
@@ -18,15 +20,18 @@ import { headedBlocks, wrapped } from "./wrap.js";
 
 const WIDTH = 80;
 
-export function multiPoolText(report: MultiPoolReport, terms: Terms): string {
+export function multiPoolText(report: MultiPoolReport, terms: Terms, program?: string): string {
   const assumptions = assumptionsOf(report);
-  return blocksText([
-    ...(report.byMonth === undefined
-      ? todayBlocks(report, terms)
-      : monthsBlocks(report, report.byMonth, terms)),
-    ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
-    notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
-  ]);
+  return blocksText(
+    [
+      ...(report.byMonth === undefined
+        ? todayBlocks(report, terms)
+        : monthsBlocks(report, report.byMonth, terms)),
+      ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
+      notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
+    ],
+    program,
+  );
 }
 
 function todayBlocks(report: MultiPoolReport, terms: Terms): (readonly Note[])[] {
@@ -64,16 +69,12 @@ function monthsBlocks(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms):
 }
 
 /** `hint` is a sentence that follows the result. */
-export function singlePoolText(plan: SinglePoolPlan, hint: string | undefined): string {
+export function singlePoolText(plan: SinglePoolPlan, hint: string | undefined, program?: string): string {
   const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
-  return blocksText([
-    notesOf([headline]),
-    counts,
-    limits,
-    doubts,
-    commands,
-    notesOf(hint === undefined ? [] : [hint]),
-  ]);
+  return blocksText(
+    [notesOf([headline]), counts, limits, doubts, commands, notesOf(hint === undefined ? [] : [hint])],
+    program,
+  );
 }
 
 export function searchHeading(
@@ -91,19 +92,19 @@ function notesOf(texts: readonly string[]): Note[] {
   return texts.map((text) => ({ text }));
 }
 
-function blocksText(blocks: readonly (readonly Note[])[]): string {
+function blocksText(blocks: readonly (readonly Note[])[], program: string | undefined): string {
   return blocks
-    .map((notes) => notes.flatMap(noteLines).join("\n"))
+    .map((notes) => notes.flatMap((note) => noteLines(note, program)).join("\n"))
     .filter((text) => text !== "")
     .join("\n\n");
 }
 
 /** Continuation lines keep the indentation of the first. A command stays on one line, so that it can be copied. */
-function noteLines({ text, table, command }: Note): string[] {
+function noteLines({ text, table, command }: Note, program: string | undefined): string[] {
   const indent = /^ */.exec(text)?.[0] ?? "";
   return [
     ...wrapped(text, WIDTH - indent.length).map((line) => indent + line),
     ...(table === undefined ? [] : headedBlocks(table, WIDTH)),
-    ...(command === undefined ? [] : [`  ${command}`]),
+    ...(command === undefined ? [] : [`  ${withProgram(command, program)}`]),
   ];
 }

@@ -31,6 +31,8 @@ export interface ReportParts {
   readonly folder: string;
   readonly files: readonly string[];
   readonly width: number;
+  /** The shell words that start Seatrial. */
+  readonly program?: string | undefined;
 }
 
 export function reportLines({
@@ -42,9 +44,10 @@ export function reportLines({
   folder,
   files,
   width,
+  program,
 }: ReportParts): Line[] {
   const hasRuns = result.replications.length > 0;
-  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details);
+  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details, program);
   const incomplete = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
   const failure = answer.rankedUnder ?? answer.recovery?.failures[0]?.failure;
   const { narrowed, title } = underFailure(result, separateFailuresOf(model), failure);

@@ -1,5 +1,7 @@
 /** Renders the summary of `run` and `compare`. The ranks decide what is left out when it does not fit the screen. */
+
 import { shownStages } from "../../analysis/diagnosis/stage-text.js";
+import { withProgram } from "../../base/command-line.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
@@ -47,7 +49,12 @@ const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
 };
 
 /** The first paragraph is the verdict, and the last has the objectives and assumptions. `showAll` lifts all limits. */
-export function summaryParagraphs(summary: Summary, width: number, showAll: boolean): Paragraph[] {
+export function summaryParagraphs(
+  summary: Summary,
+  width: number,
+  showAll: boolean,
+  program?: string,
+): Paragraph[] {
   const { incident, findings } = unstated(summary);
   const { rankings, baseline, policy, keyNumbers, runs, improvements, assumptions } = summary;
   const line = proseWidth(width);
@@ -88,7 +95,7 @@ export function summaryParagraphs(summary: Summary, width: number, showAll: bool
         .slice(0, showAll ? undefined : RANKS.findings.length)
         .map((text, index) => whole(RANKS.findings[index] ?? 0, wrapped(text, line, "  "))),
     ],
-    worstRunSections(summary, width),
+    worstRunSections(summary, width, program),
     [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
     [
       ...objectiveSections(summary, line, showAll),
@@ -197,7 +204,11 @@ function causeLines(causes: readonly RankedCause[], policy: string, width: numbe
   return causes[0] === undefined ? [] : [`Why requests failed${underText(causes[0])}${policy}:`, ...lines];
 }
 
-function worstRunSections({ worstRun, rankings, runs }: Summary, width: number): Section[] {
+function worstRunSections(
+  { worstRun, rankings, runs }: Summary,
+  width: number,
+  program: string | undefined,
+): Section[] {
   if (worstRun === null) return [];
   const { policy, replication, text, stages, command } = worstRun;
   const isOnlyRun = runs === 1 && rankings.length === 0;
@@ -208,7 +219,10 @@ function worstRunSections({ worstRun, rankings, runs }: Summary, width: number):
     ...wrapped(`${isOnlyRun ? "" : `Worst run (${run}): `}${text}.`, proseWidth(width), "  "),
     ...shown.map((stage) => `${durationText(stage.seconds * SECOND).padStart(9)}  ${stage.text}`),
   ];
-  const replay = command === null || isOnlyRun ? [] : ["Replay it:", ...commandLines(command, width)];
+  const replay =
+    command === null || isOnlyRun
+      ? []
+      : ["Replay it:", ...commandLines(withProgram(command, program), width)];
   return [
     [
       { rank: shown.length > 1 ? 4 : 7, lines },

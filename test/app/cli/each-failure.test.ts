@@ -180,8 +180,7 @@ describe("a command with --each-failure", () => {
 
   it("prints a command that replays the same run, and merges shards to the same results", async () => {
     const { stdout } = await workspace.inFolder("compare", "shop.yaml", ...FLAGS, "--out", "all", "--json");
-    const command =
-      /"command": ?"npx seatrial (compare [^"]*--replication \d+[^"]*)"/.exec(stdout)?.[1] ?? "";
+    const command = /"command": ?"seatrial (compare [^"]*--replication \d+[^"]*)"/.exec(stdout)?.[1] ?? "";
     await workspace.inFolder(...command.split(" "), "--out", "one");
     expect(rowsOf("one/failures.csv").length).toBeGreaterThan(0);
     expect(rowsOf("all/failures.csv")).toEqual(expect.arrayContaining(rowsOf("one/failures.csv")));

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { RECORD_FILE } from "../../../src/analysis/results/file-record.js";
 import { main } from "../../../src/app/cli/program.js";
@@ -89,16 +89,15 @@ export class Workspace {
   }
 
   /**
-   * Runs a command that Seatrial printed (`npx seatrial …`) through a shell, in a folder of the workspace.
+   * Runs a command that Seatrial printed through a shell, in a folder of the workspace.
    */
   runPrinted(command: string, folder = "."): Promise<CommandResult> {
-    const line = command.trim().replace(/^npx seatrial /, `'${process.execPath}' '${MAIN}' `);
-    return this.#run("sh", ["-c", `cd '${folder}' && ${line}`]);
+    return this.#run("sh", ["-c", `cd '${folder}' && ${command.trim()}`]);
   }
 
   /** Starts the command as a child process without waiting for it. */
   start(...args: string[]) {
-    const child = spawn(process.execPath, [MAIN, ...args], { cwd: this.folder });
+    const child = spawn(process.execPath, [MAIN, ...args], { cwd: this.folder, env: withCommand() });
     let stdout = "";
     let stderr = "";
     child.stdout.on("data", (chunk) => {
@@ -119,7 +118,7 @@ export class Workspace {
 
   #run(program: string, args: readonly string[]): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
-      const options = { cwd: this.folder, maxBuffer: 64 * 1024 * 1024 };
+      const options = { cwd: this.folder, env: withCommand(), maxBuffer: 64 * 1024 * 1024 };
       execFile(program, args, options, (error, stdout, stderr) => {
         const code = error === null ? 0 : error.code;
         if (typeof code === "number") resolve({ code, stdout, stderr });
@@ -127,6 +126,11 @@ export class Workspace {
       });
     });
   }
+}
+
+/** Puts `seatrial` on the PATH, as `npm link` does. */
+function withCommand(): NodeJS.ProcessEnv {
+  return { ...process.env, PATH: [join(ROOT, "test/app/cli/bin"), process.env.PATH].join(delimiter) };
 }
 
 async function runMain(args: readonly string[]): Promise<CommandResult> {

@@ -52,7 +52,7 @@ spec:
     expect(created.stderr).toMatch(
       /^left out: shop\/k8s\/broken\.yaml:6:13: spec\.replicas: expected a whole number/m,
     );
-    expect(created.stdout).toContain("next: npx seatrial run shop/scenario.yaml");
+    expect(created.stdout).toContain("next: seatrial run shop/scenario.yaml");
     const { model, replications } = study("shop/scenario.yaml");
     expect([model.name, replications]).toEqual(["shop", 15]);
     expect(model.topology.centres).toHaveLength(3);
@@ -99,7 +99,7 @@ spec:
   it("reads standard input together with files", async () => {
     workspace.write("all.yaml", `${SERVICE}---\n${deployment(2)}`);
     workspace.write("more.yaml", "kind: Namespace\napiVersion: v1\nmetadata: { name: more }\n");
-    const { stderr } = await workspace.runPrinted("npx seatrial init - more.yaml --out piped < all.yaml");
+    const { stderr } = await workspace.runPrinted("seatrial init - more.yaml --out piped < all.yaml");
     expect(stderr).toBe("");
     expect(study("piped/scenario.yaml").model.objects.map(({ kind }) => kind)).toEqual([
       "Service",

@@ -1,6 +1,7 @@
 /** The folder `stored-by-0.1.0` holds a killed study and two shards, exactly as release 0.1.0 wrote them. */
 import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { headDifferences } from "../../../src/analysis/experiments/head.js";
 import { VERSION } from "../../../src/base/version.js";
 import { Workspace } from "./harness.js";
 
@@ -12,6 +13,14 @@ beforeAll(() => cpSync(new URL("stored-by-0.1.0", import.meta.url), workspace.fo
 afterAll(() => workspace.remove());
 
 describe("results of release 0.1.0", () => {
+  it("do not differ from today's by the npx in their command", () => {
+    const stored = JSON.parse(workspace.read("shards/shard-1-of-2/manifest.json"));
+    const today = (command: string) => ({ ...stored, inputs: { ...stored.inputs, command } });
+    expect(headDifferences(stored, today("seatrial run study.yaml"))).toEqual([]);
+    expect(headDifferences(today("seatrial run study.yaml"), stored)).toEqual([]);
+    expect(headDifferences(stored, today("seatrial run other.yaml"))).toEqual(["inputs"]);
+  });
+
   it("are simulated again by --resume, with a warning", async () => {
     // A value that no run produces shows whether a stored run was reused.
     const table = "killed/unfinished/replications.csv";

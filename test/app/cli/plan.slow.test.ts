@@ -147,7 +147,7 @@ describe("plan", () => {
     const { code, stdout } = await workspace.seatrial("plan", file, "--workers", "0", "--replications", "1");
     expect(code).toBe(0);
     expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.$/m);
-    const commands = stdout.match(/^ +npx seatrial run .*$/gm) ?? [];
+    const commands = stdout.match(/^ +seatrial run .*$/gm) ?? [];
     const codes = [];
     for (const command of commands) {
       codes.push((await workspace.runPrinted(`${command} --quiet --workers 0`)).code);

@@ -79,7 +79,7 @@ describe("No secret leaves the input", () => {
     );
     await run(`validate ${file}`);
 
-    const piped = await space.runPrinted(`npx seatrial init - --out out-init < ${file}`);
+    const piped = await space.runPrinted(`seatrial init - --out out-init < ${file}`);
     expect(piped.code, piped.stderr).toBe(0);
     leaks.push(...markersIn(piped.stdout + piped.stderr));
     await run("validate out-init/scenario.yaml");

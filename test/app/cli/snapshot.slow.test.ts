@@ -43,7 +43,7 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     const { code, stdout, stderr } = await snapshot();
     expect([code, stdout], stderr).toEqual([
       0,
-      expect.stringContaining("(2 nodes, 1 pod); next: npx seatrial init cluster.json"),
+      expect.stringContaining("(2 nodes, 1 pod); next: seatrial init cluster.json"),
     ]);
     expect(stderr).not.toMatch(
       /httproutes|kafkas|ingresses|networkpolicies|csistoragecapacities|priorityclasses/,

@@ -191,7 +191,7 @@ export default definePolicy({ name: "Bad", dependsOn: "node", create: () => { le
     expect(stderr.match(/variant 0, policy Bad, replication 0: Error: no$/gm)).toHaveLength(1);
     expect(stderr).toContain("6 runs ended in this error\n");
     expect(stderr).toMatch(
-      /repeat it with: npx seatrial run \S*bad.yaml --variant 0 --policy Bad --replication 0/,
+      /repeat it with: seatrial run \S*bad.yaml --variant 0 --policy Bad --replication 0/,
     );
     const args = ["--variant", "2", "--policy", "default", "--replication", "0", "--workers", "0"];
     const one = await workspace.inProcess("run", "bad.yaml", ...args, "--out", "one");

@@ -84,7 +84,7 @@ describe("the manifest's inputs", () => {
     await workspace.inProcess("etcd", "group/study.yaml", "--seed", "x", ...args, "--out", "etcd");
     const { inputs } = JSON.parse(workspace.read("etcd/manifest.json"));
     expect(inputs).toEqual({
-      command: "npx seatrial etcd study.yaml --seed x",
+      command: "seatrial etcd study.yaml --seed x",
       files: [{ file: "study.yaml", sha256: createHash("sha256").update(STUDY).digest("hex") }],
       overrides: { seed: "x" },
     });

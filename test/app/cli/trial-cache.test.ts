@@ -170,7 +170,7 @@ describe("seatrial check with a cache", () => {
     const parallel = await Promise.all(
       ["a", "b"].map((cwd) => {
         space.write(`${cwd}/app.yaml`, space.read("app.yaml"));
-        return space.runPrinted(`npx seatrial ${ARGS.join(" ")} --workers 1`, cwd);
+        return space.runPrinted(`seatrial ${ARGS.join(" ")} --workers 1`, cwd);
       }),
     );
     const { files, ...printed } = await check("--no-cache");

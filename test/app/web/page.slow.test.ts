@@ -122,7 +122,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     await expectOneScreen(page);
 
     const command = await page.innerText("#reproduce pre");
-    expect(command).toBe("npx seatrial run production-centre-lost --replications 4");
+    expect(command).toBe("seatrial run production-centre-lost --replications 4");
     if (IS_NIGHTLY) {
       const { stdout } = await workspace.runPrinted(`${command} --json --workers 0 --out opening`, ".");
       expect(await digests(page)).toEqual({ default: digestsIn("opening")[0] });
@@ -158,7 +158,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     expect(title).toMatch(/web is down for/);
     expect(await page.evaluate("window.earlyFinding"), "the finding before its fix").toBe(title);
     const { command, output } = await repeat(page, "checked");
-    expect(command).toBe("npx seatrial check ./shop");
+    expect(command).toBe("seatrial check ./shop");
     expect(output.findings?.[0]).toMatchObject({ title, file: expect.stringContaining("shop/web.yaml") });
 
     await press(page, "Replay");
@@ -234,7 +234,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     expect(Object.keys(compared)).toEqual(["default", "BestFit"]);
     const { command, output } = await repeat(page, "saved", "--out out");
     expect(command).toBe(
-      "npx seatrial compare ./full/scenario.yaml --policy default --policy BestFit --replications 2",
+      "seatrial compare ./full/scenario.yaml --policy default --policy BestFit --replications 2",
     );
     expect(await page.innerText("h1")).toContain(output.answer?.verdict.headline);
     const [first, , third] = digestsIn("saved/out");

@@ -44,7 +44,7 @@ export function finding(name: string, changes: Partial<Finding> = {}): Finding {
     figures: figures(),
     otherTrials: [],
     scenario: `scenarios/${name}.yaml`,
-    replay: `npx seatrial run results/check/scenarios/${name}.yaml`,
+    replay: `seatrial run results/check/scenarios/${name}.yaml`,
     ...changes,
   };
 }

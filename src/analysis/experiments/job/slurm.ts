@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { builtFile } from "../../../base/package-files.js";
+import { commandFile } from "../../../base/package-files.js";
 import { quoted } from "../../../base/shell-word.js";
 import { parseQuantity, wholeValue } from "../../../base/units/quantity.js";
 import type { Experiment } from "../kind.js";
@@ -26,7 +26,7 @@ export function slurmScript(
     "#SBATCH --requeue",
     "#SBATCH --open-mode=append",
     "# Every compute node needs Node.js and access to this file.",
-    `seatrial=${quoted(fileURLToPath(builtFile("cli/main.js")))}`,
+    `seatrial=${quoted(fileURLToPath(commandFile()))}`,
     ...taskScript(experiment, options, {
       program: 'node "$seatrial"',
       part: "$SLURM_ARRAY_TASK_ID",

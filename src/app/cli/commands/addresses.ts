@@ -12,8 +12,8 @@ The ranges come from spec.network.addresses, for example:
     addresses: { pods: 10.244.0.0/16, services: 10.96.0.0/12, nodeMask: 24 }
 
 Examples:
-  npx seatrial addresses scenario.yaml
-  npx seatrial addresses scenario.yaml --json`;
+  seatrial addresses scenario.yaml
+  seatrial addresses scenario.yaml --json`;
 
 interface Options {
   readonly json?: boolean;

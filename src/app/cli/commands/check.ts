@@ -19,19 +19,19 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Check everything that a repository deploys, or one chart
-  npx seatrial check .
-  npx seatrial check charts/shop -f envs/production.yaml
+  seatrial check .
+  seatrial check charts/shop -f envs/production.yaml
 
   # Check a running cluster
-  npx seatrial snapshot --out cluster.json
-  npx seatrial check cluster.json
+  seatrial snapshot --out cluster.json
+  seatrial check cluster.json
 
   # See the safe fixes, apply them to your files, and check again
-  npx seatrial check k8s/ --diff
-  npx seatrial check k8s/ --fix
+  seatrial check k8s/ --diff
+  seatrial check k8s/ --fix
 
   # Fail only on findings that are new or worse
-  npx seatrial check k8s/ --base origin/main`;
+  seatrial check k8s/ --base origin/main`;
 
 const FORMATS: readonly ("text" | CheckFormat)[] = ["text", "json", "sarif", "junit", "markdown"];
 

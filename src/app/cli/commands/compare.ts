@@ -11,27 +11,27 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Compare the policies that the scenario lists
-  npx seatrial compare scenario.yaml
+  seatrial compare scenario.yaml
 
   # Compare a built-in policy with the default scheduler
-  npx seatrial compare scenario.yaml --policy default --policy BestFit
+  seatrial compare scenario.yaml --policy default --policy BestFit
 
   # Compare your own policy file with a KubeSchedulerConfiguration
-  npx seatrial compare scenario.yaml --policy ./mine.ts --policy ./kube.yaml
+  seatrial compare scenario.yaml --policy ./mine.ts --policy ./kube.yaml
 
   # Rank by the makespan, and add replications until that is settled
-  npx seatrial compare scenario.yaml --primary makespan --until 5%
+  seatrial compare scenario.yaml --primary makespan --until 5%
 
   # Find the first pod that two policies place differently
-  npx seatrial compare scenario.yaml --policy default --policy BestFit \\
+  seatrial compare scenario.yaml --policy default --policy BestFit \\
     --first-difference
 
   # Continue a comparison that was stopped or killed
-  npx seatrial compare scenario.yaml --replications 500 --resume
+  seatrial compare scenario.yaml --replications 500 --resume
 
   # Compare layouts under each of their failures: the shipped ones, or yours
-  npx seatrial compare layouts
-  npx seatrial compare one-zone.yaml three-zones.yaml`;
+  seatrial compare layouts
+  seatrial compare one-zone.yaml three-zones.yaml`;
 
 interface Options extends RunOptions {
   /** The index of the replication in which to find the first pod that two policies place differently. */

@@ -16,16 +16,16 @@ import type { Run } from "../program.js";
 const EXAMPLES = `
 Examples:
   # Run a shipped study
-  npx seatrial etcd etcd-layouts
+  seatrial etcd etcd-layouts
 
   # Use more replications, and choose the results folder
-  npx seatrial etcd study.yaml --replications 100 --out results/hundred
+  seatrial etcd study.yaml --replications 100 --out results/hundred
 
   # Run the first of four shards
-  npx seatrial etcd study.yaml --replications 100 --shard 1/4 --resume
+  seatrial etcd study.yaml --replications 100 --shard 1/4 --resume
 
   # Repeat one run of one variant
-  npx seatrial etcd study.yaml --variant "preVote=false" --replication 3`;
+  seatrial etcd study.yaml --variant "preVote=false" --replication 3`;
 
 export function addEtcdCommand(program: Command, run: Run): void {
   const command = program

@@ -18,20 +18,20 @@ To take a snapshot:
 
 Examples:
   # Explain every Pending pod
-  npx seatrial explain --snapshot cluster.json
+  seatrial explain --snapshot cluster.json
 
   # Explain one pod, Pending or not, on one node
-  npx seatrial explain --snapshot cluster.json --pod shop/web-0 --node n17
+  seatrial explain --snapshot cluster.json --pod shop/web-0 --node n17
 
   # Explain the pods that would be Pending after a drain or the loss of a zone
-  npx seatrial explain --snapshot cluster.json --drain node-4
-  npx seatrial explain --snapshot cluster.json --without-zone zone-a
+  seatrial explain --snapshot cluster.json --drain node-4
+  seatrial explain --snapshot cluster.json --without-zone zone-a
 
   # Explain the Pending pods six minutes into a scenario's first run
-  npx seatrial explain --snapshot scenario.yaml --at 6m
+  seatrial explain --snapshot scenario.yaml --at 6m
 
   # Read the snapshot from standard input
-  kubectl get nodes,pods -A -o yaml | npx seatrial explain --snapshot - --json`;
+  kubectl get nodes,pods -A -o yaml | seatrial explain --snapshot - --json`;
 
 interface Options extends ExplainQuery {
   readonly json?: boolean;

@@ -5,7 +5,6 @@ import { importOpenb, type OpenbImportOptions } from "../../../analysis/import/o
 import { importSnapshot, type SnapshotImportOptions } from "../../../analysis/import/snapshot.js";
 import { importTrace, type TraceImportOptions } from "../../../analysis/import/trace.js";
 import type { ImportedScenario } from "../../../analysis/import/write-scenario.js";
-import { quoted } from "../../../base/shell-word.js";
 import { counted } from "../../../base/text-table.js";
 import { milliValue, parseQuantity, wholeValue } from "../../../base/units/quantity.js";
 import { modelledResources } from "../../../kube/read/resources.js";
@@ -14,12 +13,12 @@ import { TRACE_FORMATS } from "../../../kube/traces/formats.js";
 import { EXIT } from "../exit.js";
 import { positiveDuration, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
-import { type Terminal, warningsTo } from "../terminal.js";
+import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  npx seatrial import snapshot cluster.yaml --out my-cluster
-  npx seatrial import alibaba-2018 batch_task.csv --span 6h --out batch`;
+  seatrial import snapshot cluster.yaml --out my-cluster
+  seatrial import alibaba-2018 batch_task.csv --span 6h --out batch`;
 
 const SNAPSHOT_EXAMPLES = `
 To take a snapshot, run seatrial snapshot, or:
@@ -27,14 +26,14 @@ ${kindLines().join("\n")}
   kubectl get $kinds -A -o json > cluster.json
 
 Examples:
-  npx seatrial import snapshot cluster.yaml --out my-cluster
-  npx seatrial import snapshot nodes.json workloads.yaml --out my-cluster`;
+  seatrial import snapshot cluster.yaml --out my-cluster
+  seatrial import snapshot nodes.json workloads.yaml --out my-cluster`;
 
 const OPENB_EXAMPLES = `
 Examples:
-  npx seatrial import openb --nodes openb_node_list_all_node.csv \\
+  seatrial import openb --nodes openb_node_list_all_node.csv \\
     --pods openb_pod_list_default.csv --out gpu
-  npx seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes \\
+  seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes \\
     --out gpu`;
 
 export function addImportCommand(program: Command, run: Run): void {
@@ -144,7 +143,7 @@ async function convertTrace(
   terminal.out(tasksFile);
   terminal.out(scenarioFile);
   terminal.out(
-    `${counted(tasks, "task")}, ${counted(pods, "pod")}; next: npx seatrial compare ${quoted(scenarioFile)}`,
+    `${counted(tasks, "task")}, ${counted(pods, "pod")}; next: ${commandFor(terminal, ["compare", scenarioFile])}`,
   );
   return EXIT.success;
 }
@@ -157,7 +156,7 @@ function show(
   for (const path of paths) terminal.out(path);
   const contents = pods === undefined ? counted(objects, "object") : counted(pods, "pod");
   terminal.out(
-    `${counted(nodes, "node")}, ${contents}; next: npx seatrial ${next} ${quoted(paths[0] ?? "")}`,
+    `${counted(nodes, "node")}, ${contents}; next: ${commandFor(terminal, [next, paths[0] ?? ""])}`,
   );
   return EXIT.success;
 }

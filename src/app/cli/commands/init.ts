@@ -2,28 +2,27 @@
 
 import type { Command } from "commander";
 import { initScenario } from "../../../analysis/import/init.js";
-import { quoted } from "../../../base/shell-word.js";
 import { counted } from "../../../base/text-table.js";
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, strictOption } from "../options.js";
 import type { Run } from "../program.js";
-import { type Terminal, warningsTo } from "../terminal.js";
+import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
   # Use the manifests in this folder, or a sample shop if there are none
-  npx seatrial init
+  seatrial init
 
   # Use the given files and folders
-  npx seatrial init k8s/ redis.yaml
+  seatrial init k8s/ redis.yaml
 
   # Use a snapshot of a running cluster
-  npx seatrial snapshot --out cluster.json
-  npx seatrial init cluster.json --out studies/first
+  seatrial snapshot --out cluster.json
+  seatrial init cluster.json --out studies/first
 
   # Use rendered manifests
-  helm template shop charts/shop | npx seatrial init -
-  kubectl kustomize overlays/production | npx seatrial init -`;
+  helm template shop charts/shop | seatrial init -
+  kubectl kustomize overlays/production | seatrial init -`;
 
 interface Options {
   readonly out: string;
@@ -63,6 +62,6 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     counted(objects, "object"),
     `${counted(services, "Service")} with traffic`,
   ];
-  terminal.out(`${counts.join(", ")}; next: npx seatrial run ${quoted(paths[0] ?? "")}`);
+  terminal.out(`${counts.join(", ")}; next: ${commandFor(terminal, ["run", paths[0] ?? ""])}`);
   return EXIT.success;
 }

@@ -13,28 +13,28 @@ import { type Terminal, warningsTo } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  npx seatrial isolation check --snapshot cluster.yaml
-  npx seatrial isolation export scenario.yaml`;
+  seatrial isolation check --snapshot cluster.yaml
+  seatrial isolation export scenario.yaml`;
 
 const EXPORT_EXAMPLES = `
 Examples:
   # Print patches as a kustomize component
-  npx seatrial isolation export scenario.yaml
+  seatrial isolation export scenario.yaml
 
   # Write the component to a folder
-  npx seatrial isolation export scenario.yaml --out isolation
+  seatrial isolation export scenario.yaml --out isolation
 
   # Print the scenario's manifests with the patches applied
-  npx seatrial isolation export scenario.yaml --manifests`;
+  seatrial isolation export scenario.yaml --manifests`;
 
 const CHECK_EXAMPLES = `
 Examples:
   # Check a running cluster against its own manifests
   kubectl get nodes,namespaces,pods,replicasets,deployments,statefulsets \\
-    -A -o json | npx seatrial isolation check --snapshot -
+    -A -o json | seatrial isolation check --snapshot -
 
   # Also check the rules of a scenario
-  npx seatrial isolation check --snapshot cluster.yaml --rules scenario.yaml`;
+  seatrial isolation check --snapshot cluster.yaml --rules scenario.yaml`;
 
 export function addIsolationCommand(program: Command, run: Run): void {
   const command = program

@@ -10,12 +10,12 @@ Examples:
   # Run 20 shards on Kubernetes
   docker build --tag registry.example/seatrial .    # in the Seatrial clone
   docker push registry.example/seatrial
-  npx seatrial job study.yaml --parts 20 --image registry.example/seatrial \\
+  seatrial job study.yaml --parts 20 --image registry.example/seatrial \\
     > job.yaml
   kubectl create -f job.yaml
 
   # Run 20 shards on Slurm
-  npx seatrial job study.yaml --parts 20 --on slurm > study.sh
+  seatrial job study.yaml --parts 20 --on slurm > study.sh
   sbatch study.sh`;
 
 export function addJobCommand(program: Command, run: Run): void {

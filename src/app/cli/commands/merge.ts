@@ -8,10 +8,10 @@ import type { Run } from "../program.js";
 const EXAMPLES = `
 Examples:
   # Combine the shard-i-of-n folders inside a results folder
-  npx seatrial merge results/which-timer
+  seatrial merge results/which-timer
 
   # Combine shards from different places
-  npx seatrial merge a/shard-1-of-2 b/shard-2-of-2 --out results/which-timer`;
+  seatrial merge a/shard-1-of-2 b/shard-2-of-2 --out results/which-timer`;
 
 export function addMergeCommand(program: Command, run: Run): void {
   program

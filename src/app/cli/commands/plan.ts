@@ -47,24 +47,24 @@ results of each count are written to the results folder.
 
 Examples:
   # Search as the scenario's spec.plan describes
-  npx seatrial plan scenario.yaml
+  seatrial plan scenario.yaml
 
   # Size one pool
-  npx seatrial plan scenario.yaml --pool production/web --min 4 --max 20
+  seatrial plan scenario.yaml --pool production/web --min 4 --max 20
 
   # Size all pools to survive the loss of any zone, verified by simulation
-  npx seatrial plan scenario.yaml --survive anyZone
+  seatrial plan scenario.yaml --survive anyZone
 
   # Choose among machine types for a snapshot, at peak load
-  npx seatrial plan cluster.yaml --survive anyZone --hpa-max \\
+  seatrial plan cluster.yaml --survive anyZone --hpa-max \\
     --types 'm6i.*' 'c6i.*' --prices prices.csv
 
   # Plan the nodes and their cost for each month of 2027
-  npx seatrial plan scenario.yaml --survive anyZone --growth 4% \\
+  seatrial plan scenario.yaml --survive anyZone --growth 4% \\
     --months 12 --start 2027-01 --lead-time 6w
 
   # Estimate growth and headroom from placement only
-  npx seatrial plan scenario.yaml --survive anyZone --growth 4% \\
+  seatrial plan scenario.yaml --survive anyZone --growth 4% \\
     --fit shop/web --no-simulate`;
 
 interface Flags extends Omit<PlanOptions & StudyOptions, "policy"> {
@@ -226,7 +226,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
       if (flags.json === true) terminal.out(planJson(found));
       else if (!isSilent)
         terminal.out(
-          `${await planText(found)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}${found.kind === "multiPool" && found.report.byMonth ? " (each month: plan.csv)" : ""}`,
+          `${await planText(found, terminal)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}${found.kind === "multiPool" && found.report.byMonth ? " (each month: plan.csv)" : ""}`,
         );
       await openReport(flags, join(found.folder, REPORT_FILE), terminal);
       return found.isFeasible ? EXIT.success : EXIT.missed;
@@ -263,8 +263,12 @@ function searchOutput(terminal: Terminal): Partial<PlanExecution> {
   };
 }
 
-async function planText(found: CapacityPlan): Promise<string> {
-  if (found.kind === "multiPool") return multiPoolText(found.report, found.terms);
+async function planText(found: CapacityPlan, { program }: Terminal): Promise<string> {
+  if (found.kind === "multiPool") return multiPoolText(found.report, found.terms, program);
   const estimate = await estimateAllPools(found.scenario);
-  return singlePoolText(found, estimate && allPoolsLine(estimate.survive, estimate.search, estimate.terms));
+  return singlePoolText(
+    found,
+    estimate && allPoolsLine(estimate.survive, estimate.search, estimate.terms),
+    program,
+  );
 }

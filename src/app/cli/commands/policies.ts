@@ -12,9 +12,9 @@ filters and is the only scoring plugin. Entries with origin "kubernetes" are
 kube-scheduler's plugins. "default" is the scenario's scheduler configuration.
 
 Examples:
-  npx seatrial policies
-  npx seatrial policies --json
-  npx seatrial compare scenario.yaml --policy default --policy BestFit`;
+  seatrial policies
+  seatrial policies --json
+  seatrial compare scenario.yaml --policy default --policy BestFit`;
 
 export function addPoliciesCommand(program: Command, run: Run): void {
   program

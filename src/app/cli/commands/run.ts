@@ -12,30 +12,30 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Run a shipped scenario
-  npx seatrial run node-failure-defaults
+  seatrial run node-failure-defaults
 
   # Run your own scenario with another policy, or with another node count
-  npx seatrial run scenario.yaml --policy BestFit
-  npx seatrial run scenario.yaml --nodes production/web=12
+  seatrial run scenario.yaml --policy BestFit
+  seatrial run scenario.yaml --nodes production/web=12
 
   # Find the RTO and RPO for the loss of each node, rack, centre, site and link
-  npx seatrial run scenario.yaml --each-failure
+  seatrial run scenario.yaml --each-failure
 
   # Find the changes that shorten the outages most
-  npx seatrial run scenario.yaml --try-fixes
+  seatrial run scenario.yaml --try-fixes
 
   # Write the timeline of one replication to events.csv
-  npx seatrial run scenario.yaml --replication 3 --events
+  seatrial run scenario.yaml --replication 3 --events
 
   # Run every variant of a study, and continue after it was stopped or killed
-  npx seatrial run study.yaml
-  npx seatrial run study.yaml --resume
+  seatrial run study.yaml
+  seatrial run study.yaml --resume
 
   # Run the second of eight shards; seatrial merge combines them
-  npx seatrial run study.yaml --shard 2/8
+  seatrial run study.yaml --shard 2/8
 
   # Run one variant, with the full results of a scenario
-  npx seatrial run study.yaml --variant 3`;
+  seatrial run study.yaml --variant 3`;
 
 type Options = Omit<RunOptions, "policy"> & { readonly policy?: string };
 

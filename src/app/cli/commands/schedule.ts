@@ -21,21 +21,21 @@ import { type Terminal, warningsTo } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Schedule the Pending pods in queue order
-  npx seatrial schedule --snapshot cluster.json
+  seatrial schedule --snapshot cluster.json
 
   # Also schedule the pods of new manifests, and print them as YAML
-  npx seatrial schedule --snapshot cluster.json --add shop.yaml -o yaml
+  seatrial schedule --snapshot cluster.json --add shop.yaml -o yaml
 
   # Add three nodes, drain two nodes, or lose a zone
-  npx seatrial schedule --snapshot cluster.json --add-nodes 3 --like node-17
-  npx seatrial schedule --snapshot cluster.json --drain node-4 --drain node-5
-  npx seatrial schedule --snapshot cluster.json --without-zone zone-a
+  seatrial schedule --snapshot cluster.json --add-nodes 3 --like node-17
+  seatrial schedule --snapshot cluster.json --drain node-4 --drain node-5
+  seatrial schedule --snapshot cluster.json --without-zone zone-a
 
   # Show what Karpenter would launch and remove, at your prices
-  npx seatrial schedule --snapshot cluster.json --prices prices.csv
+  seatrial schedule --snapshot cluster.json --prices prices.csv
 
   # Show how many more pods of a workload fit, and where
-  npx seatrial schedule --snapshot cluster.json --fit shop/web`;
+  seatrial schedule --snapshot cluster.json --fit shop/web`;
 
 interface Options extends ScheduleQuery {
   readonly output: "table" | "yaml" | "csv" | "json";

@@ -7,9 +7,9 @@ import type { Run } from "../program.js";
 
 const EXAMPLES = `
 Examples:
-  npx seatrial schema > seatrial.schema.json
-  npx seatrial schema EtcdStudy > seatrial-etcd.schema.json
-  npx seatrial schema Check > seatrial-check.schema.json
+  seatrial schema > seatrial.schema.json
+  seatrial schema EtcdStudy > seatrial-etcd.schema.json
+  seatrial schema Check > seatrial-check.schema.json
 
 For editors that use the YAML language server, start a scenario with this line:
   # yaml-language-server: $schema=./seatrial.schema.json`;

@@ -1,22 +1,23 @@
 /** `seatrial snapshot`: saves the objects of a running cluster in one file. */
+
 import type { Command } from "commander";
 import { type TakenSnapshot, takeSnapshot } from "../../../analysis/import/take-snapshot.js";
-import { quoted } from "../../../base/shell-word.js";
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { EXIT } from "../exit.js";
 import { kubectlWith } from "../kubectl.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
+import { commandFor } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
   # Save the cluster of the current context, and simulate it
-  npx seatrial snapshot
-  npx seatrial init cluster.json
+  seatrial snapshot
+  seatrial init cluster.json
 
   # Save one namespace of another cluster
-  npx seatrial snapshot --context staging --namespace shop --out shop.json
+  seatrial snapshot --context staging --namespace shop --out shop.json
 
   # The same command as a kubectl plugin
   kubectl seatrial snapshot`;
@@ -59,7 +60,7 @@ async function snapshot(options: Options, terminal: Terminal): Promise<number> {
   const sizes = [counted(counts.get("Node") ?? 0, "node"), counted(counts.get("Pod") ?? 0, "pod")];
   terminal.out(options.out);
   terminal.out(
-    `${counted(total, "object")} (${sizes.join(", ")}); next: npx seatrial init ${quoted(options.out)}`,
+    `${counted(total, "object")} (${sizes.join(", ")}); next: ${commandFor(terminal, ["init", options.out])}`,
   );
   return EXIT.success;
 }

@@ -13,10 +13,10 @@ import type { Terminal } from "../terminal.js";
 const EXAMPLES = `
 Examples:
   # Open the page
-  npx seatrial ui
+  seatrial ui
 
   # Save the page as one file that needs neither Node.js nor a network
-  npx seatrial ui --out seatrial.html`;
+  seatrial ui --out seatrial.html`;
 
 interface Options {
   readonly out?: string;

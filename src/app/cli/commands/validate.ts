@@ -19,9 +19,9 @@ files, folders and glob patterns are read as Kubernetes manifests, and .ts and
 .js files as policies.
 
 Examples:
-  npx seatrial validate scenario.yaml
-  npx seatrial validate manifests/ scheduler.yaml mine.ts
-  npx seatrial validate scenario.yaml --json`;
+  seatrial validate scenario.yaml
+  seatrial validate manifests/ scheduler.yaml mine.ts
+  seatrial validate scenario.yaml --json`;
 
 interface Options {
   readonly json?: boolean;

@@ -14,8 +14,8 @@ import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
 Examples:
-  npx seatrial views production-centre-lost production-web-0
-  npx seatrial views scenario.yaml local-dr-web-3 --replication 2 --json`;
+  seatrial views production-centre-lost production-web-0
+  seatrial views scenario.yaml local-dr-web-3 --replication 2 --json`;
 
 interface Options {
   readonly policy?: string;

@@ -5,11 +5,11 @@
 
 import type { Command } from "commander";
 import { searchWorstCase } from "../../../analysis/search/worst.js";
-import { quoted } from "../../../base/shell-word.js";
 import { EXIT } from "../exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
+import { commandFor } from "../terminal.js";
 
 interface Options extends StudyOptions {
   readonly tries: number;
@@ -20,13 +20,13 @@ interface Options extends StudyOptions {
 const EXAMPLES = `
 Examples:
   # Try 40 single failures, 40 pairs and 40 sets of three
-  npx seatrial worst scenario.yaml
+  seatrial worst scenario.yaml
 
   # Search more widely
-  npx seatrial worst scenario.yaml --tries 200 --max-failures 4
+  seatrial worst scenario.yaml --tries 200 --max-failures 4
 
   # Simulate the failures that were found
-  npx seatrial run results/worst.yaml --variant 0`;
+  seatrial run results/worst.yaml --variant 0`;
 
 export function addWorstCommand(program: Command, run: Run): void {
   const command = program
@@ -74,7 +74,7 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
         ...failures.map((failure) => `  ${JSON.stringify(failure)}`),
         `${detail}.`,
         "",
-        `To reproduce it: npx seatrial run ${quoted(options.out)} --variant 0 --replications 1`,
+        `To reproduce it: ${commandFor(terminal, ["run", options.out])} --variant 0 --replications 1`,
       ];
       terminal.out(lines.join("\n"));
       return EXIT.missed;

@@ -1,6 +1,7 @@
 /** Questions about the shown run that a worker answers by simulating it again. */
+
 import { useEffect, useState } from "preact/hooks";
-import { quoted } from "../../../base/shell-word.js";
+import { commandLine } from "../../../base/command-line.js";
 import type { Lane } from "../../../report/data/timeline-types.js";
 import type { Playback } from "../../../report/playback/playback.js";
 import { currentPod, type Selection } from "../../../report/playback/selection.js";
@@ -68,7 +69,7 @@ export function WhyPending({ engine, run, playback, seconds, selection }: WhyPro
             <>
               <p class="muted">To repeat this, save the files and run this command in their folder.</p>
               <CodeBlock
-                text={`npx seatrial explain --snapshot ${quoted(`./${run.folder.path}`)} --at ${atSeconds}s`}
+                text={commandLine(["explain", "--snapshot", `./${run.folder.path}`, "--at", `${atSeconds}s`])}
               />
             </>
           )}
