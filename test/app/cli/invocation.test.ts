@@ -87,7 +87,7 @@ it("prints commands that work without seatrial on the PATH, and keeps them out o
   );
   shell(`${merge?.[1]} shard --out merged`);
   expect(JSON.parse(workspace.read("merged/manifest.json")).inputs.command).toBe(
-    "seatrial run scenario.yaml",
+    "seatrial run scenario.yaml --policy default",
   );
   for (const text of Object.values(workspace.texts("merged"))) expect(text).not.toContain("main.js");
 });
