@@ -1,14 +1,14 @@
 /** Rebuilds the package if its source has changed, so that no test runs an outdated build. */
 import { execFileSync } from "node:child_process";
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
 export default function setup(): void {
-  const builtMs = statSync(join(ROOT, "dist/cli/main.js"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  if (changedMs() < builtMs) return;
+  const builtMs = statSync(join(ROOT, "build/finished"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (changedMs() < builtMs && existsSync(join(ROOT, "dist/cli/main.js"))) return;
   console.log("dist is older than src: npm run build");
   execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT, stdio: "inherit" });
 }

@@ -3,12 +3,14 @@
  * shims (src/app/web/shims) replacing the modules that need Node.js. The page embeds that bundle and the
  * shipped scenarios as text.
  */
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { deflateSync, strToU8 } from "fflate";
 import { BROWSER_OPTIONS, dataElement, pageScript } from "./page-script.mjs";
+import { STAGING } from "./staging.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const shims = join(root, "src/app/web/shims");
@@ -88,9 +90,9 @@ const scenarios = filesBelow("")
 // This Content-Security-Policy forbids the page to make network requests, whatever the loaded files contain.
 const rules =
   "default-src 'none'; script-src 'unsafe-inline' blob:; worker-src blob:; style-src 'unsafe-inline'; img-src data:";
-mkdirSync(join(root, "dist"), { recursive: true });
+mkdirSync(STAGING.files, { recursive: true });
 writeFileSync(
-  join(root, "dist/seatrial.html"),
+  join(STAGING.files, "seatrial.html"),
   `<!doctype html>
 <html lang="en">
 <head>

@@ -3,11 +3,13 @@
  * would add a third of a second to the start of each command and each worker. The npm dependencies are not
  * bundled.
  */
+
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { STAGING } from "./staging.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -20,7 +22,7 @@ const { metafile } = await build({
     { in: "src/analysis/runner/worker.ts", out: "workers/worker" },
     { in: "src/analysis/runner/task.ts", out: "workers/task" },
   ],
-  outdir: "dist",
+  outdir: STAGING.code,
   chunkNames: "chunks/[name]-[hash]",
   bundle: true,
   splitting: true,
@@ -36,4 +38,4 @@ const { metafile } = await build({
 // The cache of trial results uses this hash to tell builds apart.
 const hash = createHash("sha256");
 for (const path of Object.keys(metafile.outputs).sort()) hash.update(readFileSync(join(root, path)));
-writeFileSync(join(root, "dist/code.sha256"), `${hash.digest("hex")}\n`);
+writeFileSync(join(STAGING.code, "code.sha256"), `${hash.digest("hex")}\n`);

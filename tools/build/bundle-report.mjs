@@ -1,8 +1,11 @@
-/** Builds dist/report/page.js, the script that is embedded in every report. */
+/** Builds report/page.js, the script that is embedded in every report. */
+
 import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pageScript } from "./page-script.mjs";
+import { STAGING } from "./staging.mjs";
 
 const script = await pageScript("src/report/ui/main.tsx");
-const folder = new URL("../../dist/report/", import.meta.url);
+const folder = join(STAGING.code, "report");
 mkdirSync(folder, { recursive: true });
-writeFileSync(new URL("page.js", folder), script);
+writeFileSync(join(folder, "page.js"), script);

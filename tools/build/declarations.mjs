@@ -1,7 +1,9 @@
 /** Copies to `dist` the type declarations that the library's entry point refers to, directly or indirectly. */
+
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { STAGING } from "./staging.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const RELATIVE_IMPORT = /(?:from |import\()"(\.[^"]+)\.js"/g;
@@ -10,7 +12,7 @@ const modules = new Set(["index"]);
 for (const module of modules) {
   const text = readFileSync(join(root, "build/src", `${module}.d.ts`), "utf8");
   for (const [, path] of text.matchAll(RELATIVE_IMPORT)) modules.add(join(dirname(module), path));
-  const target = join(root, "dist", `${module}.d.ts`);
+  const target = join(STAGING.files, `${module}.d.ts`);
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, text);
 }

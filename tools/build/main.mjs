@@ -1,9 +1,9 @@
 /** Writes `dist`, the published part of the package: bundles and type declarations. It runs after `tsc` has written `build`. */
-import { chmodSync, rmSync, utimesSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { publish } from "./publish.mjs";
+import { STAGING } from "./staging.mjs";
 
-const dist = fileURLToPath(new URL("../../dist", import.meta.url));
-rmSync(dist, { recursive: true, force: true });
 await Promise.all([
   import("./bundle-command.mjs"),
   import("./bundle-report.mjs"),
@@ -11,9 +11,7 @@ await Promise.all([
   import("./declarations.mjs"),
 ]);
 await import("./opening-result.mjs");
+publish(STAGING, fileURLToPath(new URL("../../dist", import.meta.url)));
 
-// Update this file's modification time, which test/build.ts reads to see whether the build is current.
-const command = `${dist}/cli/main.js`;
-const now = new Date();
-chmodSync(command, 0o755);
-utimesSync(command, now, now);
+// test/build.ts reads this file's modification time to see whether the build is current.
+writeFileSync(new URL("../../build/finished", import.meta.url), `${new Date().toISOString()}\n`);

@@ -2,15 +2,17 @@
  * Adds the result of the opening view to dist/seatrial.html, so that the page starts without simulating. The result
  * is computed by the engine and from the scenarios that the page itself contains. A page without it simulates on load.
  */
+
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { BROWSER_OPTIONS, dataElement } from "./page-script.mjs";
+import { STAGING } from "./staging.mjs";
 
-const pageFile = fileURLToPath(new URL("../../dist/seatrial.html", import.meta.url));
+const pageFile = join(STAGING.files, "seatrial.html");
 const cacheFile = fileURLToPath(new URL("../../build/opening-result.json", import.meta.url));
 
 const html = readFileSync(pageFile, "utf8").replace(elementPattern("opening"), "");
@@ -39,8 +41,10 @@ async function cachedReply(engine, request) {
   if (cached?.hash === hash) return cached.reply;
   const reply = await replyOf(engine, request);
   assert.equal(reply.kind, "ran", reply.error ?? reply.lines?.join("\n"));
-  mkdirSync(dirname(cacheFile), { recursive: true });
-  writeFileSync(cacheFile, JSON.stringify({ hash, reply }, rejectLossy));
+  // Another build may read the cache at any time.
+  const staged = join(STAGING.files, "opening-result.json");
+  writeFileSync(staged, JSON.stringify({ hash, reply }, rejectLossy));
+  renameSync(staged, cacheFile);
   return reply;
 }
 

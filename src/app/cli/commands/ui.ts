@@ -4,7 +4,7 @@ import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { writeFiles } from "../../../analysis/input/files.js";
-import { builtFile } from "../../../base/package-files.js";
+import { packageFile } from "../../../base/package-files.js";
 import { EXIT } from "../exit.js";
 import { openPage } from "../open-page.js";
 import type { Run } from "../program.js";
@@ -37,7 +37,7 @@ export function addUiCommand(program: Command, run: Run): void {
 }
 
 async function ui({ out, force }: Options, terminal: Terminal): Promise<number> {
-  const page = fileURLToPath(builtFile("seatrial.html"));
+  const page = fileURLToPath(packageFile("dist/seatrial.html"));
   if (out !== undefined) {
     const files = [{ path: basename(out), text: readFileSync(page, "utf8") }];
     for (const path of writeFiles(dirname(out), files, force)) terminal.out(path);
