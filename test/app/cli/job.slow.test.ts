@@ -1,7 +1,7 @@
 /** Runs the tasks of `seatrial job` as a batch system would, and gives its manifests to a real API server. */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
@@ -68,6 +68,15 @@ describe("the tasks of a job", () => {
     });
   });
 
+  it("fail for good if they cannot write to the claim", async () => {
+    // Permissions would not stop a test that runs as root.
+    workspace.write("blocked/sizes", "");
+    expect(await runPod(0, "bin", "blocked")).toMatchObject({
+      code: 2,
+      output: expect.stringContaining("cannot write to the claim sizes-results"),
+    });
+  });
+
   it("run the shards under Slurm, and merge them only after the last one", async () => {
     const { stdout } = await workspace.seatrial("job", STUDY_FILE, "--parts=2", "--cpus=1", "--on=slurm");
     expect(stdout).toContain("#SBATCH --array=1-2\n");
@@ -79,6 +88,32 @@ describe("the tasks of a job", () => {
 });
 
 describe("seatrial job", () => {
+  it.each([
+    ["out", true],
+    ["in", false],
+  ])("with the results on the claim %s, protects the inputs from fsGroup: %s", async (claim, readOnly) => {
+    const job = await workspace.inProcess(
+      "job",
+      "base/scenario.yaml",
+      "--parts=2",
+      `--claim=${claim}`,
+      "--files-claim=in",
+    );
+    expect(objectsOf(job.stdout).at(-1)?.spec?.template?.spec).toMatchObject({
+      volumes: expect.arrayContaining([
+        { name: "study", persistentVolumeClaim: { claimName: "in", readOnly } },
+      ]),
+    });
+  });
+
+  it("runs its pods as the user of the Dockerfile", () => {
+    const [, user, group] =
+      /^USER ([1-9]\d*):(\d+)$/m.exec(readFileSync(join(ROOT, "Dockerfile"), "utf8")) ?? [];
+    expect(objectsOf(manifests).at(-1)?.spec?.template?.spec).toMatchObject({
+      securityContext: { runAsUser: Number(user), runAsGroup: Number(group), fsGroup: Number(group) },
+    });
+  });
+
   it("refuses line breaks in names, and lists every invalid option", async () => {
     const args = ["a\nb.yaml", "--parts=200000", "--claim=x\nkind: Pod", "--memory=0"];
     const { code, stdout, stderr } = await workspace.inProcess("job", ...args);
@@ -92,10 +127,12 @@ describe("seatrial job", () => {
   });
 });
 
-describe.skipIf(!hasApiServer)("a real API server", () => {
+describe.skipIf(!hasApiServer)("a real API server that enforces the restricted Pod Security level", () => {
   let server: ApiServer;
   beforeAll(async () => {
     server = await startApiServer({ controllers: ["job-controller"] });
+    const levels = ["enforce", "warn"].map((mode) => `pod-security.kubernetes.io/${mode}=restricted`);
+    expect(await server.kubectl(["label", "namespace", "default", ...levels])).toMatchObject({ code: 0 });
   }, START_TIMEOUT_MS);
   afterAll(() => server.stop());
 
@@ -110,6 +147,25 @@ describe.skipIf(!hasApiServer)("a real API server", () => {
       "--timeout=50s",
     ]);
     expect(active).toMatchObject({ code: 0 });
+  });
+
+  it("admits a pod from the Job's template, but not without its security context", async () => {
+    const spec = objectsOf(manifests).at(-1)?.spec?.template?.spec;
+    const create = (podSpec: unknown) =>
+      server.kubectl(
+        ["create", "-f", "-"],
+        JSON.stringify({
+          apiVersion: "v1",
+          kind: "Pod",
+          metadata: { generateName: "shard-" },
+          spec: podSpec,
+        }),
+      );
+    expect(await create(spec)).toMatchObject({ code: 0, stderr: "" });
+    expect(await create({ ...spec, securityContext: {} })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('violates PodSecurity "restricted:latest"'),
+    });
   });
 
   it("accepts a job with existing claims", async () => {
@@ -134,13 +190,17 @@ interface Manifest {
   };
 }
 
+function objectsOf(text: string): Manifest[] {
+  return parseAllDocuments(text).map((document) => (document.toJS() ?? {}) as Manifest);
+}
+
 /** Does what the kubelet does for one pod of the Job, with folders of the workspace in place of the volumes. */
-function runPod(index: number, bin: string): ReturnType<typeof shell> {
-  const objects = parseAllDocuments(manifests).map((document) => (document.toJS() ?? {}) as Manifest);
+function runPod(index: number, bin: string, volume = "volume"): ReturnType<typeof shell> {
+  const objects = objectsOf(manifests);
   const folders = {
     packed: pathOf(`pod-${index}/packed`),
     study: pathOf(`pod-${index}/study`),
-    results: pathOf("volume"),
+    results: pathOf(volume),
   };
   for (const folder of Object.values(folders)) mkdirSync(folder, { recursive: true });
   for (const [key, data] of objects.flatMap(({ binaryData = {} }) => Object.entries(binaryData)))

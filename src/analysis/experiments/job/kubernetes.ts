@@ -10,6 +10,26 @@ import { jobName, taskScript } from "./task-script.js";
 /** The exit codes for invalid input (2) and for an error in a run (3). Retrying does not help after either. */
 const PERMANENT_EXIT_CODES = [2, 3];
 const [PACKED_FOLDER, INPUT_FOLDER, RESULTS_FOLDER] = ["/packed", "/study", "/results"];
+/** The user and group of the Dockerfile. Naming them lets the pods also start from an image whose default is root. */
+const USER_ID = 1000;
+
+/** Together, these meet the `restricted` level of the Pod Security Standards (k8s.io/pod-security-admission/policy). */
+const POD_SECURITY = {
+  runAsNonRoot: true,
+  runAsUser: USER_ID,
+  runAsGroup: USER_ID,
+  // A new volume usually belongs to root.
+  fsGroup: USER_ID,
+  // Otherwise every pod that starts would change the owner of all files, while other pods write to them.
+  fsGroupChangePolicy: "OnRootMismatch",
+  seccompProfile: { type: "RuntimeDefault" },
+};
+const CONTAINER_SECURITY = {
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ["ALL"] },
+  readOnlyRootFilesystem: true,
+};
+const TEMPORARY: Mount = { name: "tmp", mountPath: "/tmp", source: { emptyDir: {} } };
 
 interface Mount {
   readonly name: string;
@@ -30,16 +50,23 @@ interface Inputs {
 export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions): string {
   const name = jobName(experiment);
   const { claim = `${name}-results`, filesClaim } = options;
-  const inputs = filesClaim === undefined ? inConfigMaps(name, experiment) : onClaim(filesClaim, experiment);
+  const inputs =
+    filesClaim === undefined ? inConfigMaps(name, experiment) : onClaim(filesClaim, claim, experiment);
+  const resultsFolder = `${RESULTS_FOLDER}/${name}`;
   const script = [
     // An image may also have the package installed in its working directory.
     'PATH="$PWD/node_modules/.bin:$PATH"',
+    // By default, Kubernetes does not apply fsGroup to a ReadWriteMany volume (fsGroupPolicy of the CSIDriver).
+    `if ! mkdir -p ${resultsFolder} || [ ! -w ${resultsFolder} ]; then`,
+    `  echo "user $(id -u) cannot write to the claim ${claim}; change its permissions, or runAsUser in this Job" >&2`,
+    "  exit 2",
+    "fi",
     ...inputs.commands,
     ...taskScript(experiment, options, {
       program: "seatrial",
       part: "$((JOB_COMPLETION_INDEX + 1))",
       files: inputs.entryFiles.map((file) => posix.join(INPUT_FOLDER, file)),
-      resultsFolder: `${RESULTS_FOLDER}/${name}`,
+      resultsFolder,
     }),
   ];
   const results = {
@@ -50,7 +77,7 @@ export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions
   const objects = [
     ...inputs.objects,
     ...(options.claim === undefined ? [volumeClaim(claim, options)] : []),
-    indexedJob(name, script.join("\n"), [...inputs.mounts, results], options),
+    indexedJob(name, script.join("\n"), [...inputs.mounts, results, TEMPORARY], options),
   ];
   const head = [
     `# The image must contain Seatrial ${VERSION}; build it with Seatrial's Dockerfile.`,
@@ -59,7 +86,7 @@ export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions
           "# The ConfigMaps hold the input files unchanged, with any credentials in them; --files-claim avoids that.",
         ]
       : []),
-    `# The claim ${claim} needs storage that supports ReadWriteMany.`,
+    `# The claim ${claim} needs storage that supports ReadWriteMany, and that user ${USER_ID} can write to.`,
     `# The last task merges the shards into the claim's folder ${name}, and prints the summary:`,
     `#   kubectl logs --selector job-name=${name} --tail=-1`,
   ].join("\n");
@@ -86,7 +113,7 @@ function inConfigMaps(job: string, { source }: Experiment): Inputs {
   };
 }
 
-function onClaim(claimName: string, { source }: Experiment): Inputs {
+function onClaim(claimName: string, resultsClaim: string, { source }: Experiment): Inputs {
   return {
     objects: [],
     mounts: [
@@ -94,7 +121,9 @@ function onClaim(claimName: string, { source }: Experiment): Inputs {
         name: "study",
         mountPath: INPUT_FOLDER,
         readOnly: true,
-        source: { persistentVolumeClaim: { claimName } },
+        // Without readOnly here, fsGroup would change the group and the permissions of the user's files. A claim that
+        // also holds the results must stay writable.
+        source: { persistentVolumeClaim: { claimName, readOnly: claimName !== resultsClaim } },
       },
     ],
     commands: [],
@@ -127,7 +156,8 @@ function indexedJob(
     name: "seatrial",
     image,
     command: ["/bin/sh", "-c", withoutExpansion(script)],
-    env: [{ name: "HOME", value: "/tmp" }],
+    env: [{ name: "HOME", value: TEMPORARY.mountPath }],
+    securityContext: CONTAINER_SECURITY,
     resources: { requests: resources, limits: resources },
     volumeMounts: mounts.map(({ source: _, ...mount }) => mount),
   };
@@ -153,6 +183,7 @@ function indexedJob(
         spec: {
           restartPolicy: "Never",
           automountServiceAccountToken: false,
+          securityContext: POD_SECURITY,
           containers: [container],
           volumes: mounts.map((mount) => ({ name: mount.name, ...mount.source })),
         },

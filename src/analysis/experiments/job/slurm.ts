@@ -25,6 +25,7 @@ export function slurmScript(
     `#SBATCH --mem=${mebibytes}M`,
     "#SBATCH --requeue",
     "#SBATCH --open-mode=append",
+    "# Slurm does not restart a shard that was killed. To repeat shard 2, run: sbatch --array=2 THIS_FILE",
     "# Every compute node needs Node.js and access to this file.",
     `seatrial=${quoted(fileURLToPath(commandFile()))}`,
     ...taskScript(experiment, options, {
