@@ -38,7 +38,7 @@ export interface PlanOptions extends ScenarioOptions {
   readonly sizes?: boolean;
   /** Machine types among which the plan chooses, in addition to the current ones. `*` matches any characters. */
   readonly types?: readonly string[];
-  /** The path of a CSV file of hourly prices. It replaces `spec.topology.prices`. */
+  /** The path of a CSV file of prices. It replaces `spec.topology.prices`. */
   readonly prices?: string;
   /** The currency of the prices, such as `EUR` or `$`. It replaces `spec.topology.currency`. */
   readonly currency?: string;

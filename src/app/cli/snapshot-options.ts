@@ -40,6 +40,9 @@ export function addAutoscalerOptions(command: Command): Command {
       "a node group of the Cluster Autoscaler and its size limits (repeatable)",
       collect,
     )
-    .option("--prices <file>", "a CSV file of hourly prices for Karpenter, with the columns type and price")
+    .option(
+      "--prices <file>",
+      "a CSV file of prices for Karpenter, with the columns type, price and unit (default unit: hour)",
+    )
     .option("--spot-to-spot", "enable Karpenter's feature gate SpotToSpotConsolidation");
 }

@@ -13,6 +13,8 @@ export const HOUR: Micros = 60 * MINUTE;
 export const DAY: Micros = 24 * HOUR;
 /** As in Prometheus, a year has 365 days. */
 export const YEAR: Micros = 365 * DAY;
+/** The cloud providers' price calculators count a month as this many hours. */
+export const HOURS_PER_MONTH = 730;
 
 const UNIT_MICROS: Readonly<Record<string, number>> = {
   ns: 1e-3,

@@ -48,13 +48,8 @@ export class CsvRow {
     });
   }
 
-  /** The names of the columns, in lower case and with `_` for spaces. */
-  get columns(): string[] {
-    return [...this.#table.columns.keys()];
-  }
-
-  /** The header's cells as they are written, and its line. */
-  get header(): Pick<Header, "names" | "line"> {
+  /** The header's cells as they are written, its line and its separator. */
+  get header(): Pick<Header, "names" | "line" | "separator"> {
     return this.#table;
   }
 

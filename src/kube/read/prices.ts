@@ -1,77 +1,66 @@
-/** Reads the user's CSV file of hourly machine prices. */
-import { CURRENCY_IN_TEXT, commonCurrency } from "../machines/currencies.js";
-import type { CapacityType, Price, PriceList } from "../machines/prices.js";
-import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
+/** Reads the user's CSV file of machine prices. */
+import { commonCurrency } from "../machines/currencies.js";
+import type { Price, PriceList } from "../machines/prices.js";
+import { firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
+import { hourlyPrices, type PriceCell } from "./price-amounts.js";
+import { priceColumns } from "./price-columns.js";
+import { CURRENCIES, PERIOD_EXPECTED } from "./price-periods.js";
 import { Problems } from "./problems.js";
 
-/** The accepted column names. The first of each list is the documented one. */
+/** The accepted names of the type's column. The first is the documented one. */
 const TYPE_COLUMNS = ["type", "instance_type", "instanceType", "machine_type", "api_name", "sku", "name"];
-const PRICE_COLUMNS = ["price", "hourly_price", "price_per_hour", "hourly", "on_demand", "cost"];
 
-/** Reads the columns `type` and `price`, and optionally `spot` (the spot price), `currency`, and `zone` or `region`. */
+/**
+ * Reads the columns `type` and `price`, and optionally `spot` (the spot price), `unit`, `currency`, and `zone` or
+ * `region`. The result has hourly prices.
+ */
 export function readPrices(text: string, file: string, problems: Problems): PriceList {
   const typeColumn = firstColumnOf(text, TYPE_COLUMNS);
-  const columns = readCsv(text.slice(0, HEAD_LENGTH), "", [typeColumn], new Problems())[0]?.columns ?? [];
-  const priceColumn = amountColumn(columns, PRICE_COLUMNS) ?? firstColumnOf(text, PRICE_COLUMNS);
-  const spotColumn = amountColumn(columns, ["spot"]) ?? "spot";
+  const head = text.slice(0, HEAD_LENGTH);
+  const { names = [], line = 1 } = readCsv(head, "", [typeColumn], new Problems())[0]?.header ?? {};
+  const { onDemand = { name: "price", hours: "unstated", unitColumns: [] }, spot } = priceColumns(names);
   const before = problems.errorCount;
-  const rows = readCsv(text, file, [typeColumn, priceColumn], problems);
-  const cells = rows.flatMap((row) => [row.optionalText(priceColumn), row.optionalText(spotColumn)]);
-  const hasDecimalComma = !cells.some((cell) => /^[^,]*\.[^,]*$/.test(cell));
+  const rows = readCsv(text, file, [typeColumn, onDemand.name], problems);
+  const columns = [onDemand, spot ?? []].flat().filter(({ name, hours }) => {
+    if (hours === "unknown")
+      problems.add({ file, line, path: "", value: name, message: PERIOD_EXPECTED, severity: "error" });
+    return hours !== "unknown";
+  });
+  const cells = rows.flatMap((row) =>
+    columns
+      .filter(({ name }) => !UNAVAILABLE.test(row.optionalText(name)))
+      .map((column) => ({ row, column })),
+  );
+  const amounts = hourlyPrices(cells, head.split(/\r\n|\n|\r/, line - 1).join("\n"));
   const prices = new Map<string, Price>();
   let currency = "";
-  const add = (row: CsvRow, column: string, capacityType: CapacityType): void => {
-    if (UNAVAILABLE.test(row.optionalText(column))) return;
+  for (const [index, { row, column }] of cells.entries()) {
     const type = row.text(typeColumn);
+    const capacityType = column === spot ? "spot" : "on-demand";
     const location = row.optionalText("zone") || row.optionalText("region");
-    const hourly = amountOf(row, column, hasDecimalComma);
-    for (const named of currenciesOf(row, column)) {
+    const hourly = amounts[index] ?? 0;
+    for (const named of currenciesOf({ row, column })) {
       const common = commonCurrency(currency, named);
       if (common === undefined)
-        row.problem(column, `expected all prices in ${currency}, but this is in ${named}`);
+        row.problem(column.name, `expected all prices in ${currency}, but this is in ${named}`);
       else currency = common;
     }
     const key = JSON.stringify([type.toLowerCase(), capacityType, location]);
     const earlier = prices.get(key)?.hourly ?? hourly;
-    if (earlier !== hourly)
-      row.problem(column, `expected one price for ${type}, but an earlier row has ${earlier}`);
+    if (hourly > 0 && earlier !== hourly)
+      row.problem(column.name, `expected one price for ${type}, but an earlier row has ${earlier} an hour`);
     if (row.ok) prices.set(key, { type, capacityType, location, hourly });
-  };
-  for (const row of rows) {
-    add(row, priceColumn, "on-demand");
-    add(row, spotColumn, "spot");
   }
   if (prices.size === 0 && problems.errorCount === before)
-    problems.addFileError(file, "expected at least one row with a machine type and its hourly price");
+    problems.addFileError(file, "expected at least one row with a machine type and its price");
   return { prices: [...prices.values()], currency };
 }
 
 const UNAVAILABLE = /^(?:|-|n\/?a|unavailable)$/i;
 
-const CURRENCIES = new RegExp(CURRENCY_IN_TEXT, "gi");
-
-/** The header may add a currency to the name, as in `price (EUR)`, `price_usd` or `Price in €/hour`. */
-function amountColumn(columns: readonly string[], names: readonly string[]): string | undefined {
-  const unit = `[_([]+(?:in_)?(?:${CURRENCY_IN_TEXT})(?:(?:/|_per_)(?:h|hr|hour))?[)\\]]?`;
-  return ["", unit]
-    .flatMap((end) => names.map((name) => new RegExp(`^${name}${end}$`, "i")))
-    .flatMap((pattern) => columns.filter((column) => pattern.test(column)))[0];
-}
-
-/** Returns what the header, the cell and the column `currency` say about the currency of one price. */
-function currenciesOf(row: CsvRow, column: string): string[] {
-  const named = `${column} ${row.optionalText(column)}`.match(CURRENCIES) ?? [];
-  return [...named, row.optionalText("currency")].map((name) => name.toUpperCase());
-}
-
-/** Accepts a currency and the word "hourly", as price comparison sites export them. */
-function amountOf(row: CsvRow, column: string, hasDecimalComma: boolean): number {
-  const bare = row
-    .optionalText(column)
-    .replace(CURRENCIES, "")
-    .replace(/\s|hourly$/g, "");
-  const text = hasDecimalComma ? bare.replace(",", ".") : bare;
-  if (/^\d*\.?\d+(?:e[-+]?\d{1,2})?$/i.test(text) && Number(text) > 0) return Number(text);
-  row.problem(column, "expected an hourly price above 0, such as 0.096");
-  return 0;
+/** Returns what the header, the cell, its unit and the column `currency` say about the currency of one price. */
+function currenciesOf({ row, column: { name, unitColumns } }: PriceCell): string[] {
+  const texts = [name, ...[name, ...unitColumns].map((one) => row.optionalText(one))];
+  const named = texts.join(" ").match(CURRENCIES) ?? [];
+  return [...named, row.optionalText("currency")].map((one) => one.toUpperCase());
 }

@@ -2,13 +2,12 @@
  * Formats the costs of a plan. A cost is rounded once, by `shown`. Sums and differences are computed from the rounded
  * figures, so that the reader can check them.
  */
+
 import type { PlanPool } from "../../analysis/capacity/pools.js";
 import { counted } from "../../base/text-table.js";
+import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import { rounded } from "./words.js";
-
-/** The cloud providers' price calculators count a month as this many hours. */
-const HOURS_PER_MONTH = 730;
 
 export interface Money {
   /** False if the plan counts nodes, because no pool has a price. */

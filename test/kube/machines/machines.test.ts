@@ -57,6 +57,41 @@ describe("a price file", () => {
     expect(problems.list()).toEqual([]);
   });
 
+  it.each([
+    "type,price,unit\nx,1460,month",
+    "type,price,Billing Period\nx,17520,Yearly",
+    "Instance Type,PricePerUnit,Unit,LeaseContractLength\nx,2,Hrs,1yr",
+    "sku,retailPrice,unitOfMeasure\nx,2,1 Hour",
+    "sku,unitPrice,Unit of Measure\nx,200,100 Hours",
+    "type,price,uom\nx,1460,1/Month",
+    "type,price,per\nx,48,day",
+    "type,price,price_unit\nx,336,USD per instance-week",
+    "type,price,unit\nx,2,hour\nx,1460,month",
+    "type,price,unit\ny,1,h\nx,2,",
+    "type,price,unit\nx,2,USD",
+    'type,Price (EUR/month)\nx,"1,460"',
+    "type;Monthly cost\nx;1.460,00 €",
+    "type;USD/year\nx;17 520",
+    "type,pricePerDay\nx,48",
+    "type,monthly_price,hourly_price\nx,999,2",
+    'type,price\nx,"$1,460.00 / mo"',
+    "type,price,term,month\nx,2,3 years,May",
+    "type;price\nx;2,000",
+  ])("gives an hourly price of 2 for %j", (text) => {
+    const problems = new Problems();
+    const list = readPrices(text, "p.csv", problems);
+    expect(problems.list().map(formatProblem)).toEqual([]);
+    expect(priceOf(list, "x")).toBe(2);
+  });
+
+  it.each([
+    "type,price,spot,unit\nx,1460,365,month",
+    "type,price,Spot price per month\nx,2/h,365",
+    "type,price,unit,spot,spot_unit\nx,2,hour,12,day",
+  ])("converts the spot price of %j", (text) => {
+    expect(readPrices(text, "p.csv", new Problems()).prices.map(({ hourly }) => hourly)).toEqual([2, 0.5]);
+  });
+
   it("prefers the price of the zone, and keeps spot prices apart", () => {
     const list = readPrices("type,price,spot,zone\nx,1,0.3,\nx,2,,b\n", "p.csv", new Problems());
     const offerings = [{ zone: "a" }, { zone: "b" }, { capacityType: "spot" as const }];
@@ -80,7 +115,30 @@ describe("a price file", () => {
   it.each([
     ["type,price\na,$1\nb,€1\n", "expected all prices in $, but this is in €"],
     ["type,price (EUR)\na,$1\n", "expected all prices in EUR, but this is in $"],
-    ["type,price (EUR/month)\na,70\n", 'expected a column "price"'],
+    ["type,price 3yr\na,70\n", 'expected a column "price"'],
+    [
+      "type,price (EUR/fortnight)\na,70\n",
+      'p.csv:1: expected a period: second, minute, hour, day, week, month or year, got "price (EUR/fortnight)"',
+    ],
+    ["type,price,spot per vCPU\na,7,1\n", 'got "spot per vCPU"'],
+    [
+      "type,price,unit\na,70,GB-Mo\n",
+      'p.csv:2: unit: expected a period: second, minute, hour, day, week, month or year, got "GB-Mo"',
+    ],
+    ["type,price,unit\na,70,m\n", "unit: expected a period"],
+    ["type,price,unit\na,70,0 hours\n", "unit: expected a period"],
+    ["type,price\na,70k/month\n", 'after the price, got "70k/month"'],
+    [
+      "type,hourly_price,unit\na,70,month\n",
+      'unit: expected a period that agrees with the header "hourly_price"',
+    ],
+    ["type,price,unit\na,70/day,month\n", 'agrees with the period "/day"'],
+    ["type,price,unit\na,70,month\nb,80,\n", "p.csv:3: price: expected a price with its period"],
+    ["type,monthly,spot\na,70,20\n", 'other prices have the header "monthly"'],
+    ["type,price,charged\na,70,monthly\n", 'the column "charged" says "monthly"'],
+    ["Prices in EUR per month\ntype,price\na,70\n", 'the title says "per month"'],
+    ["type;price;unit\na;1.460;month\n", "expected a number that is unambiguous"],
+    ["type,price,unit\na,$70,EUR/month\n", "expected all prices in $, but this is in EUR"],
   ])("refuses %j", (text, message) => {
     const problems = new Problems();
     readPrices(text, "p.csv", problems);

@@ -99,7 +99,7 @@ export function addPlanCommand(program: Command, run: Run): void {
       "--types <type...>",
       "choose among these machine types, such as m6i.2xlarge or 'm6i.*'; needs prices",
     )
-    .option("--prices <file>", "a CSV file of hourly prices, with the columns type and price")
+    .option("--prices <file>", "a CSV file with the columns type, price and unit (default unit: hour)")
     .option("--currency <code>", "the currency of the prices, such as EUR (default: that of the price file)")
     .option("--hpa-max", "size for every HorizontalPodAutoscaler at its maxReplicas")
     .addOption(

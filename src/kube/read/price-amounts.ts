@@ -1,0 +1,106 @@
+/**
+ * Converts the cells of a price list to hourly prices. The period of a price may be in its column's name, in the cell or
+ * in a unit column. A price without one is hourly, unless anything else in the file suggests another period. Such a
+ * price is refused, because a wrong guess makes every cost wrong by a factor such as 730.
+ */
+import type { CsvRow } from "./csv.js";
+import { decimalMarkOf, parseAmount } from "./csv-numbers.js";
+import type { PriceColumn } from "./price-columns.js";
+import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.js";
+
+export interface PriceCell {
+  readonly row: CsvRow;
+  readonly column: PriceColumn;
+}
+
+/** Returns the hourly price of each cell, and reports the invalid ones to their rows. `title` is the text above the header. */
+export function hourlyPrices(cells: readonly PriceCell[], title: string): number[] {
+  const parts = cells.map((cell) => {
+    const text = cell.row.optionalText(cell.column.name).replace(CURRENCIES, "").trim();
+    const [, digits = "", unit = ""] = AMOUNT_AND_UNIT.exec(text) ?? [];
+    return { ...cell, digits: digits.replace(/\s/g, ""), period: statedPeriod(cell, unit) };
+  });
+  const decimalMark = decimalMarkOf([{ cells: parts.map(({ digits }) => digits) }]);
+  const otherPeriod = parts.find(({ period }) => period !== undefined && period.hours !== 1)?.period;
+  const doubt = otherPeriod ? `other prices have ${otherPeriod.source}` : periodInTitle(title);
+  return parts.map(({ row, column, digits, period }) => {
+    const hours = period?.hours ?? 1;
+    // An hourly price is rarely in the thousands, so its only mark is a decimal mark.
+    const usualMark = hours <= 1 ? /[.,](?=\d*$)/.exec(digits)?.[0] : undefined;
+    const amount = parseAmount(digits, {
+      separator: row.header.separator,
+      decimalMark: decimalMark ?? usualMark,
+    });
+    if (typeof amount === "string" && /^\d{1,3}[.,]\d{3}$/.test(digits)) row.problem(column.name, amount);
+    else if (typeof amount === "string" || amount === 0)
+      row.problem(column.name, "expected a price above 0, such as 0.096");
+    // Rounding removes the error of the division, so that 70.08 a month equals 0.096 an hour.
+    else if (period !== undefined) return hours === 1 ? amount : Number((amount / hours).toPrecision(12));
+    else if (row.ok) {
+      const reason = periodInOtherColumn(row) ?? doubt;
+      if (reason === undefined) return amount;
+      row.problem(
+        column.name,
+        `expected a price with its period (in the header, the cell or a column "unit"), because ${reason}`,
+      );
+    }
+    return 0;
+  });
+}
+
+const AMOUNT_AND_UNIT = /^([\d.,\s'’]*\d(?:e[-+]?\d{1,2})?)(.*)$/is;
+
+interface Period {
+  readonly hours: number;
+  /** Where the file states the period, for messages. */
+  readonly source: string;
+}
+
+/** `unit` is the text that follows the amount in the cell. */
+function statedPeriod({ row, column }: PriceCell, unit: string): Period | undefined {
+  let period =
+    typeof column.hours === "number"
+      ? { hours: column.hours, source: `the header "${column.name}"` }
+      : undefined;
+  const statements = [
+    [column.name, unit.trim()],
+    ...column.unitColumns.map((name) => [name, row.optionalText(name)]),
+  ] as const;
+  for (const [name, text] of statements) {
+    const words = wordsOf(text);
+    if (words.length === 0) continue;
+    const hours = periodHours(words);
+    if (hours === undefined)
+      row.problem(
+        name,
+        name === column.name ? `${PERIOD_EXPECTED}, or nothing, after the price` : PERIOD_EXPECTED,
+      );
+    else if (period === undefined) period = { hours, source: `the period "${text}"` };
+    else if (period.hours !== hours) row.problem(name, `expected a period that agrees with ${period.source}`);
+  }
+  return period;
+}
+
+/** Looks for a unit column under a name that is not known. */
+function periodInOtherColumn(row: CsvRow): string | undefined {
+  const name = row.header.names.find((one) => {
+    const text = row.optionalText(one);
+    // A single letter is more often a name, and `3 years` under `term` is the length of a reservation.
+    if (text.length < 2 || NAME_COLUMN.test(one) || (TERM_COLUMN.test(one) && /\d/.test(text))) return false;
+    return (periodHours(wordsOf(text)) ?? 1) !== 1;
+  });
+  return name && `the column "${name}" says "${row.optionalText(name)}"`;
+}
+
+const NAME_COLUMN = /^(?:zone|region|sku)$|(?:name|(?:^|instance|machine)[ _-]?type)$/i;
+const TERM_COLUMN = /term|commit|contract|lease|reserv/i;
+
+function periodInTitle(title: string): string | undefined {
+  const phrases = title.matchAll(
+    /(?:\bper |\/ ?)([a-z]{2,})|\b([a-z]+) (?:\S+ )?(?:price|pricing|cost|rate)/gi,
+  );
+  const found = [...phrases].find(
+    ([, after, before]) => (periodHours(wordsOf(after ?? before ?? "")) ?? 1) !== 1,
+  );
+  return found && `the title says "${found[0]}"`;
+}
