@@ -72,7 +72,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     await button(page, "Why?").click();
     await page.locator("dialog pre").nth(1).waitFor();
     const [text, command = ""] = await page.locator("dialog pre").allTextContents();
-    const { stdout } = await workspace.inProcess(...command.split(" ").slice(2), "--quiet");
+    const { stdout } = await workspace.inProcess(...command.split(" ").slice(1), "--quiet");
     expect(stdout).toBe(`${text}\n${versionLine("1.34")}\n`);
     expect(text).toMatch(/^default\/web-\S+: pending/);
     expect(await accessibilityProblems(page, "dialog")).toEqual([]);
