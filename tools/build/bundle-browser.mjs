@@ -5,7 +5,7 @@
  */
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { deflateSync, strToU8 } from "fflate";
@@ -38,6 +38,12 @@ const withShims = {
     onResolve({ filter: /^node:fs$/ }, ({ path }) => ({ path, namespace: "fs" }));
     onLoad({ filter: /^/, namespace: "fs" }, () => ({ contents: FS_MODULE, resolveDir: shims }));
     for (const [filter, file] of SHIMS) onResolve({ filter }, () => ({ path: join(shims, file) }));
+    // esbuild adds "use strict" only to files that it has resolved itself. If a shim could be reached in both ways, the
+    // faster import would decide, and two builds of the same source would differ.
+    onResolve({ filter: /^\.(?:\/shims)?\/[\w-]+\.[jt]s$/ }, ({ path, resolveDir }) => {
+      const file = join(resolveDir, path.replace(/\.js$/, ".ts"));
+      return dirname(file) === shims ? { path: file } : undefined;
+    });
     // Two modules are called files.ts, so this one is identified by its whole path.
     onResolve({ filter: /\/files\.js$/ }, ({ path, resolveDir }) =>
       join(resolveDir, path) === join(root, "src/analysis/input/files.js")
