@@ -141,7 +141,7 @@ describe("a plan verified by simulation", () => {
     const replay = proofs
       .find(({ met }) => !met)
       ?.replay?.split(" ")
-      .slice(2);
+      .slice(1);
     if (replay === undefined) return;
     const again = await shop.inProcess(...replay, "--workers", "0", "--out", `again-${seed}`);
     expect(again.code, again.stdout).toBe(1);
