@@ -33,7 +33,6 @@ export {
   exportIsolation,
   type IsolationExportOptions,
 } from "./analysis/isolation/export.js";
-export type { WriteOptions } from "./analysis/results/csv.js";
 export type {
   ExperimentHeader,
   ExperimentOptions,
@@ -90,6 +89,7 @@ export { type CheckFormat, formatCheck } from "./app/experiments/check-folder.js
 export { type ClusterJobOptions, clusterJob } from "./app/experiments/cluster-job.js";
 export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
 export { type OpenExperimentOptions, openExperiment } from "./app/experiments/open.js";
+export type { WriteOptions } from "./app/experiments/scenario-files.js";
 export type { Finding, Fix } from "./base/check/result.js";
 export type { CheckReview } from "./base/check/review.js";
 export type {

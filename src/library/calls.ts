@@ -3,7 +3,7 @@
 import type * as planOptions from "../analysis/capacity/plan-options.js";
 import * as execution from "../analysis/experiments/execute.js";
 import * as runState from "../analysis/inspect/run-state.js";
-import * as csv from "../analysis/results/csv.js";
+import type * as csv from "../analysis/results/csv.js";
 import type * as etcdResult from "../analysis/results/etcd-result.js";
 import * as etcdTables from "../analysis/results/etcd-tables.js";
 import type { WritableRun } from "../analysis/results/run-table.js";
@@ -14,6 +14,7 @@ import * as etcd from "../app/experiments/etcd.js";
 import * as merge from "../app/experiments/merge.js";
 import type * as open from "../app/experiments/open.js";
 import * as planning from "../app/experiments/plan.js";
+import * as scenarioFiles from "../app/experiments/scenario-files.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type * as model from "../cluster/model/model.js";
 import * as simulation from "../cluster/simulate.js";
@@ -73,9 +74,9 @@ export async function executeExperiment<Details, Setup, Result>(
 export function writeResult(
   directory: string,
   result: ExperimentResult<WritableRun>,
-  options: csv.WriteOptions,
+  options: scenarioFiles.WriteOptions,
 ) {
-  return csv.writeResult(directory, withCurrentNames(result, NAMES.RESULT), options);
+  return scenarioFiles.writeResult(directory, withCurrentNames(result, NAMES.RESULT), options);
 }
 
 export function writeEtcdResult(

@@ -21,6 +21,7 @@ const { metafile } = await build({
     { in: "src/app/cli/main.ts", out: "cli/main" },
     { in: "src/analysis/runner/worker.ts", out: "workers/worker" },
     { in: "src/analysis/runner/task.ts", out: "workers/task" },
+    { in: "src/analysis/check/trials/task.ts", out: "workers/trials" },
   ],
   outdir: STAGING.code,
   chunkNames: "chunks/[name]-[hash]",

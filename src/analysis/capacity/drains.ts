@@ -3,13 +3,13 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
+import { isControlPlaneRole } from "../../kube/api/well-known.js";
 import { LABEL_POOL, LABEL_ZONE } from "../../topology/topology.js";
 import { Budgets } from "../snapshot/budgets.js";
 import type { PlacedPod, PlacementCluster } from "../snapshot/cluster.js";
 import { Displacement } from "../snapshot/displacement.js";
 import { isDrained } from "../snapshot/nodes.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
-import { isControlPlaneRole } from "./pools.js";
 
 /**
  * Returns the sets of `count` nodes to drain: in each zone the nodes with the most CPU, and the nodes with the most

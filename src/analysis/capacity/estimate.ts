@@ -1,6 +1,7 @@
 /** The hint on sizing all pools that follows a plan for a single pool. */
 import type { TopologyTerms } from "../../base/topology-terms.js";
-import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
+import type { OpenedScenario } from "../input/open-scenario.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
 import { pricesOf } from "./machine-choice.js";
 import { Planner } from "./plan.js";
 import { PlanCluster } from "./plan-cluster.js";
@@ -35,7 +36,7 @@ export async function estimateAllPools(
   const now = currentCounts(scenario);
   const pools = searchPools(opened, {}, pricesOf(opened));
   if (pools.some(({ name }) => (now[name] ?? 0) === 0)) return undefined;
-  const { model, policies } = (await compileAndValidate(opened)).compiled;
+  const { model, policies } = (await compileWithFailures(opened)).compiled;
   const [policy] = policies;
   if (policy === undefined || policy.file !== undefined || model.arrivals.length > 0) return undefined;
   const survive = SURVIVAL_OF_SCOPE[widest];

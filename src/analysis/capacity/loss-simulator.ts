@@ -15,16 +15,17 @@ import { writeYaml } from "../../kube/read/yaml.js";
 import { withTopologyTerms } from "../../scenario/aliases.js";
 import { mapPaths } from "../../scenario/paths.js";
 import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
-import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
+import type { OpenedScenario } from "../input/open-scenario.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
 import type { ResultsFolder } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
 import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
+import type { Counts } from "./counts.js";
 import { objectivesText, strandedText, webhookText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PendingPod } from "./plan-cluster.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
-import type { Counts } from "./search/space.js";
 import type { Sizing } from "./sizing.js";
 import { strandedPods } from "./stranded.js";
 import type { Loss } from "./survivals.js";
@@ -162,7 +163,7 @@ export class LossSimulator {
     // Ignore the `horizon` option here. The derived scenario sets its own run length, which is long enough
     // for the pods of the failed nodes to be replaced.
     const { horizon, ...options } = this.#input.opened.options;
-    const { compiled, objectives } = await compileAndValidate({
+    const { compiled, objectives } = await compileWithFailures({
       ...withScenario(this.#input.opened, variant),
       options,
     });

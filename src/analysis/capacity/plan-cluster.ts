@@ -23,9 +23,9 @@ import { Displacement, fateOnFailedNode, type ObjectLookup } from "../snapshot/d
 import { schedulePending } from "../snapshot/schedule.js";
 import { scheduleAfterChanges } from "../snapshot/schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../snapshot/what-if.js";
+import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
 import { drainOf, drainSets, permanentRefusals } from "./drains.js";
-import type { Counts } from "./search/space.js";
 import { type Loss, lossesOf, type Survival } from "./survivals.js";
 import { withVolumeLimits } from "./volume-limits.js";
 

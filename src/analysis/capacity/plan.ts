@@ -3,13 +3,13 @@
 import { smallestBetween } from "../../base/units/bisect.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { constraintOf } from "../diagnosis/constraints.js";
+import type { Counts } from "./counts.js";
 import { type Demand, obstacleOf } from "./demand.js";
 import type { FitResult, PlanCluster } from "./plan-cluster.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
 import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
 import {
   admits,
-  type Counts,
   comparePoints,
   costOf,
   countsOf,

@@ -1,13 +1,15 @@
 /** The pools that a plan sizes, with their limits and prices. */
 
+import { isControlPlaneRole } from "../../kube/api/well-known.js";
 import type { PriceList } from "../../kube/machines/prices.js";
 import { priceOfPool, typeOfPool } from "../../scenario/compile/machines.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../../scenario/schema/topology.js";
 import { BadInput } from "../input/bad-input.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
+import type { Counts } from "./counts.js";
 import type { PlanOptions } from "./plan-options.js";
-import type { Counts, SearchPool } from "./search/space.js";
+import type { SearchPool } from "./search/space.js";
 import type { Survival } from "./survivals.js";
 import { machineOf } from "./variant.js";
 
@@ -58,11 +60,6 @@ export function keepsZones({ spec }: Scenario, survive: readonly Survival[]): bo
 function isControlPlanePool({ labels = {}, taints = [] }: NodePoolInput): boolean {
   const keys = [...Object.keys(labels), ...taints.map(({ key }) => key)];
   return keys.some(isControlPlaneRole);
-}
-
-/** `key` is that of a label or a taint. */
-export function isControlPlaneRole(key: string): boolean {
-  return /^node-role\.kubernetes\.io\/(?:control-plane|controlplane|master|etcd)$/.test(key);
 }
 
 /**

@@ -6,11 +6,12 @@
  */
 
 import { groupedBy } from "../../base/units/lists.js";
+import type { Counts } from "./counts.js";
 import type { LossSimulator, Proof } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
 import { moved, movesOf } from "./search/candidates.js";
 import type { SearchResult } from "./search/search.js";
-import { admits, type Counts, costOf, countsOf, pointOf, supplyOf } from "./search/space.js";
+import { admits, costOf, countsOf, pointOf, supplyOf } from "./search/space.js";
 import type { Loss } from "./survivals.js";
 
 export interface ProofResult {

@@ -5,13 +5,13 @@
 
 import { BadInput, unknownName } from "../input/bad-input.js";
 import { headroomFor, nextPods } from "../snapshot/headroom.js";
+import type { Counts } from "./counts.js";
 import { Planner } from "./plan.js";
 import type { PlanCluster } from "./plan-cluster.js";
 import type { PlanOptions } from "./plan-options.js";
 import { priceOfReplica, type ReplicaPrice } from "./replicas.js";
 import { withoutRules } from "./rules.js";
 import type { SearchResult } from "./search/search.js";
-import type { Counts } from "./search/space.js";
 
 export interface PlanAnswers {
   readonly headroom?: readonly {

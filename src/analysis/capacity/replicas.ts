@@ -5,8 +5,8 @@
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isScalable } from "../../kube/rules/workload-kinds.js";
 import { headroomFor, nextPods } from "../snapshot/headroom.js";
+import type { Counts } from "./counts.js";
 import { Planner } from "./plan.js";
-import type { Counts } from "./search/space.js";
 
 export interface ReplicaPrice {
   readonly workload: string;

@@ -8,9 +8,10 @@
  */
 import { groupedBy } from "../../base/units/lists.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
+import type { Counts } from "./counts.js";
 import { copiesIn, type Demand, type PodClass, type Supplier } from "./demand.js";
 import type { FitResult } from "./plan-cluster.js";
-import { type Counts, pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
+import { pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
 import type { Survival } from "./survivals.js";
 
 export interface BoundInput {

@@ -17,9 +17,10 @@ import { nameOfPath } from "../import/names.js";
 import { BadInput, stopOrWarn, type Warn } from "../input/bad-input.js";
 import { kindOfFile } from "../input/file-kind.js";
 import { userFiles } from "../input/files.js";
-import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
+import type { OpenedScenario } from "../input/open-scenario.js";
 import { isScenario } from "../input/scenario-snapshot.js";
 import { writtenSnapshot } from "../input/written-manifests.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
 import { CONVERTED_FOLDER, type PlanFolder } from "./plan-folder.js";
 import type { PlanOptions } from "./plan-options.js";
 import { poolsOf } from "./pools.js";
@@ -71,7 +72,7 @@ export function withNodesAsPools(opened: Opened, folder: PlanFolder, warn: Warn)
 export async function withTimeToStart(opened: Opened): Promise<Opened> {
   const { options, parsed } = opened;
   if (options.simulate === false || options.warmUp !== undefined) return opened;
-  const { compiled } = await compileAndValidate(withScenario(opened, withCounts(parsed.scenario, {})));
+  const { compiled } = await compileWithFailures(withScenario(opened, withCounts(parsed.scenario, {})));
   const { model } = compiled;
   const { readyUs } = runTrial({ ...compiled, model: { ...model, horizonUs: TRIAL_US, warmUpUs: 0 } });
   const addedUs = warmUpFor(readyUs) - model.warmUpUs;

@@ -4,7 +4,8 @@ import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { BadInput } from "../input/bad-input.js";
-import { compileAndValidate, type OpenedScenario } from "../input/open-scenario.js";
+import type { OpenedScenario } from "../input/open-scenario.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
 import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
 import { loadUsage } from "./measured-use.js";
 import type { PlanTask } from "./plan.js";
@@ -47,7 +48,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
   } = { ...scenario.spec.plan, ...(options.survive && { survive: options.survive }) };
   // Each pool needs at least one compiled node to serve as the template for the others.
   const templates = Object.fromEntries(pools.map(({ name }) => [name, Math.max(1, now[name] ?? 0)]));
-  const base = await compileAndValidate(withScenario(opened, withCounts(opened.parsed.scenario, templates)));
+  const base = await compileWithFailures(withScenario(opened, withCounts(opened.parsed.scenario, templates)));
   const { model, policies } = base.compiled;
   const [policy] = policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);

@@ -10,9 +10,10 @@ import { Problems } from "../../kube/read/problems.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { BindingConstraint } from "../diagnosis/constraints.js";
 import { BadInput, stopOnErrors } from "../input/bad-input.js";
-import { checkPool, compileAndValidate, type OpenedScenario, repeatCommand } from "../input/open-scenario.js";
+import { checkPool, type OpenedScenario, repeatCommand } from "../input/open-scenario.js";
 import { inputsOfScenario } from "../input/provenance.js";
-import { MANIFEST_FILE, writeCollectingErrors, writeResult } from "../results/csv.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
+import { MANIFEST_FILE, writeCollectingErrors, writeRunFiles } from "../results/csv.js";
 import { type Claim, checkClaim, makeFolder, withResultsFolder } from "../results/results-folder.js";
 import { scenarioTableNames } from "../results/scenario-tables.js";
 import type { Verdict } from "../runner/objectives.js";
@@ -85,7 +86,7 @@ export async function planSinglePool(
   planFolder: PlanFolder,
   execution: PlanExecution,
 ): Promise<SinglePoolPlan> {
-  const base = await compileAndValidate(opened);
+  const base = await compileWithFailures(opened);
   const range = rangeOf(opened, base.plan);
   const { pool, min, max } = range;
   if (base.objectives.length === 0) {
@@ -95,7 +96,7 @@ export async function planSinglePool(
   }
   // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
   // pool, the error is then reported before any run starts.
-  await compileAndValidate(opened, [{ pool, count: min }]);
+  await compileWithFailures(opened, [{ pool, count: min }]);
   const { name } = base.compiled.model;
   const { path: folder } = planFolder.claim(name, opened.read);
   const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
@@ -153,7 +154,7 @@ async function evaluateCount(
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
-  const { compiled, objectives } = await compileAndValidate(opened, nodes);
+  const { compiled, objectives } = await compileWithFailures(opened, nodes);
   const { result, verdicts, undecided, summary } = await runUntilDecided(
     compiled,
     objectives,
@@ -173,7 +174,7 @@ async function evaluateCount(
   const { writeErrors } = writeCollectingErrors(countFolder, () => {
     makeFolder(countFolder);
     return withResultsFolder(countFolder, claim, (own) =>
-      writeResult(own, result, { version: VERSION, inputs }),
+      writeRunFiles(own, result, { version: VERSION, inputs }),
     );
   });
   for (const line of writeErrors) execution.onWriteError?.(line);

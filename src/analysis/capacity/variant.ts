@@ -6,7 +6,7 @@ import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
-import type { Counts } from "./search/space.js";
+import type { Counts } from "./counts.js";
 import type { Loss } from "./survivals.js";
 
 type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];

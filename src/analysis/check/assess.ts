@@ -5,7 +5,8 @@ import type { CheckResult, Finding } from "../../base/check/result.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { ClusterFacts } from "../../scenario/init/facts.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import { type RunnerOptions, runPlan } from "../runner/runner.js";
+import { runJobs } from "../runner/pool.js";
+import type { RunnerOptions } from "../runner/runner.js";
 import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
 import { inspectManifests, underDefect } from "./detection/inspect.js";
@@ -18,6 +19,7 @@ import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers
 import { type Replay, replayFiles, scenarioPath, scenariosById, withReplay } from "./replays.js";
 import { detectAll } from "./rules/list.js";
 import { timingAssumptions } from "./timings/ranges.js";
+import type { TrialsTask } from "./trials/task.js";
 import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.js";
 import type { Assess, Assessment, CheckInput } from "./types.js";
 import { listUnchecked } from "./unchecked/list.js";
@@ -48,7 +50,7 @@ export function createAssessor(options: AssessorOptions): Assess {
     const jobs = jobsOf(cluster, grouping.groups, options.exhaustive === true, focus, knownShapes);
     const shapes = new Map(jobs.map((job) => [job.key, job]));
     const missing = [...shapes.values()].filter(({ key }) => known.get(key) === undefined);
-    await runJobs(missing, known, options);
+    await simulateJobs(missing, known, options);
     const jobByReplay = new Map<Observation["replay"], PendingJob>();
     const results = jobs.flatMap((job) =>
       (known.get(job.key) ?? fail("every job has run")).map(job.restored).map((part) => {
@@ -103,35 +105,47 @@ export function createAssessor(options: AssessorOptions): Assess {
 }
 
 /** Adds each job to `known` as it ends, so that an interrupted check does not lose its work. */
-async function runJobs(
+async function simulateJobs(
   jobs: readonly PendingJob[],
   known: KnownResults,
   { runner, onProgress }: AssessorOptions,
 ): Promise<void> {
   if (jobs.length === 0) return;
-  const ended = jobs.map((): TrialResults[] => []);
-  const jobAt = (index: number): PendingJob => jobs[index] ?? fail("every variant is a job");
-  const outcomes = await runPlan<"trials", void>(
+  const parts = jobs.flatMap((job) => {
+    const results: TrialResults[] = [];
+    return Array.from({ length: job.parts }, (_, part) => ({ job, part, results }));
+  });
+  const partAt = (index: number) => parts[index] ?? fail("every index is a part");
+  // The pool copies a task to a worker again whenever its identity changes.
+  let last: { readonly job: PendingJob; readonly task: TrialsTask } | undefined;
+  const errors: string[] = [];
+  let finished = 0;
+  await runJobs<TrialsTask, number, TrialResults>(
     {
-      variantCount: jobs.length,
-      simulation: (variant) => ({ kind: "trials", ...jobAt(variant).job() }),
-      runs: (variant) =>
-        Array.from({ length: jobAt(variant).parts }, (_, replication) => ({ policyIndex: 0, replication })),
+      bundle: "trials",
+      load: () => import("./trials/task.js"),
+      common: (index) => {
+        const { job } = partAt(index);
+        if (last?.job !== job) last = { job, task: { kind: "trials", ...job.job() } };
+        return last.task;
+      },
+      jobs: parts.map(({ part }) => part),
+      order: [...parts.keys()],
       workInStarts: jobs.reduce((sum, job) => sum + job.workInStarts, 0),
-      keep: (output, { variant, replication }) => {
-        const { key, parts } = jobAt(variant);
-        const results = ended[variant] ?? fail("every variant is a job");
-        results[replication] = output;
-        if (Object.keys(results).length === parts) known.set(key, results);
+      onOutcome: (index, outcome) => {
+        const { job, part, results } = partAt(index);
+        if (outcome.status === "failed")
+          errors[index] = `the trials of ${job.original.name} failed: ${outcome.error}`;
+        if (outcome.status === "done") results[part] = outcome.result;
+        if (Object.keys(results).length === job.parts) known.set(job.key, results);
+        onProgress?.(++finished, parts.length);
       },
     },
-    { ...runner, onProgress: ({ finished, total }) => onProgress?.(finished, total) },
+    runner,
   );
-  for (const outcome of outcomes) {
-    if (outcome.status === "skipped") throw new Error("the check was interrupted");
-    if (outcome.status === "failed")
-      fail(`the trials of ${jobAt(outcome.variant).original.name} failed: ${outcome.error}`);
-  }
+  if (finished < parts.length) throw new Error("the check was interrupted");
+  const [error] = Object.values(errors);
+  if (error !== undefined) fail(error);
 }
 
 function coverageOf(

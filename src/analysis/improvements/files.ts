@@ -15,8 +15,9 @@ import { applyEdits, type Edit, type WrittenObject, WrittenObjects } from "../ch
 import { setMembers } from "../check/fixes/remedies/remedy.js";
 import { Manifests } from "../check/fixes/targets.js";
 import { stopOnErrors } from "../input/bad-input.js";
-import { compileAndValidate, type OpenedScenario, type ValidatedScenario } from "../input/open-scenario.js";
+import type { OpenedScenario, ValidatedScenario } from "../input/open-scenario.js";
 import type { ExperimentInputOptions } from "../input/options.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
 import type { FieldEdit } from "./types.js";
 
 type Opened = OpenedScenario<ExperimentInputOptions>;
@@ -77,7 +78,7 @@ export class EditedFiles {
     stopOnErrors(problems);
     const parsed = present(scenario, "a scenario without errors is valid");
     const editManifests = (documents: readonly YamlDocument[]) => applyEdits(documents, this.#edits);
-    return compileAndValidate({ ...opened, parsed, editManifests }, opened.options.nodes);
+    return compileWithFailures({ ...opened, parsed, editManifests }, opened.options.nodes);
   }
 
   /** Lists each edited field once, with its value in the user's file and its value after all edits. */

@@ -2,10 +2,16 @@
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
-import { MORE_REPLICAS, UNBLOCK } from "../check/fixes/remedies/candidates.js";
+import {
+  MORE_MEMBERS,
+  MORE_REPLICAS,
+  SPREAD_MEMBERS,
+  SPREAD_REPLICAS,
+  UNBLOCK,
+  UNPIN,
+} from "../check/fixes/remedies/candidates.js";
 import { shorterTolerations } from "../check/fixes/remedies/pods.js";
 import { oneMoreReplica } from "../check/fixes/remedies/replicas.js";
-import { RULES } from "../check/rules/list.js";
 import { diagnose, diagnosePending } from "../diagnosis/diagnose.js";
 import { failedIn } from "../diagnosis/main-cause.js";
 import type { Diagnosis, Root } from "../diagnosis/types.js";
@@ -81,10 +87,10 @@ function outageRemedies({ of, rto }: RecoveryRow, { runs, model }: Trial): Wante
 const REPLICAS = ofManifests(MORE_REPLICAS);
 const SPARE_REPLICA = ofManifests([[oneMoreReplica]]);
 const TOLERATIONS = ofManifests([[shorterTolerations]]);
-const UNPIN = ofManifests(RULES["pinned-placement"].treatment.candidates);
-const SPREAD = ofManifests(RULES["replicas-not-spread"].treatment.candidates);
-const SPREAD_MEMBERS = ofManifests(RULES["quorum-not-spread"].treatment.candidates);
-const MORE_MEMBERS = ofManifests(RULES["quorum-size"].treatment.candidates);
+const MORE_ZONES = ofManifests(UNPIN);
+const REPLICAS_APART = ofManifests(SPREAD_REPLICAS);
+const MEMBERS_APART = ofManifests(SPREAD_MEMBERS);
+const MEMBERS = ofManifests(MORE_MEMBERS);
 const FEWER_RULES = ofManifests(UNBLOCK);
 
 const LOST_PODS: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "nodeNotReady", "partition"];
@@ -118,12 +124,12 @@ function remediesForRoot(root: Root, isApplication: boolean): Remedy[] {
       return [REPLICAS];
     case "pinned":
     case "drawnTogether":
-      return [UNPIN];
+      return [MORE_ZONES];
     case "noRule":
     case "notKeptApart":
-      return [isApplication ? SPREAD_MEMBERS : SPREAD];
+      return [isApplication ? MEMBERS_APART : REPLICAS_APART];
     case "tooFewMembers":
-      return [MORE_MEMBERS];
+      return [MEMBERS];
     case "rejected": {
       const isFull = root.reasons.some(({ code }) => code === "resource" || code === "pods");
       return isFull ? [SPARE_NODES] : [FEWER_RULES];

@@ -12,7 +12,7 @@
  */
 
 import { isDeepEqual } from "../../base/units/plain-data.js";
-import { addedResources } from "../check/fixes/describe.js";
+import { addedResources } from "../check/fixes/added-resources.js";
 import { BadInput } from "../input/bad-input.js";
 import type { ValidatedScenario } from "../input/open-scenario.js";
 import { betterFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";

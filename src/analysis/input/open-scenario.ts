@@ -89,28 +89,10 @@ export async function openScenario<Options extends ScenarioOptions>(
   return { file, parsed: scenario, question, policies, options, from, read, hashes: new Map() };
 }
 
-/**
- * Compiles an opened scenario, checks its policy files and applies `--each-failure`. `nodePoolCounts` replaces the sizes
- * of node pools.
- */
+/** Compiles an opened scenario, and checks its policy files. `nodePoolCounts` replaces the sizes of node pools. */
 export async function compileAndValidate(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
-): Promise<ValidatedScenario> {
-  const { options } = opened;
-  if (options.publishedRates === true && options.eachFailure !== true)
-    throw new BadInput(["--published-rates: expected --each-failure as well"]);
-  const valid = await validated(opened, nodePoolCounts);
-  if (options.eachFailure !== true) return valid;
-  const { withEachFailure } = await import("./each-failure.js");
-  return withEachFailure(valid, opened, (horizon) =>
-    validated({ ...opened, options: { ...options, horizon } }, nodePoolCounts),
-  );
-}
-
-async function validated(
-  opened: OpenedScenario,
-  nodePoolCounts: readonly NodePoolCount[],
 ): Promise<ValidatedScenario> {
   const problems = new Problems();
   const valid = compileOpened(opened, nodePoolCounts, problems);

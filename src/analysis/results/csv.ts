@@ -6,16 +6,12 @@ import { assert } from "../../base/assert.js";
 import { asTextCell } from "../../base/csv-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
-import type { Improvements } from "../improvements/types.js";
 import { BadInput } from "../input/bad-input.js";
-import type { RecoveryTable } from "../outages/types.js";
 import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { createFolder } from "./create-folder.js";
-import { IMPROVEMENTS_FILE, improvementsCsv } from "./improvements-csv.js";
 import { ISOLATION_FILES } from "./isolation-tables.js";
-import { RECOVERY_FILE, recoveryCsv } from "./recovery-csv.js";
 import { type ResultFile, type ResultsFolder, withResultsFolder } from "./results-folder.js";
 import type { WritableRun } from "./run-table.js";
 import { EVENTS_FILE, QUEUES_FILE, tablesOf } from "./scenario-tables.js";
@@ -26,16 +22,15 @@ const BATCH = 500;
 
 export const MANIFEST_FILE = "manifest.json";
 
-export interface WriteOptions {
+export interface RunFilesOptions {
   /** The version of Seatrial, which is needed to reproduce the files. */
   readonly version: string;
   /** Write events.csv (the replications must hold events). */
   readonly events?: boolean;
   /** How to repeat the experiment. It becomes `inputs` in the manifest. */
   readonly inputs?: ExperimentInputs;
-  readonly improvements?: Improvements | undefined;
-  /** The content of recovery.csv. */
-  readonly recovery?: readonly RecoveryTable[] | undefined;
+  /** Tables from the analysis of the runs, by file name. An earlier result's file is removed if it has no table. */
+  readonly analyses?: Readonly<Record<string, readonly Table[]>>;
 }
 
 /**
@@ -87,18 +82,15 @@ export type Destination = ResultsFolder | string;
  * last. Equal results give equal bytes. If a file cannot be written, the others still are, and {@link
  * UnwrittenFilesError} is thrown at the end.
  */
-export function writeResult(
+export function writeRunFiles(
   destination: Destination,
   result: ExperimentResult<WritableRun>,
-  options: WriteOptions,
+  options: RunFilesOptions,
   extra: readonly ResultFile[] = [],
 ): string[] {
-  const tables = [
-    ...tablesOf(result, options.events === true),
-    ...recoveryCsv(options.recovery ?? []),
-    ...improvementsCsv(options.improvements),
-  ];
-  const optional = [EVENTS_FILE, RECOVERY_FILE, IMPROVEMENTS_FILE, QUEUES_FILE, ...ISOLATION_FILES];
+  const { events = false, analyses = {} } = options;
+  const tables = [...tablesOf(result, events), ...Object.values(analyses).flat()];
+  const optional = [EVENTS_FILE, ...Object.keys(analyses), QUEUES_FILE, ...ISOLATION_FILES];
   return writeTables(destination, tables, (files) => manifestOf(result, options, files), extra, optional);
 }
 
@@ -220,7 +212,7 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
  */
 function manifestOf(
   result: CompactResult,
-  { version, inputs }: WriteOptions,
+  { version, inputs }: RunFilesOptions,
   files: readonly string[],
 ): object {
   const { header, outcomes, failed, replications, complete } = result;

@@ -47,8 +47,10 @@ export interface JobSet<Common, Job, Result> extends WorkEstimate {
    * of the groups, and may take jobs slightly ahead of `order` to stay with them.
    */
   readonly kinds?: JobKinds;
-  /** The file: URL of a {@link TaskModule}. The default is task.ts, the simulation. */
+  /** The file: URL of a {@link TaskModule}. The default is that of `bundle`. */
   readonly task?: string;
+  /** The name of a task module that the build has bundled. The default is task.ts, the simulation. */
+  readonly bundle?: string;
   /**
    * Loads the task module if the jobs run in this thread (`workers` is 0). By default, the URL in `task` is
    * imported.
@@ -118,7 +120,7 @@ export async function withEarlyWorkers<Result>(
   try {
     return await work((runs) => {
       while (early.length < Math.min(workers, runs)) {
-        const worker = newWorker(workerHeapMiB, simulationTask());
+        const worker = newWorker(workerHeapMiB, bundledTask());
         leaveIdle(worker, workerHeapMiB);
         early.push(worker);
       }
@@ -215,7 +217,7 @@ function runWorker<Common, Job, Result>(
   heapMiB: number | undefined,
 ): Promise<void> {
   return new Promise((resolve) => {
-    const task = set.task ?? simulationTask();
+    const task = set.task ?? bundledTask(set.bundle);
     const worker = takeWorker(heapMiB) ?? newWorker(heapMiB);
     let sent: SharedData<Common> | undefined;
     let current: number | undefined;
@@ -288,9 +290,9 @@ function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker 
 }
 
 /**
- * Returns the URL of the bundled simulation task. Worker threads cannot load TypeScript, so they use the
+ * Returns the URL of a bundled task module. Worker threads cannot load TypeScript, so they use the
  * bundle even when the tests run from source.
  */
-function simulationTask(): string {
-  return builtFile("workers/task.js").href;
+function bundledTask(name = "task"): string {
+  return builtFile(`workers/${name}.js`).href;
 }

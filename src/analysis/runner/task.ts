@@ -8,7 +8,6 @@ import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
-import type { TrialJob, TrialResults } from "../check/trials/types.js";
 import type { RunIndex } from "./runs.js";
 import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.js";
 
@@ -18,8 +17,7 @@ type AnySimulation =
   | ({ readonly kind: "clusterSummary"; readonly seriesColumn?: string } & ScenarioModel)
   /** `study` holds only the variant to run. */
   | { readonly kind: "etcd"; readonly study: EtcdStudyModel }
-  | { readonly kind: "commitLatency"; readonly model: Model }
-  | ({ readonly kind: "trials" } & TrialJob);
+  | { readonly kind: "commitLatency"; readonly model: Model };
 
 export type SimulationKind = AnySimulation["kind"];
 export type Simulation<Kind extends SimulationKind = SimulationKind> = AnySimulation & {
@@ -31,7 +29,6 @@ export interface SimulationOutputs {
   readonly clusterSummary: RunSummary;
   readonly etcd: EtcdReplication;
   readonly commitLatency: { readonly latencies: readonly CommitLatency[] };
-  readonly trials: TrialResults;
 }
 
 /**
@@ -66,10 +63,6 @@ export async function runJob(
     case "commitLatency": {
       const { commitLatencies } = await import("../../cluster/etcd/commit-latency.js");
       return { latencies: commitLatencies(simulation.model) };
-    }
-    case "trials": {
-      const { runTrials } = await import("../check/trials/run-trials.js");
-      return context.blocking(() => runTrials(simulation, run.replication));
     }
   }
 }

@@ -12,13 +12,9 @@ import { Problems } from "../../kube/read/problems.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { BadInput } from "../input/bad-input.js";
-import {
-  compileAndValidate,
-  compileOpened,
-  type OpenedScenario,
-  openScenario,
-} from "../input/open-scenario.js";
+import { compileOpened, type OpenedScenario, openScenario } from "../input/open-scenario.js";
 import type { ScenarioOptions } from "../input/options.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
 import { checkClaim, makeFolder, withResultsFolder } from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { evaluateObjectives, isUntested } from "../runner/objectives.js";
@@ -77,7 +73,7 @@ export function searchWorstCase(file: string, options: WorstCaseOptions): Promis
 
 async function search(file: string, options: WorstCaseOptions): Promise<WorstCase> {
   const opened = await openScenario(file, options, "first");
-  const { compiled: scenario, objectives } = await compileAndValidate(opened);
+  const { compiled: scenario, objectives } = await compileWithFailures(opened);
   const [firstObjective] = objectives;
   if (firstObjective === undefined) {
     throw new BadInput([

@@ -2,8 +2,9 @@
 
 import { BadInput } from "../../analysis/input/bad-input.js";
 import { userFiles } from "../../analysis/input/files.js";
-import { compileAndValidate, openScenario } from "../../analysis/input/open-scenario.js";
+import { openScenario } from "../../analysis/input/open-scenario.js";
 import { layoutFiles } from "../../analysis/input/shipped.js";
+import { compileWithFailures } from "../../analysis/outages/compile-failures.js";
 import { firstDivergence } from "../../analysis/search/divergence.js";
 import { divergenceLines } from "../../report/terminal/divergence.js";
 import { EXIT } from "./exit.js";
@@ -19,7 +20,7 @@ export async function showDivergence(
 ): Promise<number> {
   const [file = "", second] = layoutFiles(names, userFiles());
   if (second !== undefined) throw new BadInput(["--first-difference: expected one scenario, got several"]);
-  const { compiled } = await compileAndValidate(await openScenario(file, options, "all"), options.nodes);
+  const { compiled } = await compileWithFailures(await openScenario(file, options, "all"), options.nodes);
   const policies = compiled.policies.map(({ name }) => name).slice(0, 2);
   if (policies.length < 2) throw new BadInput(["--first-difference: expected two policies, got one"]);
   const found = await firstDivergence(compiled, replication);

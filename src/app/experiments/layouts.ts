@@ -7,9 +7,10 @@
 import { basename } from "node:path";
 import type { Experiment, ExperimentKind, VariantVerdict } from "../../analysis/experiments/kind.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
-import { compileAndValidate, type OpenedScenario, openScenario } from "../../analysis/input/open-scenario.js";
+import { type OpenedScenario, openScenario } from "../../analysis/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
 import { inputsOfScenario, policyFiles } from "../../analysis/input/provenance.js";
+import { compileWithFailures } from "../../analysis/outages/compile-failures.js";
 import { recoveryTable } from "../../analysis/outages/recovery-table.js";
 import { OBJECTIVES_FILE } from "../../analysis/results/objective-table.js";
 import { type ExperimentHeader, policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
@@ -104,7 +105,7 @@ export async function openLayoutsExperiment(
   const layouts: Layout[] = [];
   const warnings: string[] = [];
   for (const layout of opened) {
-    const { compiled, objectives, warnings: own } = await compileAndValidate(layout, options.nodes);
+    const { compiled, objectives, warnings: own } = await compileWithFailures(layout, options.nodes);
     warnings.push(...own);
     // Each failure gets its own runs here, so their number need not be a multiple of anything.
     const scenario = { ...compiled, replications: compiled.wantedReplications ?? compiled.replications };

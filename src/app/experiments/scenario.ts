@@ -9,7 +9,6 @@ import { unsettledWarnings, untilSettled } from "../../analysis/experiments/unti
 import type { Improvements } from "../../analysis/improvements/types.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
 import {
-  compileAndValidate,
   openScenario,
   type RepeatOptions,
   repeatCommand,
@@ -20,8 +19,9 @@ import { openVariant } from "../../analysis/input/open-study.js";
 import type { ExperimentInputOptions } from "../../analysis/input/options.js";
 import { checkMeasured } from "../../analysis/input/primary.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
+import { compileWithFailures } from "../../analysis/outages/compile-failures.js";
 import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
-import { type ExperimentInputs, writeResult } from "../../analysis/results/csv.js";
+import type { ExperimentInputs } from "../../analysis/results/csv.js";
 import { IMPROVEMENTS_FILE } from "../../analysis/results/improvements-csv.js";
 import { unmeasuredWarnings } from "../../analysis/results/rankings.js";
 import { RECOVERY_FILE } from "../../analysis/results/recovery-csv.js";
@@ -53,6 +53,7 @@ import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { reportFile } from "./report-page.js";
+import { writeResult } from "./scenario-files.js";
 
 export interface ScenarioDetails {
   readonly kind: "Scenario";
@@ -207,7 +208,7 @@ export async function openScenarioExperiment(
   const replications =
     options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
-  const { compiled, objectives, warnings, settingLines } = await compileAndValidate(opened, nodes);
+  const { compiled, objectives, warnings, settingLines } = await compileWithFailures(opened, nodes);
   const scenario = withSelection(compiled, options);
   const inputs = inputsOfScenario(opened, scenario, options);
   const runs =

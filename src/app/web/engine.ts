@@ -5,14 +5,19 @@
 
 import "./shims/install-math.js";
 import { BadInput } from "../../analysis/input/bad-input.js";
-import type { Simulation } from "../../analysis/runner/task.js";
 import { errorText } from "../../analysis/runner/worker-messages.js";
 import { present } from "../../base/assert.js";
 import { explainAt, inspectNode } from "./inspect.js";
 import { checkManifests, generateFromManifests } from "./manifests.js";
 import type { EngineOptions, EngineReply, EngineRequest } from "./messages.js";
 import { runFolder } from "./run.js";
-import { outcomeOf, type PoolMessage, type PoolReply, setWorkerScript } from "./shims/pool.js";
+import {
+  outcomeOf,
+  type PoolMessage,
+  type PoolReply,
+  type Simulation,
+  setWorkerScript,
+} from "./shims/pool.js";
 import { currentFiles, setUserFiles } from "./shims/user-files.js";
 
 /**

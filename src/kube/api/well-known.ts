@@ -133,3 +133,8 @@ export const NODE_TEMPLATE_TAG = "k8s.io/cluster-autoscaler/node-template/";
 
 /** EKS sets it to `fargate` or `auto`. */
 export const LABEL_COMPUTE_TYPE = "eks.amazonaws.com/compute-type";
+
+/** `key` is that of a label or a taint. */
+export function isControlPlaneRole(key: string): boolean {
+  return /^node-role\.kubernetes\.io\/(?:control-plane|controlplane|master|etcd)$/.test(key);
+}

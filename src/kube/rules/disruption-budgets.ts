@@ -1,5 +1,7 @@
 /** The status of a PodDisruptionBudget, as the disruption controller computes it (pkg/controller/disruption). */
+
 import type { BudgetLimit } from "../../base/metrics/cause-facts.js";
+import type { PodDisruptionBudget } from "../api/disruptions.js";
 import { type IntOrPercent, intOrPercentText, resolveIntOrPercent } from "../api/int-or-percent.js";
 import { subjectOf } from "./workload-kinds.js";
 
@@ -56,4 +58,13 @@ export function budgetLimitOf(
     field: minAvailable === undefined ? "maxUnavailable" : "minAvailable",
     ...(limit && { limit: intOrPercentText(limit) }),
   };
+}
+
+/** The evictions that a budget allows at once while all these replicas are Ready. One without a limit allows none. */
+export function allowedDisruptions(
+  { minAvailable, maxUnavailable }: PodDisruptionBudget,
+  replicas: number,
+): number {
+  if (maxUnavailable !== undefined) return resolveIntOrPercent(maxUnavailable, replicas, "up");
+  return minAvailable === undefined ? 0 : replicas - resolveIntOrPercent(minAvailable, replicas, "up");
 }

@@ -1,8 +1,9 @@
 /** The report on the search for the cheapest nodes of all pools. */
 
+import type { Counts } from "../../analysis/capacity/counts.js";
 import { type MultiPoolPlan, type MultiPoolReport, workersIn } from "../../analysis/capacity/multi-pool.js";
 import type { Trial } from "../../analysis/capacity/plan.js";
-import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
+import { costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
 import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";

@@ -1,11 +1,12 @@
 /** Puts the result of `seatrial plan` for several node pools into words, for the terminal and the report. */
 
+import type { Counts } from "../../analysis/capacity/counts.js";
 import type { Proof } from "../../analysis/capacity/loss-simulator.js";
 import type { Alternative, MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
 import type { BestSoFar } from "../../analysis/capacity/plan-options.js";
 import type { PlanPool } from "../../analysis/capacity/pools.js";
 import type { SearchResult } from "../../analysis/capacity/search/search.js";
-import { type Counts, costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
+import { costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
 import type { Survival } from "../../analysis/capacity/survivals.js";
 import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted, type TextTable } from "../../base/text-table.js";

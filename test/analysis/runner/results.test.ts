@@ -5,7 +5,7 @@ import { stringify } from "csv-stringify/sync";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { derived } from "../../../src/analysis/results/columns.js";
-import { csvChunks, writeResult } from "../../../src/analysis/results/csv.js";
+import { csvChunks } from "../../../src/analysis/results/csv.js";
 import { renderRun } from "../../../src/analysis/results/rendered-runs.js";
 import type { WritableRun } from "../../../src/analysis/results/run-table.js";
 import {
@@ -17,6 +17,7 @@ import {
 import { evaluateObjectives } from "../../../src/analysis/runner/objectives.js";
 import { planRuns, type RunIndex } from "../../../src/analysis/runner/runs.js";
 import { constantWarnings, summarise } from "../../../src/analysis/statistics/summary.js";
+import { writeResult } from "../../../src/app/experiments/scenario-files.js";
 import { asTextCell } from "../../../src/base/csv-text.js";
 import {
   type FailureRow,

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { compileAndValidate, openScenario } from "../../../src/analysis/input/open-scenario.js";
+import { openScenario } from "../../../src/analysis/input/open-scenario.js";
 import type { ScenarioOptions } from "../../../src/analysis/input/options.js";
+import { compileWithFailures } from "../../../src/analysis/outages/compile-failures.js";
 import { present } from "../../../src/base/assert.js";
 import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
@@ -50,7 +51,7 @@ ${more}`;
 
 async function compiledFrom(text: string, options: ScenarioOptions = { eachFailure: true }) {
   const file = join(workspace.folder, workspace.write("compiled.yaml", text));
-  return compileAndValidate(await openScenario(file, options, "all"));
+  return compileWithFailures(await openScenario(file, options, "all"));
 }
 
 const namesOf = ({ model }: ScenarioModel): string[] => model.failures.map(({ name }) => name);

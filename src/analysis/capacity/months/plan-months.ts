@@ -3,11 +3,12 @@
  * too long, so only the first and the last month are simulated, unless one of those needs more nodes.
  */
 import type { CalendarMonth } from "../../../base/units/calendar.js";
+import type { Counts } from "../counts.js";
 import { LossSimulator, type SimulatorInput } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
 import type { FitResult } from "../plan-cluster.js";
 import { prove } from "../proof.js";
-import { type Counts, costOf, pointOf } from "../search/space.js";
+import { costOf, pointOf } from "../search/space.js";
 import type { PlanSetup } from "../setup.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
 import { type ResourceUse, scarcestResource, useOf } from "./resources.js";

@@ -1,7 +1,8 @@
 /** Sums what the pods of a month request, and what its nodes offer after the worst loss. */
+
+import type { Counts } from "../counts.js";
 import type { Demand } from "../demand.js";
 import type { Planner } from "../plan.js";
-import type { Counts } from "../search/space.js";
 
 /** In the units of {@link Demand}. DaemonSet pods are subtracted from the capacity instead of being requested. */
 export interface ResourceUse {

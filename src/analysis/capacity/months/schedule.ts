@@ -6,9 +6,11 @@
  * first, as the target, and the months before it add only nodes of the target. A second schedule replaces today's
  * nodes once, and is chosen only if it is clearly cheaper.
  */
+
+import type { Counts } from "../counts.js";
 import type { Planner } from "../plan.js";
 import type { FitResult } from "../plan-cluster.js";
-import { type Counts, costOf, pointOf, type SearchPool } from "../search/space.js";
+import { costOf, pointOf, type SearchPool } from "../search/space.js";
 import { totalRequests } from "./resources.js";
 import type { Timeline } from "./timeline.js";
 

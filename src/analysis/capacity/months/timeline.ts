@@ -3,10 +3,10 @@ import type { Model } from "../../../cluster/model/model.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import { BadInput } from "../../input/bad-input.js";
+import type { Counts } from "../counts.js";
 import { Planner } from "../plan.js";
 import type { FitResult } from "../plan-cluster.js";
 import { scaleWorkloads, type Workloads } from "../scaling.js";
-import type { Counts } from "../search/space.js";
 import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
 
 /** The most pods that Kubernetes supports in one cluster. */

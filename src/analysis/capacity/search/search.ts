@@ -10,12 +10,13 @@
  *
  * Each step has its own budget of checks, so that none can starve another.
  */
+
+import type { Counts } from "../counts.js";
 import { allCheaper, bySpareCapacity, moved, movesOf, trades } from "./candidates.js";
 import { solve } from "./solver.js";
 import {
   admits,
   balanced,
-  type Counts,
   comparePoints,
   costOf,
   countsOf,

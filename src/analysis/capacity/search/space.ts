@@ -1,8 +1,7 @@
 /** The node counts that a search may choose, and the linear requirements that every answer must meet. */
-import { groupedBy } from "../../../base/units/lists.js";
 
-/** Node counts by `centre/pool`. */
-export type Counts = Readonly<Record<string, number>>;
+import { groupedBy } from "../../../base/units/lists.js";
+import type { Counts } from "../counts.js";
 
 export interface SearchPool {
   readonly name: string;

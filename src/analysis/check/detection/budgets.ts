@@ -3,7 +3,6 @@ import { NO_HARM } from "../../../base/check/result.js";
 import type { BudgetLimit } from "../../../base/metrics/cause-facts.js";
 import { budgetText } from "../../../base/words.js";
 import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
-import { resolveIntOrPercent } from "../../../kube/api/int-or-percent.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import { budgetLimitOf } from "../../../kube/rules/disruption-budgets.js";
 import type { PodIndex, PodSource } from "../../../kube/rules/pod-index.js";
@@ -21,15 +20,6 @@ export function budgetsOf(setup: TrialSetup, workload: string): PodDisruptionBud
     .filter(
       ({ metadata, selector }) => metadata.namespace === namespace && compileLabelSelector(selector)(labels),
     );
-}
-
-/** The evictions that a budget allows at once while all these replicas are Ready. One without a limit allows none. */
-export function allowedDisruptions(
-  { minAvailable, maxUnavailable }: PodDisruptionBudget,
-  replicas: number,
-): number {
-  if (maxUnavailable !== undefined) return resolveIntOrPercent(maxUnavailable, replicas, "up");
-  return minAvailable === undefined ? 0 : replicas - resolveIntOrPercent(minAvailable, replicas, "up");
 }
 
 export function podsOfBudget(

@@ -1,4 +1,5 @@
 /** Puts the results of the search into words and figures. */
+
 import { outlastsRepair } from "../../../base/check/recovery.js";
 import { type Figures, type Finding, type Fix, NO_HARM } from "../../../base/check/result.js";
 import { percentText } from "../../../base/metrics/metric-text.js";
@@ -7,20 +8,19 @@ import { counted } from "../../../base/text-table.js";
 import { secondsText } from "../../../base/units/duration-text.js";
 import { listText, nameText } from "../../../base/words.js";
 import type { Generated } from "../../../kube/read/generated-text.js";
-import { workloadSize } from "../../../kube/rules/workload-kinds.js";
-import { podRequestsOf, roundedAmount } from "../../../policies/framework/pod-requests.js";
 import { worsening } from "../baseline.js";
 import { worstOfEachKind } from "../findings.js";
 import { ruleOf } from "../rules/list.js";
 import type { Assessment } from "../types.js";
+import { addedResources } from "./added-resources.js";
 import { patchText } from "./patches.js";
 import type { Change } from "./remedies/candidates.js";
+import { questionsOf } from "./remedies/candidates.js";
 import { editsOf } from "./rounds.js";
 import {
   changesOf,
   type Failure,
   type Mitigation,
-  questionsOf,
   type Rejection,
   type Solution,
   type State,
@@ -193,20 +193,4 @@ function resultText(finding: Finding, figures: Figures): string {
   if (finding.figures.neverEnds && !figures.neverEnds)
     return `the ${finding.trial.kind} finishes${parseSubject(finding.subject).kind === "service" ? `, and ${requests}` : ""}`;
   return ruleOf(finding).resultText?.(requests, figures) ?? requests;
-}
-
-type Version = Pick<State, "manifests">;
-
-/** Returns how much more these workloads request after a change. */
-export function addedResources(workloads: readonly string[], before: Version, after: Version): Fix["cost"] {
-  const requested = (version: Version, resource: string): number =>
-    [...new Set(workloads)].reduce((sum, subject) => {
-      const workload = version.manifests().target(subject)?.workload;
-      if (workload === undefined) return sum;
-      const spec = version.manifests().injectedSpecOf(workload);
-      const perPod = resource === "pods" ? 1 : roundedAmount(podRequestsOf(spec).effective, resource);
-      return sum + perPod * (workloadSize(workload) ?? 0);
-    }, 0);
-  const added = (resource: string): number => requested(after, resource) - requested(before, resource);
-  return { cpuCores: added("cpu") / 1000, memoryBytes: added("memory"), nodes: 0, pods: added("pods") };
 }

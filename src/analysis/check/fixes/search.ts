@@ -4,10 +4,11 @@
  * The search is a generator: it yields the changes that it wants simulated, and is resumed with the result. The caller
  * can therefore run many searches side by side, and answer all of them with one assessment.
  */
+
 import { type Finding, SEVERITIES } from "../../../base/check/result.js";
 import { worsening } from "../baseline.js";
 import { ruleOf } from "../rules/list.js";
-import { type Candidate, type Change, stepsOf } from "./remedies/candidates.js";
+import { type Candidate, type Change, questionsOf, stepsOf } from "./remedies/candidates.js";
 import type { ClusterTraits } from "./remedies/remedy.js";
 import type { Manifests } from "./targets.js";
 import { treatmentOf } from "./treatments.js";
@@ -26,12 +27,6 @@ export interface SearchOptions {
   readonly cluster: ClusterTraits;
   /** If false, a change with a question is not tried. */
   readonly triesUnsafe: boolean;
-}
-
-/** A change is safe if the manifests leave no question about it. */
-export function questionsOf(changes: readonly Change[]): string[] {
-  const all = changes.flatMap(({ question, restartQuestion }) => [question ?? [], restartQuestion ?? []]);
-  return [...new Set(all.flat())];
 }
 
 /** The input with some changes applied, and the findings that the search is responsible for. */

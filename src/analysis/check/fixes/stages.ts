@@ -4,16 +4,9 @@
  */
 import type { Finding } from "../../../base/check/result.js";
 import { combine } from "./combine.js";
+import { questionsOf } from "./remedies/candidates.js";
 import { type Evaluate, type Evaluation, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
-import {
-  changesOf,
-  type Failure,
-  type FixResult,
-  fixInTurn,
-  noFailure,
-  questionsOf,
-  type Solution,
-} from "./search.js";
+import { changesOf, type Failure, type FixResult, fixInTurn, noFailure, type Solution } from "./search.js";
 
 /** The most dropped lanes that are searched again. Each of their candidates then needs an assessment of its own. */
 const RETRIED_LANES_MAX = 3;

@@ -6,15 +6,10 @@ import { counted } from "../../../base/text-table.js";
 import { listText, subjectText } from "../../../base/words.js";
 import type { PodDisruptionBudget } from "../../../kube/api/disruptions.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { allowedDisruptions } from "../../../kube/rules/disruption-budgets.js";
 import { ownersOf, type PodSource } from "../../../kube/rules/pod-index.js";
 import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
-import {
-  allowedDisruptions,
-  budgetDefect,
-  budgetTitle,
-  limitField,
-  podsOfBudget,
-} from "../detection/budgets.js";
+import { budgetDefect, budgetTitle, limitField, podsOfBudget } from "../detection/budgets.js";
 import { oneAtATime } from "../fixes/remedies/disruptions.js";
 import { minimumReplicas } from "../groups.js";
 import type { Defect } from "../trials/types.js";

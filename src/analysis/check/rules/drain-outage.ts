@@ -1,7 +1,8 @@
 import { subjectText } from "../../../base/words.js";
+import { allowedDisruptions } from "../../../kube/rules/disruption-budgets.js";
 import { isManagedByOperator } from "../../../kube/rules/operator-managed.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
-import { allowedDisruptions, budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
+import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
 import { causesOfDrops } from "../detection/changes.js";
 import { unluckyOrder } from "../detection/drain-order.js";
 import { causeSentence, lastPodText } from "../detection/outages.js";

@@ -1,5 +1,5 @@
 import { type Loss, lostPods, lostQuorum, placed, placementOf, singlePoint } from "../detection/outages.js";
-import { preferSpread, unpin } from "../fixes/remedies/placement.js";
+import { UNPIN } from "../fixes/remedies/candidates.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
@@ -16,7 +16,7 @@ export const pinnedPlacement: Rule = {
   detect: { outage: pinnedPods },
   title: outageTitle,
   treatment: {
-    candidates: [[unpin, preferSpread]],
+    candidates: UNPIN,
     advice:
       "Let the pods run in several zones, for example by adding nodes that match their constraints there.",
   },

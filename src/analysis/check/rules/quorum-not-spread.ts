@@ -1,7 +1,5 @@
 import { lostQuorum, placed, placementOf, runThere } from "../detection/outages.js";
-import { SPREAD } from "../fixes/remedies/candidates.js";
-import { requireSpread, spreadAllMembers, unpin } from "../fixes/remedies/placement.js";
-import { oddMembers } from "../fixes/remedies/replicas.js";
+import { SPREAD_MEMBERS } from "../fixes/remedies/candidates.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
@@ -18,7 +16,7 @@ export const quorumNotSpread: Rule = {
   detect: { outage: membersTogether },
   title: outageTitle,
   treatment: {
-    candidates: [[spreadAllMembers], ...SPREAD, [unpin, requireSpread], [oddMembers, requireSpread]],
+    candidates: SPREAD_MEMBERS,
     advice: "Spread the members over at least three zones, so that no zone has half of them.",
   },
   dependsOnPlacement: true,

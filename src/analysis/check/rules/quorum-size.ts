@@ -2,8 +2,7 @@ import { subjectText } from "../../../base/words.js";
 import { fieldOfRoot } from "../../diagnosis/blame.js";
 import { rootText } from "../../diagnosis/root-text.js";
 import { lostQuorum, placementOf } from "../detection/outages.js";
-import { requireSpread } from "../fixes/remedies/placement.js";
-import { oddMembers } from "../fixes/remedies/replicas.js";
+import { MORE_MEMBERS } from "../fixes/remedies/candidates.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";
 import type { Explanation, Impact, Rule } from "./rule.js";
@@ -19,7 +18,7 @@ export const quorumSize: Rule = {
   detect: { outage: tooFewMembers },
   title: outageTitle,
   treatment: {
-    candidates: [[oddMembers], [oddMembers, requireSpread]],
+    candidates: MORE_MEMBERS,
     advice:
       "A majority survives the loss of any zone only with an odd number of members in at least three zones.",
   },

@@ -1,6 +1,5 @@
 import { lostPods, placed, placementOf, runThere } from "../detection/outages.js";
-import { SPREAD } from "../fixes/remedies/candidates.js";
-import { preferSpread, unpin } from "../fixes/remedies/placement.js";
+import { SPREAD_REPLICAS } from "../fixes/remedies/candidates.js";
 import { shorterTolerations } from "../fixes/remedies/pods.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";
@@ -18,7 +17,7 @@ export const replicasNotSpread: Rule = {
   detect: { outage: replicasTogether },
   title: outageTitle,
   treatment: {
-    candidates: [...SPREAD, [unpin, preferSpread]],
+    candidates: SPREAD_REPLICAS,
     mitigation: shorterTolerations,
     advice: "Spread the pods over zones with topologySpreadConstraints or a podAntiAffinity.",
   },

@@ -2,8 +2,9 @@
 import { SECOND } from "../../../base/units/time.js";
 import { LABEL_POD_TEMPLATE_HASH } from "../../../kube/api/well-known.js";
 import { spotNodesOf } from "../../../kube/providers/detect.js";
+import { allowedDisruptions } from "../../../kube/rules/disruption-budgets.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
-import { allowedDisruptions, budgetsOf } from "../detection/budgets.js";
+import { budgetsOf } from "../detection/budgets.js";
 import { specOf, templateOf } from "../detection/workload-facts.js";
 import { isProbed, statesListen } from "../timings/ranges.js";
 import { holdings, type Placement } from "./placement.js";

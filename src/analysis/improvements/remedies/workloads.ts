@@ -7,9 +7,8 @@ import { listText, nameText } from "../../../base/words.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import { untoleratedTaints } from "../../../kube/api/tolerations.js";
 import { manifestKey } from "../../check/fixes/edits.js";
-import { type Candidate, stepsOf } from "../../check/fixes/remedies/candidates.js";
+import { type Candidate, questionsOf, stepsOf } from "../../check/fixes/remedies/candidates.js";
 import { setMembers } from "../../check/fixes/remedies/remedy.js";
-import { questionsOf } from "../../check/fixes/search.js";
 import { changeOf, type Proposal, type Remedy } from "./remedy.js";
 
 /** Applies each candidate to all the workloads that it suits, so that their number does not multiply the simulations. */

@@ -2,11 +2,18 @@
  * Replaces analysis/runner/pool.ts in the browser: runs the simulation's jobs on Web Workers. If a worker dies, only its
  * current job fails, and a new worker takes its place.
  */
+
+import * as trials from "../../../analysis/check/trials/task.js";
 import type { JobOutcome, JobSet, PoolOptions } from "../../../analysis/runner/pool.js";
 import type { RunIndex } from "../../../analysis/runner/runs.js";
-import { runJob, type Simulation } from "../../../analysis/runner/task.js";
+import { type Simulation as RunSimulation, runJob } from "../../../analysis/runner/task.js";
 import { workerCount } from "../../../analysis/runner/worker-count.js";
 import { errorText, inSteps, PLAIN_CONTEXT } from "../../../analysis/runner/worker-messages.js";
+
+/** The page has one script for all workers, so it runs both tasks: that of experiments, and that of the check. */
+export type Simulation = RunSimulation | trials.TrialsTask;
+/** A run of an experiment, or a part of the trials. */
+type Run = RunIndex | number;
 
 /**
  * A message to a pool worker. The worker first receives a simulation, and then one job for each run of that
@@ -14,18 +21,15 @@ import { errorText, inSteps, PLAIN_CONTEXT } from "../../../analysis/runner/work
  */
 export type PoolMessage =
   | { readonly kind: "simulation"; readonly simulation: Simulation }
-  | { readonly kind: "job"; readonly run: RunIndex };
+  | { readonly kind: "job"; readonly run: Run };
 
 /** A pool worker reports the fraction of its job that is done from time to time, and then the outcome. */
 export type PoolReply = JobOutcome<unknown> | { readonly status: "running"; readonly fraction: number };
 
-/**
- * The form in which the experiment runner passes its jobs. The runner is the only user of the pool in the
- * browser.
- */
-interface SimulationJobs extends JobSet<Simulation, RunIndex, unknown> {
+/** The form in which the experiment runner and the check pass their jobs. */
+interface SimulationJobs extends JobSet<Simulation, Run, unknown> {
   readonly common: (index: number) => Simulation;
-  readonly jobs: readonly RunIndex[];
+  readonly jobs: readonly Run[];
 }
 
 /** A page gets no signals. */
@@ -52,7 +56,7 @@ export async function runJobs(set: SimulationJobs, options: PoolOptions): Promis
   if (url === undefined || workers === 0 || isAlone || typeof Worker === "undefined") {
     for (const index of queue) {
       const onProgress = (fraction: number): void => set.onJobProgress?.(index, fraction);
-      set.onOutcome(index, await outcomeOf(set.common(index), set.jobs[index] as RunIndex, onProgress));
+      set.onOutcome(index, await outcomeOf(set.common(index), set.jobs[index] as Run, onProgress));
     }
     return;
   }
@@ -65,14 +69,16 @@ export async function runJobs(set: SimulationJobs, options: PoolOptions): Promis
 /** Runs one job in this thread. */
 export async function outcomeOf(
   simulation: Simulation,
-  run: RunIndex,
+  run: Run,
   onProgress: (fraction: number) => void,
 ): Promise<JobOutcome<unknown>> {
+  const context = { ...PLAIN_CONTEXT, onProgress: inSteps(onProgress) };
   try {
-    return {
-      status: "done",
-      result: await runJob(simulation, run, { ...PLAIN_CONTEXT, onProgress: inSteps(onProgress) }),
-    };
+    const result =
+      simulation.kind === "trials"
+        ? await trials.runJob(simulation, run as number, context)
+        : await runJob(simulation, run as RunIndex, context);
+    return { status: "done", result };
   } catch (error) {
     return { status: "failed", error: errorText(error) };
   }
@@ -89,7 +95,7 @@ async function runWorker(url: string, set: SimulationJobs, queue: number[]): Pro
       const simulation = set.common(index);
       if (simulation !== sent) post({ kind: "simulation", simulation });
       sent = simulation;
-      post({ kind: "job", run: set.jobs[index] as RunIndex });
+      post({ kind: "job", run: set.jobs[index] as Run });
       const outcome = await nextOutcome(worker, set, index);
       set.onOutcome(index, outcome);
       // An exception may have left the worker in an inconsistent state. `runJobs` starts a new worker for the

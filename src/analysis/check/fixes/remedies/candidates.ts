@@ -12,11 +12,12 @@ import {
   relaxAntiAffinity,
   requireSpread,
   requireSpreadOverNodes,
+  spreadAllMembers,
   unpin,
 } from "./placement.js";
 import { preStopSleep, shorterTolerations } from "./pods.js";
 import type { ClusterTraits, Obstacle, Remedy, RemedyStep } from "./remedy.js";
-import { secondReplica, thirdReplica } from "./replicas.js";
+import { oddMembers, secondReplica, thirdReplica } from "./replicas.js";
 
 /** Remedies that are tried together. The first one must apply, and the others are added if they do. */
 export type Candidate = readonly [Remedy, ...Remedy[]];
@@ -56,6 +57,15 @@ export function stepsOf(
 }
 
 export const SPREAD: readonly Candidate[] = [[preferSpread], [requireSpread], [requireSpreadOverNodes]];
+export const UNPIN: readonly Candidate[] = [[unpin, preferSpread]];
+export const SPREAD_REPLICAS: readonly Candidate[] = [...SPREAD, ...UNPIN];
+export const SPREAD_MEMBERS: readonly Candidate[] = [
+  [spreadAllMembers],
+  ...SPREAD,
+  [unpin, requireSpread],
+  [oddMembers, requireSpread],
+];
+export const MORE_MEMBERS: readonly Candidate[] = [[oddMembers], [oddMembers, requireSpread]];
 export const MORE_REPLICAS: readonly Candidate[] = [
   [secondReplica, preferSpread],
   [thirdReplica, requireSpread],
@@ -63,9 +73,10 @@ export const MORE_REPLICAS: readonly Candidate[] = [
 export const UNBLOCK: readonly Candidate[] = [[honorTaints], [dropMinDomains], [unpin], [relaxAntiAffinity]];
 export const PRE_STOP_SECONDS = [5, 15, 60];
 export const PRE_STOP = PRE_STOP_SECONDS.map((seconds): Candidate => [preStopSleep(seconds)]);
-export const ANY_OUTAGE: readonly Candidate[] = [
-  ...MORE_REPLICAS,
-  ...SPREAD,
-  [unpin, preferSpread],
-  [shorterTolerations],
-];
+export const ANY_OUTAGE: readonly Candidate[] = [...MORE_REPLICAS, ...SPREAD_REPLICAS, [shorterTolerations]];
+
+/** A change is safe if the manifests leave no question about it. */
+export function questionsOf(changes: readonly Change[]): string[] {
+  const all = changes.flatMap(({ question, restartQuestion }) => [question ?? [], restartQuestion ?? []]);
+  return [...new Set(all.flat())];
+}

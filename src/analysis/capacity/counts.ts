@@ -1,0 +1,2 @@
+/** Node counts by `centre/pool`. */
+export type Counts = Readonly<Record<string, number>>;
