@@ -43,9 +43,9 @@ const SCHEMAS = anyOf(
   `${VIOLATION}(?:missing propert(?:y|ies) '|value must be ).*`,
   `${VIOLATION}(?:(?:min|max)(?:imum|Length|Items|Properties)|exclusiveM(?:in|ax)imum|multipleOf|'?(?:any|all|one)Of'? failed|false schema)`,
   "want [\\d,.]+$|does not match pattern '.*'$|is not valid [a-z\\d-]+(?=:)",
-  `additional properties(?: '${FIELD_NAME}',?)*|not allowed$`,
+  "additional properties|not allowed$",
   // Older versions of Helm 3 validate with gojsonschema.
-  `- \\(root\\)|Invalid type\\. Expected: ${JSON_TYPE}, given: ${JSON_TYPE}|Additional property(?: ${FIELD_NAME}(?= ))?`,
+  `- \\(root\\)|Invalid type\\. Expected: ${JSON_TYPE}, given: ${JSON_TYPE}|Additional property`,
   "(?:String length m|M)ust be (?:greater|less) than (?:or equal to )?[\\d.]+$",
   "Does not match (?:pattern|format) '.*'$|must be one of the following: .*",
 );
@@ -63,7 +63,17 @@ const DOWNLOADS = anyOf(
 const LOCATION = /(?<![^\s(])[^\s():"]+\/[^\s():"]+(?::\d+){0,2}/g;
 /** The places at which an error has a name: of a template, function, variable, subchart or value. */
 const NAMES =
-  /(?<=no template |undefined variable )"[^"\n]*"|(?<=function )"[a-z]\w*"|(?<=evaluating interface \{\})\.\w+|(?<=evaluate field |type mismatch on )[\w-]+|^[\w-]+(?=:$)|(?<=^- (?:\S*\.)?)[\w-]+(?=\S*: )|(?<=^- \S+: )\w+(?= is required)/gm;
+  /(?<=no template |undefined variable )"[^"\n]*"|template "[^"\n]*"(?= not defined)|(?<=function )"[a-z]\w*"|(?<=evaluating interface \{\})\.\w+|(?<=evaluate field |type mismatch on )[\w-]+|^[\w-]+(?=:$)|(?<=^- (?:\S*\.)?)[\w-]+(?=\S*: )|(?<=^- \S+: )\w+(?= is required)/gm;
+/** The keys in a violation of the schema: the steps of its path, and each property that is not allowed. */
+const SCHEMA_KEYS = new RegExp(
+  [
+    "(?<=^ *- at '[^'\\n]*/)[^/'\\n]+",
+    `(?<=${VIOLATION}additional properties (?:'[^'\\n]*', )*)'[^'\\n]*'`,
+    "(?<=^- \\S+: Additional property )\\S+(?= is not allowed$)",
+  ].join("|"),
+  "gm",
+);
+const PLAIN_KEY = new RegExp(`^'?(?:${FIELD_NAME}|\\d{1,2})'?$`);
 
 export function helmMessage(printed: string, chart: ChartTexts): string {
   const isFile = (location: string): boolean => chart.has(location.replace(/:.*/, ""));
@@ -81,11 +91,13 @@ export function helmMessage(printed: string, chart: ChartTexts): string {
     SCHEMAS,
     locations,
     /(?<=^parse error at \(\S+)\):|(?<=^ *- at '[^'\n]*)':|(?<= )function(?= ")/gm,
+    // Without `tpl`, the text that was parsed is the chart's own.
+    /(?<=^parse error at \(\S+\): unexpected )"[^\w\s"]{1,2}"/g,
     { pattern: NAMES, accepts: isInCode },
     { pattern: / at <[$.\w |()…]+>:/g, accepts: (text) => isInCode(text.slice(" at".length)) },
     {
-      pattern: /(?<=^ *- at '[^'\n]*\/)[^/'\n]+/gm,
-      accepts: (key) => isInCode(key) || new RegExp(`^(?:${FIELD_NAME}|\\d{1,2})$`).test(key),
+      pattern: SCHEMA_KEYS,
+      accepts: (key) => (/\w/.test(key) && isInCode(key)) || PLAIN_KEY.test(key),
     },
   ]);
 }

@@ -9,7 +9,8 @@ const CHART = new Map([
     `{{ required "db.host is required" .Values.db.host }}
 {{ $password := .Values.password | default "open sesame" | print }}
 {{ fail (printf "The password %s is too short" (upper $password)) }}
-{{ range .Values.list }}{{ tpl .Values.text . }}{{ end }}{{ mustFromJson "Hunter2" }}{{ include "web.name" . }}`,
+{{ range .Values.list }}{{ tpl .Values.text . }}{{ end }}{{ mustFromJson "Hunter2" }}{{ include "web.name" . }}
+{{ template "web.labels" . }}{{ .Values.ports.http3 }}`,
   ],
   [
     "web/templates/_checks.tpl",
@@ -54,6 +55,22 @@ describe("an error of Helm", () => {
     [
       "values don't meet the specifications of the schema(s) in the following chart(s):\nweb:\n- at '/pin': maximum: got 4,711, want 3\n- at '/db/password': 'x' does not match pattern '^a'",
       "values don't meet the specifications of the schema: web: - at '/db/password': … does not match pattern '^a' - at '/pin': maximum: …, want 3",
+    ],
+    [
+      "values don't meet the specifications of the schema(s) in the following chart(s):\nweb:\n- at '': additional properties 'http3', 'pa55word', 'replicaCount' not allowed",
+      "values don't meet the specifications of the schema: web: - at '': additional properties 'http3', …, 'replicaCount' not allowed",
+    ],
+    [
+      "values don't meet the specifications of the schema(s) in the following chart(s):\nweb:\n- (root): Additional property http3 is not allowed\n- (root): Additional property pa55word is not allowed",
+      "values don't meet the specifications of the schema: web: - (root): Additional property http3 is not allowed - (root): Additional property … is not allowed",
+    ],
+    [
+      `${FILE}:5:12\n  executing "${FILE}" at <{{template "web.labels" .}}>:\n    template "web.labels" not defined`,
+      `${FILE}:5:12 … template "web.labels" not defined`,
+    ],
+    [
+      `parse error at (${FILE}:5): unexpected "}" in operand`,
+      `parse error at (${FILE}:5): unexpected "}" in operand`,
     ],
     ["a new kind of error about Hunter2", "run it yourself to see its error"],
   ])("is quoted without values: %s", (printed, quoted) => {
