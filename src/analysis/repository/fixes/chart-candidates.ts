@@ -15,9 +15,11 @@ export interface Candidate {
 export const LIMITS = ["maxUnavailable", "minAvailable"] as const;
 export type Limit = (typeof LIMITS)[number];
 
+export const REPLICA_NAMES = /replica(?:s|Count)$|^instances$/i;
+
 /** The fields that charts copy from their values, and what such values are called. `related` ones may serve as well. */
 const FIELDS: readonly { field: RegExp; shape: Candidate["shape"]; names: RegExp; related?: RegExp }[] = [
-  { field: /^(?:replicas|instances)$/, shape: "scalar", names: /replica(?:s|Count)$|^instances$/i },
+  { field: /^(?:replicas|instances)$/, shape: "scalar", names: REPLICA_NAMES },
   { field: /^topologySpreadConstraints$/, shape: "list", names: /spread/i, related: /spread|antiAffinity/i },
   { field: /^tolerations$/, shape: "list", names: /tolerations$/i },
   { field: /affinity$/i, shape: "mapping", names: /affinity$/i, related: /affinity/i },

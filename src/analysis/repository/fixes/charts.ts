@@ -4,7 +4,7 @@ import { listText } from "../../../base/words.js";
 import { formatPath } from "../../../kube/read/field.js";
 import { textAt } from "../render/documents.js";
 import type { ChartSource, Release } from "../types.js";
-import { relatedValues } from "./chart-candidates.js";
+import { REPLICA_NAMES, relatedValues } from "./chart-candidates.js";
 import { type Assignment, findValues, type OwnBudget } from "./chart-probes.js";
 import { type Layer, layersOf, openChart } from "./chart-values.js";
 import { deepValue, entriesBelow, isEmpty, isScalar } from "./data.js";
@@ -35,7 +35,8 @@ export async function traceChart(
         : noValueText(need, context.files.text(need.document.file) ?? "");
       return [need, () => ({ routes: [], obstacle })];
     }
-    const parts = assignments.map((one) => traceValue(one, layers, context, upward));
+    const excluded = setsMinAvailable(need) ? layersBelowReplicas(layers) : [];
+    const parts = assignments.map((one) => traceValue(one, layers, excluded, context, upward));
     return [need, (known) => together(parts.map((part) => part(known)))];
   });
 }
@@ -57,9 +58,28 @@ function noValueText(need: Need, template: string): string {
   return `No value of the chart is copied to ${field}, but the template reads ${listText(related)}. Try ${related.length === 1 ? "that value" : "those values"} before you change ${place}.`;
 }
 
+function setsMinAvailable({ path, value, isNewObject }: Need): boolean {
+  if (isNewObject) return valueAt(value, ["spec", "minAvailable"]) !== undefined;
+  return path.at(-1) === "minAvailable" && value !== undefined;
+}
+
+/**
+ * Returns the layers below the last one that sets replicas. Other releases read them with fewer replicas, so a
+ * `minAvailable` there could block their drains. The release's last own values are exempt, since only `--set` follows.
+ */
+function layersBelowReplicas(layers: readonly Layer[]): Layer[] {
+  const index = layers.findLastIndex(({ data }) =>
+    entriesBelow(data).some(({ path }) => REPLICA_NAMES.test(String(path.at(-1)))),
+  );
+  const lastOwn = layers.findLast((layer) => !("assignment" in layer) && !layer.isDefault);
+  return layers.slice(0, Math.max(0, index)).filter((layer) => layer !== lastOwn);
+}
+
+/** The value is not written to the `excluded` layers. */
 function traceValue(
   assignment: Assignment,
   layers: readonly Layer[],
+  excluded: readonly Layer[],
   context: TraceContext,
   upward: Need[],
 ): Pending {
@@ -83,7 +103,7 @@ function traceValue(
     ...(first === undefined || (isShared(first) && own.length > 0) ? [] : [first]),
     ...own.filter(isInUse),
     ...own.filter((layer) => !isInUse(layer)),
-  ];
+  ].filter((layer) => !excluded.includes(layer));
   const inLayer = (layer: Layer): Pending => {
     // Null removes what a lower layer or a dependency sets.
     const isOnlySetter = layer === decider && layers.filter(has).length === 1;

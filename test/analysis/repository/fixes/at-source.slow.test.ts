@@ -151,6 +151,23 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     );
   });
 
+  it("writes minAvailable beside the replicas that it was derived from", async () => {
+    const budget = BUDGET.replace("gt (int .Values.size) 1", ".Values.pdb.create").replace(
+      "minAvailable: 1",
+      "minAvailable: {{ .Values.pdb.minAvailable }}",
+    );
+    const { texts } = await checker({
+      ...chart(
+        application("{{ .Values.replicas }}", SPREAD, budget),
+        "replicas: 2\npdb: {create: false, minAvailable: 1}\n",
+      ),
+      "chart/values-prod.yaml": "replicas: 3\n",
+      "chart/values-staging.yaml": "pdb: {create: true, minAvailable: 1}\n",
+    }).plan();
+    expect(texts["chart/values-prod.yaml"]).toMatch(/minAvailable: 2\s+create: true/);
+    expect(texts["chart/values.yaml"] ?? "").not.toMatch(/minAvailable: 2|create: true/);
+  });
+
   it("edits a values file that is named outside the repository", async () => {
     const { plan } = checker({
       ...chart(application("{{ .Values.size }}", SPREAD)),
