@@ -123,7 +123,10 @@ function causeOf(error: string, isFile: (location: string) => boolean): string {
       .replace(/error unmarshaling JSON: (?:json: )?|\(s\) in the following chart\(s\)/g, "")
       // The strings in an action may be passwords.
       .replace(/(?<= at <).*?(?=>:\s)/g, (action) => action.replace(/"(?:[^"\\]|\\.)*"?|`[^`]*`?/g, "…"))
-      // The violations of a schema come in the order of a Go map, which is random.
+      // The violations of a schema and their properties come in the order of a Go map, which is random.
+      .replace(/(?<=additional properties )'.*'(?= not allowed$)/gm, (list) =>
+        list.split(", ").sort().join(", "),
+      )
       .replace(/(?:\n *- .*)+/g, (list) => list.split("\n").sort().join("\n"))
   );
 }

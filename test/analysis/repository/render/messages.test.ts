@@ -57,7 +57,7 @@ describe("an error of Helm", () => {
       "values don't meet the specifications of the schema: web: - at '/db/password': … does not match pattern '^a' - at '/pin': maximum: …, want 3",
     ],
     [
-      "values don't meet the specifications of the schema(s) in the following chart(s):\nweb:\n- at '': additional properties 'http3', 'pa55word', 'replicaCount' not allowed",
+      "values don't meet the specifications of the schema(s) in the following chart(s):\nweb:\n- at '': additional properties 'replicaCount', 'http3', 'pa55word' not allowed",
       "values don't meet the specifications of the schema: web: - at '': additional properties 'http3', …, 'replicaCount' not allowed",
     ],
     [
