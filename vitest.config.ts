@@ -6,7 +6,7 @@ import { compiledModules } from "./test/compiled-modules.js";
 /** Tests that use the built package: the CLI, worker threads and the library. */
 const BUILT = [
   "test/app/cli/**/*.test.ts",
-  "test/analysis/runner/**/*.test.ts",
+  "test/experiments/runner/**/*.test.ts",
   "test/library/**/*.test.ts",
   "test/docs/manual.test.ts",
 ];

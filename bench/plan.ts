@@ -5,8 +5,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findPlan } from "../src/analysis/capacity/plan-capacity.js";
-import type { PlanOptions } from "../src/analysis/capacity/plan-options.js";
+import { findPlan } from "../src/capacity/plan-capacity.js";
+import type { PlanOptions } from "../src/capacity/plan-options.js";
 import { collectGarbage, median } from "./measure.js";
 import { measurements } from "./report.js";
 

@@ -1,30 +1,30 @@
 /** The functions and types of the library whose data has former names. Each translates, and calls the real one. */
 
-import type * as planOptions from "../analysis/capacity/plan-options.js";
-import * as execution from "../analysis/experiments/execute.js";
-import * as runState from "../analysis/inspect/run-state.js";
-import type * as csv from "../analysis/results/csv.js";
-import type * as etcdResult from "../analysis/results/etcd-result.js";
-import * as etcdTables from "../analysis/results/etcd-tables.js";
-import type { WritableRun } from "../analysis/results/run-table.js";
-import * as experiment from "../analysis/runner/experiment.js";
-import * as divergence from "../analysis/search/divergence.js";
-import * as worst from "../analysis/search/worst.js";
 import * as etcd from "../app/experiments/etcd.js";
 import * as merge from "../app/experiments/merge.js";
 import type * as open from "../app/experiments/open.js";
 import * as planning from "../app/experiments/plan.js";
 import * as scenarioFiles from "../app/experiments/scenario-files.js";
 import type { Replication } from "../base/metrics/replication.js";
+import type * as planOptions from "../capacity/plan-options.js";
 import type * as model from "../cluster/model/model.js";
 import * as simulation from "../cluster/simulate.js";
 import type * as etcdModel from "../etcd/standalone/model.js";
 import * as etcdRun from "../etcd/standalone/run.js";
+import * as execution from "../experiments/execution/execute.js";
+import type * as csv from "../experiments/results/csv.js";
+import type * as etcdResult from "../experiments/results/etcd-result.js";
+import * as etcdTables from "../experiments/results/etcd-tables.js";
+import type { WritableRun } from "../experiments/results/run-table.js";
+import * as experiment from "../experiments/runner/experiment.js";
+import * as divergence from "../outages/search/divergence.js";
+import * as worst from "../outages/search/worst.js";
 import * as compiler from "../scenario/compile/compile.js";
 import * as etcdStudy from "../scenario/etcd-study/etcd-study.js";
 import * as starter from "../scenario/init/starter.js";
 import * as parser from "../scenario/scenario.js";
 import type * as schema from "../scenario/schema/scenario.js";
+import * as runState from "../snapshot/queries/run-state.js";
 import * as NAMES from "./former-names.js";
 import { type Former, returning, taking, withCurrentNames, withFormerNames } from "./translation.js";
 

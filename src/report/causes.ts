@@ -1,10 +1,5 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 
-import { diagnose } from "../analysis/diagnosis/diagnose.js";
-import { failedIn, largestFirst, mainCause } from "../analysis/diagnosis/main-cause.js";
-import { chainText } from "../analysis/diagnosis/root-text.js";
-import type { BlamedField, Diagnosis, Root } from "../analysis/diagnosis/types.js";
-import { adviceFor } from "../analysis/remedies/table.js";
 import { present } from "../base/assert.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
 import { type CauseRow, EFFECTS } from "../base/metrics/causes.js";
@@ -14,6 +9,11 @@ import type { ObjectLines } from "../base/metrics/settings.js";
 import { durationText } from "../base/units/duration-text.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { capitalised, listText, subjectText } from "../base/words.js";
+import { diagnose } from "../outages/diagnosis/diagnose.js";
+import { failedIn, largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
+import { chainText } from "../outages/diagnosis/root-text.js";
+import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
+import { adviceFor } from "../remedies/advice.js";
 
 /** A cause matters if it explains at least this fraction of the failed requests, and one request in some run. */
 const MATTERS_MIN_FRACTION = 0.1;

@@ -1,10 +1,11 @@
 /** Collects the rows of conditions.csv that belong in one sentence, and orders these groups by severity. */
-import type { DiagnosedRun } from "../analysis/diagnosis/types.js";
+
 import { present } from "../base/assert.js";
 import type { ConditionRow, LaunchOutcome } from "../base/metrics/conditions.js";
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
 import { groupedBy } from "../base/units/lists.js";
+import type { DiagnosedRun } from "../outages/diagnosis/types.js";
 import type { ReportInput } from "./report-input.js";
 
 /**

@@ -4,9 +4,6 @@
  * the cause, and the number of affected runs if not all were affected.
  */
 
-import { diagnosePending } from "../analysis/diagnosis/diagnose.js";
-import { chainText } from "../analysis/diagnosis/root-text.js";
-import { adviceFor } from "../analysis/remedies/table.js";
 import { CAUSES, type CauseName, type ConditionRow, type LaunchOutcome } from "../base/metrics/conditions.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
@@ -22,6 +19,9 @@ import {
   rangeText,
   subjectText,
 } from "../base/words.js";
+import { diagnosePending } from "../outages/diagnosis/diagnose.js";
+import { chainText } from "../outages/diagnosis/root-text.js";
+import { adviceFor } from "../remedies/advice.js";
 import { type ConditionGroup, conditionGroups, launchOutcomeOf } from "./condition-groups.js";
 import type { ReportInput } from "./report-input.js";
 

@@ -1,9 +1,9 @@
 /** The results of the experiments that have variants, with their answers. Their reports are made from these. */
-import type { VariantVerdict } from "../analysis/experiments/kind.js";
-import type { EtcdExperimentResult } from "../analysis/results/etcd-result.js";
-import type { RunRow } from "../analysis/results/study-runs.js";
-import type { StudyHead } from "../analysis/results/study-tables.js";
-import type { StudySummary } from "../analysis/statistics/study-summary.js";
+import type { VariantVerdict } from "../experiments/execution/kind.js";
+import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
+import type { RunRow } from "../experiments/results/study-runs.js";
+import type { StudyHead } from "../experiments/results/study-tables.js";
+import type { StudySummary } from "../experiments/statistics/study-summary.js";
 import type { LayoutsView } from "./layouts-view.js";
 import type { Answer } from "./summary/types.js";
 

@@ -1,4 +1,11 @@
 /** Puts the result of `--try-fixes` into words, for the terminal and the pages. */
+
+import { counted } from "../base/text-table.js";
+import { secondsText } from "../base/units/duration-text.js";
+import { groupedBy } from "../base/units/lists.js";
+import { capitalised, listText, nameText } from "../base/words.js";
+import { formatPath } from "../kube/read/field.js";
+import { flowText } from "../kube/read/yaml-layout.js";
 import type {
   Effect,
   FieldEdit,
@@ -6,13 +13,7 @@ import type {
   Improvements,
   Level,
   Measure,
-} from "../analysis/improvements/types.js";
-import { counted } from "../base/text-table.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
-import { capitalised, listText, nameText } from "../base/words.js";
-import { formatPath } from "../kube/read/field.js";
-import { flowText } from "../kube/read/yaml-layout.js";
+} from "../remedies/improvements/types.js";
 import { costText, locationText } from "./check/words.js";
 
 export interface ImprovementText {

@@ -2,10 +2,11 @@
  * Ranks layouts on the failures that all of them have, so that none gains or loses by what its file leaves out. Each
  * criterion in turn removes the layouts that are clearly worse than the best of those that remain.
  */
-import { hasLostData } from "../analysis/outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow, ServiceYear } from "../analysis/outages/types.js";
-import { yearlyAvailability } from "../analysis/outages/yearly.js";
+
 import { SECOND, YEAR } from "../base/units/time.js";
+import { hasLostData } from "../outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow, ServiceYear } from "../outages/types.js";
+import { yearlyAvailability } from "../outages/yearly.js";
 import { cellOf, failuresOf, outcomeOf, shortfallOf } from "./layouts.js";
 import type { LayoutsView, LayoutView } from "./layouts-view.js";
 

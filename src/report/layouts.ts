@@ -3,12 +3,12 @@
  * the table that compares layouts and for its details.
  */
 
-import { hasLostData } from "../analysis/outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow } from "../analysis/outages/types.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { boundsText, countText } from "../base/words.js";
+import { hasLostData } from "../outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
 import type { RatedLayout } from "./layout-ranking.js";
 import type { CommitLatency, LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";

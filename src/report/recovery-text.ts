@@ -1,4 +1,9 @@
 /** The text of each cell of the recovery table, for the terminal and the pages. */
+
+import { amountText, percentText } from "../base/metrics/metric-text.js";
+import { counted } from "../base/text-table.js";
+import { secondsText } from "../base/units/duration-text.js";
+import { listText, nameText } from "../base/words.js";
 import type {
   FailureOutcome,
   RecoveryResult,
@@ -6,11 +11,7 @@ import type {
   RecoveryTable,
   ServiceYear,
   YearlyDowntime,
-} from "../analysis/outages/types.js";
-import { amountText, percentText } from "../base/metrics/metric-text.js";
-import { counted } from "../base/text-table.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { listText, nameText } from "../base/words.js";
+} from "../outages/types.js";
 import type { Health } from "./data/report.js";
 
 /** The scenario does not measure the value. */

@@ -1,12 +1,5 @@
 /** The input of the text summary and the HTML report: an experiment's result tables as plain data. */
 
-import { failureOfRun, separateFailuresOf } from "../analysis/outages/failure-runs.js";
-import { recoveryTable, worstTable } from "../analysis/outages/recovery-table.js";
-import type { RecoveryTable } from "../analysis/outages/types.js";
-import { policyRankings } from "../analysis/results/rankings.js";
-import type { CompactResult } from "../analysis/runner/experiment.js";
-import type { Verdict } from "../analysis/runner/objectives.js";
-import { type ComparisonRow, type SummaryRow, summarise } from "../analysis/statistics/summary.js";
 import type { Assumption, OutageDefault } from "../base/assumption.js";
 import { hasTrait } from "../base/failures/failure-kinds.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
@@ -17,6 +10,13 @@ import { durationText } from "../base/units/duration-text.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import { policyRankings } from "../experiments/results/rankings.js";
+import type { CompactResult } from "../experiments/runner/experiment.js";
+import type { Verdict } from "../experiments/runner/objectives.js";
+import { failureOfRun, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/statistics/summary.js";
+import { recoveryTable, worstTable } from "../outages/recovery-table.js";
+import type { RecoveryTable } from "../outages/types.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */

@@ -1,6 +1,7 @@
 /** Looks up the rows of summary.csv. The `owner` of a row is its policy, or in an EtcdStudy its variant. */
-import type { SummaryRow } from "../analysis/statistics/summary.js";
+
 import { groupedBy } from "../base/units/lists.js";
+import type { SummaryRow } from "../experiments/statistics/summary.js";
 
 export class SummaryIndex {
   readonly #byMetric: ReadonlyMap<string, readonly SummaryRow[]>;

@@ -31,9 +31,11 @@ const RULES = [
 /** Code that runs only in a browser's main thread, and cannot affect a result. */
 const PAGES = ["report/ui", "app/web/page"];
 /** It decides whether a command starts, and cannot affect a result. */
-const FOLDER_LOCK = "analysis/results/folder-lock.ts";
+const FOLDER_LOCK = "experiments/results/folder-lock.ts";
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
-const LIBRARY = [...MODEL, "scenario", "analysis", "report", "app/experiments"];
+/** The way from a run to a recommendation. Each folder may import only those before it, so they form no cycle. */
+const ANALYSES = ["experiments", "outages", "remedies", "snapshot", "capacity", "check"];
+const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
  * The folders and files that each layer may import besides its own. A file belongs to the layer with the longest
@@ -76,12 +78,20 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "etcd/standalone/model.ts",
   ],
   "scenario/init": [...MODEL, "scenario"],
-  analysis: [...MODEL, "scenario", "analysis"],
-  "analysis/snapshot": [...OBJECTS, ...RANDOM, "kube", "policies", "analysis/diagnosis"],
-  "analysis/snapshot/queries": [...MODEL, "analysis/input", "analysis/snapshot", "analysis/diagnosis"],
-  report: [...MODEL, "scenario", "analysis"],
+  ...Object.fromEntries(
+    ANALYSES.map((folder, index) => [folder, [...MODEL, "scenario", ...ANALYSES.slice(0, index)]]),
+  ),
+  // The questions about a snapshot need no simulation and no files. Only these sub-folders read a scenario.
+  snapshot: [...OBJECTS, ...RANDOM, "kube", "policies", "outages/diagnosis", "remedies/constraints.ts"],
+  ...Object.fromEntries(
+    ["snapshot/isolation", "snapshot/pools", "snapshot/queries"].map((folder) => [
+      folder,
+      [...MODEL, "scenario", "experiments", "outages", "remedies", "snapshot"],
+    ]),
+  ),
+  report: [...MODEL, "scenario", ...ANALYSES],
   "report/ui": [WORKLOAD_KINDS, "base", "report"],
-  "app/experiments": [...MODEL, "scenario", "analysis", "report"],
+  "app/experiments": [...MODEL, "scenario", ...ANALYSES, "report"],
   "app/web": LIBRARY,
   "app/cli": LIBRARY,
   library: LIBRARY,
@@ -91,27 +101,28 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** The files and folders that may import each dependency and each module of Node.js. */
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
-  "d3-array": ["analysis/statistics/statistics.ts"],
-  "csv-stringify": ["analysis/results/csv.ts"],
-  "csv-stringify/sync": ["analysis/results/csv.ts"],
+  "d3-array": ["experiments/statistics/statistics.ts"],
+  "csv-stringify": ["experiments/results/csv.ts"],
+  "csv-stringify/sync": ["experiments/results/csv.ts"],
   "node:worker_threads": [
-    "analysis/runner/pool.ts",
-    "analysis/runner/idle-workers.ts",
-    "analysis/runner/worker.ts",
+    "experiments/runner/pool.ts",
+    "experiments/runner/idle-workers.ts",
+    "experiments/runner/worker.ts",
   ],
   "node:fs": [
     "app/cli",
-    "analysis/import",
-    "analysis/input",
-    "analysis/results",
-    "analysis/experiments",
+    "experiments/import",
+    "experiments/input",
+    "experiments/results",
+    "experiments/execution",
     "app/experiments",
-    "analysis/runner/journal.ts",
-    "analysis/runner/journal-folder.ts",
-    "analysis/runner/records.ts",
-    "analysis/repository/render/programs.ts",
-    "analysis/repository/render/repository-files.ts",
-    "analysis/repository/checkout.ts",
+    "experiments/runner/journal.ts",
+    "experiments/runner/journal-folder.ts",
+    "experiments/runner/records.ts",
+    "check/repository/render/programs.ts",
+    "check/repository/render/repository-files.ts",
+    "check/repository/checkout.ts",
+    "check/fixes/edited-files.ts",
     "base/package-files.ts",
     "base/version.ts",
     "kube/read/files.ts",
@@ -120,19 +131,20 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:path": [
     "app/web/experiment.ts",
     "app/cli",
-    "analysis/capacity",
-    "analysis/check/input.ts",
-    "analysis/check/unread.ts",
-    "analysis/import",
-    "analysis/inspect/validate.ts",
-    "analysis/repository",
-    "analysis/input",
-    "analysis/results",
-    "analysis/experiments",
+    "capacity",
+    "check/input.ts",
+    "check/unread.ts",
+    "experiments/import",
+    "check/open-check.ts",
+    "check/open-environments.ts",
+    "check/repository",
+    "experiments/input",
+    "experiments/results",
+    "experiments/execution",
     "app/experiments",
-    "analysis/search/worst.ts",
-    "analysis/runner/journal.ts",
-    "analysis/runner/journal-folder.ts",
+    "outages/search/worst.ts",
+    "experiments/runner/journal.ts",
+    "experiments/runner/journal-folder.ts",
     "kube/read/files.ts",
     "kube/read/texts.ts",
     "kube/read/unlisted-files.ts",
@@ -141,29 +153,33 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "scenario/init",
     "scenario/paths.ts",
   ],
-  "node:child_process": ["app/cli", "analysis/repository/render/programs.ts"],
-  "node:url": ["policies/load.ts", "app/cli", "analysis/experiments/job", "analysis/input"],
+  "node:child_process": ["app/cli", "check/repository/render/programs.ts"],
+  "node:url": ["policies/load.ts", "app/cli", "experiments/execution/job", "experiments/input"],
   "node:timers/promises": ["app/cli"],
-  "node:os": [FOLDER_LOCK, "app/cli", "analysis/repository/render/programs.ts"],
-  "node:util": ["app/cli", "analysis/runner/worker-messages.ts"],
-  "node:crypto": ["app/cli", "analysis/experiments/job", "analysis/input", "analysis/results"],
+  "node:os": [FOLDER_LOCK, "app/cli", "check/repository/render/programs.ts"],
+  "node:util": ["app/cli", "experiments/runner/worker-messages.ts"],
+  "node:crypto": ["app/cli", "experiments/execution/job", "experiments/input", "experiments/results"],
   "node:vm": ["app/cli/interrupt.ts"],
-  "node:v8": ["analysis/experiments/size-limits.ts", "analysis/runner/records.ts", "app/cli/trial-cache.ts"],
-  "node:zlib": [
-    "analysis/repository/render/archive.ts",
-    "analysis/experiments/job/packed-inputs.ts",
-    "analysis/import/streams.ts",
-    "analysis/runner/records.ts",
+  "node:v8": [
+    "experiments/execution/size-limits.ts",
+    "experiments/runner/records.ts",
+    "app/cli/trial-cache.ts",
   ],
-  "node:stream": ["analysis/import/streams.ts"],
+  "node:zlib": [
+    "check/repository/render/archive.ts",
+    "experiments/execution/job/packed-inputs.ts",
+    "experiments/import/streams.ts",
+    "experiments/runner/records.ts",
+  ],
+  "node:stream": ["experiments/import/streams.ts"],
   "@marcbachmann/cel-js": [
     "kube/devices",
     "kube/read/lazy-dependencies.ts",
     "app/web/shims/lazy-dependencies.ts",
   ],
-  highs: ["analysis/capacity/search/solver.ts"],
+  highs: ["capacity/search/solver.ts"],
   commander: ["app/cli"],
-  diff: ["analysis/check/fixes/diff.ts"],
+  diff: ["check/fixes/diff.ts"],
   yaml: ["kube/read/yaml.ts", "kube/read/yaml-splice.ts"],
   zod: ["scenario"],
   jiti: ["policies/load.ts"],
@@ -200,7 +216,7 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   // An arrival process is also called `process`; its fields are allowed.
   [
     /\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/,
-    "analysis/repository/render/programs.ts",
+    "check/repository/render/programs.ts",
     FOLDER_LOCK,
   ],
   [/\brandomUUID\b/],
@@ -209,7 +225,7 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\bsetTimeout\b/, ...PAGES],
   [/\bsetInterval\b/, FOLDER_LOCK],
   // The pool yields between two runs in the main thread, so that signals are handled.
-  [/\bsetImmediate\b/, "analysis/runner/pool.ts"],
+  [/\bsetImmediate\b/, "experiments/runner/pool.ts"],
 ];
 
 describe("the architecture", () => {
@@ -265,10 +281,17 @@ describe("the checks themselves", () => {
     expect(sample.code.match(/Date\.now/g)).toHaveLength(1);
   });
 
-  it("reject an import of report by analysis, and one of app by report", () => {
-    expect(forbiddenImports(parse("analysis/check/x.ts", 'import "../../report/causes.js";'))).toHaveLength(
-      1,
-    );
+  it("reject every import of a later folder of the analyses, even of a type", () => {
+    for (const [index, folder] of ANALYSES.entries()) {
+      for (const later of ANALYSES.slice(index + 1)) {
+        const file = parse(`${folder}/x.ts`, `import type { Y } from "../${later}/y.js";`);
+        expect(forbiddenImports(file), `${folder} imports ${later}`).toHaveLength(1);
+      }
+    }
+  });
+
+  it("reject an import of report by check, and one of app by report", () => {
+    expect(forbiddenImports(parse("check/x.ts", 'import "../report/causes.js";'))).toHaveLength(1);
     expect(forbiddenImports(parse("report/x.ts", 'import "../app/experiments/open.js";'))).toHaveLength(1);
   });
 

@@ -4,9 +4,9 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { RULE_NAMES } from "../../src/analysis/check/rules/list.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { RULE_NAMES } from "../../src/check/rules/list.js";
 import { builtInModelsReference } from "../../tools/docs/built-in-models.js";
 import { rulePage, ruleTable } from "../../tools/docs/check-rules.js";
 import { cliReference } from "../../tools/docs/cli-reference.js";

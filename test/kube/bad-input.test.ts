@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { NO_CONFIG, readCheckConfig } from "../../src/analysis/check/config.js";
-import { readCheckInput } from "../../src/analysis/check/input.js";
+import { NO_CONFIG, readCheckConfig } from "../../src/check/config.js";
+import { readCheckInput } from "../../src/check/input.js";
 import { loadManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readTasks, TASKS_HEADER } from "../../src/kube/traces/tasks.js";

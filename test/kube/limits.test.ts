@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { admitObjects, DEFAULT_ADMISSION, withinQuotas } from "../../src/kube/rules/admission.js";
-import { objectsOf, podJson } from "../analysis/snapshot/support.js";
+import { objectsOf, podJson } from "../snapshot/support.js";
 
 const range = (...limits: object[]) => ({
   apiVersion: "v1",

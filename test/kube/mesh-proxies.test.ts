@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { likeRunningPods } from "../../src/analysis/snapshot/what-if.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { withMeshProxies } from "../../src/kube/read/mesh-proxies.js";
@@ -10,7 +9,8 @@ import { generatedDocument } from "../../src/kube/read/yaml-document.js";
 import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.js";
 import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.js";
-import { container, ownerOf, pod, workload } from "../analysis/capacity/snapshots.js";
+import { likeRunningPods } from "../../src/snapshot/what-if.js";
+import { container, ownerOf, pod, workload } from "../capacity/snapshots.js";
 
 const namespace = (metadata: object) => ({
   apiVersion: "v1",

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { likeRunningPods } from "../../src/analysis/snapshot/what-if.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { Problems } from "../../src/kube/read/problems.js";
@@ -8,7 +7,8 @@ import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.js
 import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { container, listOf, node, ownerOf, pod, workload } from "../analysis/capacity/snapshots.js";
+import { likeRunningPods } from "../../src/snapshot/what-if.js";
+import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.js";
 import { memory } from "../scenario/support.js";
 
 const app = (milliCpu: number, ...more: object[]) => ({ containers: [container("app", milliCpu), ...more] });

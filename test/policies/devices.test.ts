@@ -1,13 +1,13 @@
 /** Device allocation on snapshots. The recordings in tools/recordings/dra-1.34 cover the default features in depth. */
 import { describe, expect, it } from "vitest";
-import type { PlacementCluster } from "../../src/analysis/snapshot/cluster.js";
-import { Explainer } from "../../src/analysis/snapshot/explain.js";
-import { schedulePending } from "../../src/analysis/snapshot/schedule.js";
-import { type SnapshotChanges, whatIf } from "../../src/analysis/snapshot/what-if.js";
 import type { KubernetesVersion } from "../../src/kube/api/version.js";
 import { Problems } from "../../src/kube/read/problems.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../analysis/snapshot/support.js";
+import type { PlacementCluster } from "../../src/snapshot/cluster.js";
+import { Explainer } from "../../src/snapshot/explain.js";
+import { schedulePending } from "../../src/snapshot/schedule.js";
+import { type SnapshotChanges, whatIf } from "../../src/snapshot/what-if.js";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
 import {
   claimingPod,
   claimJson,

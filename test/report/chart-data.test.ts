@@ -1,8 +1,8 @@
 /** Tests the data of the charts and of the before-and-after table, using hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { summarise } from "../../src/analysis/statistics/summary.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { valueNearBoundText } from "../../src/base/metrics/metric-text.js";
+import { summarise } from "../../src/experiments/statistics/summary.js";
 import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.js";
 import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.js";
 import { estimateOf } from "../../src/report/data/estimate.js";

@@ -1,10 +1,10 @@
 /** Tests what a comparison says first if requests failed, and how its page is divided. */
 import { describe, expect, it } from "vitest";
-import { policyRankings } from "../../src/analysis/results/rankings.js";
-import { summarise } from "../../src/analysis/statistics/summary.js";
 import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
 import type { RankedRow, Ranking } from "../../src/base/metrics/ranking.js";
 import { MINUTE } from "../../src/base/units/time.js";
+import { policyRankings } from "../../src/experiments/results/rankings.js";
+import { summarise } from "../../src/experiments/statistics/summary.js";
 import { compareReportOf } from "../../src/report/data/compare.js";
 import { jobMatrix } from "../../src/report/data/compare-jobs.js";
 import { splitText } from "../../src/report/data/compare-screen.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { summarise } from "../../src/analysis/statistics/summary.js";
+import { summarise } from "../../src/experiments/statistics/summary.js";
 import { differenceText, estimateText } from "../../src/report/terminal/estimates.js";
 
 function summaryOf(unit: string, valuesByPolicy: Readonly<Record<string, readonly number[]>>) {

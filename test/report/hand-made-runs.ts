@@ -1,11 +1,12 @@
 /** Hand-made runs, for the tests of the summary and of the report's data. */
-import { recoveryTable } from "../../src/analysis/outages/recovery-table.js";
-import { policyRankings } from "../../src/analysis/results/rankings.js";
-import { evaluateObjectives } from "../../src/analysis/runner/objectives.js";
-import { summarise } from "../../src/analysis/statistics/summary.js";
+
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { FailureRow, MetricValue } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import { policyRankings } from "../../src/experiments/results/rankings.js";
+import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
+import { summarise } from "../../src/experiments/statistics/summary.js";
+import { recoveryTable } from "../../src/outages/recovery-table.js";
 import type { ReportInput } from "../../src/report/report-input.js";
 import type { Objective } from "../../src/scenario/objectives.js";
 

@@ -1,9 +1,9 @@
 /** Tests how layouts are ranked and described, on hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { recoveryTable } from "../../src/analysis/outages/recovery-table.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import { recoveryTable } from "../../src/outages/recovery-table.js";
 import { layoutsReport } from "../../src/report/data/layouts.js";
 import { rankLayouts } from "../../src/report/layout-ranking.js";
 import type { LayoutView } from "../../src/report/layouts-view.js";

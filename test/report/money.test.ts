@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PlanPool } from "../../src/analysis/capacity/pools.js";
+import type { PlanPool } from "../../src/capacity/pools.js";
 import { moneyOf } from "../../src/report/plan/money.js";
 
 function money(currency: string, priced: PlanPool["priced"] = "hourly") {

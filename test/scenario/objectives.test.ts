@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { evaluateObjectives, isUntested } from "../../src/analysis/runner/objectives.js";
-import { summarise } from "../../src/analysis/statistics/summary.js";
 import type { MetricUnit } from "../../src/base/metrics/metric-definition.js";
 import { METRICS } from "../../src/base/metrics/metric-table.js";
 import { simulate } from "../../src/cluster/simulate.js";
+import { evaluateObjectives, isUntested } from "../../src/experiments/runner/objectives.js";
+import { summarise } from "../../src/experiments/statistics/summary.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { checkObjectiveFields, compileObjectives, subjectPrefixes } from "../../src/scenario/objectives.js";
 import { edited } from "./support.js";

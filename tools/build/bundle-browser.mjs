@@ -46,7 +46,7 @@ const withShims = {
     });
     // Two modules are called files.ts, so this one is identified by its whole path.
     onResolve({ filter: /\/files\.js$/ }, ({ path, resolveDir }) =>
-      join(resolveDir, path) === join(root, "src/analysis/input/files.js")
+      join(resolveDir, path) === join(root, "src/experiments/input/files.js")
         ? { path: join(shims, "user-files.ts") }
         : undefined,
     );

@@ -19,9 +19,9 @@ const { metafile } = await build({
   entryPoints: [
     { in: "src/index.ts", out: "index" },
     { in: "src/app/cli/main.ts", out: "cli/main" },
-    { in: "src/analysis/runner/worker.ts", out: "workers/worker" },
-    { in: "src/analysis/runner/task.ts", out: "workers/task" },
-    { in: "src/analysis/check/trials/task.ts", out: "workers/trials" },
+    { in: "src/experiments/runner/worker.ts", out: "workers/worker" },
+    { in: "src/experiments/runner/task.ts", out: "workers/task" },
+    { in: "src/check/trials/task.ts", out: "workers/trials" },
   ],
   outdir: STAGING.code,
   chunkNames: "chunks/[name]-[hash]",

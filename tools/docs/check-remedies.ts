@@ -1,12 +1,13 @@
 /** Lists the remedies that `seatrial check` tries for a rule, for the rule's page. */
-import { PRE_STOP, PRE_STOP_SECONDS } from "../../src/analysis/check/fixes/remedies/candidates.js";
-import * as disruptions from "../../src/analysis/check/fixes/remedies/disruptions.js";
-import * as placement from "../../src/analysis/check/fixes/remedies/placement.js";
-import * as pods from "../../src/analysis/check/fixes/remedies/pods.js";
-import type { Remedy } from "../../src/analysis/check/fixes/remedies/remedy.js";
-import * as replicas from "../../src/analysis/check/fixes/remedies/replicas.js";
-import { RULES, type RuleName } from "../../src/analysis/check/rules/list.js";
+
 import { fail } from "../../src/base/assert.js";
+import { RULES, type RuleName } from "../../src/check/rules/list.js";
+import { PRE_STOP, PRE_STOP_SECONDS } from "../../src/remedies/workloads/candidates.js";
+import * as disruptions from "../../src/remedies/workloads/disruptions.js";
+import * as placement from "../../src/remedies/workloads/placement.js";
+import * as pods from "../../src/remedies/workloads/pods.js";
+import type { Remedy } from "../../src/remedies/workloads/remedy.js";
+import * as replicas from "../../src/remedies/workloads/replicas.js";
 
 const { preStopSleep: _, ...REMEDIES } = { ...disruptions, ...placement, ...pods, ...replicas };
 

@@ -1,5 +1,5 @@
 /** Generates the list of the rules of `seatrial check`, and the page of each rule. */
-import { RULES, type RuleName } from "../../src/analysis/check/rules/list.js";
+import { RULES, type RuleName } from "../../src/check/rules/list.js";
 import { codeBlock } from "../../src/report/check/markdown.js";
 import { wrapped } from "../../src/report/terminal/wrap.js";
 import { remedyBlocks } from "./check-remedies.js";
@@ -19,7 +19,7 @@ export function rulePage(rule: RuleName): string {
   const paragraph = (text: string): string => wrapped(text, PAGE_WIDTH).join("\n");
   const blocks = [
     `# ${rule}`,
-    `<!-- Generated from src/analysis/check/rules/${rule}.ts by npm run docs. -->`,
+    `<!-- Generated from src/check/rules/${rule}.ts by npm run docs. -->`,
     `${RULES[rule].summary}.`,
     paragraph(description),
     "## What to change",

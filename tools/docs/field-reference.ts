@@ -1,5 +1,5 @@
 /** Generates the field tables of the Scenario, Study and EtcdStudy references from their schemas. */
-import { checkSchema } from "../../src/analysis/check/config.js";
+import { checkSchema } from "../../src/check/config.js";
 import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
 import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
 import { CLUSTER_FIELDS } from "../../src/scenario/schema/check.js";

@@ -1,7 +1,8 @@
 /** Generates applications for the tests and the benchmark of `seatrial check`: well-built ones, and ones with one weakness. */
-import type { RuleName } from "../../src/analysis/check/rules/list.js";
+
 import type { Severity } from "../../src/base/check/result.js";
 import type { Setting } from "../../src/base/metrics/settings.js";
+import type { RuleName } from "../../src/check/rules/list.js";
 import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
 import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.js";
 

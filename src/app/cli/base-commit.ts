@@ -5,11 +5,11 @@
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { BadInput, type Warn } from "../../analysis/input/bad-input.js";
-import { CONFIG_NAMES } from "../../analysis/input/open-check.js";
-import { remotesOf } from "../../analysis/repository/checkout.js";
-import { isSystemError } from "../../analysis/results/system-errors.js";
 import { valueAt } from "../../base/units/plain-data.js";
+import { CONFIG_NAMES } from "../../check/open-check.js";
+import { remotesOf } from "../../check/repository/checkout.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
+import { isSystemError } from "../../experiments/results/system-errors.js";
 import { fileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";

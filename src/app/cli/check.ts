@@ -1,6 +1,6 @@
 /** Runs a check, shows its progress, prints its result and chooses the exit code. */
 import { dirname, join } from "node:path";
-import { userFiles } from "../../analysis/input/files.js";
+import { userFiles } from "../../experiments/input/files.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { checkLines, previewLines } from "../../report/terminal/check.js";

@@ -1,11 +1,11 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
-import type { Execution } from "../../analysis/experiments/execute.js";
-import { withoutRuns } from "../../analysis/statistics/summary.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
+import type { Execution } from "../../experiments/execution/execute.js";
+import { withoutRuns } from "../../experiments/statistics/summary.js";
 import { rankLayouts } from "../../report/layout-ranking.js";
 import { layoutsTable } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";

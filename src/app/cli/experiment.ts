@@ -3,8 +3,8 @@
  * chooses the exit code.
  */
 import { join } from "node:path";
-import { type Execution, executeExperiment } from "../../analysis/experiments/execute.js";
-import type { Experiment } from "../../analysis/experiments/kind.js";
+import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
+import type { Experiment } from "../../experiments/execution/kind.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import { EXIT } from "./exit.js";
@@ -27,7 +27,7 @@ export async function runAndShow(
   // the signal handlers, which could not interrupt a policy that loops for ever.
   const first = experiment.plan.simulation(0);
   if ("policies" in first && first.policies.some(({ file }) => file !== undefined))
-    await (await import("../../analysis/input/policy-trial.js")).stopOnPolicyError(first);
+    await (await import("../../experiments/input/policy-trial.js")).stopOnPolicyError(first);
   return interruptible(async ({ signal }) => {
     const execution = await executeExperiment(experiment, {
       ...poolOf(options),

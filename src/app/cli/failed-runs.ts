@@ -1,8 +1,8 @@
 /** Reports the runs that ended in an error. */
 
-import type { RunError } from "../../analysis/experiments/kind.js";
 import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
+import type { RunError } from "../../experiments/execution/kind.js";
 import type { Terminal } from "./terminal.js";
 
 /** Prints each distinct error once, with the command that repeats the first run that had it. */

@@ -1,11 +1,11 @@
 /** `seatrial compare --first-difference`: the first pod that two policies place differently, and why. */
 
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { userFiles } from "../../analysis/input/files.js";
-import { openScenario } from "../../analysis/input/open-scenario.js";
-import { layoutFiles } from "../../analysis/input/shipped.js";
-import { compileWithFailures } from "../../analysis/outages/compile-failures.js";
-import { firstDivergence } from "../../analysis/search/divergence.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { userFiles } from "../../experiments/input/files.js";
+import { openScenario } from "../../experiments/input/open-scenario.js";
+import { layoutFiles } from "../../experiments/input/shipped.js";
+import { compileWithFailures } from "../../outages/compile-failures.js";
+import { firstDivergence } from "../../outages/search/divergence.js";
 import { divergenceLines } from "../../report/terminal/divergence.js";
 import { EXIT } from "./exit.js";
 import type { RunOptions } from "./options.js";

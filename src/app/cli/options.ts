@@ -1,11 +1,11 @@
 /** The options that several commands share, with their parsers. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { ExperimentInputOptions, ScenarioOptions } from "../../analysis/input/options.js";
-import type { PoolOptions } from "../../analysis/runner/pool.js";
-import { parseShard, type Shard } from "../../analysis/runner/runs.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../../base/units/time.js";
+import type { ExperimentInputOptions, ScenarioOptions } from "../../experiments/input/options.js";
+import type { PoolOptions } from "../../experiments/runner/pool.js";
+import { parseShard, type Shard } from "../../experiments/runner/runs.js";
 import {
   KUBERNETES_VERSION_EXPECTED,
   KUBERNETES_VERSIONS,

@@ -1,10 +1,10 @@
 /** Assembles the commands, runs one, and maps its outcome to an exit code. */
 
 import { Command, CommanderError } from "commander";
-import { BadInput } from "../../analysis/input/bad-input.js";
 import { withProgram } from "../../base/command-line.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
 import { VERSION } from "../../base/version.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
 import { addFlagAliases, withDocumentedCommand } from "./aliases.js";
 import { COMPLETE_COMMAND, completions } from "./completion.js";
 import { EXIT } from "./exit.js";

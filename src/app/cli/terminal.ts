@@ -2,8 +2,8 @@
  * The output of a command. Results go to standard output; progress, warnings and errors go to standard error.
  */
 
-import type { Warn } from "../../analysis/input/bad-input.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
+import type { Warn } from "../../experiments/input/bad-input.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { renderedLine, usesColour } from "./colour.js";
 import { fittedMessage, printable } from "./terminal-text.js";

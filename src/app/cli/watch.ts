@@ -1,11 +1,11 @@
 /** `seatrial check --watch`: repeats a check whenever its input changes. */
 import { statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { userFiles } from "../../analysis/input/files.js";
-import { isInside, realPathOf } from "../../analysis/repository/render/repository-files.js";
-import { RESERVED_PREFIX } from "../../analysis/results/write-together.js";
 import { listText } from "../../base/words.js";
+import { isInside, realPathOf } from "../../check/repository/render/repository-files.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { userFiles } from "../../experiments/input/files.js";
+import { RESERVED_PREFIX } from "../../experiments/results/write-together.js";
 import { attempt, type FileSource } from "../../kube/read/files.js";
 import { RESULTS_FOLDER } from "../experiments/check.js";
 import { resultPaths } from "../experiments/check-folder.js";

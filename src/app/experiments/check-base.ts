@@ -1,7 +1,8 @@
 /** Turns the base commit of a change into a baseline, by checking it. */
-import { BadInput, type Warn } from "../../analysis/input/bad-input.js";
-import { userFiles } from "../../analysis/input/files.js";
+
 import type { CheckReview } from "../../base/check/review.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
+import { userFiles } from "../../experiments/input/files.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { type Baseline, baselineOf } from "../../scenario/check/baseline.js";

@@ -4,14 +4,14 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import { ORIGINAL_FILE } from "../../analysis/check/fixes/kustomize.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import type { Written } from "../../analysis/results/csv.js";
-import { checkClaim, makeFolder, withResultsFolder } from "../../analysis/results/results-folder.js";
-import { isSystemError } from "../../analysis/results/system-errors.js";
-import { isRelativeName } from "../../analysis/results/unrecorded-results.js";
 import type { CheckReview } from "../../base/check/review.js";
 import { VERSION } from "../../base/version.js";
+import { ORIGINAL_FILE } from "../../check/fixes/kustomize.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import type { Written } from "../../experiments/results/csv.js";
+import { checkClaim, makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
+import { isSystemError } from "../../experiments/results/system-errors.js";
+import { isRelativeName } from "../../experiments/results/unrecorded-results.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { checkJunit } from "../../report/check/junit.js";

@@ -1,32 +1,24 @@
 /** `seatrial check` from the user's paths to its results folder. */
 
-import { annotatedAcceptances } from "../../analysis/check/annotations.js";
-import type { CheckConfig } from "../../analysis/check/config.js";
-import {
-  baselinesFor,
-  newlyRendered,
-  withFormerEnvironments,
-} from "../../analysis/check/environment-baselines.js";
-import { checkEnvironments, type EnvironmentsOptions } from "../../analysis/check/environments.js";
-import { diffText } from "../../analysis/check/fixes/diff.js";
-import { isApplied } from "../../analysis/check/fixes/find.js";
-import { mergeEnvironments } from "../../analysis/check/merge-environments.js";
-import { accepts, reviewCheck, unusedEntries } from "../../analysis/check/review.js";
-import type { RepeatedTrials } from "../../analysis/check/types.js";
-import { projectName } from "../../analysis/import/names.js";
-import { BadInput, type Warn } from "../../analysis/input/bad-input.js";
-import { userFiles } from "../../analysis/input/files.js";
-import { type CheckFileOptions, openCheckFiles } from "../../analysis/input/open-check.js";
-import {
-  type OpenOptions,
-  openEnvironments,
-  type SourceOptions,
-} from "../../analysis/input/open-environments.js";
-import type { EditedTexts } from "../../analysis/repository/types.js";
-import { planEdits, plannedFiles, writeEdits } from "../../analysis/results/edited-files.js";
-import { deliverSignals, type PoolOptions } from "../../analysis/runner/pool.js";
 import type { CheckResult, Finding } from "../../base/check/result.js";
 import type { CheckReview, FailOn } from "../../base/check/review.js";
+import { annotatedAcceptances } from "../../check/annotations.js";
+import type { CheckConfig } from "../../check/config.js";
+import { baselinesFor, newlyRendered, withFormerEnvironments } from "../../check/environment-baselines.js";
+import { checkEnvironments, type EnvironmentsOptions } from "../../check/environments.js";
+import { diffText } from "../../check/fixes/diff.js";
+import { planEdits, plannedFiles, writeEdits } from "../../check/fixes/edited-files.js";
+import { isApplied } from "../../check/fixes/find.js";
+import { mergeEnvironments } from "../../check/merge-environments.js";
+import { type CheckFileOptions, openCheckFiles } from "../../check/open-check.js";
+import { type OpenOptions, openEnvironments, type SourceOptions } from "../../check/open-environments.js";
+import type { EditedTexts } from "../../check/repository/types.js";
+import { accepts, reviewCheck, unusedEntries } from "../../check/review.js";
+import type { RepeatedTrials } from "../../check/types.js";
+import { projectName } from "../../experiments/import/names.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
+import { userFiles } from "../../experiments/input/files.js";
+import { deliverSignals, type PoolOptions } from "../../experiments/runner/pool.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { checkBase, type OpenBase } from "./check-base.js";
 import {

@@ -1,10 +1,10 @@
 /** Describes an experiment as a batch job that runs its shards on many machines and merges them. */
 
-import { kubernetesJob } from "../../analysis/experiments/job/kubernetes.js";
-import type { ClusterJobOptions } from "../../analysis/experiments/job/options.js";
-import { slurmScript } from "../../analysis/experiments/job/slurm.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
 import { parseQuantity } from "../../base/units/quantity.js";
+import { kubernetesJob } from "../../experiments/execution/job/kubernetes.js";
+import type { ClusterJobOptions } from "../../experiments/execution/job/options.js";
+import { slurmScript } from "../../experiments/execution/job/slurm.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
 import { openExperiment } from "./open.js";
 
 export type { ClusterJobOptions };

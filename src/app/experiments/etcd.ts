@@ -3,23 +3,23 @@
  * are no scheduling policies to compare.
  */
 
-import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
-import { type EtcdStudyOptions, openEtcdStudy } from "../../analysis/input/open-etcd-study.js";
-import type { EtcdExperimentResult, EtcdJob } from "../../analysis/results/etcd-result.js";
-import { ETCD_TABLES, writeEtcdResult } from "../../analysis/results/etcd-tables.js";
-import { OBJECTIVES_FILE } from "../../analysis/results/objective-table.js";
-import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../analysis/results/rankings.js";
-import { evaluateObjectives } from "../../analysis/runner/objectives.js";
-import type { JobOutcome, PoolOptions } from "../../analysis/runner/pool.js";
-import { type RunPlan, runPlan } from "../../analysis/runner/runner.js";
-import { type RunOutcome, resultsOf } from "../../analysis/runner/runs.js";
-import { summarise } from "../../analysis/statistics/summary.js";
 import { present } from "../../base/assert.js";
 import { commandLine } from "../../base/command-line.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
+import { type EtcdStudyOptions, openEtcdStudy } from "../../experiments/input/open-etcd-study.js";
+import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.js";
+import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.js";
+import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
+import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../experiments/results/rankings.js";
+import { evaluateObjectives } from "../../experiments/runner/objectives.js";
+import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
+import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
+import { type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
+import { summarise } from "../../experiments/statistics/summary.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import type { EtcdDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";

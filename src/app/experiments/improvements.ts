@@ -1,17 +1,18 @@
 /** Runs the search of `seatrial run --try-fixes` after the scenario's own runs. */
-import type { FollowUpOptions } from "../../analysis/experiments/kind.js";
-import type { Trial } from "../../analysis/improvements/effects.js";
-import { EditedFiles } from "../../analysis/improvements/files.js";
-import { CHANGES_MAX, findImprovements, type Simulate } from "../../analysis/improvements/search.js";
-import type { Improvements } from "../../analysis/improvements/types.js";
-import type { OpenedScenario, ValidatedScenario } from "../../analysis/input/open-scenario.js";
-import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
-import { resultOf, scenarioOutcome, scenarioPlan } from "../../analysis/runner/experiment.js";
-import { keepingWorkers } from "../../analysis/runner/idle-workers.js";
-import { evaluateObjectives } from "../../analysis/runner/objectives.js";
-import { runPlan } from "../../analysis/runner/runner.js";
-import { planRuns, type RunOutcome } from "../../analysis/runner/runs.js";
+
 import type { CompactRun, Replication } from "../../base/metrics/replication.js";
+import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
+import { resultOf, scenarioOutcome, scenarioPlan } from "../../experiments/runner/experiment.js";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
+import { evaluateObjectives } from "../../experiments/runner/objectives.js";
+import { runPlan } from "../../experiments/runner/runner.js";
+import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
+import type { Trial } from "../../remedies/improvements/effects.js";
+import { EditedFiles } from "../../remedies/improvements/files.js";
+import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
+import type { Improvements } from "../../remedies/improvements/types.js";
 import { reportInputOf } from "../../report/report-input.js";
 
 type Scenario = Pick<ValidatedScenario, "compiled" | "objectives">;

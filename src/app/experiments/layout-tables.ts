@@ -3,14 +3,14 @@
  * across centres and sites.
  */
 
-import type { VariantVerdict } from "../../analysis/experiments/kind.js";
-import type { Table } from "../../analysis/results/columns.js";
-import { writeTables } from "../../analysis/results/csv.js";
-import { OBJECTIVES_FILE, objectiveTables } from "../../analysis/results/objective-table.js";
-import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../analysis/results/recovery-csv.js";
-import type { ResultFile, ResultsFolder } from "../../analysis/results/results-folder.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
+import type { VariantVerdict } from "../../experiments/execution/kind.js";
+import type { Table } from "../../experiments/results/columns.js";
+import { writeTables } from "../../experiments/results/csv.js";
+import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.js";
+import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
+import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
 import type { LayoutsView } from "../../report/layouts-view.js";
 

@@ -1,14 +1,15 @@
 /** Combines the shards of an experiment into the results that a single machine would have written. */
-import { type Execution, finishExperiment, resultFiles } from "../../analysis/experiments/execute.js";
-import { headDifferences, withCurrentCommand } from "../../analysis/experiments/head.js";
-import type { ExperimentHead, ExperimentKind } from "../../analysis/experiments/kind.js";
-import { moveIntoSubFolder, shardFolders } from "../../analysis/experiments/shard-folders.js";
-import { finishedHead, readFinishedRuns } from "../../analysis/experiments/shards.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { resultsFolder } from "../../analysis/input/open-scenario.js";
-import { makeFolder, realPathOf, withResultsFolder } from "../../analysis/results/results-folder.js";
-import { compareTableOrder, parseShard, type Shard } from "../../analysis/runner/runs.js";
+
 import { VERSION } from "../../base/version.js";
+import { type Execution, finishExperiment, resultFiles } from "../../experiments/execution/execute.js";
+import { headDifferences, withCurrentCommand } from "../../experiments/execution/head.js";
+import type { ExperimentHead, ExperimentKind } from "../../experiments/execution/kind.js";
+import { moveIntoSubFolder, shardFolders } from "../../experiments/execution/shard-folders.js";
+import { finishedHead, readFinishedRuns } from "../../experiments/execution/shards.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { resultsFolder } from "../../experiments/input/open-scenario.js";
+import { makeFolder, realPathOf, withResultsFolder } from "../../experiments/results/results-folder.js";
+import { compareTableOrder, parseShard, type Shard } from "../../experiments/runner/runs.js";
 import { ETCD_STUDY } from "./etcd.js";
 import { LAYOUTS } from "./layouts.js";
 import type { ExperimentDetails } from "./open.js";

@@ -1,12 +1,12 @@
 /** Chooses the kind of experiment for the user's files. A kind's module is loaded only if it is needed. */
 
-import type { Experiment } from "../../analysis/experiments/kind.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { kindOfFile } from "../../analysis/input/file-kind.js";
-import { userFiles } from "../../analysis/input/files.js";
-import type { ExperimentInputOptions } from "../../analysis/input/options.js";
-import { layoutFiles, scenarioFile } from "../../analysis/input/shipped.js";
-import type { ExpectRuns } from "../../analysis/runner/pool.js";
+import type { Experiment } from "../../experiments/execution/kind.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { kindOfFile } from "../../experiments/input/file-kind.js";
+import { userFiles } from "../../experiments/input/files.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
+import { layoutFiles, scenarioFile } from "../../experiments/input/shipped.js";
+import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { EtcdDetails, LayoutsDetails, StudyDetails } from "../../report/experiment-details.js";
 import { openScenarioExperiment, type ScenarioDetails } from "./scenario.js";
 

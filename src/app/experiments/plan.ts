@@ -1,11 +1,12 @@
 /** Plans a cluster's capacity, and writes `plan.json`, the report and, for several months, `plan.csv`. */
-import { type CapacityPlan, findPlan } from "../../analysis/capacity/plan-capacity.js";
-import { PLAN_FILES } from "../../analysis/capacity/plan-folder.js";
-import type { PlanExecution, PlanOptions } from "../../analysis/capacity/plan-options.js";
-import type { ResultsFolder } from "../../analysis/results/results-folder.js";
-import { unlessSystemError } from "../../analysis/results/system-errors.js";
+
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
+import { type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
+import { PLAN_FILES } from "../../capacity/plan-folder.js";
+import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
+import type { ResultsFolder } from "../../experiments/results/results-folder.js";
+import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
 import { monthsCsv } from "../../report/data/plan-months.js";
 import { reportFile } from "./report-page.js";

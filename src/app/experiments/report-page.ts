@@ -1,8 +1,8 @@
 /** Builds report.html, which is written next to the tables. */
 import { readFileSync } from "node:fs";
-import type { ResultFile } from "../../analysis/results/results-folder.js";
 import { builtFile } from "../../base/package-files.js";
 import { VERSION } from "../../base/version.js";
+import type { ResultFile } from "../../experiments/results/results-folder.js";
 import type { ReportData } from "../../report/data/report.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { reportHtml } from "../../report/report-html.js";

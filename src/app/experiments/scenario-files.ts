@@ -1,12 +1,13 @@
 /** Writes the results of a scenario: the tables of its runs, and those of its outages and remedies. */
-import type { Improvements } from "../../analysis/improvements/types.js";
-import type { RecoveryTable } from "../../analysis/outages/types.js";
-import { type Destination, type RunFilesOptions, writeRunFiles } from "../../analysis/results/csv.js";
-import { IMPROVEMENTS_FILE, improvementsCsv } from "../../analysis/results/improvements-csv.js";
-import { RECOVERY_FILE, recoveryCsv } from "../../analysis/results/recovery-csv.js";
-import type { ResultFile } from "../../analysis/results/results-folder.js";
-import type { WritableRun } from "../../analysis/results/run-table.js";
-import type { ExperimentResult } from "../../analysis/runner/experiment.js";
+
+import { type Destination, type RunFilesOptions, writeRunFiles } from "../../experiments/results/csv.js";
+import type { ResultFile } from "../../experiments/results/results-folder.js";
+import type { WritableRun } from "../../experiments/results/run-table.js";
+import type { ExperimentResult } from "../../experiments/runner/experiment.js";
+import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.js";
+import type { RecoveryTable } from "../../outages/types.js";
+import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.js";
+import type { Improvements } from "../../remedies/improvements/types.js";
 
 export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
   readonly improvements?: Improvements | undefined;

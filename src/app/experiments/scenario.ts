@@ -3,45 +3,45 @@
  * compare` use it for a Scenario file, and for a single variant of a Study.
  */
 
-import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
-import { checkSeriesMemory } from "../../analysis/experiments/size-limits.js";
-import { unsettledWarnings, untilSettled } from "../../analysis/experiments/until-settled.js";
-import type { Improvements } from "../../analysis/improvements/types.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
+import type { ObjectLines } from "../../base/metrics/settings.js";
+import { VERSION } from "../../base/version.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
+import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
+import { unsettledWarnings, untilSettled } from "../../experiments/execution/until-settled.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
 import {
   openScenario,
   type RepeatOptions,
   repeatCommand,
   repeatOptions,
   replayCommand,
-} from "../../analysis/input/open-scenario.js";
-import { openVariant } from "../../analysis/input/open-study.js";
-import type { ExperimentInputOptions } from "../../analysis/input/options.js";
-import { checkMeasured } from "../../analysis/input/primary.js";
-import { inputsOfScenario, policyFiles, replicationCommand } from "../../analysis/input/provenance.js";
-import { compileWithFailures } from "../../analysis/outages/compile-failures.js";
-import { separateFailuresOf } from "../../analysis/outages/failure-runs.js";
-import type { ExperimentInputs } from "../../analysis/results/csv.js";
-import { IMPROVEMENTS_FILE } from "../../analysis/results/improvements-csv.js";
-import { unmeasuredWarnings } from "../../analysis/results/rankings.js";
-import { RECOVERY_FILE } from "../../analysis/results/recovery-csv.js";
-import { renderRun } from "../../analysis/results/rendered-runs.js";
-import type { RenderedRun } from "../../analysis/results/run-table.js";
-import { scenarioTableNames } from "../../analysis/results/scenario-tables.js";
+} from "../../experiments/input/open-scenario.js";
+import { openVariant } from "../../experiments/input/open-study.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
+import { checkMeasured } from "../../experiments/input/primary.js";
+import { inputsOfScenario, policyFiles, replicationCommand } from "../../experiments/input/provenance.js";
+import type { ExperimentInputs } from "../../experiments/results/csv.js";
+import { unmeasuredWarnings } from "../../experiments/results/rankings.js";
+import { renderRun } from "../../experiments/results/rendered-runs.js";
+import type { RenderedRun } from "../../experiments/results/run-table.js";
+import { scenarioTableNames } from "../../experiments/results/scenario-tables.js";
 import {
   type CompactResult,
   failedScenarioRun,
   resultOf,
   scenarioOutcome,
   scenarioPlan,
-} from "../../analysis/runner/experiment.js";
-import { evaluateObjectives } from "../../analysis/runner/objectives.js";
-import type { ExpectRuns } from "../../analysis/runner/pool.js";
-import { planRuns } from "../../analysis/runner/runs.js";
-import { constantWarnings } from "../../analysis/statistics/summary.js";
-import type { ObjectLines } from "../../base/metrics/settings.js";
-import { VERSION } from "../../base/version.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+} from "../../experiments/runner/experiment.js";
+import { evaluateObjectives } from "../../experiments/runner/objectives.js";
+import type { ExpectRuns } from "../../experiments/runner/pool.js";
+import { planRuns } from "../../experiments/runner/runs.js";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
+import { constantWarnings } from "../../experiments/statistics/summary.js";
+import { compileWithFailures } from "../../outages/compile-failures.js";
+import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
+import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
+import type { Improvements } from "../../remedies/improvements/types.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";

@@ -3,36 +3,36 @@
  * each policy.
  */
 
-import type { Experiment, ExperimentKind } from "../../analysis/experiments/kind.js";
-import { checkRunCount } from "../../analysis/experiments/size-limits.js";
-import { labelsOf, replicationsWanted, type StudyPlan } from "../../analysis/experiments/study-plan.js";
-import { findWarmUps } from "../../analysis/experiments/study-warm-up.js";
-import { type OpenedStudy, openStudyFile, unknownName } from "../../analysis/input/open-study.js";
-import type { ScenarioOptions } from "../../analysis/input/options.js";
-import { inputsOfStudy, policyFiles } from "../../analysis/input/provenance.js";
-import { OBJECTIVES_FILE } from "../../analysis/results/objective-table.js";
-import { studyRankings } from "../../analysis/results/rankings.js";
-import { type RunRow, runRowOf, type StudyRun } from "../../analysis/results/study-runs.js";
+import { commandLine } from "../../base/command-line.js";
+import type { MetricValue } from "../../base/metrics/replication.js";
+import { formatDuration } from "../../base/units/time.js";
+import { VERSION } from "../../base/version.js";
+import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
+import { checkRunCount } from "../../experiments/execution/size-limits.js";
+import { labelsOf, replicationsWanted, type StudyPlan } from "../../experiments/execution/study-plan.js";
+import { findWarmUps } from "../../experiments/execution/study-warm-up.js";
+import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/input/open-study.js";
+import type { ScenarioOptions } from "../../experiments/input/options.js";
+import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.js";
+import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
+import { studyRankings } from "../../experiments/results/rankings.js";
+import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
 import {
   policyFileOf,
   readStudyResults,
   STUDY_TABLES,
   type StudyHead,
   writeStudyResults,
-} from "../../analysis/results/study-tables.js";
-import { policyFileIfThrownIn } from "../../analysis/runner/experiment.js";
-import { evaluateObjectives, type Verdict } from "../../analysis/runner/objectives.js";
-import type { ExpectRuns } from "../../analysis/runner/pool.js";
-import type { RunPlan } from "../../analysis/runner/runner.js";
-import { type EndedRun, planRuns } from "../../analysis/runner/runs.js";
-import type { Observation } from "../../analysis/statistics/statistics.js";
-import { isOf, StudySummariser, type VariantRun } from "../../analysis/statistics/study-summary.js";
-import { summarise } from "../../analysis/statistics/summary.js";
-import { commandLine } from "../../base/command-line.js";
-import type { MetricValue } from "../../base/metrics/replication.js";
-import { formatDuration } from "../../base/units/time.js";
-import { VERSION } from "../../base/version.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+} from "../../experiments/results/study-tables.js";
+import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
+import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
+import type { ExpectRuns } from "../../experiments/runner/pool.js";
+import type { RunPlan } from "../../experiments/runner/runner.js";
+import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
+import type { Observation } from "../../experiments/statistics/statistics.js";
+import { isOf, StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
+import { summarise } from "../../experiments/statistics/summary.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";

@@ -1,7 +1,8 @@
 /** Lists what the user can change in a scenario, with the current values. */
-import { policyNames } from "../../analysis/input/policy-choice.js";
+
 import { SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
+import { policyNames } from "../../experiments/input/policy-choice.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";

@@ -1,7 +1,7 @@
 /** Writes the changes made on the page into the files, so that the command line can reproduce them. */
 
-import { BadInput } from "../../analysis/input/bad-input.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
 import { changedYaml, type YamlChange } from "../../kube/read/yaml.js";
 import { type Change, TIMERS } from "./changes.js";
 import type { Folder } from "./messages.js";

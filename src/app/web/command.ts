@@ -1,7 +1,7 @@
 /** The command line that repeats what the page shows. */
 
-import type { ExperimentHead } from "../../analysis/experiments/kind.js";
 import { commandLine } from "../../base/command-line.js";
+import type { ExperimentHead } from "../../experiments/execution/kind.js";
 import { ALL_POLICIES, type RunChoice } from "./messages.js";
 
 /** `file` is the argument that names the scenario, the study or the folder of layouts. */

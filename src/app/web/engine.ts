@@ -4,9 +4,9 @@
  */
 
 import "./shims/install-math.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { errorText } from "../../analysis/runner/worker-messages.js";
 import { present } from "../../base/assert.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { errorText } from "../../experiments/runner/worker-messages.js";
 import { explainAt, inspectNode } from "./inspect.js";
 import { checkManifests, generateFromManifests } from "./manifests.js";
 import type { EngineOptions, EngineReply, EngineRequest } from "./messages.js";

@@ -1,8 +1,9 @@
 /** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
-import type { Evaluation, Experiment } from "../../analysis/experiments/kind.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { type RunProgress, runPlan } from "../../analysis/runner/runner.js";
+
 import { parseDuration } from "../../base/units/time.js";
+import type { Evaluation, Experiment } from "../../experiments/execution/kind.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { type RunProgress, runPlan } from "../../experiments/runner/runner.js";
 import { type ExperimentDetails, openExperiment } from "../experiments/open.js";
 import { changedFolder } from "./changed-scenario.js";
 import type { Change } from "./changes.js";

@@ -1,9 +1,9 @@
 /** Answers questions about one run: why pods are Pending at a given time, and how each component sees a node. */
 
-import { explainPendingAt, type InspectedRun, nodeViews } from "../../analysis/inspect/run-state.js";
 import { assert, present } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
 import { explanationsText } from "../../report/terminal/explanations.js";
+import { explainPendingAt, type InspectedRun, nodeViews } from "../../snapshot/queries/run-state.js";
 import { openFolder } from "./experiment.js";
 import type { EngineReply, RunReference } from "./messages.js";
 import { viewLanes } from "./view-lanes.js";

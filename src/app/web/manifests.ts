@@ -1,8 +1,8 @@
 /** What the page does with manifests or a snapshot: it checks them, or generates a scenario from them. */
 
-import { projectName } from "../../analysis/import/names.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
 import { commandLine } from "../../base/command-line.js";
+import { projectName } from "../../experiments/import/names.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { checkReport } from "../../report/data/check.js";
 import { generateScenario } from "../../scenario/init/generate.js";

@@ -1,7 +1,7 @@
 /** The messages between the web page and the Web Worker that runs the simulator. They contain plain data only. */
 
-import type { RepeatedTrials } from "../../analysis/check/types.js";
 import type { Assumption } from "../../base/assumption.js";
+import type { RepeatedTrials } from "../../check/types.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { DifferenceData } from "../../report/data/chart-types.js";
 import type { CheckReport } from "../../report/data/check.js";

@@ -1,10 +1,10 @@
 /** Prepares one run of a scenario for the replay, and compares it with the same run before a change. */
 
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { failureOfRun } from "../../analysis/outages/failure-runs.js";
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import type { RunReport } from "../../report/data/run.js";
 import { runLabel, type ShownRun } from "../../report/data/run-screen.js";
 import { timelineOf } from "../../report/data/timeline.js";

@@ -1,9 +1,9 @@
 /** Runs an experiment, and converts its results to the data that the page shows. */
 
-import { labelsOf } from "../../analysis/experiments/study-plan.js";
-import { BadInput } from "../../analysis/input/bad-input.js";
-import { kindOfFile } from "../../analysis/input/file-kind.js";
-import { openStudyFile } from "../../analysis/input/open-study.js";
+import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { kindOfFile } from "../../experiments/input/file-kind.js";
+import { openStudyFile } from "../../experiments/input/open-study.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import { layoutsReport } from "../../report/data/layouts.js";

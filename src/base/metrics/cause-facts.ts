@@ -1,5 +1,5 @@
 /**
- * What a run observed about a cause of failed requests, as data. The diagnosis (analysis/diagnosis) decides by these
+ * What a run observed about a cause of failed requests, as data. The diagnosis (outages/diagnosis) decides by these
  * facts, and only quotes the `detail` of causes.csv. Results stored by older versions lack them.
  */
 import type { Micros } from "../units/time.js";

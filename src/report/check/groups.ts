@@ -1,8 +1,9 @@
 /** Decides which findings a text shows in full, so that it stays readable with hundreds of Services. */
-import { ruleOf } from "../../analysis/check/rules/list.js";
+
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
+import { ruleOf } from "../../check/rules/list.js";
 import { isChanged, isSerious } from "./words.js";
 
 /** Up to this many findings are all shown in full. */

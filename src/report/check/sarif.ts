@@ -1,7 +1,8 @@
 /** A check as SARIF 2.1.0, with the properties that GitHub code scanning requires. */
-import { RULE_NAMES, RULES, type RuleName } from "../../analysis/check/rules/list.js";
+
 import type { Finding, Location, Severity, Unchecked } from "../../base/check/result.js";
 import type { AcceptedFinding, CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.js";
+import { RULE_NAMES, RULES, type RuleName } from "../../check/rules/list.js";
 import { codeBlock } from "./markdown.js";
 import { LOST_TITLE, lostText, uncheckedParts } from "./unchecked.js";
 import { addOnText, assumptionTexts, checkVerdict, factsOf } from "./words.js";

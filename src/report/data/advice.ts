@@ -1,9 +1,10 @@
 /** What the first page of a report suggests to change: the improvements that were tried, or else the remedies. */
-import type { Improvements } from "../../analysis/improvements/types.js";
-import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
+
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
+import { DATA_METRICS } from "../../outages/recovery-table.js";
+import type { Improvements } from "../../remedies/improvements/types.js";
 import {
   effectText,
   improvementText,

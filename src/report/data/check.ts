@@ -1,6 +1,5 @@
 /** The data of the report on a check. */
 
-import { ruleOf } from "../../analysis/check/rules/list.js";
 import { outlastsRepair } from "../../base/check/recovery.js";
 import {
   type Finding,
@@ -13,6 +12,7 @@ import type { CheckReview } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
+import { ruleOf } from "../../check/rules/list.js";
 import { groupFindings, hintText } from "../check/groups.js";
 import {
   GAPS_TITLE,

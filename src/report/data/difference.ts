@@ -1,8 +1,9 @@
 /** Compares two variants of a scenario metric by metric: two policies, or the two sides of a what-if. */
-import { rankAll } from "../../analysis/statistics/ranking.js";
+
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { countText } from "../../base/words.js";
+import { rankAll } from "../../experiments/statistics/ranking.js";
 import type { MetricSummary } from "../report-input.js";
 import { shownMetrics } from "../shown-metrics.js";
 import { metricTitle } from "../summary/spread.js";

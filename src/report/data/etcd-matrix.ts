@@ -1,8 +1,9 @@
 /** The heat map of an etcd study that varies two or more parameters. */
-import type { VariantVerdict } from "../../analysis/experiments/kind.js";
-import type { SummaryRow } from "../../analysis/statistics/summary.js";
+
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
+import type { VariantVerdict } from "../../experiments/execution/kind.js";
+import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { lowerCased } from "../summary/spread.js";
 import { estimateLines, meanText, NO_VALUE, spreadNote } from "./chart-text.js";
 import type { HeatCell, HeatMapData } from "./chart-types.js";

@@ -1,12 +1,13 @@
 /** Looks up the results of an etcd study by variant, for the parts of its report. */
-import type { EtcdExperimentResult } from "../../analysis/results/etcd-result.js";
-import { etcdRankedName } from "../../analysis/results/rankings.js";
-import { worstCandidate } from "../../analysis/statistics/ranking.js";
-import type { SummaryRow } from "../../analysis/statistics/summary.js";
+
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
+import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
+import { etcdRankedName } from "../../experiments/results/rankings.js";
+import { worstCandidate } from "../../experiments/statistics/ranking.js";
+import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { metricTitle } from "../summary/spread.js";
 import { SummaryIndex } from "../summary-index.js";
 

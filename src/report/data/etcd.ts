@@ -1,6 +1,5 @@
 /** The data of the report on an etcd study. */
 
-import type { VariantVerdict } from "../../analysis/experiments/kind.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
@@ -8,6 +7,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText } from "../../base/words.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import type { EtcdDetails } from "../experiment-details.js";
 import { lowerCased, runValueText } from "../summary/spread.js";
 import { meanText, spreadNote } from "./chart-text.js";

@@ -1,9 +1,10 @@
 /** The report on a plan over several months, and its table `plan.csv`. */
-import type { MonthlyPlan, PlannedMonth } from "../../analysis/capacity/months/plan-months.js";
-import { type MultiPoolPlan, workersIn } from "../../analysis/capacity/multi-pool.js";
+
 import { counted } from "../../base/text-table.js";
 import { isoMonthText } from "../../base/units/calendar.js";
 import { capitalised } from "../../base/words.js";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
+import { type MultiPoolPlan, workersIn } from "../../capacity/multi-pool.js";
 import { assumptionsOf } from "../plan/growth.js";
 import { type Money, moneyOf } from "../plan/money.js";
 import { limitText, monthName, monthsAnswer, orderMonth, totalOf } from "../plan/months.js";

@@ -1,12 +1,12 @@
 /** The report on the search for the cheapest nodes of all pools. */
 
-import type { Counts } from "../../analysis/capacity/counts.js";
-import { type MultiPoolPlan, type MultiPoolReport, workersIn } from "../../analysis/capacity/multi-pool.js";
-import type { Trial } from "../../analysis/capacity/plan.js";
-import { costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
-import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
+import { type MultiPoolPlan, type MultiPoolReport, workersIn } from "../../capacity/multi-pool.js";
+import type { Trial } from "../../capacity/plan.js";
+import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
+import { constraintsOf } from "../../remedies/constraints.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
 import { assumptionsOf } from "../plan/growth.js";
 import { type Money, moneyOf } from "../plan/money.js";
 import { againstToday, costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";

@@ -1,8 +1,9 @@
 /** The report on the search for the fewest nodes of one pool. */
-import { currentCounts } from "../../analysis/capacity/pools.js";
-import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
+
 import { boundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
+import { currentCounts } from "../../capacity/pools.js";
+import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import { doubtsAt, type ObjectiveAtCount, objectivesAt, singlePoolAnswer } from "../plan/single-pool.js";
 import { spreadNote } from "./chart-text.js";
 import type { AnyChart, ResponsePoint } from "./chart-types.js";

@@ -1,5 +1,5 @@
 /** The data of the report of `seatrial plan`. */
-import type { CapacityPlan } from "../../analysis/capacity/plan-capacity.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { PlanBlock } from "../plan/questions.js";
 import type { AnyChart } from "./chart-types.js";
 import { monthsParts } from "./plan-months.js";

@@ -1,7 +1,8 @@
 /** The recovery table that opens a report, with every value formatted. */
-import { DATA_METRICS, hasLostData } from "../../analysis/outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
+
 import { nameText, rangeText } from "../../base/words.js";
+import { DATA_METRICS, hasLostData } from "../../outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import {
   availabilityText,
   hasNoValues,

@@ -1,8 +1,8 @@
 /** The data of the first screen of a run report: the runs that can be replayed, and the timeline. */
 
-import { failureOfRun } from "../../analysis/outages/failure-runs.js";
 import { formatSubject, parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { reportPlaybacks, worstPlaybacks } from "../playback/choose-runs.js";
 import { openingSeconds } from "../playback/moments.js";
 import type { Playback } from "../playback/playback.js";

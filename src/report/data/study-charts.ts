@@ -1,10 +1,10 @@
 /** The charts that show how a study's metrics respond to its parameters. */
 
-import { valueIndicesOf } from "../../analysis/experiments/study-plan.js";
-import { isOf, type TornadoRow, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
+import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
+import { isOf, type TornadoRow, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import { lowerCased, metricTitle } from "../summary/spread.js";
 import { estimateLines, meanText, spreadNote } from "./chart-text.js";

@@ -1,9 +1,9 @@
 /** The data of the report on a Study. */
 
-import { variantNamer } from "../../analysis/results/rankings.js";
-import { isOf } from "../../analysis/statistics/study-summary.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { variantNamer } from "../../experiments/results/rankings.js";
+import { isOf } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import type { AnyChart } from "./chart-types.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";

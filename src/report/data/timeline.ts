@@ -1,8 +1,9 @@
 /** Builds the data of the timeline from the runs of a scenario. */
-import { failureOfRun } from "../../analysis/outages/failure-runs.js";
+
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { chosenColumns, columnTitle, withCost } from "./timeline-columns.js";
 import { bandOf, downsampled, lineOf } from "./timeline-lines.js";
 import { runTimelineOf, type TimelineRun } from "./timeline-run.js";

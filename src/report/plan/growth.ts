@@ -1,9 +1,10 @@
 /** Says which growth a plan assumes, and which workloads it does not apply to. */
-import type { ProjectionReport } from "../../analysis/capacity/months/exceptions.js";
-import type { Growth } from "../../analysis/capacity/months/timeline.js";
-import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
+
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
+import type { ProjectionReport } from "../../capacity/months/exceptions.js";
+import type { Growth } from "../../capacity/months/timeline.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import { rounded } from "./words.js";
 
 /** The start of a sentence, such as `At 4% growth per month`. */

@@ -3,9 +3,9 @@
  * figures, so that the reader can check them.
  */
 
-import type { PlanPool } from "../../analysis/capacity/pools.js";
 import { counted } from "../../base/text-table.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
+import type { PlanPool } from "../../capacity/pools.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import { rounded } from "./words.js";
 

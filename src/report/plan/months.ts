@@ -1,14 +1,15 @@
 /** Puts a plan over several months into words, for the terminal and the report. */
-import type { MonthlyPlan, PlannedMonth } from "../../analysis/capacity/months/plan-months.js";
-import { type MultiPoolReport, workersIn } from "../../analysis/capacity/multi-pool.js";
-import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
-import type { PlanPool } from "../../analysis/capacity/pools.js";
-import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
+
 import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { hasYear, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
+import { type MultiPoolReport, workersIn } from "../../capacity/multi-pool.js";
+import type { PlanPool } from "../../capacity/pools.js";
+import { constraintsOf } from "../../remedies/constraints.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import type { Note } from "../data/report.js";
 import { growthText } from "./growth.js";
 import { type Money, moneyOf } from "./money.js";

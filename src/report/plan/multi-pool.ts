@@ -1,18 +1,18 @@
 /** Puts the result of `seatrial plan` for several node pools into words, for the terminal and the report. */
 
-import type { Counts } from "../../analysis/capacity/counts.js";
-import type { Proof } from "../../analysis/capacity/loss-simulator.js";
-import type { Alternative, MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
-import type { BestSoFar } from "../../analysis/capacity/plan-options.js";
-import type { PlanPool } from "../../analysis/capacity/pools.js";
-import type { SearchResult } from "../../analysis/capacity/search/search.js";
-import { costOf, countsText, pointOf } from "../../analysis/capacity/search/space.js";
-import type { Survival } from "../../analysis/capacity/survivals.js";
-import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
+import type { Proof } from "../../capacity/loss-simulator.js";
+import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { BestSoFar } from "../../capacity/plan-options.js";
+import type { PlanPool } from "../../capacity/pools.js";
+import type { SearchResult } from "../../capacity/search/search.js";
+import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
+import type { Survival } from "../../outages/survivals.js";
+import { constraintsOf } from "../../remedies/constraints.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Note } from "../data/report.js";
 import { growthText, lastingText } from "./growth.js";
 import { type Money, moneyOf } from "./money.js";

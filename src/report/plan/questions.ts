@@ -1,10 +1,11 @@
 /** The answers to the optional questions of `seatrial plan`. */
-import type { GrowthAnswer } from "../../analysis/capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
-import type { ReplicaPrice } from "../../analysis/capacity/replicas.js";
-import type { SizeAnswer } from "../../analysis/capacity/sizes.js";
+
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
+import type { GrowthAnswer } from "../../capacity/months/plan-months.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { ReplicaPrice } from "../../capacity/replicas.js";
+import type { SizeAnswer } from "../../capacity/sizes.js";
 import type { Note } from "../data/report.js";
 import { lastingText } from "./growth.js";
 import type { Money } from "./money.js";

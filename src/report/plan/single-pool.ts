@@ -1,10 +1,11 @@
 /** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
-import { rowOf, type Undecided } from "../../analysis/capacity/certainty.js";
-import type { CountEvaluation, SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
-import type { Verdict } from "../../analysis/runner/objectives.js";
-import type { SummaryRow } from "../../analysis/statistics/summary.js";
+
 import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
+import { rowOf, type Undecided } from "../../capacity/certainty.js";
+import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
+import type { Verdict } from "../../experiments/runner/objectives.js";
+import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { estimateOf } from "../data/estimate.js";
 import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";

@@ -1,9 +1,9 @@
 /** Phrases that the parts of a capacity plan's output share. */
 
-import type { FitResult } from "../../analysis/capacity/plan-cluster.js";
-import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
 import { counted } from "../../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
+import { constraintsOf } from "../../remedies/constraints.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 
 export type Terms = TopologyTerms | undefined;
 

@@ -1,7 +1,8 @@
 /** Adds the defaults that decided the outages to the assumptions of a summary. */
-import type { OutageStage } from "../../analysis/diagnosis/stages.js";
+
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RankedCause } from "../causes.js";
 import type { ReportInput } from "../report-input.js";
 import { isHarmed, isUnrecovered } from "./services.js";

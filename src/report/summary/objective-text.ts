@@ -1,8 +1,9 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
-import { DATA_METRICS } from "../../analysis/outages/recovery-table.js";
+
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, percentText, preciseValueText } from "../../base/metrics/metric-text.js";
 import { listText, nameText } from "../../base/words.js";
+import { DATA_METRICS } from "../../outages/recovery-table.js";
 import type { EvaluatedObjective } from "../report-input.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";

@@ -1,12 +1,12 @@
 /** Describes what happened around a Service's longest outage: autoscaling, a late recovery, and a further outage. */
 
-import { rowsWithin } from "../../analysis/diagnosis/main-cause.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type FailureRow, outageStartUs, type SeriesTable } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
+import { rowsWithin } from "../../outages/diagnosis/main-cause.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentClause, incidentsOf } from "../incidents.js";
 import type { ReportInput } from "../report-input.js";

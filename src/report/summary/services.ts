@@ -1,6 +1,5 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
-import { recoveryIn } from "../../analysis/outages/recovery-time.js";
 import { isDown } from "../../base/metrics/down.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
@@ -8,6 +7,7 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import { recoveryIn } from "../../outages/recovery-time.js";
 import type { Health } from "../data/report.js";
 import type { ReportInput } from "../report-input.js";
 import type { PolicyResults } from "./spread.js";

@@ -1,6 +1,5 @@
 /** Finds the median and the worst of a metric's values, and formats them. */
 
-import { failureOfRun } from "../../analysis/outages/failure-runs.js";
 import { METRICS, type Metric } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
@@ -9,6 +8,7 @@ import { worseFirst } from "../../base/metrics/run-values.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { DAY, type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
 import type { Spread } from "./types.js";
 

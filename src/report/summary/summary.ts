@@ -1,8 +1,8 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
-import { DATA_METRICS, worstTable } from "../../analysis/outages/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
+import { DATA_METRICS, worstTable } from "../../outages/recovery-table.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import { type EvaluatedObjective, inputUnder, type ReportInput } from "../report-input.js";

@@ -3,13 +3,13 @@
  * all render this one object. Numbers are in the unit of their metric.
  */
 
-import type { OutageStage } from "../../analysis/diagnosis/stages.js";
-import type { Improvements } from "../../analysis/improvements/types.js";
-import type { RecoveryTable } from "../../analysis/outages/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
+import type { OutageStage } from "../../outages/diagnosis/stages.js";
+import type { RecoveryTable } from "../../outages/types.js";
+import type { Improvements } from "../../remedies/improvements/types.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
 

@@ -1,6 +1,7 @@
 /** The answers of the experiments that compare variants: a Study, an EtcdStudy and a comparison of layouts. */
-import type { StudyPlan } from "../../analysis/experiments/study-plan.js";
+
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
+import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import { rankLayouts } from "../layout-ranking.js";
 import type { LayoutsView } from "../layouts-view.js";
 import type { EvaluatedObjective } from "../report-input.js";

@@ -1,12 +1,12 @@
 /** Chooses the run that most deserves a closer look. */
 
-import { OUTAGE_STAGES, stagesOf } from "../../analysis/diagnosis/stages.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { SECOND } from "../../base/units/time.js";
+import { OUTAGE_STAGES, stagesOf } from "../../outages/diagnosis/stages.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.js";
 import { lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";

@@ -1,8 +1,8 @@
 /** Formats the output of `seatrial addresses`: the capacity and usage of a scenario's IP address ranges. */
 
-import type { AddressUsage } from "../../analysis/inspect/addresses.js";
 import { listLines, tableLines } from "../../base/text-table.js";
 import type { AddressUseRow } from "../../cluster/container-network/rules/addresses/needs.js";
+import type { AddressUsage } from "../../snapshot/queries/addresses.js";
 
 const LABELS: Readonly<Record<AddressUseRow["what"], string>> = {
   nodes: "nodes",

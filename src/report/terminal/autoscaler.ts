@@ -1,9 +1,10 @@
 /** Formats a node autoscaler's dry run: what it would launch, which nodes would go, and why the others stay. */
-import type { DryRun, NewNodes, Removal } from "../../analysis/snapshot/queries/autoscaler/types.js";
+
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { AUTOSCALER_NAMES } from "../../cluster/autoscaling/rules/verdicts.js";
+import type { DryRun, NewNodes, Removal } from "../../snapshot/queries/autoscaler/types.js";
 import { proseWidth, wrapped } from "./wrap.js";
 
 export function dryRunText(run: DryRun, width: number): string {

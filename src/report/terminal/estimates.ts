@@ -3,12 +3,12 @@
  * interval supports.
  */
 
-import type { Difference } from "../../analysis/statistics/statistics.js";
-import type { SummaryRow } from "../../analysis/statistics/summary.js";
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import { boundsText } from "../../base/words.js";
+import type { Difference } from "../../experiments/statistics/statistics.js";
+import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { closeAmountText } from "../summary/spread.js";
 
 /** Shown in place of a missing value. */

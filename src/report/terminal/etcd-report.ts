@@ -2,13 +2,14 @@
  * The terminal report of an EtcdStudy. It shows the study's question, tables that compare the variants, and a
  * plot of write outage against false (unnecessary) leader elections.
  */
-import type { EtcdExperimentResult } from "../../analysis/results/etcd-result.js";
+
 import type { EtcdMetricName } from "../../base/metrics/metric-table.js";
 import { valueText } from "../../base/metrics/metric-text.js";
 import { counted, type TextTable, tableBlocks } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { HOUR, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
 import type { EtcdDetails } from "../experiment-details.js";
 import { closeAmountText } from "../summary/spread.js";
 import { SummaryIndex } from "../summary-index.js";

@@ -1,10 +1,10 @@
 /** Formats the output of `seatrial explain` as text and as JSON. */
 
-import { describeChanges } from "../../analysis/snapshot/change-text.js";
-import { type Explanation, eventNote } from "../../analysis/snapshot/explain.js";
-import { explanationText } from "../../analysis/snapshot/explanation-text.js";
-import type { ExplainedSnapshot } from "../../analysis/snapshot/queries/explain-snapshot.js";
 import { faultText } from "../../kube/api/pod-faults.js";
+import { describeChanges } from "../../snapshot/change-text.js";
+import { type Explanation, eventNote } from "../../snapshot/explain.js";
+import { explanationText } from "../../snapshot/explanation-text.js";
+import type { ExplainedSnapshot } from "../../snapshot/queries/explain-snapshot.js";
 import { shortened } from "../check/groups.js";
 import { dryRunText } from "./autoscaler.js";
 import { admittedBlocks, waitingBlocks } from "./queues.js";

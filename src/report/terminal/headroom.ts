@@ -1,9 +1,9 @@
 /** The output of `schedule --fit`: how many more pods fit, and on which nodes. */
 
-import { constraintsOf } from "../../analysis/diagnosis/constraints.js";
-import type { Headroom } from "../../analysis/snapshot/headroom.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { counted, listLines } from "../../base/text-table.js";
+import { constraintsOf } from "../../remedies/constraints.js";
+import type { Headroom } from "../../snapshot/headroom.js";
 
 /** The maximum number of nodes to list. The output gives only the number of the rest. */
 const NODES_SHOWN = 20;

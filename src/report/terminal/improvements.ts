@@ -1,6 +1,7 @@
 /** Prints the changes that `--try-fixes` has simulated. */
-import type { Improvement, Improvements } from "../../analysis/improvements/types.js";
+
 import { capitalised } from "../../base/words.js";
+import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
 import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { proseWidth, wrapped } from "./wrap.js";

@@ -1,6 +1,7 @@
 /** The terminal's matrix of layouts and failures. The best layouts and the failures that separate them come first. */
-import { hasLostData } from "../../analysis/outages/recovery-table.js";
+
 import { counted } from "../../base/text-table.js";
+import { hasLostData } from "../../outages/recovery-table.js";
 import { rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,

@@ -3,11 +3,11 @@
  * and the utilisation of each zone.
  */
 
-import type { HeldPod, StrandingCause } from "../../analysis/snapshot/displacement.js";
-import type { PlacementReport, PlacementRow } from "../../analysis/snapshot/queries/placement-report.js";
-import type { ResourceTotals, ZoneUtilisation } from "../../analysis/snapshot/utilisation.js";
 import { counted, listLines } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import type { HeldPod, StrandingCause } from "../../snapshot/displacement.js";
+import type { PlacementReport, PlacementRow } from "../../snapshot/queries/placement-report.js";
+import type { ResourceTotals, ZoneUtilisation } from "../../snapshot/utilisation.js";
 import { dryRunText } from "./autoscaler.js";
 import { admittedBlocks, queueSummary, waitingBlocks } from "./queues.js";
 import { versionLine } from "./version.js";

@@ -1,11 +1,11 @@
 /** The terminal output of `seatrial plan`. */
 
-import type { Evaluation } from "../../analysis/capacity/bisection.js";
-import type { MonthlyPlan } from "../../analysis/capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../analysis/capacity/multi-pool.js";
-import type { SinglePoolPlan } from "../../analysis/capacity/single-pool.js";
 import { withProgram } from "../../base/command-line.js";
 import { counted, tableLines } from "../../base/text-table.js";
+import type { Evaluation } from "../../capacity/bisection.js";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { Note } from "../data/report.js";

@@ -1,7 +1,8 @@
 /** Formats what Kueue does with the Jobs of a snapshot, for `schedule` and `explain`. */
-import type { QueuedWorkload } from "../../analysis/snapshot/queues.js";
+
 import { counted, listLines } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import type { QueuedWorkload } from "../../snapshot/queues.js";
 
 export function admittedBlocks(workloads: readonly QueuedWorkload[]): string[][] {
   const admitted = workloads.filter(({ outcome }) => outcome === "admitted");

@@ -1,8 +1,9 @@
 /** Prints the recovery table. */
-import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../analysis/outages/types.js";
+
 import { amountText } from "../../base/metrics/metric-text.js";
 import { tableBlocks, tableLines } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
+import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import {
   hasNoValues,
   hiddenText,

@@ -1,12 +1,12 @@
 /** Everything that `run` and `compare` print about a result. */
 
-import { failureOfRun, separateFailuresOf } from "../../analysis/outages/failure-runs.js";
-import type { CompactResult } from "../../analysis/runner/experiment.js";
-import type { Verdict } from "../../analysis/runner/objectives.js";
-import { summarise } from "../../analysis/statistics/summary.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model/model.js";
+import type { CompactResult } from "../../experiments/runner/experiment.js";
+import type { Verdict } from "../../experiments/runner/objectives.js";
+import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
+import { summarise } from "../../experiments/statistics/summary.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { measuredText } from "../report-input.js";
 import type { Summary } from "../summary/types.js";

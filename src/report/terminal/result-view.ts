@@ -1,8 +1,8 @@
 /** Indexes a result by policy, metric and subject, for the terminal tables. */
 
-import type { CompactResult } from "../../analysis/runner/experiment.js";
-import type { ComparisonRow } from "../../analysis/statistics/summary.js";
 import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
+import type { CompactResult } from "../../experiments/runner/experiment.js";
+import type { ComparisonRow } from "../../experiments/statistics/summary.js";
 import { rowKey, SummaryIndex } from "../summary-index.js";
 
 export class ResultView extends SummaryIndex {

@@ -3,11 +3,11 @@
  * varied parameters (axes) affect that metric most.
  */
 
-import type { StudyPlan } from "../../analysis/experiments/study-plan.js";
-import { labelsOf } from "../../analysis/experiments/study-plan.js";
-import { isOf, type VariantComparison, type VariantRow } from "../../analysis/statistics/study-summary.js";
 import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
+import type { StudyPlan } from "../../experiments/execution/study-plan.js";
+import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { isOf, type VariantComparison, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import { assumptionsText } from "../summary/prose.js";
 import { differenceText, estimateText, NONE, plainValueText, SIGNIFICANT, shortest } from "./estimates.js";

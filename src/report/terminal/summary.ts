@@ -1,11 +1,11 @@
 /** Renders the summary of `run` and `compare`. The ranks decide what is left out when it does not fit the screen. */
 
-import { shownStages } from "../../analysis/diagnosis/stage-text.js";
 import { withProgram } from "../../base/command-line.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, nameText } from "../../base/words.js";
+import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import type { RankedCause } from "../causes.js";
 import { wasTriedInVain } from "../improvement-text.js";
 import { yearlySentences } from "../recovery-text.js";

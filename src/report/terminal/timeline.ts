@@ -3,13 +3,13 @@
  * below.
  */
 
-import type { CompactResult } from "../../analysis/runner/experiment.js";
 import { scenarioMetric } from "../../base/metrics/metric-table.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
+import type { CompactResult } from "../../experiments/runner/experiment.js";
 import { metricLine } from "../shown-metrics.js";
 import { shortest } from "./estimates.js";
 import { binned, sparkline } from "./sparkline.js";

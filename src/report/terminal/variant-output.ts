@@ -1,5 +1,5 @@
 /** Assembles the terminal output of an experiment with variants, and shortens it to one screen. */
-import type { VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import type { Headline } from "../summary/types.js";
 import { fittedLines, SCREEN_LINES, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";

@@ -1,5 +1,5 @@
 /** Formats the results of the objectives for an experiment with several variants. */
-import type { VariantVerdict } from "../../analysis/experiments/kind.js";
+import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import { type Line, labelledLines, type Span } from "./styles.js";
 
 /** The maximum numbers of missed objectives to print. objectives.csv has all of them. */

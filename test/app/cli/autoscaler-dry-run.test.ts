@@ -1,7 +1,7 @@
 /** Tests the dry run of the node autoscalers in `schedule` and `explain`. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { DryRun } from "../../../src/analysis/snapshot/queries/autoscaler/types.js";
-import { type Json, nodeJson, podJson } from "../../analysis/snapshot/support.js";
+import type { DryRun } from "../../../src/snapshot/queries/autoscaler/types.js";
+import { type Json, nodeJson, podJson } from "../../snapshot/support.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();

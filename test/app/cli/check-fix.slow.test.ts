@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { applyPatch } from "diff";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CheckReview } from "../../../src/base/check/review.js";
-import { application } from "../../analysis/check/fixes/applications.js";
+import { application } from "../../check/fixes/applications.js";
 import { Workspace } from "./harness.js";
 
 const SERVER = application("web");

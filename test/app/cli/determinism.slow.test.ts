@@ -5,9 +5,9 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ISOLATION_FILES } from "../../../src/analysis/results/isolation-tables.js";
 import { formatDuration, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import type { Model } from "../../../src/cluster/model/model.js";
+import { ISOLATION_FILES } from "../../../src/experiments/results/isolation-tables.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";

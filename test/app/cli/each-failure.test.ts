@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { openScenario } from "../../../src/analysis/input/open-scenario.js";
-import type { ScenarioOptions } from "../../../src/analysis/input/options.js";
-import { compileWithFailures } from "../../../src/analysis/outages/compile-failures.js";
 import { present } from "../../../src/base/assert.js";
 import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import { openScenario } from "../../../src/experiments/input/open-scenario.js";
+import type { ScenarioOptions } from "../../../src/experiments/input/options.js";
+import { compileWithFailures } from "../../../src/outages/compile-failures.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Explanation } from "../../../src/analysis/snapshot/explain.js";
+import type { Explanation } from "../../../src/snapshot/explain.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
 const CLUSTER = readFileSync(join(ROOT, "docs/examples/cluster.yaml"), "utf8");

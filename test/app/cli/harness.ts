@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { RECORD_FILE } from "../../../src/analysis/results/file-record.js";
 import { main } from "../../../src/app/cli/program.js";
+import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { type Line, plainText } from "../../../src/report/terminal/styles.js";
 import { WORKER_COMMANDS } from "../../worker-commands.js";
 

@@ -11,7 +11,7 @@ const moduleUrl = (path: string): string => JSON.stringify(pathToFileURL(join(RO
 async function interruptedAt(moment: string, signal: string): Promise<unknown> {
   const script = `
     import { stat } from "node:fs/promises";
-    import { runJobs } from ${moduleUrl("analysis/runner/pool.js")};
+    import { runJobs } from ${moduleUrl("experiments/runner/pool.js")};
     import { interruptible } from ${moduleUrl("app/cli/interrupt.js")};
     const at = (moment) => moment === "${moment}" && process.kill(process.pid, "${signal}");
     const started = [];

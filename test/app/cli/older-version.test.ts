@@ -1,8 +1,8 @@
 /** The folder `stored-by-0.1.0` holds a killed study and two shards, exactly as release 0.1.0 wrote them. */
 import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { headDifferences } from "../../../src/analysis/experiments/head.js";
 import { VERSION } from "../../../src/base/version.js";
+import { headDifferences } from "../../../src/experiments/execution/head.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();

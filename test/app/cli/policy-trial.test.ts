@@ -1,8 +1,8 @@
 /** Tests the trial of a user's policy before the runs. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { executeExperiment } from "../../../src/analysis/experiments/execute.js";
 import { openFile } from "../../../src/app/experiments/open.js";
+import { executeExperiment } from "../../../src/experiments/execution/execute.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();

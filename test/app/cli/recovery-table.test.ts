@@ -1,6 +1,6 @@
 /** Tests the recovery table and the objectives under each failure, as a user runs them. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { FailureOutcome } from "../../../src/analysis/outages/types.js";
+import type { FailureOutcome } from "../../../src/outages/types.js";
 import type { Summary } from "../../../src/report/summary/types.js";
 import { Workspace } from "./harness.js";
 

@@ -5,8 +5,8 @@
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { executeExperiment } from "../../../src/analysis/experiments/execute.js";
 import { openExperiment } from "../../../src/app/experiments/open.js";
+import { executeExperiment } from "../../../src/experiments/execution/execute.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 let workspace: Workspace;

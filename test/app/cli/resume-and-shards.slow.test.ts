@@ -5,7 +5,7 @@
 import { cpSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readRecords } from "../../../src/analysis/runner/records.js";
+import { readRecords } from "../../../src/experiments/runner/records.js";
 import { deployment, Workspace } from "./harness.js";
 
 function scenario(name: string, centres: readonly string[], more = ""): string {

@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { writeYaml } from "../../../src/kube/read/yaml.js";
 import { manifestText } from "../../../tools/generators/applications.js";
-import { seeds } from "../../analysis/check/harness.js";
+import { seeds } from "../../check/harness.js";
 import { Workspace } from "./harness.js";
 import { MARKER, markedInput, NUMERIC_MARKER } from "./marked-manifests.js";
 

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { TrialResults } from "../../../src/analysis/check/trials/types.js";
 import { TrialCache } from "../../../src/app/cli/trial-cache.js";
 import { cacheFolder } from "../../../src/app/cli/user-cache.js";
 import { checkManifests } from "../../../src/app/experiments/check.js";
+import type { TrialResults } from "../../../src/check/trials/types.js";
 import { weakApplication } from "./git-repository.js";
 import { Workspace } from "./harness.js";
 

@@ -1,8 +1,8 @@
 /** Tests `seatrial run --try-fixes` as a user would: by applying the edits that it states, and running again. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isMap, isSeq, LineCounter, parseAllDocuments, visit, type YAMLMap } from "yaml";
-import type { FieldEdit, Improvements } from "../../../src/analysis/improvements/types.js";
 import { valueAt } from "../../../src/base/units/plain-data.js";
+import type { FieldEdit, Improvements } from "../../../src/remedies/improvements/types.js";
 import { effectText, unfixedText, wasTriedInVain } from "../../../src/report/improvement-text.js";
 import type { Summary } from "../../../src/report/summary/types.js";
 import { improvementLines } from "../../../src/report/terminal/improvements.js";

@@ -2,7 +2,7 @@
 import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, delimiter, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { RECORD_FILE } from "../../../src/analysis/results/file-record.js";
+import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { deployment, PLACEMENT, ROOT, SERVICE, Workspace } from "./harness.js";
 
 const workspace = new Workspace();

@@ -2,9 +2,9 @@
 import { renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { userFiles } from "../../../src/analysis/input/files.js";
-import { Disk } from "../../../src/analysis/repository/render/repository-files.js";
 import { WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
+import { Disk } from "../../../src/check/repository/render/repository-files.js";
+import { userFiles } from "../../../src/experiments/input/files.js";
 import { deployment, SERVICE, Workspace } from "./harness.js";
 
 let workspace: Workspace;

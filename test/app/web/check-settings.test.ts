@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { readCheckConfig } from "../../../src/analysis/check/config.js";
 import {
   SETTING_EXAMPLES,
   SETTINGS_TEMPLATE,
   withSetting,
 } from "../../../src/app/web/page/check-settings.js";
+import { readCheckConfig } from "../../../src/check/config.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 

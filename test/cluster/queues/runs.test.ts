@@ -1,10 +1,10 @@
 /** Tests Kueue and gangs in whole runs, on schedules that can be worked out by hand. Each node has 4 cores. */
 import { describe, expect, it } from "vitest";
-import { admitWorkloads } from "../../../src/analysis/snapshot/queues.js";
 import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
+import { admitWorkloads } from "../../../src/snapshot/queues.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
 import { configuration, flavor, gang, job, queue, RECLAIMING, template } from "./support.js";

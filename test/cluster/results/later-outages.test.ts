@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { diagnose } from "../../../src/analysis/diagnosis/diagnose.js";
 import { present } from "../../../src/base/assert.js";
 import { outageStartUs } from "../../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
 

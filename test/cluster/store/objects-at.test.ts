@@ -3,12 +3,12 @@
  * give the same message as the simulated scheduler did.
  */
 import { describe, expect, it } from "vitest";
-import { PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
-import { Explainer } from "../../../src/analysis/snapshot/explain.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { PlacementCluster } from "../../../src/snapshot/cluster.js";
+import { Explainer } from "../../../src/snapshot/explain.js";
 
 /**
  * A scenario that leaves pods Pending. Two of its five nodes lose power, the other three cannot fit all pods,

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { constraintOf } from "../../../src/analysis/diagnosis/constraints.js";
-import { scenarioSnapshot } from "../../../src/analysis/input/scenario-snapshot.js";
 import { present } from "../../../src/base/assert.js";
 import { NO_REASONS } from "../../../src/base/metrics/pending-reasons.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.js";
 import { VolumeTable } from "../../../src/policies/framework/volumes.js";
 import { bindImmediateClaims } from "../../../src/policies/kubernetes/volume-controller.js";
+import { constraintOf } from "../../../src/remedies/constraints.js";
+import { scenarioSnapshot } from "../../../src/snapshot/queries/scenario-snapshot.js";
 import { compiledOf } from "../scenarios.js";
 
 const ZONE = "topology.kubernetes.io/zone";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { reviewCheck } from "../../../src/analysis/check/review.js";
 import { writeCheckFolder } from "../../../src/app/experiments/check-folder.js";
+import { reviewCheck } from "../../../src/check/review.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "../browser.js";
 import { FIX, finding, result } from "./results.js";

@@ -3,9 +3,9 @@
  * validate:statistics` runs a thousand simulated studies.
  */
 import { describe, expect, it } from "vitest";
-import { detectableDifference, meanInterval } from "../../../src/analysis/statistics/statistics.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { normalQuantile } from "../../../src/engine/special-functions.js";
+import { detectableDifference, meanInterval } from "../../../src/experiments/statistics/statistics.js";
 import { evaluateTrials } from "../../../tools/validation/statistics/evaluate.js";
 import { isDifferent, runTrials } from "../../../tools/validation/statistics/trials.js";
 

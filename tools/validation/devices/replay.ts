@@ -5,8 +5,7 @@
  * kube-scheduler 1.34 visits pools, and the slices of a pool, in a random order. A step therefore agrees if it does
  * for some order.
  */
-import { PlacementCluster, podKey } from "../../../src/analysis/snapshot/cluster.js";
-import { Explainer, type Explanation } from "../../../src/analysis/snapshot/explain.js";
+
 import { present } from "../../../src/base/assert.js";
 import { groupedBy } from "../../../src/base/units/lists.js";
 import type { ResourceClaim } from "../../../src/kube/api/devices.js";
@@ -17,6 +16,8 @@ import type { Pool } from "../../../src/policies/devices/pools.js";
 import type { DryRun } from "../../../src/policies/kubernetes/default-preemption.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
+import { PlacementCluster, podKey } from "../../../src/snapshot/cluster.js";
+import { Explainer, type Explanation } from "../../../src/snapshot/explain.js";
 import { Differences } from "../decisions/differences.js";
 import { watchedPreemption } from "../decisions/dry-runs.js";
 import type { Json } from "../decisions/recording.js";

@@ -8,10 +8,10 @@
  * %.
  */
 
-import { holmCorrected } from "../../../src/analysis/statistics/statistics.js";
 import { quantileSorted } from "../../../src/base/metrics/quantiles.js";
 import { counted } from "../../../src/base/text-table.js";
 import { type CounterBasedStream, RandomStreams } from "../../../src/engine/random.js";
+import { holmCorrected } from "../../../src/experiments/statistics/statistics.js";
 import type { Columns, Invariant, Rule, Statistic, Value } from "./statistic.js";
 
 /** The significance level: the probability that a correct model fails the checks of one recording. */

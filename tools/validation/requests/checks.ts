@@ -1,12 +1,12 @@
 /** Runs `check` on what was known before an incident. Nothing that was recorded during it reaches this file. */
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { runCheck } from "../../../src/analysis/check/check.js";
-import { readCheckInput } from "../../../src/analysis/check/input.js";
-import type { TrialResults } from "../../../src/analysis/check/trials/types.js";
-import type { CheckSettings } from "../../../src/analysis/check/types.js";
-import { userFiles } from "../../../src/analysis/input/files.js";
 import type { CheckResult } from "../../../src/base/check/result.js";
+import { runCheck } from "../../../src/check/check.js";
+import { readCheckInput } from "../../../src/check/input.js";
+import type { TrialResults } from "../../../src/check/trials/types.js";
+import type { CheckSettings } from "../../../src/check/types.js";
+import { userFiles } from "../../../src/experiments/input/files.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { withTexts } from "../../../src/kube/read/texts.js";
 import { isWorkload, managedBy, subjectOf } from "../../../src/kube/rules/workload-kinds.js";

@@ -1,9 +1,9 @@
 /** The arguments and the output of `npm run validate:requests`. */
 import { relative } from "node:path";
 import { parseArgs } from "node:util";
-import { BadInput } from "../../../src/analysis/input/bad-input.js";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { counted } from "../../../src/base/text-table.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { Checks } from "./checks.js";
 import { COMPARISONS, compareRecording, type Pair } from "./compare.js";
 import { compareLongLived, LONG_LIVED } from "./long-lived.js";

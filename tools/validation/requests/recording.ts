@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { z } from "zod";
-import { BadInput } from "../../../src/analysis/input/bad-input.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { placeOf } from "../../../src/kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { findManifests } from "../../../src/scenario/init/manifests.js";

@@ -4,8 +4,6 @@
  */
 
 import { sum } from "d3-array";
-import { keyOfInfo, PlacementCluster } from "../../../src/analysis/snapshot/cluster.js";
-import { Explainer, type Explanation } from "../../../src/analysis/snapshot/explain.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import type { KubernetesVersion } from "../../../src/kube/api/version.js";
 import { readManifests } from "../../../src/kube/read/manifests.js";
@@ -15,6 +13,8 @@ import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.j
 import { type DryRun, leastHarmful } from "../../../src/policies/kubernetes/default-preemption.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { readSchedulerConfiguration } from "../../../src/scenario/scheduler-configuration.js";
+import { keyOfInfo, PlacementCluster } from "../../../src/snapshot/cluster.js";
+import { Explainer, type Explanation } from "../../../src/snapshot/explain.js";
 import { Differences } from "../decisions/differences.js";
 import { watchedPreemption } from "../decisions/dry-runs.js";
 import { type Json, UnreadableRecording } from "../decisions/recording.js";

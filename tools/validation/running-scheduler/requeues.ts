@@ -3,7 +3,6 @@
  * kube-scheduler did after each recorded change.
  */
 
-import { type PlacementCluster, podKey } from "../../../src/analysis/snapshot/cluster.js";
 import type { Node } from "../../../src/kube/api/nodes.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import type { Pod } from "../../../src/kube/api/pods.js";
@@ -11,6 +10,7 @@ import type { EventNode, QueueEvent } from "../../../src/policies/framework/clus
 import { compileNode } from "../../../src/policies/framework/node.js";
 import { isTaintEvent } from "../../../src/policies/framework/node-taints.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
+import { type PlacementCluster, podKey } from "../../../src/snapshot/cluster.js";
 import type { Differences } from "../decisions/differences.js";
 import type { RecordedEvent } from "./recording.js";
 

@@ -6,10 +6,10 @@
  */
 import { availableParallelism } from "node:os";
 import { Command, CommanderError } from "commander";
-import { runJobs } from "../../../src/analysis/runner/pool.js";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { wholeNumber } from "../../../src/app/cli/options.js";
 import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
+import { runJobs } from "../../../src/experiments/runner/pool.js";
 import { evaluateTrials } from "./evaluate.js";
 import type { TrialBatch, TrialCounts } from "./trials.js";
 

@@ -4,13 +4,13 @@
  * which should be found. Another simulates a queue whose mean length is given by a formula.
  */
 
-import type { StudyPlan } from "../../../src/analysis/experiments/study-plan.js";
-import { meanInterval } from "../../../src/analysis/statistics/statistics.js";
-import { StudySummariser } from "../../../src/analysis/statistics/study-summary.js";
 import { present } from "../../../src/base/assert.js";
 import { waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import type { StudyPlan } from "../../../src/experiments/execution/study-plan.js";
+import { meanInterval } from "../../../src/experiments/statistics/statistics.js";
+import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
 import type { FileSource } from "../../../src/kube/read/files.js";
 import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
 import { podNumber } from "../../../src/policies/framework/pod-number.js";

@@ -1,7 +1,7 @@
 /** `seatrial addresses`: the capacity and usage of a scenario's IP address ranges. */
 import type { Command } from "commander";
-import { addressUsage } from "../../../analysis/inspect/addresses.js";
 import { addressLines } from "../../../report/terminal/addresses.js";
+import { addressUsage } from "../../../snapshot/queries/addresses.js";
 import { EXIT } from "../exit.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";

@@ -1,8 +1,8 @@
 /** `seatrial check`: finds what would take a Service down, and fails a pipeline if there is such a weakness. */
 import { type Command, Option } from "commander";
-import type { SourceOptions } from "../../../analysis/input/open-environments.js";
-import { keepingWorkers } from "../../../analysis/runner/idle-workers.js";
 import { FAIL_ON, type FailOn } from "../../../base/check/review.js";
+import type { SourceOptions } from "../../../check/open-environments.js";
+import { keepingWorkers } from "../../../experiments/runner/idle-workers.js";
 import type { CheckManifestsOptions } from "../../experiments/check.js";
 import type { CheckFormat } from "../../experiments/check-folder.js";
 import {

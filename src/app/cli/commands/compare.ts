@@ -3,7 +3,7 @@
  * scenarios, it instead compares their cluster layouts under each failure.
  */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
+import { withEarlyWorkers } from "../../../experiments/runner/pool.js";
 import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";

@@ -1,6 +1,6 @@
 /** `seatrial etcd` simulates the variants of an EtcdStudy and prints their results side by side. */
 import { type Command, Option } from "commander";
-import type { EtcdStudyOptions } from "../../../analysis/input/open-etcd-study.js";
+import type { EtcdStudyOptions } from "../../../experiments/input/open-etcd-study.js";
 import { openEtcdExperiment } from "../../experiments/etcd.js";
 import { runAndShow } from "../experiment.js";
 import {

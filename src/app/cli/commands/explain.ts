@@ -3,8 +3,8 @@
  * cluster.
  */
 import type { Command } from "commander";
-import { type ExplainQuery, explainSnapshot } from "../../../analysis/snapshot/queries/explain-snapshot.js";
 import { explainedSnapshotText, explanationsJson } from "../../../report/terminal/explanations.js";
+import { type ExplainQuery, explainSnapshot } from "../../../snapshot/queries/explain-snapshot.js";
 import { EXIT } from "../exit.js";
 import { positiveDuration } from "../options.js";
 import type { Run } from "../program.js";

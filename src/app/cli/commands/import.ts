@@ -1,12 +1,12 @@
 /** `seatrial import`: converts a cluster snapshot or a published trace to a scenario folder. */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { importOpenb, type OpenbImportOptions } from "../../../analysis/import/openb.js";
-import { importSnapshot, type SnapshotImportOptions } from "../../../analysis/import/snapshot.js";
-import { importTrace, type TraceImportOptions } from "../../../analysis/import/trace.js";
-import type { ImportedScenario } from "../../../analysis/import/write-scenario.js";
 import { counted } from "../../../base/text-table.js";
 import { milliValue, parseQuantity, wholeValue } from "../../../base/units/quantity.js";
+import { importOpenb, type OpenbImportOptions } from "../../../experiments/import/openb.js";
+import { importSnapshot, type SnapshotImportOptions } from "../../../experiments/import/snapshot.js";
+import { importTrace, type TraceImportOptions } from "../../../experiments/import/trace.js";
+import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
 import { modelledResources } from "../../../kube/read/resources.js";
 import type { TraceFormat } from "../../../kube/traces/format.js";
 import { TRACE_FORMATS } from "../../../kube/traces/formats.js";

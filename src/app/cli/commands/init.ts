@@ -1,8 +1,8 @@
 /** `seatrial init`: creates a first scenario from existing manifests or a snapshot. */
 
 import type { Command } from "commander";
-import { initScenario } from "../../../analysis/import/init.js";
 import { counted } from "../../../base/text-table.js";
+import { initScenario } from "../../../experiments/import/init.js";
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, strictOption } from "../options.js";
 import type { Run } from "../program.js";

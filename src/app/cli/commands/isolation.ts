@@ -3,10 +3,10 @@
  * manifests.
  */
 import type { Command } from "commander";
-import { writeFiles } from "../../../analysis/input/files.js";
-import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../analysis/isolation/audit.js";
-import { exportIsolation, type IsolationExportOptions } from "../../../analysis/isolation/export.js";
+import { writeFiles } from "../../../experiments/input/files.js";
 import { auditLines } from "../../../report/terminal/isolation-audit.js";
+import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../snapshot/isolation/audit.js";
+import { exportIsolation, type IsolationExportOptions } from "../../../snapshot/isolation/export.js";
 import { EXIT } from "../exit.js";
 import type { Run } from "../program.js";
 import { type Terminal, warningsTo } from "../terminal.js";

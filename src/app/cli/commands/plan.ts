@@ -3,15 +3,11 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { estimateAllPools } from "../../../analysis/capacity/estimate.js";
-import { MONTHS_MAX } from "../../../analysis/capacity/months/projection.js";
-import type { CapacityPlan } from "../../../analysis/capacity/plan-capacity.js";
-import {
-  type PlanExecution,
-  type PlanOptions,
-  PlanStopped,
-} from "../../../analysis/capacity/plan-options.js";
-import { SURVIVALS, type Survival } from "../../../analysis/capacity/survivals.js";
+import { estimateAllPools } from "../../../capacity/estimate.js";
+import { MONTHS_MAX } from "../../../capacity/months/projection.js";
+import type { CapacityPlan } from "../../../capacity/plan-capacity.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
+import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
 import { allPoolsLine, bestSoFarLine } from "../../../report/plan/multi-pool.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {

@@ -4,7 +4,7 @@
  */
 
 import { type Command, Option } from "commander";
-import { withEarlyWorkers } from "../../../analysis/runner/pool.js";
+import { withEarlyWorkers } from "../../../experiments/runner/pool.js";
 import { addRunOptions, poolOf, type RunOptions, strictOption, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";

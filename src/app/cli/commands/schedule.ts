@@ -3,15 +3,15 @@
  * not simulate the passage of time.
  */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { placementCsv, placementJson } from "../../../analysis/results/placement-data.js";
+import { headroomJson, headroomText } from "../../../report/terminal/headroom.js";
+import { placementText } from "../../../report/terminal/placement.js";
+import { placementCsv, placementJson } from "../../../snapshot/queries/placement-data.js";
 import {
   fitIntoSnapshot,
   type ScheduledSnapshot,
   type ScheduleQuery,
   scheduleSnapshot,
-} from "../../../analysis/snapshot/queries/schedule-snapshot.js";
-import { headroomJson, headroomText } from "../../../report/terminal/headroom.js";
-import { placementText } from "../../../report/terminal/placement.js";
+} from "../../../snapshot/queries/schedule-snapshot.js";
 import { EXIT } from "../exit.js";
 import { collect } from "../options.js";
 import type { Run } from "../program.js";

@@ -1,6 +1,6 @@
 /** `seatrial schema`: the file formats as JSON Schemas. */
 import { Argument, type Command } from "commander";
-import { checkJsonSchema } from "../../../analysis/check/config.js";
+import { checkJsonSchema } from "../../../check/config.js";
 import { etcdStudyJsonSchema, scenarioJsonSchema, studyJsonSchema } from "../../../scenario/json-schema.js";
 import { EXIT } from "../exit.js";
 import type { Run } from "../program.js";

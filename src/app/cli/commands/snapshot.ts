@@ -1,9 +1,9 @@
 /** `seatrial snapshot`: saves the objects of a running cluster in one file. */
 
 import type { Command } from "commander";
-import { type TakenSnapshot, takeSnapshot } from "../../../analysis/import/take-snapshot.js";
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
+import { type TakenSnapshot, takeSnapshot } from "../../../experiments/import/take-snapshot.js";
 import { EXIT } from "../exit.js";
 import { kubectlWith } from "../kubectl.js";
 import type { Run } from "../program.js";

@@ -4,9 +4,9 @@
  */
 
 import type { Command } from "commander";
-import { validateFiles } from "../../../analysis/inspect/validate.js";
 import { counted } from "../../../base/text-table.js";
 import { formatProblem, type Problems } from "../../../kube/read/problems.js";
+import { validateFiles } from "../../experiments/validate.js";
 import { EXIT } from "../exit.js";
 import { strictOption } from "../options.js";
 import type { Run } from "../program.js";

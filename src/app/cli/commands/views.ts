@@ -3,10 +3,10 @@
  * scheduler, the proxies and the clients.
  */
 import type { Command } from "commander";
-import { compileAndValidate, openScenario } from "../../../analysis/input/open-scenario.js";
-import { nodeViews } from "../../../analysis/inspect/run-state.js";
 import { present } from "../../../base/assert.js";
+import { compileAndValidate, openScenario } from "../../../experiments/input/open-scenario.js";
 import { nodeViewLines } from "../../../report/terminal/node-views.js";
+import { nodeViews } from "../../../snapshot/queries/run-state.js";
 import { EXIT } from "../exit.js";
 import { wholeNumber } from "../options.js";
 import type { Run } from "../program.js";

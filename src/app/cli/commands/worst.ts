@@ -4,7 +4,7 @@
  */
 
 import type { Command } from "commander";
-import { searchWorstCase } from "../../../analysis/search/worst.js";
+import { searchWorstCase } from "../../../outages/search/worst.js";
 import { EXIT } from "../exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";

@@ -1,14 +1,14 @@
 /**
- * Replaces analysis/runner/pool.ts in the browser: runs the simulation's jobs on Web Workers. If a worker dies, only its
+ * Replaces experiments/runner/pool.ts in the browser: runs the simulation's jobs on Web Workers. If a worker dies, only its
  * current job fails, and a new worker takes its place.
  */
 
-import * as trials from "../../../analysis/check/trials/task.js";
-import type { JobOutcome, JobSet, PoolOptions } from "../../../analysis/runner/pool.js";
-import type { RunIndex } from "../../../analysis/runner/runs.js";
-import { type Simulation as RunSimulation, runJob } from "../../../analysis/runner/task.js";
-import { workerCount } from "../../../analysis/runner/worker-count.js";
-import { errorText, inSteps, PLAIN_CONTEXT } from "../../../analysis/runner/worker-messages.js";
+import * as trials from "../../../check/trials/task.js";
+import type { JobOutcome, JobSet, PoolOptions } from "../../../experiments/runner/pool.js";
+import type { RunIndex } from "../../../experiments/runner/runs.js";
+import { type Simulation as RunSimulation, runJob } from "../../../experiments/runner/task.js";
+import { workerCount } from "../../../experiments/runner/worker-count.js";
+import { errorText, inSteps, PLAIN_CONTEXT } from "../../../experiments/runner/worker-messages.js";
 
 /** The page has one script for all workers, so it runs both tasks: that of experiments, and that of the check. */
 export type Simulation = RunSimulation | trials.TrialsTask;

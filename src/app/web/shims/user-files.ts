@@ -1,5 +1,5 @@
 /**
- * Replaces analysis/input/files.ts in the web page. The user's files are those that the page has sent, so the
+ * Replaces experiments/input/files.ts in the web page. The user's files are those that the page has sent, so the
  * page opens an experiment with the same code as the command line.
  */
 import type { FileSource } from "../../../kube/read/file-source.js";

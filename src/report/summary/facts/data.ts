@@ -1,9 +1,10 @@
 /** The loss of acknowledged writes, if the scenario measures it. */
-import { DATA_METRICS, hasLostData } from "../../../analysis/outages/recovery-table.js";
+
 import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { nameText } from "../../../base/words.js";
+import { DATA_METRICS, hasLostData } from "../../../outages/recovery-table.js";
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 

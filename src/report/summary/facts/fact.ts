@@ -1,5 +1,5 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
-import type { RecoveryTable } from "../../../analysis/outages/types.js";
+import type { RecoveryTable } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";

@@ -1,6 +1,7 @@
 /** What the recovery table says about the failures as a whole. */
-import type { FailureOutcome } from "../../../analysis/outages/types.js";
+
 import { listText, nameText } from "../../../base/words.js";
+import type { FailureOutcome } from "../../../outages/types.js";
 import { incidentsOf } from "../../incidents.js";
 import { sharedText } from "../../recovery-text.js";
 import type { Fact, FactSources } from "./fact.js";

@@ -1,11 +1,12 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
-import { DATA_METRICS, moreLossFirst } from "../../../analysis/outages/recovery-table.js";
+
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../../base/metrics/ranking.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
+import { DATA_METRICS, moreLossFirst } from "../../../outages/recovery-table.js";
 import { type EvaluatedObjective, measuredText } from "../../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed, REQUEST_METRICS } from "../services.js";

@@ -4,11 +4,6 @@
  * through the scheduler. Each property returns its counterexamples.
  */
 
-import { diagnoseOutage } from "../../../../src/analysis/diagnosis/diagnose.js";
-import { rowsWithin } from "../../../../src/analysis/diagnosis/main-cause.js";
-import { shownStages } from "../../../../src/analysis/diagnosis/stage-text.js";
-import { recoveryIn } from "../../../../src/analysis/outages/recovery-time.js";
-import { summarise } from "../../../../src/analysis/statistics/summary.js";
 import { isDown } from "../../../../src/base/metrics/down.js";
 import { amountText } from "../../../../src/base/metrics/metric-text.js";
 import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
@@ -16,6 +11,11 @@ import { durationText } from "../../../../src/base/units/duration-text.js";
 import { type Micros, SECOND } from "../../../../src/base/units/time.js";
 import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
+import { summarise } from "../../../../src/experiments/statistics/summary.js";
+import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
+import { rowsWithin } from "../../../../src/outages/diagnosis/main-cause.js";
+import { shownStages } from "../../../../src/outages/diagnosis/stage-text.js";
+import { recoveryIn } from "../../../../src/outages/recovery-time.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
 import { falseCounts } from "./counts.js";

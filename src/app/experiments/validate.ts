@@ -1,0 +1,155 @@
+/** Validates scenarios, studies, manifests, scheduler configurations and policy files. */
+
+import { extname } from "node:path";
+import { counted } from "../../base/text-table.js";
+import { termFor } from "../../base/topology-terms.js";
+import { NO_CONFIG, readCheckConfig } from "../../check/config.js";
+import { principleExceptions } from "../../cluster/traffic/rules/principle-exceptions.js";
+import { kindOfFile } from "../../experiments/input/file-kind.js";
+import { userFiles } from "../../experiments/input/files.js";
+import { checkStudy } from "../../experiments/input/open-study.js";
+import type { ScenarioOptions } from "../../experiments/input/options.js";
+import { checkPolicyFiles } from "../../experiments/input/policy-choice.js";
+import { tryOnSample, tryPolicies } from "../../experiments/input/policy-trial.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { loadManifests } from "../../kube/read/manifests.js";
+import { Problems } from "../../kube/read/problems.js";
+import { readYaml } from "../../kube/read/yaml-reader.js";
+import { loadPolicy, PolicyFileError } from "../../policies/load.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { loadScenario } from "../../scenario/compile/compile.js";
+import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
+import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
+
+/** `traces` is the folder that holds the scenarios' trace files. */
+export type ValidateOptions = Pick<ScenarioOptions, "traces">;
+
+export interface ValidatedFile {
+  readonly file: string;
+  /** What the file is, in a few words. */
+  readonly what: string;
+  /** Remarks on a valid file. */
+  readonly notes?: readonly string[];
+  readonly problems: Problems;
+}
+
+/** Reads each file and every file that it names. Policy files are tried on a few pods. */
+export async function validateFiles(
+  files: readonly string[],
+  options: ValidateOptions = {},
+): Promise<ValidatedFile[]> {
+  const from = userFiles();
+  const validated: ValidatedFile[] = [];
+  for (const file of files) validated.push(await check(file, options, from));
+  return validated;
+}
+
+async function check(file: string, options: ValidateOptions, from: FileSource): Promise<ValidatedFile> {
+  if ([".ts", ".mts", ".js", ".mjs"].includes(extname(file))) return checkPolicy(file, from);
+  switch (kindOfFile(file, from)) {
+    case "Scenario":
+      return checkScenarioFile(file, options, from);
+    case "Study":
+      return checkStudyFile(file, options, from);
+    case "EtcdStudy":
+      return checkEtcdStudy(file, from);
+    case "Check":
+      return checkConfigFile(file, from);
+    case "KubeSchedulerConfiguration":
+      return checkConfiguration(file, from);
+    case "manifests": {
+      const problems = new Problems();
+      const objects = loadManifests([file], from, problems, { toApply: true });
+      return { file, what: counted(objects.length, "object"), problems };
+    }
+  }
+}
+
+async function checkScenarioFile(
+  file: string,
+  options: ValidateOptions,
+  from: FileSource,
+): Promise<ValidatedFile> {
+  const overrides = options.traces === undefined ? {} : { tracesFolder: options.traces };
+  const { compiled, problems, scenario } = loadScenario(file, from, overrides);
+  if (compiled === undefined) return { file, what: "scenario", problems };
+  await checkPolicyFiles(compiled, problems);
+  if (!problems.hasErrors) await tryPolicies(compiled, problems);
+  const { topology, objects } = compiled.model;
+  const counts = [
+    counted(topology.centres.length, termFor("centre", compiled.model.terms)),
+    counted(topology.nodes.length, "node"),
+    counted(objects.length, "object"),
+    counted(compiled.policies.length, "policy", "policies"),
+    counted(compiled.replications, "replication"),
+  ];
+  const peers = scenario?.scenario.spec.network?.addresses?.peers ?? [];
+  const notes = principleExceptions({
+    objects,
+    hasPolicies: compiled.model.network.container?.network.policies !== undefined,
+    unrouted: peers.filter(({ routed }) => routed === false).map(({ name }) => name),
+  });
+  return { file, what: `scenario ${compiled.model.name}: ${counts.join(", ")}`, notes, problems };
+}
+
+async function checkStudyFile(
+  file: string,
+  options: ValidateOptions,
+  from: FileSource,
+): Promise<ValidatedFile> {
+  const { study, policies, first, problems } = await checkStudy(file, options, from);
+  if (study === undefined) return { file, what: "study", problems };
+  if (first !== undefined && !problems.hasErrors) await tryPolicies(first, problems);
+  const counts = [counted(study.variants.length, "variant"), counted(policies.length, "policy", "policies")];
+  return { file, what: `study ${study.written.metadata.name}: ${counts.join(", ")}`, problems };
+}
+
+function checkEtcdStudy(file: string, from: FileSource): ValidatedFile {
+  const { study, problems } = loadEtcdStudy(file, from);
+  if (study === undefined) return { file, what: "etcd study", problems };
+  const [first] = study.cells;
+  const counts = [
+    counted(study.cells.length, "variant"),
+    ...(study.cells.length > 1 || first === undefined
+      ? []
+      : [counted(first.etcd.members.length, "member"), counted(first.clients.length, "client")]),
+    counted(study.replications, "replication"),
+  ];
+  return { file, what: `etcd study ${study.name}: ${counts.join(", ")}`, problems };
+}
+
+function checkConfigFile(file: string, from: FileSource): ValidatedFile {
+  const problems = new Problems();
+  const { settings, accepted } = readCheckConfig(file, from, problems) ?? NO_CONFIG;
+  const counts = [
+    counted(settings.objectives.length, "objective"),
+    counted(accepted.length, "accepted finding"),
+  ];
+  return { file, what: `settings of seatrial check: ${counts.join(", ")}`, problems };
+}
+
+function checkConfiguration(file: string, from: FileSource): ValidatedFile {
+  const problems = new Problems();
+  const [document] = readYaml(from.readFile(file) ?? "", file, problems);
+  const builtInNames = new Set(POLICY_REGISTRY.map(({ name }) => name));
+  const place = document === undefined ? undefined : { document, at: [] };
+  const configuration =
+    document === undefined || place === undefined
+      ? undefined
+      : readSchedulerConfiguration(document.data, place, builtInNames, problems);
+  const profiles = configuration?.profiles.map(({ schedulerName }) => schedulerName) ?? [];
+  return { file, what: `scheduler configuration: ${profiles.join(", ")}`, problems };
+}
+
+async function checkPolicy(file: string, from: FileSource): Promise<ValidatedFile> {
+  const problems = new Problems();
+  try {
+    const { name } = await loadPolicy(file);
+    await tryOnSample(file, name, from, problems);
+    return { file, what: `policy ${name}`, problems };
+  } catch (error) {
+    if (!(error instanceof PolicyFileError)) throw error;
+    problems.addFileError(file, error.message);
+    return { file, what: "policy", problems };
+  }
+}

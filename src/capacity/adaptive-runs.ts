@@ -1,0 +1,106 @@
+/** Evaluates objectives on a scenario's replications, and adds replications while the result is undecided. */
+
+import type { ScenarioModel } from "../cluster/model/model.js";
+import {
+  type ExperimentOptions,
+  type ExperimentResult,
+  resultOf,
+  runExperiment,
+  runScenario,
+} from "../experiments/runner/experiment.js";
+import { evaluateObjectives, type Verdict } from "../experiments/runner/objectives.js";
+import { planRuns } from "../experiments/runner/runs.js";
+import { rowsByFailure, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { replicationsFor } from "../scenario/compile/failures.js";
+import type { Objective } from "../scenario/objectives.js";
+import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
+import type { PlanExecution } from "./plan-options.js";
+
+export interface EvaluatedRuns {
+  readonly result: ExperimentResult;
+  readonly verdicts: readonly Verdict[];
+  readonly undecided: readonly Undecided[];
+  /** The statistics that the verdicts rest on. */
+  readonly summary: readonly FailureSummaryRow[];
+}
+
+/**
+ * Replications are added only up to this total. An objective that is still undecided at that point is
+ * reported as undecided.
+ */
+const REPLICATIONS_MAX = 5_000;
+
+/**
+ * Runs a scenario with one policy and evaluates its objectives. An objective is undecided if the confidence
+ * interval of its metric contains the objective's limit. If `until` is set, replications are added while an
+ * undecided objective has an interval whose half-width is more than `until` times its midpoint.
+ */
+export async function runUntilDecided(
+  scenario: ScenarioModel,
+  objectives: readonly Objective[],
+  until: number | undefined,
+  options: ExperimentOptions,
+): Promise<EvaluatedRuns> {
+  const compiled = { ...scenario, options: { ...scenario.options, pendingReasons: true } };
+  const failures = separateFailuresOf(scenario.model);
+  let result = await runExperiment(compiled, options);
+  for (;;) {
+    const { policies, replications } = result.header;
+    const verdicts = evaluateObjectives(objectives, policies, result.summary, failures);
+    const summary = result.summary
+      .filter(({ metric }) => objectives.some((one) => one.metric === metric))
+      .flatMap((row): FailureSummaryRow[] =>
+        failures.length > 1
+          ? Array.from(rowsByFailure(row, failures), ([failure, own]) => ({ ...own, failure }))
+          : [row],
+      );
+    const undecided = undecidedOf(verdicts, summary, Math.max(1, failures.length));
+    const needed = until === undefined ? 0 : replicationsNeeded(undecided, until, replications);
+    if (!result.complete || needed <= replications) return { result, verdicts, undecided, summary };
+    result = await extended(
+      result,
+      { ...compiled, replications: replicationsFor(needed, scenario.model.failures) },
+      options,
+    );
+  }
+}
+
+/** Runs the replications of `compiled` that are not yet in `result`, and returns the combined result. */
+async function extended(
+  result: ExperimentResult,
+  compiled: ScenarioModel,
+  { onProgress, repeatCommand, ...pool }: ExperimentOptions,
+): Promise<ExperimentResult> {
+  let finished = result.outcomes.length;
+  const added = await runScenario(compiled, planRuns(1, compiled.replications).slice(finished), {
+    ...pool,
+    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: compiled.replications, outcome }),
+  });
+  return resultOf(compiled, [...result.outcomes, ...added], repeatCommand);
+}
+
+/**
+ * Returns the total number of replications to aim for next, or 0 if no more are needed. The total at most
+ * doubles in one step, because the variance of a few runs is only a rough estimate.
+ */
+function replicationsNeeded(undecided: readonly Undecided[], until: number, replications: number): number {
+  const wide = undecided.filter(({ low, high }) => high - low > until * Math.abs(high + low));
+  if (wide.length === 0) return 0;
+  const needed = Math.max(...wide.map((one) => one.replications));
+  return Math.min(needed, 2 * replications, REPLICATIONS_MAX);
+}
+
+/**
+ * Returns the runner's options for one batch of a capacity plan's simulations. `label` names the batch in
+ * progress reports.
+ */
+export function batchOptions(execution: PlanExecution, label: string): ExperimentOptions {
+  const { workers, workerHeapMiB, signal } = execution;
+  const onProgress = execution.onSimulating?.(label);
+  return {
+    workers,
+    ...(workerHeapMiB === undefined ? {} : { workerHeapMiB }),
+    ...(signal === undefined ? {} : { signal }),
+    ...(onProgress === undefined ? {} : { onProgress }),
+  };
+}

@@ -1,0 +1,180 @@
+/**
+ * Plans the nodes of each month. Placement checks every month against every loss. Simulating them all would take
+ * too long, so only the first and the last month are simulated, unless one of those needs more nodes.
+ */
+import type { CalendarMonth } from "../../base/units/calendar.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import { LossSimulator, type SimulatorInput } from "../loss-simulator.js";
+import { Planner } from "../plan.js";
+import { prove } from "../proof.js";
+import { costOf, pointOf } from "../search/space.js";
+import type { PlanSetup } from "../setup.js";
+import { type ProjectionReport, projectionReport } from "./exceptions.js";
+import { type ResourceUse, scarcestResource, useOf } from "./resources.js";
+import { cheapestSchedule, follow, poolsFrom, type Schedule, type Step } from "./schedule.js";
+import type { Growth, Timeline } from "./timeline.js";
+
+export interface PlannedMonth extends Step, ResourceUse {
+  /** Month 0 is today, with today's nodes, whether or not they are enough. */
+  readonly month: number;
+  /** The pods that must run, without those of DaemonSets. */
+  readonly pods: number;
+  /** The sum of the nodes' prices. */
+  readonly cost: number;
+}
+
+export interface MonthlyPlan extends Omit<Simulation, "schedule" | "failure"> {
+  /** The number of months that were asked for. */
+  readonly length: number;
+  /** The calendar month of month 1, as `12 * year + index`, where January has the index 0. */
+  readonly start: CalendarMonth | undefined;
+  readonly leadMonths: number | undefined;
+  readonly projection: ProjectionReport;
+  /** The number of months for which today's nodes are enough. */
+  readonly lasts: number;
+  /** The pools that grow to their maximum size, in the order in which they reach it. */
+  readonly atMaximum: readonly { readonly pool: string; readonly max: number; readonly month: number }[];
+  /** The resource of the months' `requested` and `capacity`. */
+  readonly resource: string;
+  readonly months: readonly PlannedMonth[];
+  /** Why no nodes are enough for the month after the last of `months`. */
+  readonly obstacle?: string | FitResult;
+  /** The month in which the plan gives up some of today's nodes. */
+  readonly replacesIn?: number;
+  /** The cost of each month from month 1, if no node were given up. */
+  readonly costsIfKept?: readonly number[];
+}
+
+/** How many months of growth the current nodes absorb. */
+export interface GrowthAnswer extends Growth {
+  /** The rate of the workloads that have none of their own. */
+  readonly rate: number;
+  /** The same without any loss. */
+  readonly alive: Growth;
+  /** The same for the nodes that are planned for today's load. */
+  readonly planned?: Growth;
+  readonly projection: ProjectionReport;
+}
+
+interface Simulation {
+  readonly schedule: Schedule;
+  /** The months that passed the simulation. */
+  readonly simulated: readonly number[];
+  /** The objectives that are missed even with twice the nodes. */
+  readonly unreachable: readonly string[];
+  readonly failure?: string | FitResult | undefined;
+}
+
+export function growthAnswer(
+  timeline: Timeline,
+  planned: Counts | null,
+  { model, opened }: PlanSetup,
+): GrowthAnswer {
+  const own = timeline.monthsLeft({});
+  return {
+    rate: opened.options.growth ?? 0,
+    ...own,
+    alive: timeline.withoutLosses().monthsLeft({}),
+    ...(planned !== null && { planned: timeline.monthsLeft(planned) }),
+    projection: projectionReport(timeline, model, opened.options, own.months + Number(!own.limited)),
+  };
+}
+
+/** `simulator` is undefined for a plan by placement only. */
+export async function planMonths(
+  timeline: Timeline,
+  length: number,
+  { model, opened }: PlanSetup,
+  simulator: Omit<SimulatorInput, "mustRun"> | undefined,
+): Promise<MonthlyPlan> {
+  const { today, projection } = timeline;
+  const { chosen, kept } = await cheapestSchedule(timeline, length);
+  const { schedule, failure, ...simulation }: Simulation = simulator
+    ? await simulate(timeline, chosen, simulator)
+    : { schedule: chosen, simulated: [], unreachable: [] };
+  const steps = [{ counts: today.task.now }, ...schedule.steps];
+  const cost = ({ counts }: Step): number => costOf(today.space, pointOf(today.space, counts));
+  const resource = scarcestResource(timeline.plannerIn(steps.length - 1), steps.at(-1)?.counts ?? {});
+  const months = steps.map((step, month): PlannedMonth => {
+    const planner = timeline.plannerIn(month);
+    return {
+      month,
+      ...step,
+      pods: planner.podCount,
+      cost: cost(step),
+      ...useOf(planner, step.counts, resource),
+    };
+  });
+  const short = steps.length <= length ? timeline.plannerIn(steps.length) : undefined;
+  const { replacesIn } = schedule.route;
+  const outgrown = months.find(({ month, limit }) => limit !== undefined && month <= (replacesIn ?? length));
+  return {
+    length,
+    start: projection.start,
+    leadMonths: projection.leadMonths,
+    projection: projectionReport(timeline, model, opened.options, length),
+    // The simulation can need more nodes earlier than placement does.
+    lasts: Math.min(timeline.monthsLeft({}).months, (outgrown?.month ?? months.length) - 1),
+    atMaximum: today.task.pools
+      .flatMap(({ name, min, max }) => {
+        const month = months.find(
+          ({ counts, month }) => month > 0 && min < max && counts[name] === max,
+        )?.month;
+        return month === undefined ? [] : [{ pool: name, max, month }];
+      })
+      .sort((a, b) => a.month - b.month),
+    resource,
+    months,
+    ...(short && { obstacle: failure ?? short.obstacle() ?? short.largestFailure() }),
+    ...(replacesIn !== undefined && { replacesIn }),
+    ...(kept && schedule === chosen && { costsIfKept: kept.steps.map(cost) }),
+    ...simulation,
+  };
+}
+
+async function simulate(
+  timeline: Timeline,
+  placed: Schedule,
+  input: Omit<SimulatorInput, "mustRun">,
+): Promise<Simulation> {
+  const unreachable = new Set<string>();
+  let failure: Simulation["failure"];
+  const confirm = async (month: number, step: Step): Promise<Step | undefined> => {
+    const own = timeline.plannerIn(month);
+    const planner = new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, step.counts) });
+    const simulator = new LossSimulator({
+      ...input,
+      mustRun: planner.workloads,
+      sizing: {
+        ...input.sizing,
+        isChanged: true,
+        applyTo: (model) => timeline.modelIn(month, input.sizing.applyTo(model)),
+      },
+    });
+    simulator.waive([...unreachable]);
+    const { counts, settled, hopeless, proofs } = await prove(
+      step.counts,
+      { proven: false },
+      planner,
+      simulator,
+    );
+    for (const objective of simulator.waived) unreachable.add(objective);
+    const { lost, left = [] } = proofs.find(({ met }) => !met) ?? {};
+    failure = hopeless ?? (settled ? undefined : { fits: false, lost, left });
+    if (failure === undefined && !own.fits(counts)) failure = own.answer(counts);
+    if (failure !== undefined) return undefined;
+    const isRaised = Object.entries(counts).some(([name, count]) => count !== step.counts[name]);
+    return isRaised ? { limit: { fits: false, lost, left: [] }, ...step, counts } : step;
+  };
+  const { length } = placed.steps;
+  const ends = [...placed.steps.entries()].filter(([index]) => index === 0 || index === length - 1);
+  for (const [index, step] of ends) {
+    if ((await confirm(index + 1, step)) === step) continue;
+    failure = undefined;
+    const schedule = await follow(timeline, length, placed.route, confirm);
+    const simulated = schedule.steps.map((_, at) => at + 1);
+    return { schedule, simulated, unreachable: [...unreachable], failure };
+  }
+  return { schedule: placed, simulated: ends.map(([index]) => index + 1), unreachable: [...unreachable] };
+}

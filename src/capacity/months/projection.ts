@@ -1,0 +1,120 @@
+/**
+ * Turns the growth options of a plan into the load of each workload in each month. Month 0 is today. At a monthly
+ * rate r, month k has (1 + r)^k times today's load, which is the load at the end of that month.
+ */
+import { type CalendarMonth, hasYear, isoMonthText, monthReadings } from "../../base/units/calendar.js";
+import { BadInput, stopOrWarn, unknownName, type Warn } from "../../experiments/input/bad-input.js";
+import { userFiles } from "../../experiments/input/files.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { WorkloadObject } from "../../kube/api/workloads.js";
+import { type Forecast, readForecast } from "../../kube/read/forecast.js";
+import { Problems } from "../../kube/read/problems.js";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
+import type { PlanOptions } from "../plan-options.js";
+import { SYSTEM_NAMESPACE } from "../scaling.js";
+
+/** Growth is projected at most this many months ahead. */
+export const MONTHS_MAX = 120;
+
+/** The name that stands for all workloads, as in a forecast's header. */
+const ALL = "load";
+
+export interface Projection {
+  /** The number of months to plan. It is undefined if the question is only how long the nodes last. */
+  readonly months: number | undefined;
+  /** The calendar month of month 1. */
+  readonly start: CalendarMonth | undefined;
+  readonly leadMonths: number | undefined;
+  /** By `namespace/name`, namespace or {@link ALL}: the load of each month as a multiple of today's. */
+  readonly factors: ReadonlyMap<string, readonly number[]>;
+}
+
+/** Returns undefined if the options give no growth. Throws {@link BadInput} with all errors. */
+export function projectionOf(
+  options: PlanOptions,
+  objects: readonly KubernetesObject[],
+  warn: Warn,
+): Projection | undefined {
+  const errors: string[] = [];
+  const forecast = options.forecast === undefined ? undefined : loadForecast(options.forecast, warn);
+  const known = new Set(objects.filter(isWorkload).filter(canGrow).flatMap(namesOf));
+  const factors = new Map<string, readonly number[]>();
+  const add = (source: string, name: string, series: readonly number[], others = ""): void => {
+    const expected = `${others}a namespace or the namespace/name of a workload that is not a DaemonSet`;
+    if (name !== ALL && !known.has(name)) errors.push(...unknownName(source, expected, name, known).lines);
+    if (factors.has(name)) errors.push(`${source}: expected a rate or a forecast for "${name}", got both`);
+    factors.set(name, series);
+  };
+  if (options.growth !== undefined) add("--growth", ALL, compounded(options.growth));
+  for (const [name, rate] of Object.entries(options.growthOf ?? {}))
+    add("--growth-of", name, compounded(rate));
+  for (const [name, series] of forecast?.factors ?? [])
+    add(`${options.forecast}:${forecast?.headerLine}`, name, series, `"${ALL}" for all workloads, `);
+  const months = options.months ?? forecast?.months;
+  if (months !== undefined) errors.push(...monthErrors(months, factors.size > 0, forecast));
+  else if ((options.start ?? options.leadTime) !== undefined)
+    errors.push(`${options.start === undefined ? "--lead-time" : "--start"}: expected --months too`);
+  const start = startOf(options.start, forecast, errors);
+  const leadMonths = options.leadTime === undefined ? undefined : leadMonthsOf(options.leadTime, errors);
+  if (errors.length > 0) throw new BadInput(errors);
+  return factors.size === 0 ? undefined : { months, start, leadMonths, factors };
+}
+
+/** The most specific name decides. Returns undefined if no growth is given for the workload. */
+export function factorsFor({ factors }: Projection, workload: WorkloadObject): readonly number[] | undefined {
+  const general = workload.metadata.namespace === SYSTEM_NAMESPACE ? [] : [ALL];
+  return [...namesOf(workload), ...general].map((name) => factors.get(name)).find(Boolean);
+}
+
+function namesOf({ metadata: { namespace, name } }: WorkloadObject): string[] {
+  return [`${namespace}/${name}`, namespace];
+}
+
+function canGrow(workload: WorkloadObject): boolean {
+  return workloadSize(workload) !== undefined;
+}
+
+function compounded(rate: number): number[] {
+  const factors = [1];
+  for (let factor = 1 + rate; factors.length <= MONTHS_MAX; factor *= 1 + rate) factors.push(factor);
+  return factors;
+}
+
+function loadForecast(path: string, warn: Warn): Forecast | undefined {
+  const text = userFiles().readFile(path);
+  if (text === undefined) throw new BadInput([`${path}: expected a forecast as CSV, but it cannot be read`]);
+  const problems = new Problems();
+  const forecast = readForecast(text, path, problems);
+  stopOrWarn(problems, warn);
+  return forecast;
+}
+
+function monthErrors(months: number, hasGrowth: boolean, forecast: Forecast | undefined): string[] {
+  if (!hasGrowth) return ["--months: expected --growth, --growth-of or --forecast too"];
+  if (!Number.isInteger(months) || months < 1 || months > MONTHS_MAX)
+    return [`--months: expected a whole number from 1 to ${MONTHS_MAX}, got ${months}`];
+  if (forecast === undefined || months <= forecast.months) return [];
+  return [
+    `--months: expected at most ${forecast.months}, as the forecast's first row is today, got ${months}`,
+  ];
+}
+
+function startOf(text: string | undefined, forecast: Forecast | undefined, errors: string[]) {
+  const own = forecast?.start;
+  if (text === undefined) return own;
+  const [start] = /^\d{4}-\d\d$/.test(text) ? monthReadings(text) : [];
+  if (start === undefined) errors.push(`--start: expected a month such as 2027-01, got "${text}"`);
+  else if (own !== undefined && !(hasYear(own) ? start === own : start % 12 === own % 12))
+    errors.push(`--start: expected ${isoMonthText(own)}, the forecast's second row, got "${text}"`);
+  return start;
+}
+
+const DAYS_PER_MONTH = 30;
+
+/** Rounds up to whole months. `2m` is not accepted, because elsewhere it means two minutes. */
+function leadMonthsOf(text: string, errors: string[]): number {
+  const [, count, unit = ""] = /^(\d{1,3}) ?(d|days?|w|weeks?|mo|months?)$/.exec(text) ?? [];
+  if (count === undefined) errors.push(`--lead-time: expected a time such as 45d, 6w or 2mo, got "${text}"`);
+  const days = unit.startsWith("d") ? 1 : unit.startsWith("w") ? 7 : DAYS_PER_MONTH;
+  return Math.ceil((Number(count) * days) / DAYS_PER_MONTH);
+}

@@ -1,0 +1,108 @@
+/** The workloads of each month of a projection, and how long given nodes hold them. */
+import type { Model } from "../../cluster/model/model.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import { Planner } from "../plan.js";
+import { scaleWorkloads, type Workloads } from "../scaling.js";
+import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
+
+/** The most pods that Kubernetes supports in one cluster. */
+const PODS_MAX = 150_000;
+
+/**
+ * Growth fills the nodes until the pods only just fit, and pods of different sizes may then fit by a lucky choice among
+ * equal nodes. Each month is therefore placed several times, within a budget of placements times pods.
+ */
+const [RESHUFFLES_MAX, RESHUFFLED_PODS_MAX] = [8, 400];
+
+export interface Growth {
+  /** True if the pods do not fit even today. `after` is then the result for today. */
+  readonly isShortNow?: boolean;
+  /** The number of consecutive months for which all pods fit. */
+  readonly months: number;
+  /** True if the pods still fit in the last month of the projection. */
+  readonly limited: boolean;
+  /** The scheduling result for the first month in which the pods do not fit. */
+  readonly after: FitResult | undefined;
+}
+
+export class Timeline {
+  readonly projection: Projection;
+  readonly today: Planner;
+  readonly #workloads: Workloads;
+  readonly #planners = new Map<number, Planner>();
+
+  /** `model` says which of the planner's workloads are databases. */
+  constructor(today: Planner, model: Workloads, projection: Projection) {
+    this.projection = projection;
+    this.today = today;
+    this.#workloads = { ...model, objects: today.cluster.objects };
+    this.#planners.set(0, today);
+    for (let month = 1; month <= (projection.months ?? 0); month++) {
+      const pods = podsIn(this.objectsIn(month));
+      if (pods > Math.max(PODS_MAX, 2 * today.podCount))
+        throw new BadInput([
+          `month ${month}: expected growth to at most the ${PODS_MAX} pods that Kubernetes supports, got ${pods}; a rate such as 4% needs its % sign`,
+        ]);
+    }
+  }
+
+  /** A ResourceQuota would hide the further pods, so the plan assumes that it is raised. */
+  objectsIn(month: number, workloads: Workloads = this.#workloads): KubernetesObject[] {
+    const grown = scaleWorkloads(
+      workloads,
+      (workload) => factorsFor(this.projection, workload)?.[month] ?? 1,
+    );
+    return grown.filter(({ kind }) => kind !== "ResourceQuota");
+  }
+
+  /** Grows a model that was compiled from the same manifests. */
+  modelIn(month: number, model: Model): Model {
+    return { ...model, objects: this.objectsIn(month, model) };
+  }
+
+  plannerIn(month: number): Planner {
+    const planner = this.#planners.get(month) ?? this.#newPlanner(month);
+    // A projection without an end would keep up to ten years of pods in memory.
+    if (this.projection.months !== undefined) this.#planners.set(month, planner);
+    return planner;
+  }
+
+  #newPlanner(month: number): Planner {
+    const { cluster, task, demand } = this.today;
+    const objects = this.objectsIn(month);
+    const affordable = Math.min(RESHUFFLES_MAX, Math.floor(RESHUFFLED_PODS_MAX / podsIn(objects)));
+    return new Planner(
+      cluster.with({ objects, reshuffles: demand.classes.length > 1 ? affordable : 0 }),
+      task,
+    );
+  }
+
+  /** Checks each month in turn, because fewer pods do not always fit where more do. */
+  monthsLeft(counts: Counts): Growth {
+    const last = this.projection.months ?? MONTHS_MAX;
+    for (let month = 0; month <= last; month++) {
+      const after = this.plannerIn(month).answer(counts);
+      if (after.fits) continue;
+      return {
+        months: Math.max(0, month - 1),
+        limited: false,
+        after,
+        ...(month === 0 && { isShortNow: true }),
+      };
+    }
+    return { months: last, limited: true, after: undefined };
+  }
+
+  withoutLosses(): Timeline {
+    const { cluster, task } = this.today;
+    return new Timeline(new Planner(cluster.with({ survive: [] }), task), this.#workloads, this.projection);
+  }
+}
+
+function podsIn(objects: readonly KubernetesObject[]): number {
+  return objects.filter(isWorkload).reduce((sum, workload) => sum + (workloadSize(workload) ?? 0), 0);
+}

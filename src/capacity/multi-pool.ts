@@ -1,0 +1,389 @@
+/**
+ * Sizes several node pools at once. Simulating every combination of node counts would take too long. The
+ * search therefore only checks whether the scheduler can place all pods, without simulating time (`plan.ts`).
+ * Simulation then verifies the counts that were found (`proof.ts`).
+ */
+
+import { counted } from "../base/text-table.js";
+import type { TopologyTerms } from "../base/topology-terms.js";
+import { groupedBy } from "../base/units/lists.js";
+import { listText } from "../base/words.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { ResultsFolder } from "../experiments/results/results-folder.js";
+import { hasKueue } from "../kube/api/kueue.js";
+import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
+import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
+import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
+import type { Survival } from "../outages/survivals.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
+import { LossSimulator, type Proof, type SimulatorInput } from "./loss-simulator.js";
+import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
+import { projectionOf } from "./months/projection.js";
+import { Timeline } from "./months/timeline.js";
+import { Planner, type StaticPlan, type Trial } from "./plan.js";
+import type { PlanFolder } from "./plan-folder.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import type { PlanPool } from "./pools.js";
+import { prove } from "./proof.js";
+import { answerQuestions, type PlanAnswers } from "./questions.js";
+import type { SearchResult } from "./search/search.js";
+import { costOf, countsOf, pointOf } from "./search/space.js";
+import { type PlanSetup, setUpPlan } from "./setup.js";
+import { type SizeAnswer, sizesOf } from "./sizes.js";
+import type { Autoscaled } from "./sizing.js";
+
+/** The cheapest nodes for a variation of the question, by placement only. */
+export interface Alternative {
+  readonly nodes: number;
+  readonly cost: number;
+}
+
+interface Verification {
+  readonly proofs: readonly Proof[];
+  readonly simulated: boolean;
+  /** False if no counts passed the simulation within its limit of attempts. It is true if nothing was simulated. */
+  readonly settled: boolean;
+  /** Set if simulation found a failure that more nodes would not fix. The text gives the cause. */
+  readonly hopeless?: string;
+  /** The number of losses that placement checked for the chosen counts. */
+  readonly losses?: number;
+  /** The objectives that are missed even with twice the nodes. */
+  readonly unreachable?: readonly string[];
+  /** The result of placement alone, if simulation needed more nodes. */
+  readonly byPlacement?: Alternative;
+}
+
+export interface MultiPoolReport extends PlanAnswers, Verification {
+  readonly name: string;
+  readonly policy: string;
+  readonly survive: readonly Survival[];
+  /** The load that the plan is for, as a multiple of today's, if it is not today's. */
+  readonly load?: number | "hpaMax" | undefined;
+  readonly drained?: number;
+  /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
+  readonly blockedDrains?: readonly string[];
+  readonly pools: readonly PlanPool[];
+  /** The symbol or code of the currency, or "" if none is given. */
+  readonly currency: string;
+  readonly now: Counts;
+  readonly plan: StaticPlan;
+  /** If no counts are enough: the cause that the requirements show, or else the failure of the largest counts. */
+  readonly obstacle?: string | FitResult;
+  readonly sizes?: readonly SizeAnswer[];
+  readonly autoscaled: readonly Autoscaled[];
+  readonly withoutLosses?: Alternative;
+  readonly atHpaMax?: Alternative;
+  /** The nodes that the requests need, if the plan is for measured use. */
+  readonly byRequests?: Alternative;
+  readonly growth?: GrowthAnswer;
+  /** The plan of each month, if months were asked for. The other fields describe today's load, by placement only. */
+  readonly byMonth?: MonthlyPlan;
+  readonly assumptions: readonly string[];
+  /** What will need capacity, but is not counted. It is absent if there is nothing. */
+  readonly uncounted?: readonly string[];
+  /** True if the plan was interrupted. It then holds the best counts found until then. */
+  readonly stopped?: boolean;
+}
+
+export interface MultiPoolPlan {
+  readonly kind: "multiPool";
+  readonly isFeasible: boolean;
+  readonly folder: string;
+  readonly report: MultiPoolReport;
+  /** They are drawn in the report, and are not part of plan.json. */
+  readonly trials: readonly Trial[];
+  readonly terms: TopologyTerms | undefined;
+}
+
+/**
+ * Finds the cheapest node counts for several pools. For each simulation that fails, a scenario that
+ * reproduces the failure is written to the results folder.
+ */
+export async function planMultiPool(
+  opened: OpenedScenario<PlanOptions>,
+  planFolder: PlanFolder,
+  execution: PlanExecution,
+): Promise<MultiPoolPlan> {
+  const { options } = opened;
+  const { name } = opened.parsed.scenario.metadata;
+  const setup = await setUpPlan(opened);
+  const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line));
+  const folder = planFolder.claim(name, opened.read);
+  for (const line of setup.warnings) execution.onWarning?.(line);
+  const isStopped = (): boolean => isAborted(execution);
+  const proceed = async (soFar?: SearchResult): Promise<boolean> => {
+    const best = soFar?.counts && {
+      nodes: workersIn(setup.pools, soFar.counts),
+      cost: soFar.cost,
+      bound: soFar.bound ?? 0,
+    };
+    await execution.onSearching?.(best ?? undefined);
+    return !isStopped();
+  };
+  const planner = new Planner(setup.cluster, { ...setup.task, proceed: () => proceed() });
+  const timeline = projection && new Timeline(planner, setup.model, projection);
+  const isMonthly = projection?.months !== undefined;
+  const now = planner.answer({});
+  const first = await planner.search(1, { proceed });
+  if (isStopped() && first.counts === null) throw new PlanStopped(folder.path);
+  if (first.counts !== null && setup.cluster.nodes(first.counts).length === 0) rejectOnlyJobs(setup);
+  const hasSizes = !isStopped() && (options.sizes === true || options.types !== undefined);
+  const sizes = hasSizes ? { sizes: await sizesOf(planner, setup.pools, options.types !== undefined) } : {};
+  const alone = isStopped() || isMonthly ? {} : planner.alone();
+  const { search, ...verification } = await verified(
+    planner.improved(first),
+    planner,
+    setup,
+    isMonthly ? undefined : simulatorInput(setup, folder, execution),
+  );
+  const details = isStopped()
+    ? {}
+    : {
+        ...(isMonthly ? {} : await alternativesOf(planner, search, setup)),
+        ...(await answerQuestions(planner, search, options)),
+        ...(timeline && (await overTime(timeline, search, setup, simulatorInput(setup, folder, execution)))),
+      };
+  const report: MultiPoolReport = {
+    name,
+    policy: setup.policy,
+    survive: setup.cluster.survive,
+    load: options.hpaMax === true ? "hpaMax" : options.load,
+    ...(options.drained === undefined ? {} : { drained: options.drained }),
+    ...((options.drained ?? 0) > 0 &&
+      search.counts !== null && {
+        blockedDrains: setup.cluster.blockedDrains({ ...setup.task.now, ...search.counts }),
+      }),
+    pools: setup.pools.map((pool, index) => ({ ...pool, ...planner.space.pools[index] })),
+    currency: setup.currency,
+    now: setup.task.now,
+    plan: { now, search, oneLess: isStopped() ? [] : planner.oneLess(search.counts), alone },
+    ...verification,
+    ...(search.counts === null && !isStopped()
+      ? { obstacle: planner.obstacle() ?? planner.largestFailure() }
+      : {}),
+    autoscaled: setup.sizing.autoscaled,
+    assumptions: assumptionsOf(setup, search),
+    ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
+    ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
+  };
+  return {
+    kind: "multiPool",
+    isFeasible: report.byMonth ? report.byMonth.obstacle === undefined : search.counts !== null,
+    folder: folder.path,
+    report,
+    trials: planner.trials(),
+    terms: setup.model.terms,
+  };
+}
+
+/** Jobs may wait, so placement needs no node for them. Their nodes depend on how long they may wait. */
+function rejectOnlyJobs({ opened, model, pools }: PlanSetup): void {
+  if (model.arrivals.length === 0 && !model.objects.some((object) => managedBy("Job", object))) return;
+  throw new BadInput([
+    `${opened.file}: expected pods that must all run at once, but it has only jobs that can wait; to size a pool for them, add an objective such as { metric: schedulingWaitMean, atMost: 1m } to spec.objectives, and pass --pool ${pools[0]?.name} --min 1 --max N`,
+  ]);
+}
+
+type SimulatorSetup = Omit<SimulatorInput, "mustRun">;
+
+/** Returns undefined if the plan is not simulated. An ideal control plane does not notice a loss. */
+function simulatorInput(
+  { opened, model, sizing, cluster }: PlanSetup,
+  folder: ResultsFolder,
+  execution: PlanExecution,
+): SimulatorSetup | undefined {
+  const isIdeal = opened.parsed.scenario.spec.controlPlane?.mode === "ideal";
+  if (opened.options.simulate === false || (isIdeal && cluster.survive.length > 0)) return undefined;
+  return { opened, model, sizing, folder, execution };
+}
+
+async function overTime(
+  timeline: Timeline,
+  { counts }: SearchResult,
+  setup: PlanSetup,
+  input: SimulatorSetup | undefined,
+): Promise<Pick<MultiPoolReport, "growth" | "byMonth">> {
+  const { months } = timeline.projection;
+  if (months === undefined) return { growth: growthAnswer(timeline, counts, setup) };
+  try {
+    return { byMonth: await planMonths(timeline, months, setup, input) };
+  } catch (error) {
+    if (error instanceof PlanStopped && input !== undefined && isAborted(input.execution)) return {};
+    throw error;
+  }
+}
+
+async function verified(
+  search: SearchResult,
+  planner: Planner,
+  { pools }: PlanSetup,
+  input: SimulatorSetup | undefined,
+): Promise<Verification & { readonly search: SearchResult }> {
+  const unverified = { search, proofs: [], simulated: false, settled: true };
+  if (input === undefined) return unverified;
+  const { execution } = input;
+  if (search.counts === null || planner.cluster.nodes(search.counts).length === 0 || isAborted(execution))
+    return unverified;
+  const simulator = new LossSimulator({ ...input, mustRun: planner.workloads });
+  try {
+    const { counts, ...proof } = await prove(search.counts, search, planner, simulator);
+    if (proof.hopeless !== undefined)
+      return { ...proof, simulated: true, search: { ...search, counts: null, cost: 0 } };
+    const point = pointOf(planner.space, counts);
+    const cost = costOf(planner.space, point);
+    const isRaised = cost > search.cost;
+    return {
+      ...proof,
+      simulated: true,
+      search: { ...search, counts: countsOf(planner.space, point), cost, proven: search.proven && !isRaised },
+      losses: planner.cluster.losses(counts).length,
+      ...(simulator.waived.length === 0 ? {} : { unreachable: simulator.waived }),
+      ...(isRaised ? { byPlacement: { nodes: workersIn(pools, search.counts), cost: search.cost } } : {}),
+    };
+  } catch (error) {
+    if (error instanceof PlanStopped && isAborted(execution)) return unverified;
+    throw error;
+  }
+}
+
+/** The alternatives are context for the answer, so they get a part of the usual search budget. */
+const ALTERNATIVE_EFFORT = 0.3;
+
+async function alternativesOf(
+  { cluster, task }: Planner,
+  { counts }: SearchResult,
+  { opened, sizing, resized, pools }: PlanSetup,
+): Promise<Pick<MultiPoolReport, "withoutLosses" | "atHpaMax" | "byRequests">> {
+  if (counts === null) return {};
+  const others: [key: string, cluster: PlanCluster][] = [];
+  if (cluster.survive.length > 0) others.push(["withoutLosses", cluster.with({ survive: [] })]);
+  if (sizing.autoscaled.some(({ replicas, maxReplicas }) => replicas < maxReplicas))
+    others.push(["atHpaMax", resized({ hpaMax: true })]);
+  if (opened.options.usage !== undefined) others.push(["byRequests", resized({ usage: undefined })]);
+  const found: Record<string, Alternative> = {};
+  for (const [key, other] of others) {
+    const planner = new Planner(other, task);
+    if (!planner.isLarge) planner.fits(counts);
+    const search = await planner.search(ALTERNATIVE_EFFORT);
+    if (search.counts !== null) found[key] = { nodes: workersIn(pools, search.counts), cost: search.cost };
+  }
+  return found;
+}
+
+function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
+  const { pools, task, sizing, opened, cluster } = setup;
+  const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
+  const unpriced = [
+    ...new Set(sized.filter(({ priced }) => priced === "none").map(({ type, group }) => type ?? group)),
+  ];
+  const inZone = (zone: string | undefined): number =>
+    pools.reduce((sum, { name }) => sum + (name.split("/")[0] === zone ? (counts?.[name] ?? 0) : 0), 0);
+  const isKept = task.keepsZones === true && pools.some(({ name }) => inZone(name.split("/")[0]) === 1);
+  const isEqual = sized.every(({ priced }) => priced === "none");
+  const hasPriceFile = (opened.options.prices ?? opened.parsed.scenario.spec.topology?.prices) !== undefined;
+  const { utilisation } = task;
+  return [
+    ...(isEqual && hasPriceFile && unpriced.length > 0
+      ? [`every node costs the same, because the price file has no price for ${unpriced.join(", ")}`]
+      : []),
+    ...(isEqual && !hasPriceFile && unpriced.length > 1
+      ? ["every node costs the same (set each pool's price, or use --prices)"]
+      : []),
+    ...(!isEqual && unpriced.length > 0
+      ? [`a price of 1 for ${unpriced.join(", ")}, for which none is given`]
+      : []),
+    ...(setup.currency === "" && sized.some(({ priced }) => priced === "hourly")
+      ? ["costs are in the currency of the prices, which is not named (--currency)"]
+      : []),
+    ...controlPlaneAssumptions(setup),
+    ...(isKept ? ["no zone is left without nodes (spec.plan.pools)"] : []),
+    ...(utilisation === undefined
+      ? []
+      : [
+          `requests stay within ${Number((utilisation * 100).toFixed(1))}% of allocatable, also after a loss (--utilisation)`,
+        ]),
+    ...(opened.parsed.scenario.spec.autoscaling?.nodes === undefined
+      ? []
+      : ["the node autoscaler adds no nodes"]),
+    ...kueueAssumptions(cluster),
+    ...podAssumptions(setup),
+    ...sizing.assumptions,
+  ];
+}
+
+function podAssumptions({ cluster: { objects, survive }, opened }: PlanSetup): string[] {
+  const extended = workloadsWithAdditions(objects);
+  const stateful = objects.flatMap(({ kind, metadata }) =>
+    kind === "StatefulSet" ? `${metadata.namespace}/${metadata.name}` : [],
+  );
+  const hasClaims = objects.some((object) =>
+    podSpecOf(object)?.volumes.some((one) => one.claimName ?? one.ephemeral ?? one.volumeClaimTemplate),
+  );
+  const limits = strictestDrivers(objects).flatMap(({ name, volumesMax }) =>
+    volumesMax === undefined ? [] : `${volumesMax} volumes of ${name}`,
+  );
+  const volumes =
+    limits.length > 0
+      ? `a node of any type attaches ${listText(limits)}`
+      : "a node attaches any number of volumes (add the CSINode objects)";
+  return [
+    ...(opened.parsed.scenario.spec.assumptions ?? []).flatMap(({ field, text }) =>
+      field === "plan" ? text : [],
+    ),
+    ...(extended.length === 0
+      ? []
+      : [
+          `new pods of ${listText(extended)} are like the largest in the snapshot, with what admission added`,
+        ]),
+    ...(stateful.length === 0 || survive.length === 0
+      ? []
+      : [`pods of ${listText(stateful)} wait for a failed node, so they get no capacity on another`]),
+    ...(hasClaims ? [volumes] : []),
+    ...storageAssumptions(objects),
+  ];
+}
+
+/** A managed control plane never fails in the simulation, so the plan says if a loss would stop the real one. */
+function controlPlaneAssumptions({ pools, opened, cluster: { survive } }: PlanSetup): string[] {
+  const servers = pools.filter(({ isControlPlane }) => isControlPlane);
+  if (servers.length === 0) return [];
+  const kept = "the control-plane nodes stay as they are";
+  if (opened.parsed.scenario.spec.controlPlane?.managed !== true) return [kept];
+  const countOf = (some: readonly PlanPool[]): number => some.reduce((sum, { min }) => sum + min, 0);
+  const total = countOf(servers);
+  const zones = survive.includes("anyCentre")
+    ? [...groupedBy(servers, ({ name }) => name.split("/")[0])]
+    : [];
+  const losses = [
+    ...zones.map(([zone, inZone]) => ({ what: zone, count: countOf(inZone) })),
+    ...(survive.length > 0 ? [{ what: "one node", count: 1 }] : []),
+  ];
+  const fatal = losses.find(({ count }) => 2 * count >= total);
+  if (fatal === undefined) return [kept];
+  return [
+    kept,
+    `the control plane stays available, although losing ${fatal.what} stops ${fatal.count} of its ${counted(total, "node")} (without an etcd quorum, no lost pod is replaced)`,
+  ];
+}
+
+/** A Job that Kueue does not admit has no pods, so the plan has no capacity for it. */
+function kueueAssumptions(cluster: PlanCluster): string[] {
+  if (!hasKueue(cluster.objects)) return [];
+  const [first, ...others] = cluster.expand({}).queued.filter(({ outcome }) => outcome === "waiting");
+  const rule = "only the Jobs that Kueue admits under the current quotas need nodes";
+  if (first === undefined) return [rule];
+  const verb = others.length === 0 ? "is" : `and ${others.length} more are`;
+  return [`${rule} (${first.namespace}/${first.name} ${verb} not admitted)`];
+}
+
+function isAborted({ signal }: PlanExecution): boolean {
+  return signal?.aborted === true;
+}
+
+/** Control-plane nodes are not sized, so they are not counted. */
+export function workersIn(pools: readonly PlanPool[], counts: Counts): number {
+  return pools.reduce((sum, { name, isControlPlane }) => sum + (isControlPlane ? 0 : (counts[name] ?? 0)), 0);
+}

@@ -1,0 +1,81 @@
+/** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
+
+import { openScenario } from "../experiments/input/open-scenario.js";
+import type { ResultsFolder } from "../experiments/results/results-folder.js";
+import { keepingWorkers } from "../experiments/runner/idle-workers.js";
+import { versionOf } from "../scenario/compile/version.js";
+import type { Scenario } from "../scenario/schema/scenario.js";
+import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
+import { PlanFolder } from "./plan-folder.js";
+import type { PlanExecution, PlanOptions } from "./plan-options.js";
+import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
+import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
+
+export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & { readonly kubernetesVersion: string };
+
+/**
+ * Finds the fewest nodes that meet a scenario's objectives. `file` is a scenario or a cluster snapshot. Throws
+ * `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish. `save` is called while the
+ * results folder is still held.
+ */
+export async function findPlan(
+  file: string,
+  options: PlanOptions,
+  execution: PlanExecution,
+  save?: (plan: CapacityPlan, folder: ResultsFolder) => void,
+): Promise<CapacityPlan> {
+  const folder = new PlanFolder(file, options);
+  try {
+    const plan = await planIn(folder, file, options, execution);
+    save?.(plan, folder.claim(plan.report.name));
+    return plan;
+  } finally {
+    folder.release();
+  }
+}
+
+async function planIn(
+  folder: PlanFolder,
+  file: string,
+  options: PlanOptions,
+  execution: PlanExecution,
+): Promise<CapacityPlan> {
+  const warn = (line: string): void => execution.onWarning?.(line);
+  const converted = scenarioOfSnapshot(file, folder, warn);
+  const given = await openScenario(converted ?? file, options, "first");
+  const isMultiPool = needsAllPools(options, given.parsed.scenario);
+  const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
+  const opened = pooled ? await withTimeToStart(pooled) : given;
+  const search = isMultiPool ? planMultiPool : planSinglePool;
+  const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, folder, execution));
+  return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
+}
+
+const ALL_POOLS_OPTIONS = [
+  "survive",
+  "growth",
+  "growthOf",
+  "forecast",
+  "months",
+  "start",
+  "leadTime",
+  "scaleFixed",
+  "fit",
+  "sizes",
+  "drained",
+  "withoutRules",
+  "replica",
+  "types",
+  "prices",
+  "currency",
+  "hpaMax",
+  "load",
+  "utilisation",
+  "usage",
+] as const;
+
+function needsAllPools(options: PlanOptions, { spec }: Scenario): boolean {
+  const isAsked = ALL_POOLS_OPTIONS.some((option) => options[option] !== undefined);
+  const hasRange = spec.plan === undefined && (options.min ?? options.max) !== undefined;
+  return isAsked || ((spec.plan?.pool ?? options.pool) === undefined && !hasRange);
+}

@@ -1,0 +1,115 @@
+/** The options of `planCapacity`, and the callbacks through which it reports progress. */
+
+import type { ScenarioModel } from "../cluster/model/model.js";
+import type { ScenarioOptions } from "../experiments/input/options.js";
+import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
+import type { Survival } from "../outages/survivals.js";
+import type { PlanRange } from "../scenario/compile/compile.js";
+import type { Evaluation } from "./bisection.js";
+
+/** The options of a capacity plan. They are named after the flags of `seatrial plan`. */
+export interface PlanOptions extends ScenarioOptions {
+  /** The results folder. Default: `results/NAME-plan`. */
+  readonly out?: string;
+  /** The one pool to size, as `centre/pool`. */
+  readonly pool?: string;
+  readonly min?: number;
+  readonly max?: number;
+  readonly survive?: readonly Survival[];
+  /**
+   * If false, a multi-pool plan only checks that the pods can be scheduled, and does not verify its node
+   * counts by simulation. Default: true.
+   */
+  readonly simulate?: boolean;
+  /** The monthly growth of the workloads, as a fraction (0.04 means 4 %). */
+  readonly growth?: number;
+  /** The monthly growth by namespace or `namespace/name`. The most specific rate applies to a workload. */
+  readonly growthOf?: Readonly<Record<string, number>>;
+  /** The path of a CSV file with the load of today and of each later month. */
+  readonly forecast?: string;
+  /** The number of months for which to plan the nodes. Default with `forecast`: all of its months. */
+  readonly months?: number;
+  /** The calendar month of month 1, such as `2027-01`. */
+  readonly start?: string;
+  /** The time from ordering a node to its arrival, such as `45d`, `6w` or `2mo`. */
+  readonly leadTime?: string;
+  /** Workloads for which to count how many more pods fit. */
+  readonly fit?: readonly string[];
+  readonly sizes?: boolean;
+  /** Machine types among which the plan chooses, in addition to the current ones. `*` matches any characters. */
+  readonly types?: readonly string[];
+  /** The path of a CSV file of prices. It replaces `spec.topology.prices`. */
+  readonly prices?: string;
+  /** The currency of the prices, such as `EUR` or `$`. It replaces `spec.topology.currency`. */
+  readonly currency?: string;
+  /** If true, each workload with a HorizontalPodAutoscaler is counted at its maxReplicas. */
+  readonly hpaMax?: boolean;
+  /** The load as a multiple of today's. Workloads with a HorizontalPodAutoscaler scale with it, within their range. */
+  readonly load?: number;
+  /** If true, `load` also scales the workloads without a HorizontalPodAutoscaler. */
+  readonly scaleFixed?: boolean;
+  /** The largest fraction of the allocatable CPU and memory that pods may request, also after a loss. */
+  readonly utilisation?: number;
+  /** The paths of files with the pods' measured use, which then replaces their CPU and memory requests. */
+  readonly usage?: readonly string[];
+  /**
+   * For each of these workloads, the plan also reports the cost of the nodes that would be needed without its
+   * required pod affinity, anti-affinity and topology spread constraints.
+   */
+  readonly withoutRules?: readonly string[];
+  /**
+   * For each of these workloads, the plan also reports how many more replicas fit, and the node cost of the
+   * next replica after those.
+   */
+  readonly replica?: readonly string[];
+  /**
+   * The number of nodes that are drained for maintenance when the node, rack, centre or site failure happens.
+   */
+  readonly drained?: number;
+  /**
+   * If set, replications are added while the confidence interval of an objective's metric contains the
+   * objective's limit. They stop once the interval's half-width is at most this fraction of the mean.
+   */
+  readonly until?: number;
+}
+
+export interface BestSoFar {
+  readonly nodes: number;
+  readonly cost: number;
+  /** The lower bound on the cost. */
+  readonly bound: number;
+}
+
+/** How the simulations run, and the callbacks that observe the search. */
+export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "signal"> {
+  readonly onWarning?: (line: string) => void;
+  /** Called once before the search over a single pool starts. */
+  readonly onSearch?: (range: PlanRange, compiled: ScenarioModel) => void;
+  /** Called when a node count of a single pool has been evaluated. */
+  readonly onEvaluated?: (evaluation: Evaluation) => void;
+  /**
+   * Called before each placement of a multi-pool search, with the best counts so far if there are any. The search
+   * waits for the result, so a caller can let its event loop deliver a signal.
+   */
+  readonly onSearching?: (best: BestSoFar | undefined) => void | Promise<void>;
+  /** Called before each batch of simulations; it may return a callback for that batch's progress. */
+  readonly onSimulating?: (label: string) => ExperimentOptions["onProgress"];
+  readonly onFailedRuns?: (failed: readonly FailedScenarioRun[]) => void;
+  /** Called for each result file that could not be written. */
+  readonly onWriteError?: (line: string) => void;
+}
+
+/** The search could not go on, because it was aborted or a run failed. */
+export class PlanStopped extends Error {
+  override readonly name = "PlanStopped";
+  /**
+   * The results folder, which holds the results of the node counts that were evaluated before the search
+   * stopped.
+   */
+  readonly folder: string;
+
+  constructor(folder: string) {
+    super(`Stopped; the counts evaluated so far are in ${folder}.`);
+    this.folder = folder;
+  }
+}

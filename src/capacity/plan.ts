@@ -1,0 +1,291 @@
+/** Plans node counts by scheduling the pods, without simulating time. */
+
+import { smallestBetween } from "../base/units/bisect.js";
+import { groupedBy } from "../base/units/lists.js";
+import { constraintOf } from "../remedies/constraints.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { type Demand, obstacleOf } from "../snapshot/pools/demand.js";
+import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
+import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
+import {
+  admits,
+  comparePoints,
+  costOf,
+  countsOf,
+  groupsOf,
+  isMet,
+  type Point,
+  pointOf,
+  type Requirement,
+  type SearchPool,
+  type Space,
+} from "./search/space.js";
+
+export interface PlanTask {
+  /** A pool's `max` may be Infinity. The planner then sets one that cannot restrict the answer. */
+  readonly pools: readonly SearchPool[];
+  readonly ratios: readonly Counts[];
+  /** The scenario's current node counts, with 0 for pools that do not exist yet. */
+  readonly now: Counts;
+  /** The largest fraction of the allocatable CPU and memory that pods may request, also after a loss. */
+  readonly utilisation?: number | undefined;
+  /** If true, every zone that has nodes now keeps at least one. */
+  readonly keepsZones?: boolean;
+  /** Called before each check. If it returns false, the search ends. */
+  readonly proceed?: () => Promise<boolean>;
+}
+
+/** The scheduling result if one pool has one node fewer than the plan recommends. */
+export interface OneLess {
+  readonly pool: string;
+  readonly counts: Counts;
+  readonly answer: FitResult;
+}
+
+/** Node counts that were checked, with the result. */
+export interface Trial {
+  readonly counts: Counts;
+  readonly answer: FitResult;
+}
+
+export interface StaticPlan {
+  readonly now: FitResult;
+  readonly search: SearchResult;
+  readonly oneLess: readonly OneLess[];
+  /**
+   * The minimum count of each existing pool if all other pools keep their current count; null if even its maximum
+   * is not enough. It is empty for a large cluster, where each count takes seconds to check.
+   */
+  readonly alone: Readonly<Record<string, number | null>>;
+}
+
+/** The budget of a search step, in checks times pods. The time of a check grows with the number of pods. */
+const WORK_MAX = 12_000;
+const [TRIES_MIN, TRIES_MAX] = [10, 1_500];
+/** From this number of pods, a plan leaves out the checks that only add detail. */
+const LARGE_PODS = 2_000;
+
+/** Answers questions about node counts for one set of workloads, and caches the scheduling results. */
+export class Planner {
+  readonly cluster: PlanCluster;
+  readonly task: PlanTask;
+  readonly space: Space;
+  readonly podCount: number;
+  /** The `namespace/name` of the workloads whose pods must run. */
+  readonly workloads: ReadonlySet<string>;
+  readonly #bounds: BoundInput;
+  readonly #known = new Map<string, FitResult>();
+  /** The last loss that left pods Pending. It is checked first, because it is the most likely to do so again. */
+  #lastFailedLoss: string | undefined;
+
+  constructor(cluster: PlanCluster, task: PlanTask) {
+    this.cluster = cluster;
+    this.task = task;
+    const demand = cluster.demand();
+    this.podCount = demand.classes.reduce((sum, { pods }) => sum + pods.length, 0);
+    this.workloads = new Set(demand.classes.map(({ workload }) => workload));
+    this.#bounds = { ...task, demand, survive: cluster.survive, racks: cluster.racks };
+    const requirements = [...requirementsOf(this.#bounds), ...zoneRules(task)];
+    const pools = task.pools.map((pool, index) =>
+      Number.isFinite(pool.max) ? pool : { ...pool, max: this.#ampleCount(index, requirements) },
+    );
+    this.space = { pools, ratios: task.ratios, requirements };
+  }
+
+  get demand(): Demand {
+    return this.#bounds.demand;
+  }
+
+  get isLarge(): boolean {
+    return this.podCount >= LARGE_PODS;
+  }
+
+  /** Schedules the pods on these counts. Pools that are not listed keep their current counts. */
+  answer(counts: Counts): FitResult {
+    const point = pointOf(this.space, { ...this.task.now, ...counts });
+    let answer = this.#known.get(point.join());
+    if (answer === undefined) {
+      answer = this.cluster.answer({ ...this.task.now, ...counts }, this.#lastFailedLoss);
+      this.#lastFailedLoss = answer.lost ?? this.#lastFailedLoss;
+      const broken = this.brokenRule(counts);
+      if (answer.fits && broken !== undefined) answer = { ...answer, fits: false, rule: broken };
+      this.#known.set(point.join(), answer);
+    }
+    return answer;
+  }
+
+  /** Like `answer(counts).fits`, but it rejects counts that miss a requirement without scheduling any pod. */
+  fits(counts: Counts): boolean {
+    const point = pointOf(this.space, { ...this.task.now, ...counts });
+    return this.space.requirements.every((one) => isMet(one, point)) && this.answer(counts).fits;
+  }
+
+  /** Whether the counts are within the limits and ratios, and meet the requirements. */
+  allows(counts: Counts): boolean {
+    return admits(this.space, pointOf(this.space, counts));
+  }
+
+  /** Returns a rule of the plan that the counts break, such as the target utilisation. */
+  brokenRule(counts: Counts): string | undefined {
+    const point = pointOf(this.space, { ...this.task.now, ...counts });
+    return this.space.requirements.find((one) => one.isRule === true && !isMet(one, point))?.text;
+  }
+
+  /** Overrides the scheduling result with that of a simulation. */
+  correct(counts: Counts, answer: FitResult): void {
+    this.#known.set(pointOf(this.space, counts).join(), answer);
+  }
+
+  /** `effort` scales the budget of checks. `change` can set other limits, ratios or another observer. */
+  search(
+    effort = 1,
+    change: Partial<Pick<SearchTask, "pools" | "ratios" | "proceed">> = {},
+  ): Promise<SearchResult> {
+    const tries = Math.min(TRIES_MAX, Math.max(TRIES_MIN, WORK_MAX / Math.max(1, this.podCount)));
+    return cheapest({
+      ...this.space,
+      known: this.#tried(true).map((point) => countsOf(this.space, point)),
+      isEnough: (counts) => this.answer(counts).fits,
+      repair: (counts, factor) => repairsOf(this.#bounds, counts, this.answer(counts), factor),
+      triesMax: Math.ceil(tries * effort),
+      proceed: this.task.proceed,
+      ...change,
+    });
+  }
+
+  /** Returns the result with the best counts that any question has found since, if they are better. */
+  improved(result: SearchResult): SearchResult {
+    const { space } = this;
+    const [best] = this.#tried(true)
+      .filter((point) => admits(space, point))
+      .sort((a, b) => comparePoints(space, a, b));
+    if (best === undefined) return result;
+    const cost = costOf(space, best);
+    return {
+      ...result,
+      counts: countsOf(space, best),
+      cost,
+      proven: result.proven || cost <= (result.bound ?? 0),
+    };
+  }
+
+  /** Returns the failure of the largest counts tried, where a lack of capacity is least likely to hide the cause. */
+  largestFailure(): FitResult {
+    const total = (point: Point): number => point.reduce((sum, count) => sum + count, 0);
+    const [largest] = this.#tried(false).sort((a, b) => total(b) - total(a));
+    return this.answer(largest === undefined ? {} : countsOf(this.space, largest));
+  }
+
+  /** Returns every check so far, in the order in which they were made. */
+  trials(): Trial[] {
+    return [...this.#known].map(([key, answer]) => ({
+      counts: countsOf(this.space, key.split(",").map(Number)),
+      answer,
+    }));
+  }
+
+  #tried(fits: boolean): Point[] {
+    return [...this.#known]
+      .filter(([, answer]) => answer.fits === fits)
+      .map(([key]) => key.split(",").map(Number));
+  }
+
+  /**
+   * Returns 1 for each pool that can take one of these pods, and 0 for the others. Pods are matched with workloads
+   * by name, so that the pods of a simulation can be given. If none matches, every pool that takes pods counts.
+   */
+  poolsFor(pods: readonly string[]): number[] {
+    const { suppliers, classes } = this.#bounds.demand;
+    const own = classes.filter(({ workload }) => pods.some((pod) => pod.startsWith(workload)));
+    return this.space.pools.map((pool) => {
+      const index = suppliers.findIndex(({ name }) => name === pool.name);
+      return Number((own.length > 0 ? own : classes).some(({ slots }) => slots[index] !== 0));
+    });
+  }
+
+  /** Returns a count for the pool with which it could hold twice all the pods that may use it. */
+  ample(index: number): number {
+    return this.#ampleCount(index, this.space.requirements);
+  }
+
+  /** Says why no counts within the limits of `pools` are enough, as far as the requirements show it. */
+  obstacle(pools: readonly SearchPool[] = this.space.pools): string | undefined {
+    const most = { ...this.task.now, ...Object.fromEntries(pools.map(({ name, max }) => [name, max])) };
+    const tooLarge = obstacleOf(this.#bounds.demand, (name) => most[name] !== 0);
+    if (tooLarge !== undefined) return tooLarge;
+    const missed = this.space.requirements.find((one) => !isMet(one, pointOf(this.space, most)));
+    if (missed === undefined) return undefined;
+    const helpful = pools.filter(({ max }, index) => max > 0 && (missed.perNode[index] ?? 0) > 0);
+    if (helpful.length === 0)
+      return (
+        this.#blockingRule(most) ?? `the plan needs ${missed.text}, but no pool that the pods may use is left`
+      );
+    const limits = helpful.map(({ name, max }) => `${max} in ${name}`).join(", ");
+    return `the plan needs ${missed.text}, which takes more nodes than the limits allow (${limits})`;
+  }
+
+  /** Names the rule that keeps a pod Pending although every pool has ample nodes, up to the counts in `most`. */
+  #blockingRule(most: Counts): string | undefined {
+    if (this.isLarge) return undefined;
+    const ample = this.space.pools.map(({ name }, index) => Math.min(most[name] ?? 0, this.ample(index)));
+    const { lost, left } = this.cluster.answer({ ...most, ...countsOf(this.space, ample) });
+    for (const { pod, reasons } of left) {
+      const constraint = reasons && constraintOf(reasons);
+      if (constraint?.moreNodesHelp === false)
+        return `${pod} stays Pending${lost === undefined ? "" : ` after the loss of ${lost}`}, because ${constraint.text}`;
+    }
+    return undefined;
+  }
+
+  /** Returns the scheduling result with one node fewer in each pool, or in one pool per group of a large cluster. */
+  oneLess(counts: Counts | null): OneLess[] {
+    if (counts === null) return [];
+    const { pools } = this.space;
+    return groupsOf(this.space).flatMap((group) =>
+      pools
+        .filter(({ name, min }, index) => group.includes(index) && (counts[name] ?? 0) > min)
+        .slice(0, this.isLarge ? 1 : undefined)
+        .map(({ name }) => {
+          const fewer = { ...this.task.now, ...counts, [name]: (counts[name] ?? 0) - 1 };
+          return { pool: name, counts: fewer, answer: this.answer(fewer) };
+        }),
+    );
+  }
+
+  /** Finds the minimum of each pool while the others keep their counts. It assumes that more nodes are never worse. */
+  alone(): StaticPlan["alone"] {
+    const { now } = this.task;
+    const existing = this.space.pools.filter(({ name }) => !this.isLarge && (now[name] ?? 0) > 0);
+    return Object.fromEntries(
+      existing.map(({ name, min, max }) => {
+        const fits = (count: number): boolean => this.fits({ [name]: count });
+        const current = Math.max(min, Math.min(max, now[name] ?? 0));
+        const high = fits(current) ? current : max;
+        return [name, fits(high) ? smallestBetween(min - 1, high, fits) : null];
+      }),
+    );
+  }
+
+  #ampleCount(index: number, requirements: readonly Requirement[]): number {
+    const now = this.task.now[this.task.pools[index]?.name ?? ""] ?? 0;
+    const alone = requirements.map(({ perNode, need }) =>
+      Math.ceil(need / (perNode[index] || Number.POSITIVE_INFINITY)),
+    );
+    return Math.max(2 * now, now + SPARE_NODES, 2 * Math.max(0, ...alone) + SPARE_NODES);
+  }
+}
+
+const SPARE_NODES = 10;
+
+function zoneRules({ pools, now, keepsZones }: PlanTask): Requirement[] {
+  if (keepsZones !== true) return [];
+  const inUse = pools.filter(({ name }) => (now[name] ?? 0) > 0);
+  return [...groupedBy(inUse, ({ name }) => name.split("/")[0]).keys()].map((zone) => ({
+    perNode: pools.map(({ name }) => Number(name.startsWith(`${zone}/`))),
+    need: 1,
+    losesNode: false,
+    text: `a node in centre ${zone}`,
+    isRule: true,
+  }));
+}

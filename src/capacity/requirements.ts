@@ -1,0 +1,212 @@
+/**
+ * Derives the linear requirements that any sufficient set of nodes meets. They give the plan's lower bound.
+ *
+ * A measure gives each pod a weight and each node a capacity, such that the pods on a node never weigh more than
+ * its capacity. The plainest measure is a resource. Others count in whole multiples of a pod's size, which accounts
+ * for the remainder of each node that is too small for another pod. After each loss, the capacity of the remaining
+ * nodes must cover the weight of the pods.
+ */
+import { groupedBy } from "../base/units/lists.js";
+import type { Survival } from "../outages/survivals.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { copiesIn, type Demand, type PodClass, type Supplier } from "../snapshot/pools/demand.js";
+import type { FitResult } from "../snapshot/pools/plan-cluster.js";
+import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
+import { pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
+
+export interface BoundInput {
+  readonly demand: Demand;
+  readonly pools: readonly SearchPool[];
+  /** The counts of the pools that are not searched. */
+  readonly now: Counts;
+  readonly survive: readonly Survival[];
+  /** The number of racks of each zone. */
+  readonly racks: ReadonlyMap<string, number>;
+  /** The largest fraction of the allocatable CPU and memory that pods may request. */
+  readonly utilisation?: number | undefined;
+}
+
+interface Measure {
+  readonly text: string;
+  /** By supplier. */
+  readonly capacities: readonly number[];
+  /** The weight of the pods that are replaced after a loss, and of those that are not. */
+  readonly replaced: number;
+  readonly notReplaced: number;
+  readonly isRule?: boolean;
+}
+
+/** A loss, as the fraction of each supplier's nodes that remains. */
+interface Outage {
+  /** The name of the `Loss`, if it stands for a single one. */
+  readonly name?: string;
+  readonly text: string;
+  readonly remaining: readonly number[];
+  readonly losesNode: boolean;
+  /** The fraction of the pods that are not replaced which still needs capacity. */
+  readonly keeps: number;
+}
+
+/** The number of pod sizes per resource that get a measure of their own. */
+const SIZES_MAX = 6;
+
+export function requirementsOf(input: BoundInput): Requirement[] {
+  const measures = measuresOf(input);
+  return outagesOf(input).flatMap((outage) =>
+    withoutImplied(measures.map((measure) => requirementOf(input, measure, outage))),
+  );
+}
+
+/**
+ * Suggests requirements that make room for the pods that stayed Pending with these counts: `factor` times as many
+ * slots as there are such pods, on top of the slots that the counts have. Zones are alike, so the suggestion covers
+ * every loss and not only the one that failed.
+ */
+export function repairsOf(
+  input: BoundInput,
+  counts: Counts,
+  { left, lost }: FitResult,
+  factor: number,
+): Requirement[] {
+  const { suppliers, classes } = input.demand;
+  const pending = new Set(left.map(({ pod }) => pod));
+  const point = pointOf(input, counts);
+  const blocked = classes.filter(({ pods }) => pods.some((pod) => pending.has(pod)));
+  const outages = lost === undefined ? outagesOf(input).slice(0, 1) : outagesOf(input);
+  return [...groupedBy(blocked, eligibilityOf).values()].flatMap((group) => {
+    const [largest] = group.toSorted((a, b) => (b.requests.get("cpu") ?? 0) - (a.requests.get("cpu") ?? 0));
+    if (largest === undefined || largest.requests.size === 0) return [];
+    const capacities = suppliers.map(({ free }, index) => {
+      const slots = largest.slots[index] ?? 0;
+      return slots < largest.pods.length ? slots : copiesIn(free, largest.requests);
+    });
+    const measure = { text: `room for ${largest.workload}`, capacities, replaced: 0, notReplaced: 0 };
+    const rows = outages.map((outage) => requirementOf(input, measure, outage));
+    const missing = group.flatMap(({ pods }) => pods).filter((pod) => pending.has(pod)).length;
+    const failed = lost === undefined ? undefined : rows[outages.findIndex(({ name }) => name === lost)];
+    const had = Math.min(
+      ...(failed === undefined ? rows : [failed]).map((row) => supplyOf(row, point) - row.need),
+    );
+    return rows.map((row) => ({ ...row, need: row.need + had + factor * missing }));
+  });
+}
+
+function eligibilityOf({ slots }: PodClass): string {
+  return slots.map((count) => Number(count > 0)).join("");
+}
+
+function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput): Measure[] {
+  const weighed = (among: readonly PodClass[], weight: (one: PodClass) => number) => {
+    const sum = (isReplaced: boolean): number =>
+      among.reduce(
+        (total, one) => total + (one.isReplaced === isReplaced ? weight(one) * one.pods.length : 0),
+        0,
+      );
+    return { replaced: sum(true), notReplaced: sum(false) };
+  };
+  const measures: Measure[] = classes.map((one) => ({
+    text: `room for the pods of ${one.workload}`,
+    capacities: one.slots,
+    ...weighed([one], () => 1),
+  }));
+  const anywhere = suppliers
+    .map((_, index) => Number(classes.some(({ slots }) => slots[index] !== 0)))
+    .join("");
+  for (const usable of new Set([anywhere, ...classes.map(eligibilityOf)])) {
+    const confined = classes.filter(({ slots }) =>
+      slots.every((count, index) => count === 0 || usable[index] === "1"),
+    );
+    const perNode = (amount: (supplier: Supplier) => number): number[] =>
+      suppliers.map((supplier, index) => (usable[index] === "1" ? amount(supplier) : 0));
+    for (const resource of new Set(confined.flatMap(({ requests }) => [...requests.keys()]))) {
+      const requestOf = ({ requests }: PodClass): number => requests.get(resource) ?? 0;
+      for (const unit of unitsOf(confined, requestOf)) {
+        measures.push({
+          text: resource === "pods" ? "enough pod slots" : `enough ${resource}`,
+          capacities: perNode(({ free }) => Math.floor((free.get(resource) ?? 0) / unit)),
+          ...weighed(confined, (one) => Math.floor(requestOf(one) / unit)),
+        });
+      }
+      if (utilisation === undefined || (resource !== "cpu" && resource !== "memory")) continue;
+      measures.push({
+        text: `${resource} requests of at most ${Number((utilisation * 100).toFixed(1))}%`,
+        capacities: perNode(({ allocatable, free }) =>
+          Math.max(0, (free.get(resource) ?? 0) - (1 - utilisation) * (allocatable.get(resource) ?? 0)),
+        ),
+        ...weighed(confined, requestOf),
+        isRule: true,
+      });
+    }
+  }
+  return measures;
+}
+
+/** Returns the units in which to count a resource: the common divisor of all requests, and the weightiest sizes. */
+function unitsOf(classes: readonly PodClass[], requestOf: (one: PodClass) => number): Set<number> {
+  const totals = [...groupedBy(classes, requestOf)]
+    .filter(([size]) => size > 0)
+    .map(([size, same]) => ({ size, total: size * same.reduce((sum, { pods }) => sum + pods.length, 0) }))
+    .sort((a, b) => b.total - a.total);
+  const sizes = totals.map(({ size }) => size);
+  const divisor = (a: number, b: number): number => (b === 0 ? a : divisor(b, a % b));
+  return new Set(sizes.length === 0 ? [] : [sizes.reduce(divisor), ...sizes.slice(0, SIZES_MAX)]);
+}
+
+/** The first outage is the state with all nodes up. */
+function outagesOf({ demand: { suppliers }, survive, racks }: BoundInput): Outage[] {
+  const all = suppliers.map(() => 1);
+  const outages: Outage[] = [{ text: "", remaining: all, losesNode: false, keeps: 1 }];
+  const addDomains = (label: string, scope: string, lost: (domain: string) => number): number => {
+    const domains = suppliers.map(({ node }) => node.metadata.labels[label] ?? "");
+    for (const domain of new Set(domains)) {
+      const remaining = domains.map((own) => (own === domain ? 1 - lost(domain) : 1));
+      const name = `${scope} ${domain}`;
+      outages.push({ name, text: ` after the loss of ${name}`, remaining, losesNode: false, keeps: 0 });
+    }
+    return new Set(domains).size;
+  };
+  const addWhole = (label: string, scope: string): void => {
+    // A pod that is not replaced is lost in only one of these outages, so their average keeps most such pods.
+    const keeps = 1 - 1 / addDomains(label, scope, () => 1);
+    outages.push({
+      text: ` after the loss of a ${scope}`,
+      remaining: all.map(() => keeps),
+      losesNode: false,
+      keeps,
+    });
+  };
+  if (survive.includes("anySite")) addWhole(LABEL_REGION, "site");
+  if (survive.includes("anyCentre")) addWhole(LABEL_ZONE, "centre");
+  // Some rack of a zone has at least the average capacity. Nodes outside pools may be in no rack.
+  if (survive.includes("anyRack") && suppliers.every(({ name }) => name.includes("/")))
+    addDomains(LABEL_ZONE, "a rack in", (zone) => 1 / (racks.get(zone) || Number.POSITIVE_INFINITY));
+  if (survive.includes("anyNode"))
+    outages.push({ text: " after the loss of a node", remaining: all, losesNode: true, keeps: 0 });
+  return outages;
+}
+
+function requirementOf({ demand, pools, now }: BoundInput, measure: Measure, outage: Outage): Requirement {
+  const perNode = pools.map(() => 0);
+  let need = measure.replaced + outage.keeps * measure.notReplaced;
+  for (const [index, { name }] of demand.suppliers.entries()) {
+    const capacity = (measure.capacities[index] ?? 0) * (outage.remaining[index] ?? 0);
+    const pool = pools.findIndex((one) => one.name === name);
+    if (pool >= 0) perNode[pool] = capacity;
+    else need -= capacity * (now[name] ?? 1);
+  }
+  const { losesNode } = outage;
+  return { perNode, need, losesNode, text: measure.text + outage.text, isRule: measure.isRule === true };
+}
+
+/** Drops the requirements of one outage that are always met, or that follow from a stricter one. */
+function withoutImplied(requirements: readonly Requirement[]): Requirement[] {
+  const implies = (strict: Requirement, loose: Requirement): boolean =>
+    strict.isRule === loose.isRule &&
+    strict.perNode.every((amount, index) => amount * loose.need <= (loose.perNode[index] ?? 0) * strict.need);
+  let kept: Requirement[] = [];
+  for (const next of requirements) {
+    if (next.need <= 0 || kept.some((one) => implies(one, next))) continue;
+    kept = [...kept.filter((one) => !implies(next, one)), next];
+  }
+  return kept;
+}

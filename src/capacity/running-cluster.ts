@@ -1,0 +1,83 @@
+/**
+ * Prepares a running cluster for capacity planning. A plan sizes node pools, so the Node objects of a snapshot or
+ * of a scenario are replaced by pools of similar nodes, and all pods are scheduled again.
+ */
+import { dirname, join, relative } from "node:path";
+import { formatDuration } from "../base/units/time.js";
+import { nameOfPath } from "../experiments/import/names.js";
+import { BadInput, stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
+import { kindOfFile } from "../experiments/input/file-kind.js";
+import { userFiles } from "../experiments/input/files.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { writtenSnapshot } from "../experiments/input/written-manifests.js";
+import { Problems } from "../kube/read/problems.js";
+import { readSnapshotFiles } from "../kube/read/snapshot.js";
+import { writeYaml } from "../kube/read/yaml.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
+import { clusterFacts, warmUpFor } from "../scenario/init/facts.js";
+import { scenarioData } from "../scenario/init/fields.js";
+import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
+import { pooledCluster, snapshotPlanSpec } from "../scenario/init/snapshot-pools.js";
+import { SCENARIO_FILE } from "../scenario/init/starter.js";
+import { runTrial, TRIAL_US } from "../scenario/init/trial.js";
+import { isScenario } from "../snapshot/queries/scenario-snapshot.js";
+import { CONVERTED_FOLDER, type PlanFolder } from "./plan-folder.js";
+import type { PlanOptions } from "./plan-options.js";
+import { poolsOf } from "./pools.js";
+import { withCounts, withScenario } from "./variant.js";
+
+type Opened = OpenedScenario<PlanOptions>;
+
+/** If `file` is a cluster snapshot, writes a scenario for it into the results folder, and returns its path. */
+export function scenarioOfSnapshot(file: string, folder: PlanFolder, warn: Warn): string | undefined {
+  const from = userFiles();
+  if (file === "-" || from.list(file) !== undefined || from.readFile(file) === undefined) return undefined;
+  if (isScenario(file, from) || kindOfFile(file, from) !== "manifests") return undefined;
+  const name = nameOfPath(file.replace(/\.\w+(?:\.gz)?$/, ""));
+  const problems = new Problems();
+  const snapshot = { ...readSnapshotFiles([file], from, problems), omissions: problems.omissions() };
+  stopOrWarn(problems, warn);
+  if (!snapshot.objects.some(({ kind }) => kind === "Node"))
+    throw new BadInput([`${file}: expected a scenario, or a snapshot with its Node objects`]);
+  const facts = clusterFacts(snapshot, { cluster: {} });
+  const { spec, files } = pooledCluster(snapshot, facts, snapshotPlanSpec(facts), MANIFESTS_FOLDER, warn);
+  folder.writeConverted(name, [...files, { path: SCENARIO_FILE, text: writeYaml(scenarioData(name, spec)) }]);
+  return join(folder.pathFor(name), CONVERTED_FOLDER, SCENARIO_FILE);
+}
+
+/** Returns undefined if the scenario has node pools of its own, or no Node objects. */
+export function withNodesAsPools(opened: Opened, folder: PlanFolder, warn: Warn): Opened | undefined {
+  const { parsed, from, read } = opened;
+  const { scenario } = parsed;
+  if (poolsOf(scenario).length > 0) return undefined;
+  const problems = new Problems();
+  const snapshot = { ...writtenSnapshot(parsed, from, problems), omissions: problems.omissions() };
+  if (!snapshot.objects.some(({ kind }) => kind === "Node")) return undefined;
+  stopOrWarn(problems, warn);
+  const { name } = scenario.metadata;
+  const manifests = relative(
+    dirname(parsed.file),
+    join(folder.pathFor(name), CONVERTED_FOLDER, MANIFESTS_FOLDER),
+  ).replaceAll("\\", "/");
+  const facts = clusterFacts(snapshot, { cluster: scenario.spec, document: parsed.document, from });
+  const { spec, files } = pooledCluster(snapshot, facts, scenario.spec, manifests, warn);
+  folder.writeConverted(name, files, read);
+  return withScenario(opened, { ...scenario, spec });
+}
+
+/**
+ * Extends the warm-up until the pods are Ready, because on the planned nodes they all have to start. Otherwise a
+ * simulated loss would hit a cluster that is not running yet. The time after the warm-up stays the same.
+ */
+export async function withTimeToStart(opened: Opened): Promise<Opened> {
+  const { options, parsed } = opened;
+  if (options.simulate === false || options.warmUp !== undefined) return opened;
+  const { compiled } = await compileWithFailures(withScenario(opened, withCounts(parsed.scenario, {})));
+  const { model } = compiled;
+  const { readyUs } = runTrial({ ...compiled, model: { ...model, horizonUs: TRIAL_US, warmUpUs: 0 } });
+  const addedUs = warmUpFor(readyUs) - model.warmUpUs;
+  if (addedUs <= 0) return opened;
+  const warmUp = formatDuration(model.warmUpUs + addedUs);
+  const horizon = formatDuration(model.horizonUs + addedUs);
+  return withScenario(opened, { ...parsed.scenario, spec: { ...parsed.scenario.spec, warmUp, horizon } });
+}

@@ -1,0 +1,98 @@
+/** Scales workloads to a higher or lower load, for `--growth`, `--forecast` and `--scale-fixed`. */
+import type { Model } from "../cluster/model/model.js";
+import type { ResourceList } from "../kube/api/metadata.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import type { PodSpec } from "../kube/api/pods.js";
+import type { WorkloadObject } from "../kube/api/workloads.js";
+import {
+  isWorkload,
+  managedBy,
+  scaleTargetOf,
+  subjectOf,
+  withSize,
+  workloadSize,
+} from "../kube/rules/workload-kinds.js";
+
+type ResourceRequirements = NonNullable<PodSpec["resources"]>;
+
+export type Workloads = Pick<Model, "objects" | "applications" | "unreplicatedStores">;
+
+/**
+ * How a workload takes more load.
+ *
+ * - `autoscaled`: more pods, rounded up as by its HorizontalPodAutoscaler.
+ * - `replicas`: more pods, rounded to the nearest number. Rounding up would double each single replica at 1 % more load.
+ * - `size`: larger pods, because a database or a quorum does not grow by adding members.
+ * - `nodes`: not at all, because a DaemonSet follows the nodes.
+ */
+export type Scaling = "autoscaled" | "replicas" | "size" | "nodes";
+
+/** The components in this namespace serve the cluster and not its users, so they scale only if they are named. */
+export const SYSTEM_NAMESPACE = "kube-system";
+
+export function scalingsOf(model: Workloads): (workload: WorkloadObject) => Scaling {
+  const autoscaled = new Set(model.objects.map(scaleTargetOf));
+  const members = (model.applications ?? []).flatMap((application) => application.members);
+  const stateful = new Set([
+    ...members.filter(({ role }) => role !== "proxy").map(({ workload }) => workload),
+    ...(model.unreplicatedStores ?? []),
+  ]);
+  return (workload) => {
+    if (workloadSize(workload) === undefined) return "nodes";
+    if (autoscaled.has(subjectOf(workload))) return "autoscaled";
+    return managedBy("StatefulSet", workload) || stateful.has(subjectOf(workload)) ? "size" : "replicas";
+  };
+}
+
+export function scaleWorkloads(
+  model: Workloads,
+  factorOf: (workload: WorkloadObject, scaling: Scaling) => number,
+): KubernetesObject[] {
+  const scalingOf = scalingsOf(model);
+  return model.objects.map((object) => {
+    if (!isWorkload(object)) return object;
+    const scaling = scalingOf(object);
+    const factor = factorOf(object, scaling);
+    if (factor === 1 || scaling === "nodes") return object;
+    if (scaling === "size")
+      return { ...object, template: { ...object.template, spec: scalePod(object.template.spec, factor) } };
+    const scale = (count: number): number => scaleCount(count, factor, scaling);
+    const scaled = withSize(object, scale(workloadSize(object) ?? 0));
+    const job = managedBy("Job", scaled);
+    return job?.completions === undefined ? scaled : { ...job, completions: scale(job.completions) };
+  });
+}
+
+/** Keeps a product such as 10 * 1.1, which is not exact in floating point, from being rounded the wrong way. */
+const TOLERANCE = 1e-6;
+
+function scaleCount(count: number, factor: number, scaling: Scaling): number {
+  const exact = count * factor;
+  const whole = scaling === "autoscaled" ? Math.ceil(exact - TOLERANCE) : Math.round(exact + TOLERANCE);
+  return count === 0 ? 0 : Math.max(1, whole);
+}
+
+/** Devices such as GPUs come in whole units, so only CPU and memory are scaled. */
+function scalePod(spec: PodSpec, factor: number): PodSpec {
+  const amounts = (list: ResourceList): ResourceList =>
+    Object.fromEntries(
+      Object.entries(list).map(([name, amount]) => {
+        if (name !== "cpu" && name !== "memory") return [name, amount];
+        // Quantities are in nano-units. The scheduler counts millicores and bytes.
+        const unit = name === "cpu" ? 1_000_000n : 1_000_000_000n;
+        return [name, BigInt(Math.ceil((Number(amount) / Number(unit)) * factor - TOLERANCE)) * unit];
+      }),
+    );
+  const scaled = ({ requests, limits }: ResourceRequirements): ResourceRequirements => ({
+    requests: amounts(requests),
+    limits: amounts(limits),
+  });
+  return {
+    ...spec,
+    ...(spec.resources && { resources: scaled(spec.resources) }),
+    containers: spec.containers.map((container) => ({
+      ...container,
+      resources: scaled(container.resources),
+    })),
+  };
+}

@@ -1,0 +1,212 @@
+/**
+ * Finds the cheapest node counts that pass an expensive check.
+ *
+ * 1. An integer program gives the cheapest counts that meet the linear requirements. Their cost is a lower bound.
+ * 2. While the program's counts fail the check, the failure adds requirements and the program is solved again.
+ *    This is done with equal counts in all zones, and then without that restriction.
+ * 3. A local search removes and trades nodes.
+ * 4. If few enough cheaper counts meet the requirements, all are checked, which proves the result optimal. This
+ *    step is correct even if more nodes are sometimes worse.
+ *
+ * Each step has its own budget of checks, so that none can starve another.
+ */
+
+import type { Counts } from "../../snapshot/pools/counts.js";
+import { allCheaper, bySpareCapacity, moved, movesOf, trades } from "./candidates.js";
+import { solve } from "./solver.js";
+import {
+  admits,
+  balanced,
+  comparePoints,
+  costOf,
+  countsOf,
+  countsText,
+  EPSILON,
+  equalZones,
+  type Point,
+  pointOf,
+  type Requirement,
+  type Space,
+} from "./space.js";
+
+export interface SearchTask extends Space {
+  /** Whether the counts are enough. It is called at most once for each combination. */
+  readonly isEnough: (counts: Counts) => boolean;
+  /**
+   * Suggests requirements that would repair counts that are not enough. `factor` scales what they add. They only
+   * guide the search, so they need not be necessary conditions.
+   */
+  readonly repair?: (counts: Counts, factor: number) => Requirement[];
+  /** Counts that are known to be enough. The result is no worse than any of them that is within the limits. */
+  readonly known?: readonly Counts[];
+  /** The number of checks for each of the steps 3 and 4. */
+  readonly triesMax: number;
+  /** Called before each check, with the best result so far. If it returns false, the search ends. */
+  readonly proceed?: ((soFar: SearchResult) => Promise<boolean>) | undefined;
+}
+
+export interface SearchResult {
+  /** The cheapest counts that are enough; null if none of those tried are. */
+  readonly counts: Counts | null;
+  readonly cost: number;
+  /** No counts within the limits that are enough cost less. It is null if none meet the requirements. */
+  readonly bound: number | null;
+  /** True if every cheaper combination was ruled out, so that the result is optimal. */
+  readonly proven: boolean;
+  readonly tried: number;
+  /**
+   * Up to three cases in which more nodes were worse: the counts `kept` are enough, but the larger counts
+   * `broken` are not.
+   */
+  readonly worseWithMore: readonly { readonly kept: string; readonly broken: string }[];
+}
+
+/** The repairs double in size each round, so this many rounds cover any realistic shortfall. */
+const REPAIR_ROUNDS = 9;
+/** The local search ends when this many trades in a row have failed. */
+const TRADES_MAX = 8;
+/** The most cheaper points to list. */
+const LISTED_MAX = 20_000;
+
+export function cheapest(task: SearchTask): Promise<SearchResult> {
+  return new Search(task).run();
+}
+
+class Search {
+  readonly #task: SearchTask;
+  readonly #checked = new Map<string, { readonly point: Point; readonly isEnough: boolean }>();
+  #best: Point | undefined;
+  #bound = 0;
+  /** The number of checks at which the current step ends. */
+  #limit = Number.POSITIVE_INFINITY;
+  #isStopped = false;
+
+  constructor(task: SearchTask) {
+    this.#task = task;
+  }
+
+  async run(): Promise<SearchResult> {
+    const task = this.#task;
+    const relaxed = await solve(task);
+    if (relaxed === undefined) return { ...this.#result(true), bound: null };
+    this.#bound = relaxed.bound;
+    for (const counts of task.known ?? []) await this.#check(pointOf(task, counts));
+    const equal = equalZones(task);
+    if (equal.length > 0) await this.#repairUntilEnough({ ...task, ratios: [...task.ratios, ...equal] });
+    if (!this.#isAtBound()) await this.#repairUntilEnough(task, relaxed.point);
+    if (this.#best === undefined) await this.#check(task.pools.map(({ max }) => max));
+    this.#limit = this.#checked.size + task.triesMax;
+    await this.#descend();
+    this.#limit = this.#checked.size + task.triesMax;
+    const proven = this.#isAtBound() || (await this.#checkAllCheaper());
+    this.#limit = Number.POSITIVE_INFINITY;
+    const even = this.#best && balanced(task, this.#best);
+    if (even !== undefined && this.#isBetter(even)) await this.#check(even);
+    return this.#result(proven);
+  }
+
+  async #repairUntilEnough(space: Space, first?: Point): Promise<void> {
+    const requirements = [...space.requirements];
+    for (let round = 0; round < REPAIR_ROUNDS && !this.#isStopped; round++) {
+      const current = { ...space, requirements };
+      const solved = round === 0 && first !== undefined ? first : (await solve(current))?.point;
+      if (solved === undefined || costOf(space, solved) >= this.#cost) return;
+      const even = balanced(space, solved);
+      const point = admits(current, even) && costOf(space, even) <= costOf(space, solved) ? even : solved;
+      if ((await this.#check(point)) || this.#isStopped) return;
+      const more = this.#task.repair?.(countsOf(space, point), 1 << Math.max(0, round - 1)) ?? [];
+      if (more.length === 0) return;
+      requirements.push(...more);
+    }
+  }
+
+  async #descend(): Promise<void> {
+    for (let before = Number.POSITIVE_INFINITY; this.#cost < before && !this.#isAtBound(); ) {
+      before = this.#cost;
+      for (const move of movesOf(this.#task)) await this.#shrink(move);
+      if (this.#cost < before || this.#best === undefined) continue;
+      const promising = trades(this.#task, this.#best).filter((point) => !this.#isBelowFailure(point));
+      for (const point of promising.slice(0, TRADES_MAX)) if (await this.#check(point)) break;
+    }
+  }
+
+  /** Removes nodes in steps that double while the counts stay enough, and halve when they do not. */
+  async #shrink(move: Point): Promise<void> {
+    for (let steps = 1, isGrowing = true; steps >= 1 && this.#best !== undefined; ) {
+      const point = moved(this.#best, move, -steps);
+      const isEnough = this.#isBetter(point) && !this.#isBelowFailure(point) && (await this.#check(point));
+      isGrowing &&= isEnough;
+      steps = isGrowing ? steps * 2 : steps >> 1;
+    }
+  }
+
+  /** Returns true if no cheaper point remains unchecked. */
+  async #checkAllCheaper(): Promise<boolean> {
+    const task = this.#task;
+    const all = allCheaper(task, this.#cost, LISTED_MAX);
+    if (all === undefined) return false;
+    const open = (): Point[] =>
+      all.filter((point) => costOf(task, point) < this.#cost && !this.#checked.has(point.join()));
+    // If there are too many to check, the most promising come first: each success shortens the list.
+    for (let failures = 0; open().length > this.#limit - this.#checked.size; ) {
+      const point = bySpareCapacity(task, open()).find((one) => !this.#isBelowFailure(one));
+      if (point === undefined || failures === TRADES_MAX || this.#isSpent()) return false;
+      failures = (await this.#check(point)) ? 0 : failures + 1;
+    }
+    for (const point of open().sort((a, b) => comparePoints(task, a, b))) if (await this.#check(point)) break;
+    return !this.#isStopped;
+  }
+
+  /** Returns whether the point is enough, and keeps it if it is the best. It is false once the budget is spent. */
+  async #check(point: Point): Promise<boolean> {
+    const known = this.#checked.get(point.join());
+    if (known !== undefined) return known.isEnough;
+    if (this.#isSpent() || !admits(this.#task, point)) return false;
+    this.#isStopped = (await this.#task.proceed?.(this.#result(false))) === false;
+    if (this.#isStopped) return false;
+    const isEnough = this.#task.isEnough(countsOf(this.#task, point));
+    this.#checked.set(point.join(), { point, isEnough });
+    if (isEnough && this.#isBetter(point)) this.#best = point;
+    return isEnough;
+  }
+
+  /** Whether the point has no more nodes in any pool than one that failed, so that it probably fails too. */
+  #isBelowFailure(point: Point): boolean {
+    return [...this.#checked.values()].some((other) => !other.isEnough && isWithin(point, other.point));
+  }
+
+  #isBetter(point: Point): boolean {
+    return this.#best === undefined || comparePoints(this.#task, point, this.#best) < 0;
+  }
+
+  #isSpent(): boolean {
+    return this.#isStopped || this.#checked.size >= this.#limit;
+  }
+
+  #isAtBound(): boolean {
+    return this.#cost <= this.#bound * (1 + EPSILON);
+  }
+
+  get #cost(): number {
+    return this.#best === undefined ? Number.POSITIVE_INFINITY : costOf(this.#task, this.#best);
+  }
+
+  #result(proven: boolean): SearchResult {
+    const best = this.#best;
+    const tried = this.#checked.size;
+    if (best === undefined)
+      return { counts: null, cost: 0, bound: this.#bound, proven, tried, worseWithMore: [] };
+    const text = (point: Point): string => countsText(countsOf(this.#task, point));
+    const worseWithMore = [...this.#checked.values()]
+      .filter(({ point, isEnough }) => !isEnough && isWithin(best, point))
+      .slice(0, 3)
+      .map(({ point }) => ({ kept: text(best), broken: text(point) }));
+    const cost = this.#cost;
+    const bound = proven ? cost : this.#bound;
+    return { counts: countsOf(this.#task, best), cost, bound, proven, tried, worseWithMore };
+  }
+}
+
+function isWithin(point: Point, larger: Point): boolean {
+  return point.every((count, index) => count <= (larger[index] ?? 0));
+}

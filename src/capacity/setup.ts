@@ -1,0 +1,131 @@
+/** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
+import type { Model } from "../cluster/model/model.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
+import { loadPolicy } from "../policies/load.js";
+import { registryWith } from "../policies/registry.js";
+import type { Scenario } from "../scenario/schema/scenario.js";
+import { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
+import { loadUsage } from "./measured-use.js";
+import type { PlanTask } from "./plan.js";
+import type { PlanOptions } from "./plan-options.js";
+import { currentCounts, keepsZones, type PlanPool, searchPools } from "./pools.js";
+import { type Sizing, type SizingOptions, sizingOf } from "./sizing.js";
+import { uncountedOf } from "./uncounted.js";
+import { withCounts, withScenario } from "./variant.js";
+
+export interface PlanSetup {
+  /** The scenario that is simulated, which includes the pools of the candidate machine types. */
+  readonly opened: OpenedScenario<PlanOptions>;
+  readonly model: Model;
+  readonly policy: string;
+  readonly pools: readonly PlanPool[];
+  readonly currency: string;
+  readonly task: PlanTask;
+  readonly sizing: Sizing;
+  readonly cluster: PlanCluster;
+  /** Returns the cluster with the workloads sized differently. */
+  readonly resized: (change: SizingOptions) => PlanCluster;
+  /** What will need capacity, but is not counted. */
+  readonly uncounted: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<PlanSetup> {
+  const { options } = given;
+  const prices = pricesOf(given);
+  const own = { scenario: given.parsed.scenario, pools: searchPools(given, options, prices) };
+  const { scenario, pools } =
+    options.types === undefined ? own : withCandidates(own.scenario, own.pools, options.types, prices);
+  const opened = withScenario(given, forSimulation(scenario, options));
+  const now = currentCounts(scenario);
+  const {
+    survive = [],
+    ratios = [],
+    allowPending = [],
+  } = { ...scenario.spec.plan, ...(options.survive && { survive: options.survive }) };
+  // Each pool needs at least one compiled node to serve as the template for the others.
+  const templates = Object.fromEntries(pools.map(({ name }) => [name, Math.max(1, now[name] ?? 0)]));
+  const base = await compileWithFailures(withScenario(opened, withCounts(opened.parsed.scenario, templates)));
+  const { model, policies } = base.compiled;
+  const [policy] = policies;
+  if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
+  const sizingOptions = {
+    hpaMax: options.hpaMax,
+    load: options.load,
+    scaleFixed: options.scaleFixed,
+    usage: options.usage && loadUsage(options.usage),
+  };
+  const sizing = sizingOf(model.objects, policy.profiles, sizingOptions);
+  if (options.scaleFixed === true && options.load === undefined)
+    throw new BadInput(["--scale-fixed: expected --load too"]);
+  if (
+    sizing.autoscaled.length === 0 &&
+    !options.scaleFixed &&
+    (options.hpaMax ?? options.load) !== undefined
+  ) {
+    const [flag, hint] =
+      options.load === undefined
+        ? ["--hpa-max", ""]
+        : ["--load", "; add --scale-fixed to scale fixed replicas"];
+    throw new BadInput([
+      `${flag}: expected a workload with a HorizontalPodAutoscaler, but ${given.file} has none${hint}`,
+    ]);
+  }
+  const cluster = new PlanCluster(sizing.applyTo(model), {
+    profiles: policy.profiles,
+    registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file)]),
+    seed: model.seed,
+    survive,
+    allowPending,
+    drained: options.drained ?? 0,
+  });
+  const isKeepingZones = options.pool === undefined && keepsZones(scenario, survive);
+  return {
+    opened,
+    model,
+    policy: policy.name,
+    pools,
+    currency: currencyOf(given, pools, prices),
+    task: {
+      pools,
+      ratios: options.pool === undefined ? ratios : [],
+      now,
+      utilisation: options.utilisation,
+      keepsZones: isKeepingZones,
+    },
+    sizing,
+    cluster,
+    resized: (change) => {
+      const other = sizingOf(model.objects, policy.profiles, { ...sizingOptions, ...change });
+      return cluster.with({ objects: other.applyTo(model).objects });
+    },
+    uncounted: uncountedOf(given, cluster.objects, model),
+    // The plan places the pods of other schedulers itself, and lists that among its assumptions.
+    warnings: base.warnings.filter((line) => !line.includes("has no such profile")),
+  };
+}
+
+/**
+ * Drops the objectives that `seatrial init` derived from a trial run, because they describe the nodes of that run
+ * and not what the user needs. If the replicas are given, the HorizontalPodAutoscalers must not change them.
+ */
+function forSimulation(scenario: Scenario, { hpaMax, load, months, forecast }: PlanOptions): Scenario {
+  const { spec } = scenario;
+  const isDerived = spec.assumptions?.some(({ field }) => field === "objectives") === true;
+  const horizontal = { ...spec.autoscaling?.horizontal, enabled: false };
+  return {
+    ...scenario,
+    spec: {
+      ...spec,
+      ...(isDerived
+        ? { objectives: [], assumptions: spec.assumptions?.filter(({ field }) => field === "plan") ?? [] }
+        : {}),
+      ...((hpaMax ?? load ?? months ?? forecast) === undefined
+        ? {}
+        : { autoscaling: { ...spec.autoscaling, horizontal } }),
+    },
+  };
+}

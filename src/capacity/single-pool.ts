@@ -1,0 +1,210 @@
+/**
+ * Finds the smallest node count of one pool that meets the objectives. It bisects the range of counts, and
+ * simulates the scenario for each count that it tries.
+ */
+
+import { join } from "node:path";
+import { VERSION } from "../base/version.js";
+import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
+import { checkPool, type OpenedScenario, repeatCommand } from "../experiments/input/open-scenario.js";
+import { inputsOfScenario } from "../experiments/input/provenance.js";
+import { MANIFEST_FILE, writeCollectingErrors, writeRunFiles } from "../experiments/results/csv.js";
+import {
+  type Claim,
+  checkClaim,
+  makeFolder,
+  withResultsFolder,
+} from "../experiments/results/results-folder.js";
+import { scenarioTableNames } from "../experiments/results/scenario-tables.js";
+import type { Verdict } from "../experiments/runner/objectives.js";
+import { fileSource } from "../kube/read/files.js";
+import { Problems } from "../kube/read/problems.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
+import type { BindingConstraint } from "../remedies/constraints.js";
+import type { PlanRange } from "../scenario/compile/compile.js";
+import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
+import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
+import type { FailureSummaryRow, Undecided } from "./certainty.js";
+import { objectivesText } from "./detail-text.js";
+import { bindingOfRuns } from "./pending.js";
+import type { PlanFolder } from "./plan-folder.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+
+/** The result of simulating one node count. */
+interface CountVerdict extends CountCheck {
+  /** The number of replications that were run. It is set only if that is more than the scenario asks for. */
+  readonly replications?: number;
+  /**
+   * The objectives whose result could be due to chance, because the metric's confidence interval contains the
+   * objective's limit.
+   */
+  readonly undecided?: readonly Undecided[];
+  /**
+   * The scheduling constraint that keeps the most pods Pending. It is set only if an objective was missed.
+   */
+  readonly binding?: BindingConstraint;
+}
+
+export type CountEvaluation = Evaluation & CountVerdict;
+
+/** The numbers behind an evaluation. They are not part of plan.json, because `nodes-COUNT` holds them. */
+export interface CountResults {
+  readonly replications: number;
+  readonly verdicts: readonly Verdict[];
+  /** The rows of the metrics that have an objective. */
+  readonly summary: readonly FailureSummaryRow[];
+}
+
+export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict> {
+  readonly name: string;
+  readonly policy: string | undefined;
+}
+
+export interface SinglePoolPlan {
+  readonly kind: "singlePool";
+  readonly isFeasible: boolean;
+  readonly folder: string;
+  readonly report: SinglePoolReport;
+  /** By node count. */
+  readonly results: ReadonlyMap<number, CountResults>;
+  readonly scenario: OpenedScenario;
+  /** The command that repeats all replications of one evaluation. */
+  readonly replayCommand: (evaluation: CountEvaluation) => string;
+}
+
+interface Search {
+  readonly opened: OpenedScenario<PlanOptions>;
+  readonly pool: string;
+  readonly folder: string;
+  /** What each count writes into its sub-folder. */
+  readonly claim: Claim;
+  readonly execution: PlanExecution;
+  readonly results: Map<number, CountResults>;
+}
+
+/**
+ * Finds the smallest node count of one pool that meets the objectives. The results of each evaluated count
+ * are written to `nodes-COUNT` inside the results folder.
+ */
+export async function planSinglePool(
+  opened: OpenedScenario<PlanOptions>,
+  planFolder: PlanFolder,
+  execution: PlanExecution,
+): Promise<SinglePoolPlan> {
+  const base = await compileWithFailures(opened);
+  const range = rangeOf(opened, base.plan);
+  const { pool, min, max } = range;
+  if (base.objectives.length === 0) {
+    throw new BadInput([
+      `${opened.file}: expected spec.objectives: plan looks for the fewest nodes that meet them`,
+    ]);
+  }
+  // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
+  // pool, the error is then reported before any run starts.
+  await compileWithFailures(opened, [{ pool, count: min }]);
+  const { name } = base.compiled.model;
+  const { path: folder } = planFolder.claim(name, opened.read);
+  const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
+  checkCountFolders(folder, range, claim);
+  for (const line of base.warnings) execution.onWarning?.(line);
+  execution.onSearch?.(range, base.compiled);
+  const results = new Map<number, CountResults>();
+  const found = await findCapacity({
+    min,
+    max,
+    evaluate: (count) => evaluateCount({ opened, pool, folder, claim, execution, results }, count),
+    onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
+  });
+  return {
+    kind: "singlePool",
+    isFeasible: found.count !== null,
+    folder,
+    report: { name, ...range, policy: opened.policies[0]?.name, ...found },
+    results,
+    scenario: opened,
+    replayCommand: ({ count, replications }) => replayCommand(opened, { pool, count }, replications),
+  };
+}
+
+/** Checks the sub-folders of all counts in the range, because the search can reach any of them. */
+function checkCountFolders(folder: string, { min, max }: PlanRange, claim: Claim): void {
+  for (const name of fileSource().list(folder) ?? []) {
+    const count = Number(/^nodes-([1-9][0-9]*|0)\/?$/.exec(name)?.[1]);
+    if (!(count >= min && count <= max)) continue;
+    makeFolder(join(folder, name));
+    checkClaim(join(folder, name), claim);
+  }
+}
+
+function rangeOf(
+  { file, parsed, options }: OpenedScenario<PlanOptions>,
+  configured: PlanRange | undefined,
+): PlanRange {
+  const pool = options.pool ?? configured?.pool;
+  const min = options.min ?? configured?.min ?? 1;
+  const max = options.max ?? configured?.max;
+  if (pool === undefined || max === undefined) {
+    const missing = pool === undefined ? "--pool centre/pool" : "--max";
+    throw new BadInput([`${missing}: expected this flag, because ${file} does not set it in spec.plan`]);
+  }
+  const problems = new Problems();
+  checkPool(parsed, pool, "--pool", problems);
+  stopOnErrors(problems);
+  if (min > max) throw new BadInput([`--min: expected at most the maximum of ${max}, got ${min}`]);
+  return { pool, min, max };
+}
+
+async function evaluateCount(
+  { opened, pool, folder, claim, execution, results }: Search,
+  count: number,
+): Promise<CountVerdict> {
+  const nodes = [{ pool, count }];
+  const { compiled, objectives } = await compileWithFailures(opened, nodes);
+  const { result, verdicts, undecided, summary } = await runUntilDecided(
+    compiled,
+    objectives,
+    opened.options.until,
+    {
+      ...batchOptions(execution, `${count} nodes`),
+      repeatCommand: (run) => repeatCommand(opened, run, nodes),
+    },
+  );
+  if (execution.signal?.aborted === true) throw new PlanStopped(folder);
+  execution.onFailedRuns?.(result.failed);
+  const { replications } = result.header;
+  const isExtended = replications > compiled.replications;
+  const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
+  const inputs = inputsOfScenario(asRun, compiled, { nodes });
+  const countFolder = join(folder, `nodes-${count}`);
+  const { writeErrors } = writeCollectingErrors(countFolder, () => {
+    makeFolder(countFolder);
+    return withResultsFolder(countFolder, claim, (own) =>
+      writeRunFiles(own, result, { version: VERSION, inputs }),
+    );
+  });
+  for (const line of writeErrors) execution.onWriteError?.(line);
+  if (result.failed.length > 0) throw new PlanStopped(folder);
+  results.set(count, { replications, verdicts, summary });
+  const missed = verdicts.filter(({ met }) => !met);
+  const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];
+  return {
+    met: missed.length === 0,
+    detail: objectivesText(missed.length > 0 ? missed : verdicts),
+    ...(undecided.length === 0 ? {} : { undecided }),
+    ...(isExtended ? { replications } : {}),
+    ...(binding === undefined ? {} : { binding }),
+  };
+}
+
+function replayCommand(
+  opened: OpenedScenario,
+  nodes: { pool: string; count: number },
+  more: number | undefined,
+): string {
+  const seed = opened.options.seed ?? String(opened.parsed.scenario.spec.seed ?? "1");
+  const policy = opened.policies[0]?.name ?? "default";
+  const single = repeatCommand(opened, { policy, replication: 0, seed }, [nodes]);
+  const replications = more ?? opened.options.replications;
+  const all = replications === undefined ? "" : ` --replications ${replications}`;
+  return single.replace(" --replication 0", all).replace(/ --workers 0$/, "");
+}

@@ -1,0 +1,121 @@
+/**
+ * Changes the workloads to the need that a plan is made for: HorizontalPodAutoscalers at a given load or at their
+ * maximum, and measured use instead of requests. Placement and simulation both see the changed workloads.
+ */
+
+import { counted } from "../base/text-table.js";
+import type { Model } from "../cluster/model/model.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import type { PodSpec } from "../kube/api/pods.js";
+import type { PodUsage } from "../kube/read/usage.js";
+import { keyOf } from "../kube/rules/snapshot/controllers.js";
+import { isScalable, isWorkload, podSpecOf } from "../kube/rules/workload-kinds.js";
+import type { ProfileSpec } from "../policies/framework/profile-spec.js";
+import { measuredSpecs } from "./measured-use.js";
+import { SYSTEM_NAMESPACE, scaleWorkloads } from "./scaling.js";
+
+export interface SizingOptions {
+  readonly hpaMax?: boolean | undefined;
+  readonly load?: number | undefined;
+  readonly scaleFixed?: boolean | undefined;
+  readonly usage?: readonly PodUsage[] | undefined;
+}
+
+/** A workload with a HorizontalPodAutoscaler. */
+export interface Autoscaled {
+  readonly workload: string;
+  /** The number of replicas that the plan holds. */
+  readonly replicas: number;
+  readonly maxReplicas: number;
+}
+
+export interface Sizing {
+  readonly isChanged: boolean;
+  readonly autoscaled: readonly Autoscaled[];
+  /** What was changed, as phrases for the plan's list of assumptions. */
+  readonly assumptions: readonly string[];
+  /** Changes the objects of a model that was compiled from the same manifests. */
+  applyTo(model: Model): Model;
+}
+
+export function sizingOf(
+  objects: readonly KubernetesObject[],
+  profiles: readonly ProfileSpec[],
+  options: SizingOptions,
+): Sizing {
+  const autoscaled = autoscaledOf(objects, options);
+  const measured = options.usage && measuredSpecs(objects, options.usage);
+  const known = profiles.map(({ schedulerName }) => schedulerName);
+  const [schedulerName = ""] = known;
+  const foreign = new Set(objects.flatMap((object) => podSpecOf(object)?.schedulerName ?? []));
+  for (const name of known) foreign.delete(name);
+  const resize = (object: KubernetesObject): KubernetesObject => {
+    const own = podSpecOf(object);
+    if (own === undefined) return object;
+    const sized = measured?.specs.get(keyOf(object)) ?? own;
+    const changed = withSpec(object, foreign.has(sized.schedulerName) ? { ...sized, schedulerName } : sized);
+    const replicas = autoscaled.get(keyOf(object))?.replicas;
+    return replicas !== undefined && isScalable(changed) ? { ...changed, replicas } : changed;
+  };
+  const isPinned = autoscaled.size > 0 && (options.hpaMax === true || options.load !== undefined);
+  const fixedLoad = options.scaleFixed === true ? options.load : undefined;
+  const applyTo = (model: Model): Model => ({
+    ...model,
+    objects: scaleWorkloads({ ...model, objects: model.objects.map(resize) }, ({ metadata }, scaling) =>
+      scaling === "autoscaled" || metadata.namespace === SYSTEM_NAMESPACE ? 1 : (fixedLoad ?? 1),
+    ),
+  });
+  const isChanged = isPinned || fixedLoad !== undefined || measured !== undefined || foreign.size > 0;
+  const unmeasured = measured?.unmeasured ?? [];
+  const examples = unmeasured.slice(0, 3).join(", ") + (unmeasured.length > 3 ? ", ..." : "");
+  return {
+    isChanged,
+    autoscaled: [...autoscaled.values()],
+    assumptions: [
+      ...(options.load === undefined
+        ? []
+        : fixedLoad === undefined
+          ? ["only autoscaled workloads follow the load (--scale-fixed)"]
+          : [
+              `stateful workloads follow the load with larger pods, and ${SYSTEM_NAMESPACE} keeps its fixed replicas`,
+            ]),
+      ...[...foreign].map(
+        (name) => `pods of the scheduler ${name} are placed by the rules of ${schedulerName}`,
+      ),
+      ...(measured === undefined
+        ? []
+        : [
+            `${counted(measured.specs.size, "workload")} sized by the highest measured use of a pod (--usage)`,
+          ]),
+      ...(unmeasured.length === 0
+        ? []
+        : [`${counted(unmeasured.length, "workload")} without measurements sized by requests (${examples})`]),
+    ],
+    applyTo: (model) => (isChanged ? applyTo(model) : model),
+  };
+}
+
+function autoscaledOf(
+  objects: readonly KubernetesObject[],
+  { hpaMax, load = 1 }: SizingOptions,
+): Map<string, Autoscaled> {
+  const targets = new Map(objects.filter(isScalable).map((object) => [keyOf(object), object]));
+  const found = new Map<string, Autoscaled>();
+  for (const object of objects) {
+    if (object.kind !== "HorizontalPodAutoscaler") continue;
+    const { scaleTargetRef, minReplicas, maxReplicas } = object.spec;
+    const workload = `${object.metadata.namespace}/${scaleTargetRef.name}`;
+    const key = `${scaleTargetRef.kind}/${workload}`;
+    const current = targets.get(key)?.replicas ?? 0;
+    // The controller does not scale a target that has no replicas.
+    if (current === 0) continue;
+    const wanted = hpaMax === true ? maxReplicas : Math.ceil(current * load - 1e-9);
+    found.set(key, { workload, replicas: Math.min(maxReplicas, Math.max(minReplicas, wanted)), maxReplicas });
+  }
+  return found;
+}
+
+function withSpec(object: KubernetesObject, spec: PodSpec): KubernetesObject {
+  if (object.kind === "Pod") return { ...object, spec };
+  return isWorkload(object) ? { ...object, template: { ...object.template, spec } } : object;
+}

@@ -1,0 +1,48 @@
+/** Finds what may need capacity in the cluster although a plan cannot count it. */
+import { groupedBy } from "../base/units/lists.js";
+import type { Model } from "../cluster/model/model.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { writtenSnapshot } from "../experiments/input/written-manifests.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import { Problems } from "../kube/read/problems.js";
+import { asksForInjection } from "../kube/read/unmodelled-meshes.js";
+import { withinQuotas } from "../kube/rules/admission.js";
+import {
+  phraseFor,
+  UNREAD_FIELD,
+  unreadAssumptions,
+  workloadsWithoutAdditions,
+} from "../scenario/init/unread.js";
+
+/** Returns a phrase for each cause, such as `no containers that a webhook injects into shop/web`. */
+export function uncountedOf(
+  { parsed, from }: OpenedScenario,
+  objects: readonly KubernetesObject[],
+  { arrivals }: Model,
+): string[] {
+  const problems = new Problems();
+  const written = writtenSnapshot(parsed, from, problems);
+  const unread = [
+    ...(parsed.scenario.spec.assumptions ?? []).filter(({ field }) => field === UNREAD_FIELD),
+    ...unreadAssumptions({ ...written, objects }, problems.omissions()),
+  ];
+  const namespaces = groupedBy(
+    objects.filter(({ kind }) => kind === "Namespace"),
+    ({ metadata }) => metadata.name,
+  );
+  const nameOf = ({ metadata }: KubernetesObject): string => `${metadata.namespace}/${metadata.name}`;
+  const injected = workloadsWithoutAdditions(objects).filter(({ metadata, template }) =>
+    asksForInjection(template, namespaces.get(metadata.namespace)?.[0]?.metadata),
+  );
+  const quotas: string[] = [];
+  withinQuotas(objects, (_, quota) => quotas.push(nameOf(quota)));
+  return [
+    ...phraseFor("no containers that a webhook injects into", injected.map(nameOf)),
+    ...new Set(unread.map(({ text }) => text)),
+    ...phraseFor("no pods beyond the ResourceQuota", quotas),
+    ...phraseFor(
+      "the pods that arrive from",
+      arrivals.map(({ name }) => name),
+    ).map((phrase) => `${phrase} only in a simulation`),
+  ];
+}

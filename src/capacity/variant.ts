@@ -1,0 +1,103 @@
+/**
+ * Derives the scenarios that a capacity plan simulates. They have different node counts, and a single power
+ * failure replaces the original scenario's failures.
+ */
+import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import type { Model } from "../cluster/model/model.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { Loss } from "../outages/survivals.js";
+import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+
+type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
+
+/**
+ * Returns the scenario with these node counts. Machine types from `spec.plan` override the pools' allocatable
+ * resources. The node autoscaler is turned off, because it would change the counts that are being tested.
+ */
+export function withCounts(scenario: Scenario, counts: Counts): Scenario {
+  const { spec } = scenario;
+  const centreOf = (centre: Centre): Centre => {
+    const pools = (centre.nodePools ?? []).map(({ min, max, ...pool }) => {
+      const key = `${centre.name}/${pool.name}`;
+      const machine = machineOf(spec.plan, key);
+      const count = counts[key] ?? pool.count;
+      return { ...pool, count, ...(machine === undefined ? {} : { allocatable: machine.allocatable }) };
+    });
+    const known = new Set(pools.map(({ name }) => name));
+    const added = Object.entries(counts).flatMap(([key, count]) => {
+      const [where, name = ""] = key.split("/");
+      const machine = machineOf(spec.plan, key);
+      if (where !== centre.name || known.has(name) || machine === undefined) return [];
+      return [{ name, count, allocatable: machine.allocatable }];
+    });
+    return { ...centre, nodePools: [...pools, ...added] };
+  };
+  const sites = (spec.topology?.sites ?? []).map((site) => ({
+    ...site,
+    centres: site.centres.map(centreOf),
+  }));
+  const { nodes, ...others } = spec.autoscaling ?? {};
+  const autoscaling = nodes === undefined ? {} : { autoscaling: others };
+  return { ...scenario, spec: { ...spec, ...autoscaling, topology: { ...spec.topology, sites } } };
+}
+
+export function machineOf(plan: PlanInput | undefined, pool: string) {
+  return plan?.machines?.[plan.pools?.[pool]?.machine ?? ""];
+}
+
+/**
+ * The minimum simulated time after the power failure. It covers the 50 s until the node is marked
+ * unreachable, the 300 s until its pods are evicted, and the startup of the replacement pods.
+ */
+const AFTER_US = 12 * MINUTE;
+/** The part of `AFTER_US` that is left for the controller manager to taint one node after the other. */
+const TAINTING_US = 2 * MINUTE;
+
+/**
+ * Replaces the scenario's failures with one power failure that starts two minutes after the warm-up. If
+ * `loss` is undefined, the returned scenario has no failures.
+ */
+export function withLoss(
+  scenario: Scenario,
+  loss: Loss | undefined,
+  { warmUpUs, horizonUs, controlPlane }: Pick<Model, "warmUpUs" | "horizonUs" | "controlPlane">,
+): Scenario {
+  const { spec } = scenario;
+  const atUs = warmUpUs + 120_000_000;
+  const { nodeEvictionRate } = controlPlane.controllerManager;
+  const horizon =
+    loss === undefined ? horizonUs : Math.max(horizonUs, atUs + recoveryUs(spec, loss, nodeEvictionRate));
+  const scope = loss === undefined ? {} : { [loss.scope]: loss.of };
+  const failures =
+    loss === undefined ? [] : [{ name: "loss", kind: "power" as const, scope, at: `${atUs / 1_000_000}s` }];
+  const noPending =
+    (spec.plan?.allowPending ?? []).length > 0 ? [] : [{ metric: "podsPendingAtEnd", atMost: 0 }];
+  const objectives = spec.objectives?.length ? spec.objectives : noPending;
+  // With time to finish their jobs, any nodes would leave no pod Pending.
+  const end = objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false };
+  // The other nodes must hold the pods by themselves, so no provider repairs the lost one.
+  const unrepaired = loss?.scope === "node" && { provider: undefined, nodeUpgrades: undefined };
+  return {
+    ...scenario,
+    spec: { ...spec, horizon: `${horizon / 1_000_000}s`, ...end, ...unrepaired, failures, objectives },
+  };
+}
+
+/**
+ * Returns the time to simulate after the loss. Each zone's failed nodes are tainted at `--node-eviction-rate`, so
+ * by default the last of 300 nodes is tainted after 50 minutes, and only then do its pods' tolerations start to run out.
+ */
+function recoveryUs({ topology }: ScenarioSpec, { nodes }: Loss, nodesPerSecond: number): Micros {
+  if (nodesPerSecond === 0) return AFTER_US;
+  const zoneSizes = (topology?.sites ?? [])
+    .flatMap(({ centres }) => centres)
+    .map(({ nodePools = [] }) => nodePools.reduce((sum, { count }) => sum + count, 0));
+  const inOneZone = Math.min(nodes.length, Math.max(0, ...zoneSizes));
+  return AFTER_US + Math.max(0, Math.ceil(inOneZone / nodesPerSecond) * SECOND - TAINTING_US);
+}
+
+/** Returns the opened scenario with its content replaced. */
+export function withScenario<Opened extends OpenedScenario>(opened: Opened, scenario: Scenario): Opened {
+  return { ...opened, parsed: { ...opened.parsed, scenario } };
+}

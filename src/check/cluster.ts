@@ -1,0 +1,212 @@
+/** Reads and compiles the whole input once, to learn what the trials must know about it. */
+
+import type { Assumption } from "../base/assumption.js";
+import type { Unchecked } from "../base/check/result.js";
+import { isMapping, valueAt } from "../base/units/plain-data.js";
+import type { Model } from "../cluster/model/model.js";
+import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import type { Field } from "../kube/read/field.js";
+import { injectsRegularContainers } from "../kube/read/mesh-proxies.js";
+import { formatProblem, type Problem, Problems } from "../kube/read/problems.js";
+import { withWrittenAdditions } from "../kube/read/written-additions.js";
+import { addOnsOf } from "../kube/rules/add-ons.js";
+import { subjectOf } from "../kube/rules/workload-kinds.js";
+import { ownerFinder } from "../remedies/manifests/owners.js";
+import { stepsOf } from "../scenario/assumptions.js";
+import { type ClusterFacts, clusterFacts, isSnapshot } from "../scenario/init/facts.js";
+import { compileFields } from "../scenario/init/fields.js";
+import { readWithGroups } from "../scenario/init/manifests.js";
+import { combined, type Guess } from "../scenario/init/part.js";
+import { dependenciesPart } from "../scenario/init/parts/dependencies.js";
+import { nodeAutoscalerPart } from "../scenario/init/parts/node-autoscaler.js";
+import { zonesOfGroups } from "../scenario/init/parts/node-groups.js";
+import { trafficPart } from "../scenario/init/parts/traffic.js";
+import { transientDataPart } from "../scenario/init/parts/transient-data.js";
+import { INFRASTRUCTURE_PARTS, objectsOf } from "../scenario/init/starter.js";
+import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import { cloudEntryPointsPart, proxyClassDocuments } from "./entry-points.js";
+import { longLivedClients } from "./long-lived-clients.js";
+import { nodePoolOmissions } from "./node-pools.js";
+import { estimatedNodes, spareNodeDocuments, withSpareNodes } from "./nodes.js";
+import { selfProtectingWorkloads } from "./operator-drains.js";
+import { type OtherSchedulers, otherSchedulersOf } from "./other-schedulers.js";
+import { type OwnFields, ownFieldsOf, withOwnFields } from "./own-fields.js";
+import { poolSizes } from "./providers.js";
+import type { TrialJob } from "./trials/types.js";
+import type { CheckInput } from "./types.js";
+
+export const SETTINGS_FILE = "seatrial.yaml";
+
+export interface CheckedCluster {
+  readonly facts: ClusterFacts;
+  /** The manifest of each given object. */
+  readonly fields: ReadonlyMap<KubernetesObject, Field>;
+  /** Returns the manifest that the trials get for a given object. */
+  readonly manifestOf: (object: KubernetesObject) => unknown;
+  readonly own: OwnFields;
+  readonly model: Model;
+  /** The label that marks each add-on of the provider, by its subject. */
+  readonly addOns: ReadonlyMap<string, string>;
+  readonly otherSchedulers: OtherSchedulers;
+  readonly poolSizes: TrialJob["poolSizes"];
+  readonly longLived: TrialJob["longLived"];
+  readonly selfProtecting: TrialJob["selfProtecting"];
+  readonly slowStarts: TrialJob["slowStarts"];
+  readonly assumptions: readonly Assumption[];
+  /** What the compilation found to be not simulated. */
+  readonly omissions: readonly Unchecked[];
+}
+
+export function describeCluster(input: CheckInput, changed: readonly string[]): CheckedCluster {
+  const { settings } = input;
+  const { spareNodesPerZone: spares = 0 } = settings;
+  let read = readObjects(input.documents);
+  const spareNodes = spareNodeDocuments(read.fields, spares);
+  const added = [...spareNodes, ...proxyClassDocuments(read.objects, settings.cluster)];
+  if (added.length > 0) read = readObjects([...input.documents, ...added]);
+  const stated = withSpareNodes(settings.cluster, spareNodes.length > 0 ? 0 : spares);
+  const cluster = {
+    ...stated,
+    applications: { detect: true, ...stated.applications },
+    // A group does not have the pods, nodes or control plane that show this.
+    ...(injectsRegularContainers(read.objects) && {
+      workload: { nativeSidecars: false, ...stated.workload },
+    }),
+  };
+  const nodeGroups = read.nodeGroups.map((group, index) =>
+    index === 0
+      ? { ...group, count: group.count + spares * (group.zones.length || zonesOfGroups([group]).length) }
+      : group,
+  );
+  const facts = clusterFacts(
+    { ...read, objects: withoutChangedPods(read.objects, new Set(changed)), nodeGroups },
+    { ...settings, cluster },
+    estimatedNodes,
+  );
+  const whole = compileWhole(input.name, facts, read.objects);
+  const { nodes, centres } = whole.model.topology;
+  const zones = [...new Set(nodes.flatMap(({ centre }) => centres[centre]?.name ?? []))];
+  return {
+    // A snapshot stays one even if a fix replaces all its pods.
+    facts: { ...facts, zones, isSnapshot: isSnapshot(read.objects) },
+    fields: read.fields,
+    manifestOf: manifestFinder(read.fields, new Set(changed)),
+    own: ownFieldsOf(facts),
+    addOns: addOnsOf(input.isDeployedByUser ? [] : facts.objects),
+    poolSizes: facts.knowsNodes ? poolSizes(whole.model) : {},
+    longLived: longLivedClients(whole.model, settings.connections ?? []),
+    selfProtecting: selfProtectingWorkloads(whole.model),
+    slowStarts: settings.slowStarts ?? [],
+    ...whole,
+  };
+}
+
+/** The pods of the `changed` workloads are left out, so their manifests get what admission added to those pods. */
+function manifestFinder(
+  fields: CheckedCluster["fields"],
+  changed: ReadonlySet<string>,
+): CheckedCluster["manifestOf"] {
+  if (changed.size === 0) return (object) => fields.get(object)?.value;
+  const objects = [...fields.keys()];
+  const { raw } = withWrittenAdditions({
+    objects,
+    raw: [...fields.values()].map(({ value }) => (isMapping(value) ? value : {})),
+  });
+  const written = new Map(objects.map((object, index) => [object, raw[index]]));
+  return (object) => (changed.has(subjectOf(object)) ? written.get(object) : fields.get(object)?.value);
+}
+
+/** Removes the pods and ReplicaSets of these workloads, so that they are scheduled anew. */
+function withoutChangedPods(
+  objects: readonly KubernetesObject[],
+  changed: ReadonlySet<string>,
+): readonly KubernetesObject[] {
+  if (changed.size === 0) return objects;
+  const ownerOf = ownerFinder(objects);
+  return objects.filter((object) => ownerOf(object) === subjectOf(object) || !changed.has(ownerOf(object)));
+}
+
+export function readObjects(documents: CheckInput["documents"]) {
+  const problems = new Problems();
+  const fields = new Map<KubernetesObject, Field>();
+  const read = readWithGroups(documents, problems, {
+    onObject: (object, field) => fields.set(object, field),
+  });
+  stopOnErrors(problems);
+  return { ...read, fields };
+}
+
+/** The trials choose their own timings, and the settings already say how to find applications. */
+const PARTS = [
+  ...INFRASTRUCTURE_PARTS,
+  nodeAutoscalerPart,
+  dependenciesPart,
+  transientDataPart,
+  cloudEntryPointsPart,
+];
+
+function compileWhole(
+  name: string,
+  facts: ClusterFacts,
+  read: readonly KubernetesObject[],
+): Pick<CheckedCluster, "model" | "otherSchedulers" | "assumptions" | "omissions"> {
+  const { cluster, document } = facts.own;
+  const file = document?.file ?? SETTINGS_FILE;
+  const described = combined(PARTS.map((part) => part(facts)));
+  // The check states its own estimate of the nodes, and lists what gets no traffic as not checked.
+  const stated = described.assumptions.filter(
+    ({ field }) =>
+      field !== "topology" &&
+      field !== "workload.defaultTraffic" &&
+      (facts.knowsNodes || !field?.startsWith("autoscaling")),
+  );
+  const guessed = combined([{ ...described, assumptions: stated }, trafficPart()]);
+  const assumptions = guessed.assumptions.filter((guess) => !isReplaced(guess, cluster));
+  const spec = { ...withOwnFields(guessed.spec, cluster), horizon: "1m", assumptions };
+  const { compiled, problems } = compileFields("check", spec, objectsOf(facts), facts.own);
+  if (compiled === undefined) {
+    // An error that is in none of the user's files names the input.
+    const located = ({ line, column, ...rest }: Problem): Problem => ({ ...rest, file: name });
+    const isGenerated = (one: Problem) => one.file === "" || (one.file === file && one.path === "");
+    const errors = problems.list().filter(({ severity }) => severity === "error");
+    throw new BadInput(errors.map((error) => formatProblem(isGenerated(error) ? located(error) : error)));
+  }
+  return {
+    model: compiled.model,
+    otherSchedulers: otherSchedulersOf(
+      compiled.model.objects,
+      compiled.policies.flatMap(({ profiles }) => profiles),
+      // The profiles of seatrial.yaml get no stand-in beside them.
+      cluster.controlPlane?.scheduler?.configuration === undefined ? read : [],
+    ),
+    omissions: problems
+      .list()
+      .filter(({ isUnmodelled, omissions }) => isUnmodelled && omissions === undefined)
+      // No autoscaler takes part in the trials on estimated nodes.
+      .filter(({ path }) => facts.knowsNodes || !path.startsWith("spec.autoscaling.nodes"))
+      .map(
+        ({ message }): Unchecked => ({
+          type: "feature",
+          subject: "cluster",
+          reason: message,
+          affectsVerdict: true,
+        }),
+      )
+      .concat(nodePoolOmissions(facts)),
+    // The key assumptions without a field describe the applications.
+    assumptions: (compiled.assumptions ?? []).map(({ line: _, ...one }) => ({
+      ...one,
+      ...(one.isKey && { field: one.field ?? "applications" }),
+      file,
+    })),
+  };
+}
+
+/** As in `withOwnFields`, the user's fields replace whole fields of `spec` and of `spec.workload`, and single timers. */
+function isReplaced({ field }: Guess, own: ScenarioFields): boolean {
+  const steps = stepsOf(field ?? "");
+  const depth = { workload: 2, autoscaling: 3, controlPlane: steps.length }[String(steps[0])] ?? 1;
+  // `controlPlanePart` guesses only where the user has not placed the control plane.
+  return field !== undefined && field !== "controlPlane" && valueAt(own, steps.slice(0, depth)) !== undefined;
+}

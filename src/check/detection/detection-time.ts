@@ -1,0 +1,14 @@
+import type { Micros } from "../../base/units/time.js";
+import { quantile } from "../../engine/variates.js";
+import type { TrialSetup } from "../trials/setup.js";
+
+/** The time that a failover may take is the one that 999 of 1,000 failovers stay below. */
+export const FAILOVER_QUANTILE = 0.999;
+
+/** The longest time until a lost node is marked NotReady, if the failure also took the control plane's leaders. */
+export function detectionTimeUs({ model }: TrialSetup): Micros {
+  const { controllerManager, apiServers, etcd } = model.controlPlane;
+  const { nodeMonitorGracePeriodUs, nodeMonitorPeriodUs, leaderElection } = controllerManager;
+  const electionUs = leaderElection.leaseDurationUs + quantile(apiServers.failoverUs, FAILOVER_QUANTILE);
+  return nodeMonitorGracePeriodUs + nodeMonitorPeriodUs + (etcd.members.length > 0 ? electionUs : 0);
+}

@@ -1,0 +1,133 @@
+/** Checks each environment of a repository by itself. */
+import {
+  type CheckResult,
+  type Finding,
+  TRIAL_KINDS,
+  type TrialKind,
+  type Unchecked,
+} from "../base/check/result.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import { omittedPath } from "../kube/read/omissions.js";
+import { type CheckOptions, type CheckOutput, startCheck } from "./check.js";
+import type { EnvironmentInput } from "./open-environments.js";
+import type { CheckInput } from "./types.js";
+
+export interface CheckedInput extends EnvironmentInput {
+  readonly output: CheckOutput;
+}
+
+export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProgress" | "onSafeFixes"> {
+  readonly skip: (environment: EnvironmentInput, finding: Finding) => boolean;
+  readonly onProgress?: (stage: "environments" | "trials" | "fixes", finished: number, total: number) => void;
+  /** Called with the result of each environment once all findings are known, and again when fixes arrive. */
+  readonly onFindings?: ((results: readonly CheckResult[]) => void) | undefined;
+}
+
+/**
+ * The findings of all environments come before any fix. With several environments, the files of each are in a folder of
+ * its own, and only whole ones count as progress.
+ */
+export async function checkEnvironments(
+  environments: readonly EnvironmentInput[],
+  { skip, onProgress, onFindings, ...options }: EnvironmentsOptions,
+): Promise<CheckedInput[]> {
+  const isOnly = environments.length === 1;
+  // Environments have many workloads in common, and those are simulated once.
+  const shared = {
+    ...options,
+    known: options.known ?? new Map(),
+    ...(isOnly && onProgress && { onProgress }),
+    // A finding that environments share would appear twice while only some of them have its fix.
+    ...(isOnly && onFindings && { onSafeFixes: (result: CheckResult) => onFindings([result]) }),
+  };
+  const refusals: BadInput[] = [];
+  const refused = (error: unknown, { name, input }: EnvironmentInput): CheckOutput => {
+    if (!(error instanceof BadInput)) throw error;
+    refusals.push(error);
+    // An error that every environment has is most likely one of seatrial.yaml.
+    if (refusals.length === environments.filter(({ hasWorkload }) => hasWorkload).length) throw refusals[0];
+    return nothingChecked(input, [
+      omittedPath(`environment ${name}`, `it cannot be simulated: ${error.lines[0]}`),
+    ]);
+  };
+  const results: CheckResult[] = [];
+  const folders = new Set<string>();
+  const finishers: (() => Promise<CheckedInput>)[] = [];
+  for (const [index, environment] of environments.entries()) {
+    if (!isOnly) onProgress?.("environments", index, environments.length);
+    const { name, input, hasWorkload } = environment;
+    const folder = isOnly ? "" : folderOf(name, folders);
+    const own: CheckOptions = {
+      ...shared,
+      out: `${options.out}${folder && `/${folder}`}`,
+      skip: (one) => skip(environment, one),
+    };
+    const started = hasWorkload
+      ? await startCheck(input, own).catch((error: unknown) => refused(error, environment))
+      : nothingChecked(input, []);
+    results.push(started.result);
+    finishers.push(async () => {
+      const output =
+        "finish" in started
+          ? await started.finish().catch((error: unknown) => refused(error, environment))
+          : started;
+      return { ...environment, output: isOnly ? output : inFolder(output, folder) };
+    });
+  }
+  onFindings?.(results);
+  const checked: CheckedInput[] = [];
+  for (const finish of finishers) {
+    if (!isOnly) onProgress?.("fixes", checked.length, environments.length);
+    checked.push(await finish());
+  }
+  onFindings?.(checked.map(({ output }) => output.result));
+  return checked;
+}
+
+/** File systems differ in the characters that they allow, and some ignore case. */
+function folderOf(name: string, taken: Set<string>): string {
+  const plain = `environments/${name
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .slice(0, 80)}`;
+  const folder = taken.has(plain) ? `${plain}_${taken.size}` : plain;
+  taken.add(folder);
+  return folder;
+}
+
+function inFolder(output: CheckOutput, folder: string): CheckOutput {
+  const moved = (files: CheckOutput["files"]) =>
+    files.map((file) => ({ ...file, path: `${folder}/${file.path}` }));
+  const placed = (findings: readonly Finding[]) =>
+    findings.map((finding) =>
+      finding.scenario === undefined ? finding : { ...finding, scenario: `${folder}/${finding.scenario}` },
+    );
+  return {
+    ...output,
+    result: { ...output.result, findings: placed(output.result.findings) },
+    without: async (obstacles, revised) => {
+      const { findings, kept } = await output.without(obstacles, revised);
+      return { findings: placed(findings), kept };
+    },
+    files: moved(output.files),
+    fixedTrials: () => {
+      const { scenarios, files } = output.fixedTrials();
+      const entries = Object.entries(scenarios).map(([id, path]) => [id, `${folder}/${path}`]);
+      return { scenarios: Object.fromEntries(entries), files: moved(files) };
+    },
+  };
+}
+
+function nothingChecked({ name, unread = [] }: CheckInput, gaps: readonly Unchecked[]): CheckOutput {
+  const trials = Object.fromEntries(TRIAL_KINDS.map((kind) => [kind, 0])) as Record<TrialKind, number>;
+  const unchecked = [...gaps, ...unread];
+  return {
+    result: { name, findings: [], services: [], workloads: [], unchecked, trials, runs: 0, assumptions: [] },
+    files: [],
+    edits: [],
+    fields: new Map(),
+    stages: [],
+    without: () => Promise.resolve({ findings: [], kept: new Set() }),
+    fixedTrials: () => ({ scenarios: {}, files: [] }),
+  };
+}

@@ -1,0 +1,65 @@
+/**
+ * Shows the edits of `--fix` as a unified diff. The rest of a manifest can hold credentials, so the diff has no context
+ * lines, and a changed line in flow style shows only the words of the fields that are simulated.
+ */
+import { structuredPatch } from "diff";
+import { decodeText } from "../../base/units/text.js";
+import { Problems } from "../../kube/read/problems.js";
+import { reducedManifest } from "../../kube/read/reduce/reduce.js";
+import { readManifestYaml } from "../../kube/read/yaml-reader.js";
+import { WrittenObjects } from "../../remedies/manifests/edits.js";
+import type { EditedFile } from "./in-place.js";
+
+/** Anything between white space, quotes and the punctuation of YAML. */
+const WORD = /[^\s"'{}[\],:]+/g;
+/** The dash of a list item, the line between two documents, and the start of a literal block. */
+const MARKERS = ["-", "---", "|"];
+
+export function diffText(files: readonly EditedFile[]): string {
+  return files.flatMap(diffLines).join("\n");
+}
+
+function diffLines({ path, original, bytes, isNew, shown = [] }: EditedFile): string[] {
+  const [before, after] = [decodeText(original), decodeText(bytes)];
+  const allowed = new Set([
+    ...MARKERS,
+    ...wordsOf(shown),
+    ...simulatedWords(before),
+    ...simulatedWords(after),
+  ]);
+  const { hunks } = structuredPatch(path, path, before, after, "", "", { context: 0 });
+  return [
+    `--- ${isNew ? "/dev/null" : path}`,
+    `+++ ${path}`,
+    ...hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => [
+      `@@ -${rangeText(oldStart, oldLines)} +${rangeText(newStart, newLines)} @@`,
+      // A line that starts with a backslash says that the file has no final line break.
+      ...lines.map((line) =>
+        line.startsWith("\\") ? line : line.charAt(0) + masked(line.slice(1), allowed),
+      ),
+    ]),
+  ];
+}
+
+function simulatedWords(text: string): string[] {
+  const objects = new WrittenObjects(readManifestYaml(text, "", new Problems())).all();
+  return objects.flatMap(({ manifest }) => wordsOf(reducedManifest(manifest)));
+}
+
+function wordsOf(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(wordsOf);
+  if (typeof value === "object" && value !== null) return Object.entries(value).flatMap(wordsOf);
+  return String(value).match(WORD) ?? [];
+}
+
+/** A comment is kept only after allowed words, because a `#` can also be part of a quoted credential. */
+function masked(line: string, allowed: ReadonlySet<string>): string {
+  const [code = ""] = line.split(/(?:^|\s)#/, 1);
+  const isPlain = (code.match(WORD) ?? []).every((word) => allowed.has(word));
+  return isPlain ? line : line.replace(WORD, (word) => (allowed.has(word) ? word : "***"));
+}
+
+/** An empty range is named by the line before it. */
+function rangeText(start: number, count: number): string {
+  return `${count === 0 ? start - 1 : start},${count}`;
+}

@@ -1,0 +1,172 @@
+/**
+ * Decides from the input whether a Service or worker is auxiliary. A wrong "auxiliary" hides an outage, so any sign of
+ * a user outweighs the evidence.
+ */
+import type { Importance } from "../../base/check/result.js";
+import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
+import type { Container } from "../../kube/api/containers.js";
+import { isProxyContainer } from "../../kube/api/meshes.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Service, ServicePort } from "../../kube/api/services.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { isMetricsPort, type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
+import { targetContainer } from "../../kube/rules/target-ports.js";
+import { isWorkload, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { imageName } from "../../scenario/applications/data-stores.js";
+import type { CheckedCluster } from "../cluster.js";
+import type { Grouping } from "../groups.js";
+import { type Use, usesByService } from "./users.js";
+
+const HEALTH_PORT =
+  /^(?:(?:https?|tcp)-)?(?:health(?:z|check)?|live(?:z|ness)|read(?:yz|iness)|probes?|pprof|debug)$/;
+/** Programs that no request of a user passes through, unless a route leads to them. */
+const TOOLS = [
+  // Exporters of metrics
+  /^(?:kube-state-metrics|pushgateway)$/,
+  // Consoles for administrators
+  /^(?:grafana|kibana|hubble-ui|longhorn-ui|adminer|pgadmin4|phpmyadmin|mongo-express|redis-commander|redisinsight|kafka-ui|kafdrop|akhq|flower|swagger-ui)$/,
+  // Mail servers for tests
+  /^(?:mailhog|mailpit|maildev|mailcatcher)$/,
+  // The 404 page of an ingress controller
+  /^defaultbackend(?:-\w+)?$/,
+];
+/** The range for exporters in the Prometheus wiki, "Default port allocations". */
+const EXPORTER_PORTS = { first: 9100, last: 9999 };
+
+/** Programs that take their work from a queue. Charts give them a Service for their logs, or out of habit. */
+const WORKER_NAME = /(?:^|-)(?:workers?|consumer|sidekiq|celery)$/;
+const REQUEST_PORT = /(?:^|-)(?:api|g?rpc)(?:-|$)/;
+/** What charts and operators append to a database's name for the Services of its replicas and of its primary. */
+const REPLICAS_SUFFIX = /-(?:replicas?|read|ro|secondary|slave)$/;
+const PRIMARY_SUFFIXES = ["-master", "-primary", "-rw"];
+
+/** The input is only searched once an outage has to be weighed. */
+export class Evidence {
+  readonly #documents: readonly YamlDocument[];
+  readonly #cluster: CheckedCluster;
+  readonly #backends: Grouping["backends"];
+  readonly #objects: ReadonlyMap<string, KubernetesObject>;
+  #uses: ReadonlyMap<string, readonly Use[]> | undefined;
+  #clients: ReadonlyMap<string, ServiceClients> | undefined;
+
+  constructor(documents: readonly YamlDocument[], cluster: CheckedCluster, backends: Grouping["backends"]) {
+    this.#documents = documents;
+    this.#cluster = cluster;
+    this.#backends = backends;
+    this.#objects = new Map(cluster.facts.objects.map((object) => [subjectOf(object), object]));
+  }
+
+  /** Returns undefined unless the input shows that no user needs the Service. */
+  ofService(name: string): Importance | undefined {
+    const service = this.#objects.get(name);
+    if (service?.kind !== "Service" || this.#isExposed(service)) return undefined;
+    const uses = new Set(this.#usesOf(name).map(({ kind }) => kind));
+    if (uses.has("needed")) return undefined;
+    const ports = service.ports.filter((port) => !isForMonitoring(port));
+    const workloads = this.#backends.get(name) ?? [];
+    // A further port may serve anything.
+    if (uses.has("ignoredWebhook") && ports.length <= 1)
+      return { level: "auxiliary", evidence: "ignoredWebhooks" };
+    // Clients of a headless Service can connect to any port of the pods.
+    if (ports.length === 0 && service.ports.length > 0 && !service.headless)
+      return { level: "auxiliary", evidence: "monitoringPorts" };
+    if (uses.has("telemetry")) return { level: "auxiliary", evidence: "telemetry" };
+    // If the input has no other Service with clients, this one is what it is installed for.
+    if (workloads.length === 0 || !this.#hasOtherService(workloads)) return undefined;
+    if (workloads.every((one) => this.#isTool(one, ports))) return { level: "auxiliary", evidence: "tool" };
+    // The remaining evidence is the lack of callers, which shows nothing if their settings are unknown.
+    if (!this.#knowsSettingsIn(service.metadata.namespace)) return undefined;
+    if (this.#isBesideCalledPrimary(name, workloads))
+      return { level: "auxiliary", evidence: "uncalledReplicas" };
+    const isNamedWorker = [name, ...workloads].every((one) => WORKER_NAME.test(parseSubject(one).name));
+    return isNamedWorker && !ports.some((port) => REQUEST_PORT.test(port.name ?? ""))
+      ? { level: "background", evidence: "uncalledWorker" }
+      : undefined;
+  }
+
+  /** The Services of a worker get no requests in the trials, mostly because they look like ones for metrics. */
+  ofWorker(worker: string): Importance {
+    const services = this.servicesOf(worker).filter((one) => this.#clientsOf(one) === "metrics");
+    const use = services.flatMap((one) => this.#usesOf(one)).find(({ kind }) => kind === "needed");
+    if (use !== undefined) return { level: "critical", evidence: "used", service: use.service, by: use.by };
+    if (this.#isTool(worker)) return { level: "auxiliary", evidence: "tool" };
+    return { level: "background", evidence: services.length > 0 ? "metricsService" : "noService" };
+  }
+
+  servicesOf(workload: string): string[] {
+    return [...this.#backends].flatMap(([service, own]) => (own.includes(workload) ? service : []));
+  }
+
+  /** Looks at the containers behind these ports, or else at all. A database with an exporter as its sidecar is no tool. */
+  #isTool(workload: string, ports: readonly ServicePort[] = []): boolean {
+    const object = this.#objects.get(workload);
+    const spec = object && podSpecOf(object);
+    if (spec === undefined) return false;
+    const all = spec.containers.filter(({ name }) => !isProxyContainer(name));
+    const hasMetricsService = this.servicesOf(workload).some((one) => this.#clientsOf(one) === "metrics");
+    const runsTool = (container: Container): boolean => {
+      const program = imageName(container.image);
+      if (!/[-_]exporter$/.test(program)) return isToolName(program);
+      // Applications export documents and data too.
+      const numbers = [...container.ports.map((one) => one.containerPort), ...ports.map((one) => one.port)];
+      return hasMetricsService || container.ports.some(isMetricsPort) || numbers.some(isExporterPort);
+    };
+    // A pause container reserves capacity. Behind a Service, it stands in for a real application.
+    if (ports.length === 0) return all.every((one) => runsTool(one) || imageName(one.image) === "pause");
+    // A console can be part of the application's image, as Flower is of Airflow's.
+    return ports.every(
+      (port) => isToolName(port.name ?? "") || [targetContainer(spec, port) ?? all].flat().every(runsTool),
+    );
+  }
+
+  #isExposed(service: Service): boolean {
+    const addresses = this.#cluster.fields.get(service)?.manifest().in("spec", "externalIPs").value;
+    return (
+      this.#clientsOf(subjectOf(service)) === "outside" || (Array.isArray(addresses) && addresses.length > 0)
+    );
+  }
+
+  #knowsSettingsIn(namespace: string): boolean {
+    const { objects, configuration } = this.#cluster.facts;
+    return objects
+      .filter((one) => isWorkload(one) && one.metadata.namespace === namespace)
+      .every((one) => configuration?.missingSourcesOf(one).length === 0);
+  }
+
+  #isBesideCalledPrimary(service: string, replicas: readonly string[]): boolean {
+    return (
+      REPLICAS_SUFFIX.test(service) &&
+      PRIMARY_SUFFIXES.flatMap((suffix) => this.#usesOf(service.replace(REPLICAS_SUFFIX, suffix))).some(
+        ({ kind, by }) => kind === "needed" && !replicas.includes(by),
+      )
+    );
+  }
+
+  #hasOtherService(workloads: readonly string[]): boolean {
+    return this.#cluster.model.traffic.some(({ namespace, service }) =>
+      this.#backends.get(`service/${namespace}/${service}`)?.some((one) => !workloads.includes(one)),
+    );
+  }
+
+  #usesOf(service: string): readonly Use[] {
+    this.#uses ??= usesByService(this.#documents, this.#cluster);
+    return this.#uses.get(service) ?? [];
+  }
+
+  #clientsOf(service: string): ServiceClients | undefined {
+    this.#clients ??= serviceClients(this.#cluster.facts.objects);
+    return this.#clients.get(qualifiedName(service));
+  }
+}
+
+function isToolName(name: string): boolean {
+  return TOOLS.some((pattern) => pattern.test(name));
+}
+
+function isExporterPort(port: number): boolean {
+  return port >= EXPORTER_PORTS.first && port <= EXPORTER_PORTS.last;
+}
+
+function isForMonitoring(port: ServicePort): boolean {
+  return isMetricsPort(port) || HEALTH_PORT.test(port.name ?? "");
+}

@@ -1,0 +1,48 @@
+/** Reads the importance that the user states, in seatrial.yaml or in an annotation. */
+import { IMPORTANCE_LEVELS, type Importance, type Location } from "../../base/check/result.js";
+import { namePattern } from "../../base/name-pattern.js";
+import type { Field } from "../../kube/read/field.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { ownerFinder } from "../../remedies/manifests/owners.js";
+import type { CheckedCluster } from "../cluster.js";
+import type { StatedImportance } from "../types.js";
+
+export const ANNOTATION_IMPORTANCE = "seatrial.dev/importance";
+/** Many charts have a value only for the annotations of their pods. */
+export const ANNOTATED_PLACES = [["metadata"], ["spec", "template", "metadata"]];
+
+type Stated = Extract<Importance, { evidence: "stated" }>;
+
+/**
+ * Returns a function that gives the importance of some Services or workloads together: critical if one of them is, and
+ * auxiliary if all are. The last entry that matches counts, and an annotation only if none does.
+ */
+export function statedFinder(
+  entries: readonly StatedImportance[],
+  { fields }: CheckedCluster,
+): (subjects: readonly string[]) => Stated | undefined {
+  const manifests = new Map([...fields].map(([object, field]) => [subjectOf(object), field]));
+  // If a snapshot lacks a controller, its pods have the annotations of its template.
+  const pods = [...fields].filter(([{ kind }, field]) => kind === "Pod" && annotated(field) !== undefined);
+  const ownerOf = pods.length > 0 ? ownerFinder([...fields.keys()]) : subjectOf;
+  for (const [pod, field] of pods) if (!manifests.has(ownerOf(pod))) manifests.set(ownerOf(pod), field);
+  const statedFor = (subject: string): Stated | undefined => {
+    const found =
+      entries.findLast(({ of }) => namePattern(of).test(subject)) ?? annotated(manifests.get(subject));
+    return found && { level: found.level, evidence: "stated", file: found.file, line: found.line };
+  };
+  return (subjects) => {
+    const all = subjects.map(statedFor);
+    return all.find((one) => one?.level === "critical") ?? (all.includes(undefined) ? undefined : all[0]);
+  };
+}
+
+/** What an operator creates has the manifest of its custom resource. `annotations.ts` reports invalid values. */
+function annotated(object: Field | undefined): (Pick<Stated, "level"> & Location) | undefined {
+  for (const place of ANNOTATED_PLACES) {
+    const field = object?.manifest().in(...place, "annotations", ANNOTATION_IMPORTANCE);
+    const level = IMPORTANCE_LEVELS.find((one) => one === field?.value);
+    if (field !== undefined && level !== undefined) return { level, file: field.file, line: field.line() };
+  }
+  return undefined;
+}

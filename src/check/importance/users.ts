@@ -1,0 +1,124 @@
+/** Finds what in the input uses a Service, including the objects and callers that the simulation leaves out. */
+
+import { withNamespace } from "../../base/metrics/subject.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import type { WorkloadObject } from "../../kube/api/workloads.js";
+import { Field } from "../../kube/read/field.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { addressesIn } from "../../scenario/init/dependencies/addresses.js";
+import { runs, TELEMETRY_KEY } from "../../scenario/init/dependencies/infer.js";
+import { serviceGraph } from "../../scenario/init/dependencies/service-graph.js";
+import { fullReference } from "../../scenario/scalars.js";
+import type { CheckedCluster } from "../cluster.js";
+import { manifestsIn } from "../unread.js";
+
+export interface Use {
+  readonly service: string;
+  /** A workload as `kind/namespace/name`, or the kind and name of another object. */
+  readonly by: string;
+  /**
+   * - `needed`: something fails without the Service.
+   * - `ignoredWebhook`: the API server goes on without it.
+   * - `telemetry`: a setting for traces, metrics or logs names it, and it leads to a monitoring system.
+   * - `monitoring`: a monitoring system scrapes, feeds or queries it.
+   */
+  readonly kind: "needed" | "ignoredWebhook" | "telemetry" | "monitoring";
+}
+
+/** Where the kinds that extend the API server name the Service that it calls. */
+const API_EXTENSIONS = new Map([
+  ["APIService", ["spec", "service"]],
+  ["CustomResourceDefinition", ["spec", "conversion", "webhook", "clientConfig", "service"]],
+]);
+/** The kinds of the Gateway API, OpenShift, Traefik, Istio, Contour and Emissary that send requests to Services. */
+const ROUTE_KIND = /Route(?:TCP|UDP)?$|^(?:VirtualService|HTTPProxy|Mapping)$/;
+/** The fields in which they name a Service, and the forms of its address in the cluster. */
+const BACKEND_KEYS = ["name", "host", "service"];
+const BACKEND = /^(?:\w+:\/\/)?([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\..*)?)?)?(?::\d+)?$/;
+
+/** Only the image shows a monitoring system: a workload named `fee-collector` or `confluent-kafka` is none. */
+const MONITORING_IMAGE =
+  /(?<![a-z])(?:otel(?:col)?|opentelemetry|jaeger(?:tracing)?|zipkin|statsd|datadog(?:hq)?|fluent(?:d|bit)?|grafana|logstash|prom|prometheus|alertmanager|loki|tempo|mimir|victoriametrics)(?![a-z])/;
+
+interface Reference {
+  readonly namespace: unknown;
+  readonly name: unknown;
+}
+
+export function usesByService(
+  documents: readonly YamlDocument[],
+  cluster: CheckedCluster,
+): Map<string, Use[]> {
+  const { objects } = cluster.facts;
+  const services = new Set(objects.flatMap((one) => (one.kind === "Service" ? subjectOf(one) : [])));
+  // A Service whose manifest leaves the namespace to the installation is read as one of `default`.
+  const serviceOf = ({ namespace, name }: Reference): string =>
+    `service/${services.has(`service/${namespace}/${name}`) ? namespace : "default"}/${name}`;
+  const ofManifests = documents
+    .flatMap((document) => manifestsIn(Field.root(document, new Problems())))
+    .flatMap(({ value: manifest }) => {
+      const kind = String(valueAt(manifest, ["kind"]));
+      const by = `${kind} ${valueAt(manifest, ["metadata", "name"])}`;
+      return referencesOf(manifest, kind).map(
+        (one): Use => ({ service: serviceOf(one), by, kind: "needed" }),
+      );
+    });
+  const ofWebhooks = objects
+    .flatMap((object) => ("webhooks" in object ? object.webhooks : []))
+    .flatMap(({ name, service, failurePolicy }): Use[] => {
+      const kind = failurePolicy === "Ignore" ? "ignoredWebhook" : "needed";
+      return service ? [{ service: serviceOf(service), by: `the admission webhook ${name}`, kind }] : [];
+    });
+  return groupedBy([...ofManifests, ...ofWebhooks, ...calls(cluster)], ({ service }) => service);
+}
+
+function referencesOf(manifest: unknown, kind: string): Reference[] {
+  const path = API_EXTENSIONS.get(kind);
+  if (path !== undefined)
+    return [
+      { namespace: valueAt(manifest, [...path, "namespace"]), name: valueAt(manifest, [...path, "name"]) },
+    ];
+  if (!ROUTE_KIND.test(kind)) return [];
+  return backendsIn(valueAt(manifest, ["spec"]), valueAt(manifest, ["metadata", "namespace"]));
+}
+
+function backendsIn(data: unknown, routeNamespace: unknown): Reference[] {
+  if (!Array.isArray(data) && !isMapping(data)) return [];
+  return Object.entries(data).flatMap(([key, value]) => {
+    const [, name, namespace] =
+      (BACKEND_KEYS.includes(key) && typeof value === "string" && BACKEND.exec(value)) || [];
+    if (name === undefined) return backendsIn(value, routeNamespace);
+    return [{ name, namespace: namespace ?? valueAt(data, ["namespace"]) ?? routeNamespace }];
+  });
+}
+
+/** Unlike the simulated calls, these include the uncertain ones and those of workers. */
+function calls({ facts: { objects, configuration, applications, own } }: CheckedCluster): Use[] {
+  const stated = (own.cluster.workload?.calls ?? []).map(
+    ({ from, to }): Use => ({
+      service: `service/${withNamespace(to)}`,
+      by: fullReference(from),
+      kind: "needed",
+    }),
+  );
+  if (configuration === undefined) return stated;
+  const graph = serviceGraph(objects, configuration, applications);
+  const isMonitoring = (workload: WorkloadObject): boolean => runs(workload, MONITORING_IMAGE);
+  const inferred = graph.running.flatMap((caller) =>
+    configuration
+      .settingsOf(caller)
+      .flatMap((setting) => addressesIn(setting, caller.metadata.namespace, graph.lookUpFrom(caller)))
+      .filter(({ service }) => !graph.backends.get(service)?.includes(caller))
+      .map(({ service, context }): Use => {
+        const isSink =
+          TELEMETRY_KEY.test(context) && graph.backends.get(service)?.every(isMonitoring) === true;
+        const kind =
+          isMonitoring(caller) || runs(caller, /exporter/) ? "monitoring" : isSink ? "telemetry" : "needed";
+        return { service: subjectOf(service), by: subjectOf(caller), kind };
+      }),
+  );
+  return [...stated, ...inferred];
+}

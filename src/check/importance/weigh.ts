@@ -1,0 +1,47 @@
+/**
+ * Lowers the severity of the outages that no user notices. The trials rate an outage by its length alone. Without
+ * evidence or a statement of the user, the outage of a Service keeps that severity.
+ */
+import type { Importance, Severity } from "../../base/check/result.js";
+import { isAtLeast } from "../../base/check/review.js";
+import type { CheckedCluster } from "../cluster.js";
+import type { Grouping } from "../groups.js";
+import type { Defect, Symptom } from "../trials/types.js";
+import type { CheckInput } from "../types.js";
+import { Evidence } from "./evidence.js";
+import { statedFinder } from "./stated.js";
+
+export type Weigh = <Found extends Symptom | Defect>(symptom: Found) => Found;
+
+export function weigher(input: CheckInput, cluster: CheckedCluster, { backends }: Grouping): Weigh {
+  const statedFor = statedFinder(input.settings.importance ?? [], cluster);
+  const evidence = new Evidence(input.documents, cluster, backends);
+  const ofService = (service: string): Importance | undefined =>
+    statedFor([service]) ?? statedFor(backends.get(service) ?? []) ?? evidence.ofService(service);
+  const ofWorker = (worker: string): Importance =>
+    statedFor([worker]) ?? statedFor(evidence.servicesOf(worker)) ?? evidence.ofWorker(worker);
+  return (symptom) => {
+    if (symptom.isWorker) {
+      const importance = ofWorker(symptom.involved[0] ?? "");
+      const limit = workerLimit(importance, symptom);
+      return {
+        ...symptom,
+        importance,
+        severity: isAtLeast(symptom.severity, limit) ? limit : symptom.severity,
+      };
+    }
+    if (symptom.severity !== "critical") return symptom;
+    const services = symptom.alsoDown ?? (symptom.service === undefined ? [] : [symptom.service]);
+    const all = services.map(ofService);
+    const [importance] = all;
+    if (importance === undefined || all.some((one) => one === undefined || one.level === "critical"))
+      return symptom;
+    return { ...symptom, importance, severity: "warning" };
+  };
+}
+
+/** The highest severity of a worker's outage. As for a Service, one that needs bad luck is a step lower. */
+function workerLimit({ level }: Importance, { isAvoidable }: Symptom | Defect): Severity {
+  if (level === "critical") return "critical";
+  return level === "auxiliary" || isAvoidable ? "info" : "warning";
+}

@@ -1,0 +1,58 @@
+/** Reads the manifests or the snapshot that `seatrial check` is given, if they need no rendering. */
+import { posix } from "node:path";
+import type { Unchecked } from "../base/check/result.js";
+import { BadInput, type Warn } from "../experiments/input/bad-input.js";
+import type { FileSource } from "../kube/read/file-source.js";
+import { CHECK_LIMITS } from "../kube/read/size-limits.js";
+import { findManifests } from "../scenario/init/manifests.js";
+import type { CheckInput, CheckSettings } from "./types.js";
+import { hasWorkload, unreadFiles, unreadObjects } from "./unread.js";
+
+export interface CheckInputOptions {
+  readonly name: string;
+  readonly settings: CheckSettings;
+  /** Fails instead of warning if a file has something that is not simulated. */
+  readonly strict?: boolean;
+  readonly warn: Warn;
+}
+
+/** Different folders define one object differently, so they may be environments that can be checked one by one. */
+export class ConflictingFolders extends BadInput {}
+
+/**
+ * `paths` are files, folders, globs or `-`, and an empty list means the current folder. Unlike `seatrial init`, this
+ * refuses an invalid manifest, because a gate that left it out would pass a change that it has not checked.
+ */
+export function readCheckInput(
+  paths: readonly string[],
+  from: FileSource,
+  { name, settings, strict = false, warn }: CheckInputOptions,
+): CheckInput {
+  const inputs = paths.length === 0 ? [""] : paths;
+  const found = findManifests(inputs, from, CHECK_LIMITS);
+  const errors = [...found.pathErrors, ...found.errors, ...(strict ? found.unmodelled : [])];
+  if (errors.length > 0) {
+    const folders = new Set([...found.files, ...found.conflicting].map(posix.dirname));
+    const isOfFolders = found.conflicting.length === errors.length && folders.size > 1;
+    throw isOfFolders ? new ConflictingFolders(errors) : new BadInput(errors);
+  }
+  const read = new Set(
+    [...found.files, ...found.omissions.map(({ subject }) => subject)].map(posix.normalize),
+  );
+  const files = unreadFiles(inputs, { ...found, isRead: (file) => read.has(file) }, from);
+  if (!hasWorkload(found.objects)) throw noWorkloadError(paths, found.notes, files);
+  for (const line of found.otherNotes) warn(line);
+  return { name, documents: found.documents, settings, unread: [...unreadObjects(found), ...files] };
+}
+
+export function noWorkloadError(
+  paths: readonly string[],
+  notes: readonly string[],
+  unread: readonly Unchecked[],
+): BadInput {
+  return new BadInput([
+    ...notes,
+    ...unread.map(({ subject, reason }) => `${subject}: warning: ${reason}`),
+    `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`,
+  ]);
+}

@@ -1,0 +1,108 @@
+/** Decides which Services have clients that keep their connections open, and how long those keep a dead one. */
+import { namePattern } from "../base/name-pattern.js";
+import { groupedBy } from "../base/units/lists.js";
+import type { Micros } from "../base/units/time.js";
+import { listText, nameText } from "../base/words.js";
+import type { EntryPointModel } from "../cluster/entry-points/rules/model.js";
+import type { Model } from "../cluster/model/model.js";
+import type { RouteBackend } from "../kube/api/routes.js";
+import type { Service, ServicePort } from "../kube/api/services.js";
+import { exposingRoutes } from "../kube/rules/exposure.js";
+import { subjectOf } from "../kube/rules/workload-kinds.js";
+import { DEAD_CONNECTION_TIMEOUT } from "../scenario/defaults.js";
+import type { Guess } from "../scenario/init/part.js";
+import { durationUs } from "../scenario/scalars.js";
+import type { CheckConnections } from "./types.js";
+
+export interface LongLivedClients {
+  /** `service/NAMESPACE/NAME`. */
+  readonly service: string;
+  /** The trial sends their requests past the entry points, unless `internalTrafficPolicy: Local` rules that out. */
+  readonly inCluster: boolean;
+  /** The index of the port that suggests them. It is undefined if seatrial.yaml states them. */
+  readonly port?: number;
+  /** The user's `deadConnectionTimeout`. */
+  readonly timeoutUs?: Micros;
+}
+
+/** gRPC-Web is left out, because browsers send it through a proxy. */
+const MULTIPLEXED = /(?:^|[-/])(?:grpcs?(?!-?web)|h2c?|http2)(?:-|$)/i;
+/** The port of gRPC's examples and of many servers, and that of OTLP over gRPC. */
+const GRPC_PORTS: ReadonlySet<number> = new Set([50_051, 4317]);
+
+export function longLivedClients(model: Model, stated: readonly CheckConnections[]): LongLivedClients[] {
+  const services = new Map(
+    model.objects.flatMap((one) => (one.kind === "Service" ? [[subjectOf(one), one] as const] : [])),
+  );
+  const backends = groupedBy(
+    exposingRoutes(model.objects).flatMap(({ rules }) => rules.flatMap((rule) => rule.backends)),
+    ({ service }) => `service/${service}`,
+  );
+  const calls = groupedBy(model.discovery?.calls ?? [], (one) => `service/${one.namespace}/${one.service}`);
+  const hasProxy = model.network.entryPoints?.some(closesConnections) === true;
+  return model.traffic.flatMap((traffic): LongLivedClients[] => {
+    const service = `service/${traffic.namespace}/${traffic.service}`;
+    const object = services.get(service);
+    if (object === undefined) return [];
+    const hasInternalClients = traffic.inCluster === true || calls.has(service);
+    const routed = hasInternalClients ? [] : (backends.get(service) ?? []);
+    // An ingress controller closes its connections to a pod that has left the endpoints.
+    const isDirect = (port: ServicePort): boolean => !routed.some((backend) => leadsTo(backend, port));
+    if (!object.ports.some(isDirect)) return [];
+    const clients = { service, inCluster: object.routing?.internalLocal !== true };
+    const entry = stated.findLast(({ of }) => namePattern(of).test(service));
+    if (entry !== undefined) return [{ ...clients, timeoutUs: entry.timeoutUs }];
+    const timeoutsUs = (calls.get(service) ?? []).flatMap(({ keepAlive }) =>
+      keepAlive?.fraction ? keepAlive.deadAfterUs : [],
+    );
+    if (timeoutsUs.length > 0) {
+      const timeoutUs = Math.max(...timeoutsUs);
+      // A call without a deadConnectionTimeout has the default, which is only a guess.
+      return [timeoutUs === durationUs(DEAD_CONNECTION_TIMEOUT) ? clients : { ...clients, timeoutUs }];
+    }
+    if (hasProxy && !hasInternalClients && object.type !== "ClusterIP") return [];
+    const port = object.ports.findIndex(
+      (one) => isDirect(one) && isMultiplexed(one) && !isIstioGatewayDefault(object, one),
+    );
+    return port < 0 ? [] : [{ ...clients, port }];
+  });
+}
+
+/**
+ * AWS closes the connections to an unhealthy target (target_health_state.unhealthy.connection_termination.enabled).
+ * Google (connectionPersistenceOnUnhealthyBackends) and Azure ("Probe down behavior") keep passing their packets.
+ */
+function closesConnections(entryPoint: EntryPointModel): boolean {
+  if (entryPoint.kind === "cloudLoadBalancer") return entryPoint.provider === "aws";
+  return entryPoint.kind === "loadBalancer" || entryPoint.kind === "nginx";
+}
+
+function leadsTo(backend: RouteBackend, { port, name }: ServicePort): boolean {
+  return backend.port === undefined || backend.port === port || backend.port === name;
+}
+
+/** Istio's charts give this name to the HTTP port of every gateway, whatever its clients are. */
+function isIstioGatewayDefault({ type }: Service, { name, port }: ServicePort): boolean {
+  return type !== "ClusterIP" && name === "http2" && port === 80;
+}
+
+function isMultiplexed({ port, targetPort, protocol, name, appProtocol }: ServicePort): boolean {
+  const signs = appProtocol === undefined ? [name, port, targetPort] : [appProtocol];
+  return (
+    protocol === "TCP" &&
+    signs.some((sign = "") => (typeof sign === "number" ? GRPC_PORTS.has(sign) : MULTIPLEXED.test(sign)))
+  );
+}
+
+/** `checked` are the checked Services. */
+export function connectionAssumptions(
+  clients: readonly LongLivedClients[],
+  checked: readonly string[],
+): Guess[] {
+  const known = new Set(clients.map(({ service }) => service));
+  const others = checked.filter((service) => !known.has(service));
+  if (others.length === 0) return [];
+  const whose =
+    others.length === checked.length ? "clients" : `the clients of ${listText(others.map(nameText))}`;
+  return [{ text: `${whose} open a new connection when a request times out` }];
+}

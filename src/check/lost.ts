@@ -1,0 +1,96 @@
+/**
+ * Finds the Services and workloads that a baseline had checked, and that have since lost their pods or their
+ * coverage. They have no findings, so a comparison of findings would take such a change for an improvement.
+ */
+
+import type { CheckResult, Unchecked } from "../base/check/result.js";
+import type { CheckReview, LostSubject } from "../base/check/review.js";
+import { parseSubject } from "../base/metrics/subject.js";
+import { groupedBy } from "../base/units/lists.js";
+import { nameText, subjectText } from "../base/words.js";
+import type { Baseline, BaselineEnvironment } from "../scenario/check/baseline.js";
+
+export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubject[] {
+  const checked = new Set([...result.services, ...result.workloads]);
+  const [workers, formerWorkers] = [new Set(result.workers), new Set(baseline.workers)];
+  const serving = new Set(result.workloads.filter((one) => !workers.has(one)));
+  const entries = groupedBy(result.unchecked, ({ subject }) => subject);
+  const added = addedGaps(result, baseline);
+  return [...baseline.services, ...baseline.workloads].flatMap((subject): LostSubject[] => {
+    // No request was lost with a worker, so scaling it to zero does not fail the check.
+    if (formerWorkers.has(subject)) return [];
+    if (workers.has(subject)) return [{ subject, reason: "no checked Service selects it any more" }];
+    if (checked.has(subject)) return [];
+    const entry = entries.get(subject)?.find(({ type }) => type === "service" || type === "workload");
+    if (entry !== undefined) return isLoss(entry, serving) ? [lossAt(entry, subject, entry.reason)] : [];
+    // A deletion is deliberate, unless the Service may only have moved to where it is not checked.
+    if (parseSubject(subject).kind !== "service") return [];
+    // A baseline of an earlier release names a Service's workloads only in its findings.
+    const backends = baseline.findings.flatMap((one) => (one.subject === subject ? one.workloads : []));
+    const orphan = [...workers].find(
+      (one) => !formerWorkers.has(one) && (backends.includes(one) || nameText(one) === nameText(subject)),
+    );
+    if (orphan !== undefined)
+      return [{ subject, reason: `it is no longer in the input, but ${subjectText(orphan)} still is` }];
+    const namesake = added.find(
+      (one) => one.type !== "source" && (backends.includes(one.subject) || isNamesake(one, subject)),
+    );
+    const gap = namesake ?? added.find(({ type }) => type === "source");
+    if (gap === undefined) return [];
+    const name = gap.kind === undefined ? gap.subject : `${gap.kind} ${nameText(gap.subject)}`;
+    return [lossAt(gap, subject, `it is no longer in the input, and ${name} is not checked: ${gap.reason}`)];
+  });
+}
+
+/**
+ * Returns the sources that are rendered less often than in the baseline, and named as not checked more often. They are
+ * counted over all environments, because the name of an environment can depend on what is rendered.
+ */
+export function brokenSources(review: CheckReview, baseline: Baseline): LostSubject[] {
+  return review.unchecked.flatMap((gap) => {
+    if (gap.type !== "source" || !gap.affectsVerdict) return [];
+    const isSource = ({ deployer, path }: BaselineEnvironment["sources"][number]): boolean =>
+      deployer
+        ? gap.subject === `${deployer.kind.toLowerCase()}/${deployer.name}`
+        : gap.kind === undefined && gap.file === path;
+    const countsIn = ({ environments = [] }: Pick<Baseline, "environments">) => ({
+      rendered: environments.flatMap(({ sources }) =>
+        sources.filter((one) => one.isRendered && isSource(one)),
+      ).length,
+      gaps: environments.flatMap(({ unchecked }) =>
+        unchecked.filter(({ subject }) => subject === gap.subject),
+      ).length,
+    });
+    const [before, now] = [countsIn(baseline), countsIn(review)];
+    return now.rendered < before.rendered && now.gaps > before.gaps
+      ? [lossAt(gap, gap.subject, gap.reason)]
+      : [];
+  });
+}
+
+/** A Service keeps its name if its namespace is mistyped. */
+function isNamesake({ type, subject }: Unchecked, service: string): boolean {
+  return type === "service"
+    ? parseSubject(subject).name === parseSubject(service).name
+    : nameText(subject) === nameText(service);
+}
+
+/** A Service that cannot affect the verdict is still lost, unless its pods are checked through another Service. */
+function isLoss({ type, affectsVerdict, backends = [] }: Unchecked, checked: ReadonlySet<string>): boolean {
+  return affectsVerdict || (type === "service" && !backends.some((workload) => checked.has(workload)));
+}
+
+/** A baseline is often checked in another folder, so files are compared by their names alone. */
+function addedGaps({ unchecked }: CheckResult, baseline: Baseline): Unchecked[] {
+  const keyOf = ({ subject = "", kind }: Baseline["unchecked"][number]): string =>
+    kind === undefined ? (subject.split("/").findLast((part) => part !== "") ?? "") : subject;
+  const before = groupedBy(baseline.unchecked, keyOf);
+  const gaps = unchecked.filter(({ affectsVerdict }) => affectsVerdict);
+  return [...groupedBy(gaps, keyOf)].flatMap(([key, now]) =>
+    now.length > (before.get(key)?.length ?? 0) ? now : [],
+  );
+}
+
+function lossAt({ file, line }: Unchecked, subject: string, reason: string): LostSubject {
+  return { subject, reason, ...(file !== undefined && { file }), ...(line !== undefined && { line }) };
+}

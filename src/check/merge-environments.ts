@@ -1,0 +1,162 @@
+/** Joins the reviews of a repository's environments, so that a finding which several of them share appears once. */
+import { fail } from "../base/assert.js";
+import { type CheckResult, type Finding, SEVERITIES, TRIAL_KINDS } from "../base/check/result.js";
+import type {
+  AcceptedFinding,
+  CheckedEnvironment,
+  CheckReview,
+  FormerFinding,
+  RenderedSource,
+  ReviewedFinding,
+} from "../base/check/review.js";
+import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { listText } from "../base/words.js";
+import { compareHarm } from "./findings.js";
+
+export interface EnvironmentReview {
+  readonly name: string;
+  readonly sources: readonly RenderedSource[];
+  readonly review: CheckReview;
+}
+
+export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckReview {
+  const reviews = parts.map(({ review }) => review);
+  const first = reviews[0] ?? fail("a check has an environment");
+  const environments = parts.map(summaryOf);
+  if (parts.length === 1) return { ...first, environments };
+  const all = <Item>(
+    listOf: (review: CheckReview) => readonly Item[],
+    keyOf: (item: Item) => unknown = (item) => JSON.stringify(item),
+  ) => [...groupedBy(reviews.flatMap(listOf), keyOf).values()].flatMap((alike) => alike.slice(0, 1));
+  const ids = new Set<string>();
+  const findings = shared(parts, ({ findings }) => findings, ids);
+  const accepted = shared(parts, ({ accepted }) => accepted, ids);
+  const addOns = shared(parts, ({ addOns = [] }) => addOns, ids);
+  const services = sortTexts(all((review) => review.services));
+  const baseline = reviews.find((review) => review.baseline !== undefined)?.baseline;
+  const lost = parts.flatMap(({ name, review }) =>
+    (review.baseline?.lost ?? []).map((one) => ({ ...one, reason: `in ${name}, ${one.reason}` })),
+  );
+  const hasFailures = findings.some(({ fails }) => fails) || lost.length > 0;
+  const total = (count: (review: CheckReview) => number) => reviews.reduce((sum, one) => sum + count(one), 0);
+  return {
+    ...first,
+    passed: first.failOn === "never" || (services.length > 0 && !hasFailures),
+    findings,
+    accepted,
+    ...(addOns.length > 0 && { addOns }),
+    ...(baseline && {
+      baseline: {
+        ...baseline,
+        lost,
+        fixed: former(parts, "fixed"),
+        notRechecked: former(parts, "notRechecked"),
+      },
+    }),
+    services,
+    workloads: sortTexts(all((review) => review.workloads)),
+    workers: sortTexts(all(({ workers = [] }) => workers)),
+    unchecked: all(
+      (review) => review.unchecked,
+      ({ type, subject, reason }) => `${type} ${subject} ${reason}`,
+    ),
+    trials: Object.fromEntries(
+      TRIAL_KINDS.map((kind) => [kind, total(({ trials }) => trials[kind])]),
+    ) as CheckResult["trials"],
+    runs: total(({ runs }) => runs),
+    assumptions: all(
+      (review) => review.assumptions,
+      ({ text }) => text,
+    ),
+    environments,
+  };
+}
+
+/** The title names the environments, because others may still have the finding. */
+function former(parts: readonly EnvironmentReview[], list: "fixed" | "notRechecked"): FormerFinding[] {
+  const entries = parts.flatMap(({ name, review }) =>
+    (review.baseline?.[list] ?? []).map((finding) => ({ name, finding })),
+  );
+  return [...groupedBy(entries, ({ finding }) => finding.id).values()].flatMap((alike) =>
+    alike.slice(0, 1).map(({ finding }) => ({
+      ...finding,
+      title: `${finding.title} (in ${listText(alike.map(({ name }) => name))})`,
+    })),
+  );
+}
+
+function summaryOf({ name, sources, review }: EnvironmentReview): CheckedEnvironment {
+  const findings = [...review.findings, ...review.accepted].map((finding) => {
+    const { id, severity, subject, title, workloads, affected, trial, figures, otherTrials, likelihood } =
+      finding;
+    const { condition } = finding;
+    const outcome = {
+      trial,
+      figures,
+      otherTrials,
+      ...(likelihood && { likelihood }),
+      ...(condition && { condition }),
+    };
+    const accepted = "accepted" in finding && { accepted: finding.accepted };
+    return { id, severity, subject, title, workloads, affected, ...outcome, ...accepted };
+  });
+  const unchecked = review.unchecked.map(({ subject, kind }) => ({ subject, ...(kind && { kind }) }));
+  const { services, workloads, workers = [] } = review;
+  return { name, sources, services, workloads, workers, unchecked, findings };
+}
+
+/**
+ * Findings are the same if they have one rule, severity, line and fix. Environments often rename objects, so the names
+ * count only where that line decides several findings of one environment, as a value of a common chart does. The most
+ * harmful one stands for the others. `ids` collects the ids that are taken.
+ */
+function shared<
+  One extends Finding & Partial<Pick<ReviewedFinding, "baseline"> & Pick<AcceptedFinding, "accepted">>,
+>(
+  parts: readonly EnvironmentReview[],
+  findingsOf: (review: CheckReview) => readonly One[],
+  ids: Set<string>,
+): One[] {
+  const entries = parts.flatMap(({ name, review }) =>
+    findingsOf(review).map((finding, index, { length }) => ({ name, finding, rank: index / length })),
+  );
+  const byCause = groupedBy(entries, ({ finding: { rule, severity, file, line, fix, baseline, accepted } }) =>
+    JSON.stringify([
+      rule,
+      severity,
+      file,
+      line,
+      fix?.file,
+      fix?.line,
+      fix?.summary,
+      fix?.applicability,
+      baseline?.state,
+      accepted,
+    ]),
+  );
+  const groups = [...byCause.values()].flatMap((alike) =>
+    new Set(alike.map(({ name }) => name)).size === alike.length
+      ? [alike]
+      : [...groupedBy(alike, ({ finding }) => finding.id).values()],
+  );
+  const severityOf = ({ finding }: { readonly finding: One }): number => SEVERITIES.indexOf(finding.severity);
+  return groups
+    .flatMap((alike) =>
+      alike
+        .toSorted((a, b) => compareHarm(a.finding, b.finding))
+        .slice(0, 1)
+        .map((worst) => ({ ...worst, alike })),
+    )
+    .sort((a, b) => severityOf(a) - severityOf(b) || a.rank - b.rank)
+    .map(({ name, finding, alike }) => {
+      const id = ids.has(finding.id) ? `${finding.id}@${name}` : finding.id;
+      ids.add(id);
+      const environments = alike.map((one) => one.name);
+      return {
+        ...finding,
+        id,
+        environments,
+        environmentIds: alike.map((one) => `${one.finding.id}@${one.name}`),
+      };
+    });
+}

@@ -1,0 +1,230 @@
+/** Reads what `seatrial check` is given: manifests as they are, or a repository with its environments. */
+import { posix } from "node:path";
+import type { Unchecked } from "../base/check/result.js";
+import type { RenderedSource } from "../base/check/review.js";
+import { BadInput, unknownValue, type Warn } from "../experiments/input/bad-input.js";
+import { parseKubernetesVersion } from "../kube/api/version.js";
+import type { FileSource } from "../kube/read/file-source.js";
+import { expandPaths } from "../kube/read/files.js";
+import { omittedPath } from "../kube/read/omissions.js";
+import { formatProblem, Problems } from "../kube/read/problems.js";
+import type { CheckConfig } from "./config.js";
+import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
+import { readReleases } from "./release-input.js";
+import { openCheckout } from "./repository/checkout.js";
+import { valuesFilesIn } from "./repository/discovery/chart-roots.js";
+import { normalised, type Scan, scan } from "./repository/discovery/scan.js";
+import { isInside } from "./repository/discovery/walk.js";
+import { sourceFolder } from "./repository/environments.js";
+import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
+import { type ChartOptions, chartOfOptions, ownPathsOf } from "./repository/given-sources.js";
+import { plainRenderer } from "./repository/render/plain.js";
+import { type RenderedRepository, renderRepository } from "./repository/repository.js";
+import type { EditedTexts, Environment, Release, Render } from "./repository/types.js";
+import { misplacedObjects, strayObjects } from "./stray-objects.js";
+import type { CheckInput } from "./types.js";
+import { unreadFiles } from "./unread.js";
+
+export interface SourceOptions extends ChartOptions {
+  /** Downloads the charts and dependencies that are not in the repository. */
+  readonly fetch?: boolean;
+  /** Checks only the environments with these names. */
+  readonly environment?: readonly string[];
+  /** Fails instead of warning if something is not rendered or not simulated. */
+  readonly strict?: boolean;
+}
+
+export interface OpenOptions extends SourceOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly name: string;
+  readonly config: CheckConfig;
+  /** The programs render these texts in place of the files on the disk. `from` must show them too. */
+  readonly edited?: EditedTexts | undefined;
+  readonly warn: Warn;
+}
+
+export interface EnvironmentInput extends Environment {
+  readonly input: CheckInput;
+  /** If false, there is nothing to simulate, and `input.unread` says why. */
+  readonly hasWorkload: boolean;
+  readonly sources: readonly RenderedSource[];
+}
+
+export interface OpenedEnvironments {
+  readonly environments: readonly EnvironmentInput[];
+  /** It is undefined if the manifests were read as they are. There is then one environment, without releases. */
+  readonly repository?: RenderedRepository;
+  /** Moves the findings and fixes of a repository on the disk to their sources. */
+  fixAtSource?(checked: Checked, unsafeFixes: boolean): Promise<FixedSources> | undefined;
+  /** Removes the temporary files of the repository's renders. */
+  close(): void;
+}
+
+/** An empty list of paths means the current folder. Throws {@link BadInput}. */
+export async function openEnvironments(
+  paths: readonly string[],
+  from: FileSource,
+  options: OpenOptions,
+): Promise<OpenedEnvironments> {
+  const { name, config, strict = false, warn, edited = new Map() } = options;
+  const inputs = paths.length === 0 ? [""] : paths;
+  const folders = inputs.filter((input) => input !== "-").map((input) => folderOf(input, from));
+  const version = config.settings.cluster.kubernetesVersion;
+  const kubernetesVersion = version === undefined ? undefined : parseKubernetesVersion(String(version));
+  const checkout = openCheckout(folders, from, {
+    fetch: options.fetch,
+    signal: options.signal,
+    kubernetesVersion,
+    values: (options.values ?? []).map(normalised),
+  });
+  try {
+    const scanned = scan(inputs, checkout.from);
+    const chart = chartOfOptions(options, scanned, from, checkout);
+    const listed = config.sources.filter(({ path }) =>
+      inputs.some((one) => one !== "-" && isInside(path, normalised(one))),
+    );
+    const given = chart === undefined ? listed : [chart];
+    for (const { path } of chart === undefined ? config.sources.filter((one) => !listed.includes(one)) : [])
+      warn(`${path}: warning: this listed source is not checked, because it is not below the checked paths`);
+    const links = [...checkout.linksOut]
+      .filter(
+        (path) => !inputs.map(normalised).includes(path) && folders.some((folder) => isInside(path, folder)),
+      )
+      .map((path) =>
+        omittedPath(path, "it is a link that leaves the repository; check its target by itself"),
+      );
+    if (given.length === 0 && !scanned.needsRendering) {
+      try {
+        // A pull request can add a link to any file, so only the links that the user names may leave a Git checkout.
+        const isConfined = checkout.isGit && inputs.every((one) => checkout.from.list(one) !== undefined);
+        const own = isConfined ? { ...from, list: checkout.from.list } : from;
+        const read = readCheckInput(paths, own, { name, settings: config.settings, strict, warn });
+        const input = isConfined ? { ...read, unread: [...(read.unread ?? []), ...links] } : read;
+        const environments = selected(
+          [{ name, releases: [], input, hasWorkload: true, sources: [] }],
+          options,
+        );
+        return { environments, close: checkout.close };
+      } catch (error) {
+        if (!(error instanceof ConflictingFolders)) throw error;
+      }
+    }
+    refuseMissingPaths(inputs, from);
+    const readNamed = plainRenderer(from);
+    const render: Render = (source, own = new Map()) => {
+      // Only the user's own file source can read the standard input, a pipe or a file outside the repository.
+      const isNamed =
+        source.kind === "manifests" && source.files.every((file) => inputs.map(normalised).includes(file));
+      return (isNamed ? readNamed : checkout.render)(source, new Map([...edited, ...own]));
+    };
+    const repository = await renderRepository({ checkout, scanned, folders, given, name, render });
+    options.signal?.throwIfAborted();
+    const others =
+      given.length > 0 ? repository.unused : unreadIn(repository, scanned, inputs, checkout.from);
+    const ownPaths = given.length > 0 ? given.flatMap(ownPathsOf) : inputs.map(normalised);
+    return {
+      environments: inputsOf(repository, [...others, ...links], paths, options),
+      repository,
+      fixAtSource: (checked, unsafeFixes) =>
+        checkout.fixAtSource?.(repository, checked, ownPaths, unsafeFixes),
+      close: checkout.close,
+    };
+  } catch (error) {
+    checkout.close();
+    throw error;
+  }
+}
+
+function folderOf(input: string, from: FileSource): string {
+  const path = normalised(input.replace(/[^/\\]*[*?].*$/, ""));
+  return from.list(path) === undefined ? posix.dirname(path) : path;
+}
+
+function refuseMissingPaths(inputs: readonly string[], from: FileSource): void {
+  const problems = new Problems();
+  const files = inputs.filter((input) => input !== "-" && from.list(input) === undefined);
+  expandPaths(files, from, problems);
+  if (problems.hasErrors) throw new BadInput(problems.list().map(formatProblem));
+}
+
+function selected<One extends Environment>(all: readonly One[], { environment = [] }: SourceOptions): One[] {
+  const names = all.map(({ name }) => name);
+  const unknown = environment.find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw unknownValue("--environment", `one of ${names.join(", ")}`, unknown, names);
+  return all.filter(({ name }) => environment.length === 0 || environment.includes(name));
+}
+
+function unreadIn(
+  repository: RenderedRepository,
+  scanned: Scan,
+  inputs: readonly string[],
+  from: FileSource,
+) {
+  const accounted = new Set([...scanned.accounted, ...repository.unused.map(({ subject }) => subject)]);
+  const isSkipped = (file: string): boolean => repository.testData.some((folder) => isInside(file, folder));
+  const isRead = (file: string): boolean => accounted.has(file) || repository.isUsed(file) || isSkipped(file);
+  return [...repository.unused, ...unreadFiles(inputs, { ...scanned, isRead, otherFiles: [] }, from)];
+}
+
+function inputsOf(
+  repository: RenderedRepository,
+  others: readonly Unchecked[],
+  paths: readonly string[],
+  options: OpenOptions,
+): EnvironmentInput[] {
+  const { name, config, strict = false, warn } = options;
+  const all = selected(repository.environments, options).map((environment) => ({
+    ...environment,
+    ...readReleases(environment.releases, repository.blocked),
+  }));
+  const read = all.filter(
+    ({ hasWorkload, unread }) => hasWorkload || unread.some(({ affectsVerdict }) => affectsVerdict),
+  );
+  const strays = all.flatMap((one) => {
+    if (!read.includes(one)) return strayObjects(one.documents);
+    const elsewhere = () => all.flatMap((other) => (other === one ? [] : other.documents));
+    return one.name === name ? misplacedObjects(one.documents, elsewhere()) : [];
+  });
+  // A lone kustomization is refused like a folder of manifests, because its errors hold up nothing else.
+  const isLone =
+    read.length === 1 &&
+    read[0]?.releases.every(({ source, deployer }) => source.kind !== "chart" && !deployer);
+  const errors = read.flatMap((one) => [
+    ...(strict || isLone ? one.errors : []),
+    ...(strict ? one.unmodelled : []),
+  ]);
+  if (errors.length > 0) throw new BadInput([...new Set(errors)]);
+  if (read.length === 0) throw noWorkloadError(paths, [], others);
+  for (const line of new Set(read.flatMap(({ notes }) => notes))) warn(line);
+  return read.map((one) => ({
+    name: one.name,
+    releases: one.releases,
+    hasWorkload: one.hasWorkload,
+    sources: one.releases.map(renderedSource),
+    input: {
+      name,
+      documents: one.documents,
+      settings: config.settings,
+      unread: [...one.unread, ...others, ...strays],
+      isDeployedByUser: one.releases.every(({ source, deployer }) => source.kind !== "manifests" || deployer),
+    },
+  }));
+}
+
+function renderedSource({ source, deployer, program, failure }: Release): RenderedSource {
+  const chart = source.kind === "chart" ? source : undefined;
+  return {
+    kind: source.kind,
+    path: sourceFolder(source),
+    ...(chart && {
+      release: chart.release,
+      namespace: chart.namespace,
+      values: valuesFilesIn(chart),
+      hasInlineValues: chart.values.some((one) => one.type !== "file"),
+    }),
+    ...(deployer && { deployer: { kind: deployer.kind, name: deployer.name } }),
+    ...(program !== undefined && { program }),
+    isRendered: failure === undefined,
+  };
+}

@@ -1,0 +1,60 @@
+import { isAtLeast } from "../../base/check/review.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { durationText, secondsText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { SECOND } from "../../base/units/time.js";
+import { nameText } from "../../base/words.js";
+import { ANY_OUTAGE, PRE_STOP } from "../../remedies/workloads/candidates.js";
+import { oneAtATime, surgeFirst } from "../../remedies/workloads/disruptions.js";
+import { readinessProbe, shorterTolerations } from "../../remedies/workloads/pods.js";
+import type { Symptom } from "../trials/types.js";
+import type { AllOutcomes, Detected, Rule } from "./rule.js";
+
+export const objectiveMissed: Rule = {
+  summary: "A recovery that takes longer than an objective in seatrial.yaml",
+  help: {
+    description:
+      "In at least one trial, requests to the Service fail for longer than an entry of `spec.objectives` in seatrial.yaml allows.",
+    remedy:
+      "Run the finding's replay command to see the stages of the recovery. With default settings, a lost node's pods get requests for about 50 seconds, until the node is marked NotReady. A shorter objective needs a shorter `node-monitor-grace-period` or a load balancer that checks the pods itself.",
+  },
+  detect: { inOutcomes: missedObjectives },
+  title: ({ name, figures, when }) =>
+    `${name} loses requests for ${secondsText(figures.degradedSeconds)} ${when}`,
+  treatment: {
+    candidates: [...ANY_OUTAGE, ...PRE_STOP.slice(0, 1), [readinessProbe], [oneAtATime], [surgeFirst]],
+    mitigation: shorterTolerations,
+    advice: "Replay the trial to see which timer takes the time.",
+  },
+  isMaskedByOutages: true,
+};
+
+/**
+ * Finds the Services that recover too slowly for an objective of their own, or of a Service that depends on them. It
+ * leaves out those that a finding of at least that severity already explains.
+ */
+function missedObjectives({
+  observations,
+  symptoms,
+  objectives,
+  withDependents,
+}: AllOutcomes): Detected<Symptom>[] {
+  const known = groupedBy(symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
+  return objectives.flatMap(({ of, atMostUs, severity }) => {
+    const pattern = namePattern(of);
+    return observations.flatMap((one): Detected<Symptom>[] => {
+      // The outage of an unlucky placement is already a warning, and must not become critical here.
+      if (one.isAvoidable) return [];
+      if (one.service === undefined || one.figures.degradedSeconds * SECOND <= atMostUs) return [];
+      const isExplained = known
+        .get(`${one.service} ${one.trial.kind}`)
+        ?.some((other) => isAtLeast(other.severity, severity));
+      const owner = isExplained
+        ? undefined
+        : withDependents([one.service]).find((service) => pattern.test(service));
+      if (owner === undefined) return [];
+      const why = `The objective of ${nameText(owner)} allows ${durationText(atMostUs)}.`;
+      return [{ ...one, workloads: one.involved, severity, why }];
+    });
+  });
+}

@@ -1,0 +1,75 @@
+/** Takes pods away from the clients that keep their connections open. */
+import type { Trial } from "../../base/check/result.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { formatDuration, MINUTE } from "../../base/units/time.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { mergedFields } from "../../scenario/init/part.js";
+import type { LongLivedClients } from "../long-lived-clients.js";
+import type { Placement } from "./placement.js";
+import { inTurn, type TimedTrial, trafficOf } from "./plans.js";
+import type { TrialSetup, TrialTarget } from "./setup.js";
+import type { Simulator, TrialRun } from "./simulator.js";
+
+/** A longer timeout is simulated as this one, because the run would take minutes and show nothing new. */
+export const TIMEOUT_MAX_US = 60 * MINUTE;
+
+export interface LongLivedTrial {
+  readonly run: TrialRun;
+  readonly timed: TimedTrial;
+  readonly target: TrialTarget;
+  readonly clients: LongLivedClients;
+}
+
+/** For each Service with such clients, fails the zone or node with most of its pods. */
+export function longLivedTrials(
+  setup: TrialSetup,
+  simulator: Simulator,
+  placement: Placement,
+  all: readonly LongLivedClients[],
+): LongLivedTrial[] {
+  const exposed = all.flatMap((clients) => {
+    const target = setup.targets.find(({ service }) => service === clients.service);
+    // The drivers of a database or broker have heartbeats of their own.
+    if (target === undefined || (target.application && clients.timeoutUs === undefined)) return [];
+    const level = setup.zones.length > 1 && !staysInZone(setup, clients) ? "zone" : "node";
+    const pods = target.backends.flatMap((workload) => placement.pods.get(workload) ?? []);
+    const [place] =
+      [...groupedBy(pods, (pod) => pod[level])].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+    return place === undefined ? [] : [{ clients, target, level, place }];
+  });
+  return [...groupedBy(exposed, ({ place }) => place)].flatMap(([place, own]) => {
+    const trial: Trial = { kind: own[0]?.level === "zone" ? "zoneOutage" : "nodeFailure", target: place };
+    const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
+    const fields = mergedFields(placement.fields, { workload: { traffic } });
+    const longestUs = Math.max(...own.map(({ clients }) => clients.timeoutUs ?? 0));
+    const minLengthUs = Math.min(longestUs, TIMEOUT_MAX_US) + MINUTE;
+    const plan = inTurn(setup, { ...placement, fields }, [
+      { trial, targets: own.map(({ target }) => target), minLengthUs },
+    ]);
+    const run = simulator.run(simulator.compile(plan.fields));
+    return plan.trials.flatMap((timed) =>
+      own.map(({ target, clients }) => ({ run, timed, target, clients })),
+    );
+  });
+}
+
+/** The clients of such a Service are lost together with their pods' zone, but survive the loss of a node. */
+function staysInZone({ objects }: TrialSetup, { service }: LongLivedClients): boolean {
+  const object = objects.get("Service")?.find((one) => subjectOf(one) === service);
+  const routing = object?.kind === "Service" ? object.routing : undefined;
+  return routing?.prefersZone === true || routing?.autoHints === true;
+}
+
+function keepAliveTraffic(setup: TrialSetup, { service, inCluster, timeoutUs }: LongLivedClients) {
+  return trafficOf(setup, setup.zones)
+    .filter((one) => one.service === qualifiedName(service))
+    .map((one) => ({
+      ...one,
+      inCluster,
+      keepAliveFraction: 1,
+      ...(timeoutUs !== undefined && {
+        deadConnectionTimeout: formatDuration(Math.min(timeoutUs, TIMEOUT_MAX_US)),
+      }),
+    }));
+}

@@ -1,0 +1,146 @@
+/**
+ * Simulates variations of one scenario. A finding's replay has the same fields and manifests as its run, so
+ * `seatrial run` gives the same result.
+ */
+import { fail, present } from "../../base/assert.js";
+import type { PodRow, Replication } from "../../base/metrics/replication.js";
+import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import type { Cluster } from "../../cluster/cluster.js";
+import type { ClusterCore } from "../../cluster/core.js";
+import type { Model, PolicyModel } from "../../cluster/model/model.js";
+import type { SuccessHistory } from "../../cluster/requests/success-history.js";
+import { isStartUpToScheduler, scheduleAlone } from "../../cluster/scheduler/scheduler-alone.js";
+import { runCluster } from "../../cluster/simulate.js";
+import { readManifests } from "../../kube/read/manifests.js";
+import { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../kube/read/texts.js";
+import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { registryWith } from "../../policies/registry.js";
+import { type CompileOverrides, compile } from "../../scenario/compile/compile.js";
+import { validateFields } from "../../scenario/init/fields.js";
+import { mergedFields } from "../../scenario/init/part.js";
+import type { ScenarioFile } from "../../scenario/scenario.js";
+import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
+import { type Probe, withProbe } from "./probes.js";
+import type { TrialJob } from "./types.js";
+
+export interface TrialRun {
+  readonly model: Model;
+  readonly result: Replication;
+  /** By `service/NAMESPACE/NAME`. */
+  readonly histories: ReadonlyMap<string, SuccessHistory>;
+  /** Every pod of the run in order of creation, by workload. */
+  readonly pods: ReadonlyMap<string, readonly PodRow[]>;
+}
+
+/**
+ * Ways to do less for the same results. Tests compare each with its absence.
+ * - `validateOnce`: only the job's own scenario is validated, and not each variation of it.
+ * - `earlyEnd`: a run ends when nothing more can change.
+ * - `schedulerAlone`: a probe runs only the scheduler, if nothing else decides where the pods start.
+ */
+export const SHORTCUTS = ["validateOnce", "earlyEnd", "schedulerAlone"] as const;
+export type Shortcut = (typeof SHORTCUTS)[number];
+
+export class Simulator {
+  runs = 0;
+  readonly #job: TrialJob;
+  readonly #shortcuts: readonly Shortcut[];
+  readonly #overrides: CompileOverrides;
+  #policy: PolicyModel | undefined;
+  #validated: Scenario | undefined;
+  /** The cluster after `start`, if the scheduler alone can place its pods. */
+  #started: ClusterCore | undefined;
+
+  constructor(job: TrialJob, shortcuts: readonly Shortcut[] = SHORTCUTS) {
+    this.#job = job;
+    this.#shortcuts = shortcuts;
+    const problems = new Problems();
+    // `seatrial run` reads the files in the order of their names, and pods are created in the order of their objects.
+    const byName = new Map(job.manifests.map(({ name, manifests }) => [name, manifests]));
+    const documents = sortTexts([...byName.keys()]).flatMap((file) =>
+      (byName.get(file) ?? []).map((data) => generatedDocument(file, data)),
+    );
+    const configuration = new PodConfiguration();
+    this.#overrides = { objects: readManifests(documents, problems, { configuration }), configuration };
+    if (problems.hasErrors) failWith(problems);
+  }
+
+  /** Compiles the job's scenario with these additional fields. */
+  compile(fields: ScenarioFields): Model {
+    const from = withTexts(NO_FILES, "", this.#job.files);
+    const { compiled, problems } = compile(this.#scenarioWith(fields), from, this.#overrides);
+    if (compiled === undefined) return failWith(problems);
+    this.#policy = compiled.policies[0];
+    return compiled.model;
+  }
+
+  /** Runs a model in which the pods start and nothing else happens. `nodesUnder` places these pods. */
+  start(compiled: Model): TrialRun {
+    const cluster = this.#simulate(compiled);
+    const run = trialRunOf(cluster);
+    if (this.#shortcuts.includes("schedulerAlone") && isStartUpToScheduler(cluster.core, run.result.pods))
+      this.#started = cluster.core;
+    return run;
+  }
+
+  /** Returns the node of each pod of `start` under a probe, or undefined if that takes a whole run to find out. */
+  nodesUnder(probe: Probe): number[] | undefined {
+    if (this.#started === undefined) return undefined;
+    const { policy, registry } = this.#scheduler(probe);
+    const nodes = scheduleAlone(this.#started, policy, registry);
+    if (nodes !== undefined) this.runs++;
+    return nodes;
+  }
+
+  run(compiled: Model, probe?: Probe): TrialRun {
+    return trialRunOf(this.#simulate(compiled, probe));
+  }
+
+  #simulate(compiled: Model, probe?: Probe): Cluster {
+    this.runs++;
+    // The trials read the exact history of each Service, so a time series would only cost time.
+    const model = { ...compiled, metrics: { ...compiled.metrics, seriesIntervalUs: compiled.horizonUs } };
+    const { policy, registry } = this.#scheduler(probe);
+    const options = { pendingReasons: true, audit: false, endsEarly: this.#shortcuts.includes("earlyEnd") };
+    return runCluster(model, policy, 0, options, registry);
+  }
+
+  #scheduler(probe: Probe | undefined) {
+    const usual = present(this.#policy, "the model was compiled here");
+    const { policy = usual, plugin = undefined } = probe ? withProbe(usual, probe) : {};
+    return { policy, registry: registryWith(plugin && [plugin]) };
+  }
+
+  #scenarioWith(fields: ScenarioFields): ScenarioFile {
+    const { name, spec } = this.#job;
+    if (!this.#shortcuts.includes("validateOnce")) return validated(name, mergedFields(spec, fields));
+    const horizon = present(fields.horizon, "every trial has a horizon");
+    this.#validated ??= validated(name, { ...spec, horizon }).scenario;
+    const scenario = { ...this.#validated, spec: { ...mergedFields(this.#validated.spec, fields), horizon } };
+    return { file: "", document: generatedDocument(""), scenario };
+  }
+}
+
+function validated(name: string, fields: ScenarioFields): ScenarioFile {
+  const { scenario, problems } = validateFields(name, fields);
+  return scenario ?? failWith(problems);
+}
+
+function trialRunOf(cluster: Cluster): TrialRun {
+  const result = cluster.results(0);
+  const { requests } = cluster.traffic;
+  const counts = requests.services.map((service) => requests.countsOf(service));
+  return {
+    model: cluster.core.model,
+    result,
+    histories: new Map(counts.map(({ totals, history }) => [totals.of, history])),
+    pods: groupedBy(result.pods, ({ workload }) => workload),
+  };
+}
+
+function failWith(problems: Problems): never {
+  const errors = problems.list().filter(({ severity }) => severity === "error");
+  return fail(`the scenario of a trial is valid: ${errors.map(formatProblem).join("; ")}`);
+}

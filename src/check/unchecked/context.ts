@@ -1,0 +1,88 @@
+/** What the reasons for not checking something are derived from. */
+import type { Unchecked, UncheckedType } from "../../base/check/result.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { keepsRunning } from "../../kube/rules/pod-index.js";
+import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { CheckedCluster } from "../cluster.js";
+import type { Grouping } from "../groups.js";
+import type { Coverage } from "../trials/types.js";
+
+export type Reason = Pick<Unchecked, "reason" | "affectsVerdict">;
+
+export const gap = (reason: string): Reason => ({ reason, affectsVerdict: true });
+export const harmless = (reason: string): Reason => ({ reason, affectsVerdict: false });
+export const unscheduled = (scheduler: string): Reason =>
+  gap(
+    `its pods stay Pending, because controlPlane.scheduler.configuration in seatrial.yaml has no profile for their scheduler ${scheduler}`,
+  );
+
+export interface Context {
+  readonly cluster: CheckedCluster;
+  readonly backends: Grouping["backends"];
+  readonly clients: ReadonlyMap<string, ServiceClients>;
+  /** The Services that select each workload. */
+  readonly servicesOf: ReadonlyMap<string, readonly { readonly service: string }[]>;
+  /** The name of the scheduler that never places the pods, for each workload that has one. */
+  readonly missingSchedulers: ReadonlyMap<string, string>;
+  readonly checked: ReadonlySet<string>;
+  readonly started: ReadonlySet<string>;
+  /** Why the trials say nothing about a Service that they sent requests to. */
+  readonly inconclusive: ReadonlyMap<string, string>;
+}
+
+export function contextOf(
+  cluster: CheckedCluster,
+  { backends }: Grouping,
+  covered: readonly Coverage[],
+): Context {
+  const { objects } = cluster.model;
+  const pairs = [...backends].flatMap(([service, own]) => own.map((workload) => ({ service, workload })));
+  return {
+    cluster,
+    backends,
+    clients: serviceClients(objects),
+    servicesOf: groupedBy(pairs, ({ workload }) => workload),
+    missingSchedulers: new Map(
+      usersOfSchedulers(cluster, "missing").map(([one, name]) => [subjectOf(one), name]),
+    ),
+    checked: new Set(covered.flatMap(({ checked, workloads }) => [...checked, ...workloads])),
+    started: new Set(covered.flatMap(({ started }) => started)),
+    inconclusive: new Map(
+      covered.flatMap((one) => one.unchecked.map(({ service, reason }) => [service, reason])),
+    ),
+  };
+}
+
+/** Returns the workloads that keep running and have such a scheduler, each with the scheduler's name. */
+export function usersOfSchedulers(
+  { model, otherSchedulers }: CheckedCluster,
+  treatment: "standIn" | "missing",
+): [KubernetesObject, string][] {
+  if (otherSchedulers.size === 0) return [];
+  return topLevelObjects(model.objects).flatMap((object): [KubernetesObject, string][] => {
+    const name = podSpecOf(object)?.schedulerName ?? "";
+    const isUser = otherSchedulers.get(name) === treatment && keepsRunning({ object, owner: object });
+    return isUser ? [[object, name]] : [];
+  });
+}
+
+/** Returns a function that makes the entry for an object, with the place of its manifest. */
+export function entryMaker(cluster: CheckedCluster): EntryOf {
+  const fields = new Map([...cluster.fields].map(([object, field]) => [subjectOf(object), field]));
+  return (type, object, reason) => {
+    const subject = subjectOf(object);
+    const field = fields.get(subject)?.in("metadata", "name");
+    return {
+      type,
+      subject,
+      kind: object.kind,
+      ...reason,
+      ...(field && { file: field.file, line: field.line() }),
+    };
+  };
+}
+
+export type EntryOf = (type: UncheckedType, object: KubernetesObject, reason: Reason) => Unchecked;

@@ -1,0 +1,99 @@
+/** Lists the objects that take part in the trials, but whose behaviour is only partly simulated. */
+import type { Unchecked } from "../../base/check/result.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.js";
+import { keepsRunning } from "../../kube/rules/pod-index.js";
+import { isServiceUnknown, podWebhooks } from "../../kube/rules/pod-webhooks.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
+import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { ownerFinder } from "../../remedies/manifests/owners.js";
+import type { CheckedCluster } from "../cluster.js";
+import { type Context, type EntryOf, gap, harmless, unscheduled, usersOfSchedulers } from "./context.js";
+
+export function unknownWebhooks(
+  { model: { objects }, facts }: CheckedCluster,
+  entryOf: EntryOf,
+): Unchecked[] {
+  return podWebhooks(objects)
+    .filter((one) => one.webhook.failurePolicy === "Fail" && isServiceUnknown(one, objects, facts.isSnapshot))
+    .map(({ configuration }) =>
+      entryOf(
+        "feature",
+        configuration,
+        harmless("its Service is not in the input, so the trials assume that it admits all pods"),
+      ),
+    );
+}
+
+export function partlySimulated(context: Context, entryOf: EntryOf): Unchecked[] {
+  const { cluster } = context;
+  return [
+    ...unknownControllers(cluster),
+    ...runningRollouts(cluster.model.objects),
+    ...blueGreenTargets(context).map((one) =>
+      entryOf(
+        "feature",
+        one,
+        gap(
+          "its blue-green switch replaces all targets of a cloud load balancer at once, which can cause an outage that is not simulated",
+        ),
+      ),
+    ),
+    ...usersOfSchedulers(cluster, "standIn").map(([one, name]) =>
+      entryOf(
+        "feature",
+        one,
+        gap(`its scheduler ${name} is not simulated, so the default profile places its new pods`),
+      ),
+    ),
+    ...usersOfSchedulers(cluster, "missing").flatMap(([one, name]) =>
+      context.checked.has(subjectOf(one)) ? entryOf("feature", one, unscheduled(name)) : [],
+    ),
+  ];
+}
+
+/** Argo Rollouts warns of this for AWS's Application Load Balancer (docs/features/bluegreen.md). */
+function blueGreenTargets({ cluster: { model }, servicesOf }: Context): KubernetesObject[] {
+  const cloud = model.network.entryPoints?.find((one) => one.kind === "cloudLoadBalancer");
+  const targetsPods = ({ service }: { readonly service: string }): boolean =>
+    cloud?.services[qualifiedName(service)]?.targets === "pods";
+  return model.objects.filter(
+    (one) =>
+      ANNOTATION_SCALE_DOWN_DELAY in one.metadata.annotations &&
+      servicesOf.get(subjectOf(one))?.some(targetsPods),
+  );
+}
+
+/** In a snapshot, an Argo Rollout is simulated as the ReplicaSets that it owns. */
+function runningRollouts(objects: readonly KubernetesObject[]): Unchecked[] {
+  return objects.flatMap(({ kind: ownKind, metadata }): Unchecked[] => {
+    const { kind, name = "" } = controllerOf(metadata) ?? {};
+    if (ownKind !== "ReplicaSet" || kind !== "Rollout") return [];
+    const subject = subjectOf({ kind, metadata: { namespace: metadata.namespace, name } });
+    return [
+      {
+        type: "feature",
+        subject,
+        kind,
+        ...gap("it gets no rollout trial in a snapshot; check its manifest for that"),
+      },
+    ];
+  });
+}
+
+/** Finds the pods of a snapshot that an operator creates itself, unless their application is recognised. */
+function unknownControllers({ facts, model }: CheckedCluster): Unchecked[] {
+  const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
+  const ownerOf = ownerFinder(facts.given);
+  return facts.given.flatMap((pod): Unchecked[] => {
+    const { kind = "Node", name = "" } = controllerOf(pod.metadata) ?? {};
+    if (pod.kind !== "Pod" || kind === "Node" || workloadKindOf(kind) !== undefined) return [];
+    if (members.has(ownerOf(pod)) || !keepsRunning({ object: pod, owner: pod })) return [];
+    const subject = subjectOf({ kind, metadata: { namespace: pod.metadata.namespace, name } });
+    const reason = gap(
+      "its operator is not simulated, so a lost pod is assumed to be replaced by an identical one",
+    );
+    return [{ type: "feature", subject, kind, ...reason }];
+  });
+}

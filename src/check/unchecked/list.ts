@@ -1,0 +1,68 @@
+/**
+ * Lists what a check has not covered. The list is a difference: all Services and workloads of the input, minus those
+ * that the trials covered. `reasons.ts` only explains them, so a case that it does not know is still listed.
+ */
+
+import type { Unchecked } from "../../base/check/result.js";
+import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { ownerFinder } from "../../remedies/manifests/owners.js";
+import type { CheckedCluster } from "../cluster.js";
+import type { Grouping } from "../groups.js";
+import type { Coverage } from "../trials/types.js";
+import { contextOf, entryMaker, harmless } from "./context.js";
+import { partlySimulated, unknownWebhooks } from "./features.js";
+import { serviceReason, workloadReason } from "./reasons.js";
+
+/** `unread` is what the readers left out. The entries that affect the verdict come first. */
+export function listUnchecked(
+  cluster: CheckedCluster,
+  grouping: Grouping,
+  covered: readonly Coverage[],
+  unread: readonly Unchecked[],
+): Unchecked[] {
+  const { objects } = cluster.model;
+  const context = contextOf(cluster, grouping, covered);
+  const entryOf = entryMaker(cluster);
+  const others = topLevelObjects(objects).flatMap((object): Unchecked[] => {
+    if (context.checked.has(subjectOf(object))) return [];
+    if (object.kind === "Service") {
+      const entry = entryOf("service", object, serviceReason(object, context));
+      return [{ ...entry, backends: grouping.backends.get(entry.subject) ?? [] }];
+    }
+    if (object.kind === "NetworkPolicy")
+      return [entryOf("feature", object, harmless("the trials assume that it allows all requests"))];
+    if (podSpecOf(object) === undefined && object.kind !== "CronJob") return [];
+    return [entryOf("workload", object, workloadReason(object, context))];
+  });
+  const all = [
+    ...others,
+    ...unknownWebhooks(cluster, entryOf),
+    ...ofTopLevelObjects([...unread, ...cluster.omissions], cluster),
+    ...partlySimulated(context, entryOf),
+  ];
+  const distinct = new Map(all.map((entry) => [`${entry.subject} ${entry.reason}`, entry]));
+  const { addOns } = cluster;
+  // The findings of an add-on could not change the verdict either.
+  const isAddOn = ({ subject, backends = [] }: Unchecked): boolean =>
+    addOns.has(subject) || (backends.length > 0 && backends.every((one) => addOns.has(one)));
+  return [...distinct.values()]
+    .map((entry) => (isAddOn(entry) ? { ...entry, affectsVerdict: false } : entry))
+    .map((entry) => (entry.type === "service" ? { ...entry, service: entry.subject } : entry))
+    .sort((a, b) => Number(b.affectsVerdict) - Number(a.affectsVerdict));
+}
+
+/** A note about a pod counts for its workload. The fields of a Job cannot matter, because it gets no trials. */
+function ofTopLevelObjects(omissions: readonly Unchecked[], { facts }: CheckedCluster): Unchecked[] {
+  if (omissions.length === 0) return [];
+  const ownerOf = ownerFinder(facts.given);
+  const given = new Map(facts.given.map((object) => [subjectOf(object), object]));
+  const completed = new Map(facts.objects.map((object) => [subjectOf(object), object]));
+  return omissions.flatMap((entry) => {
+    const object = given.get(entry.subject);
+    if (object === undefined) return [entry];
+    const owner = completed.get(ownerOf(object)) ?? object;
+    if (owner.kind === "Job" || owner.kind === "CronJob") return [];
+    return [{ ...entry, subject: subjectOf(owner), kind: owner.kind }];
+  });
+}

@@ -1,0 +1,66 @@
+/** Implements `seatrial compare --until`, which adds replications until the ranking of the policies is settled. */
+import type { ScenarioModel } from "../../cluster/model/model.js";
+import { placeholdersOf } from "../../scenario/compile/wait-subjects.js";
+import { BadInput } from "../input/bad-input.js";
+import { isRankingSettled } from "../results/rankings.js";
+import type { CompactResult } from "../runner/experiment.js";
+import type { RunPlan } from "../runner/runner.js";
+import { planRuns } from "../runner/runs.js";
+import { separateFailuresOf } from "../statistics/failure-runs.js";
+import { type MeasuredRun, type SummaryRow, summarise } from "../statistics/summary.js";
+
+/** With fewer runs, a variance that is low by chance would often stop the comparison too early. */
+const REPLICATIONS_MIN = 10;
+/** The tables of all runs stay in memory until they are written. */
+const REPLICATIONS_MAX = 200;
+
+/**
+ * Doubles the replications while the ranking is not settled. Each decision rests on all runs up to its number, so it
+ * does not depend on the order in which runs end, or on whether they come from a journal.
+ */
+export function untilSettled<Run extends MeasuredRun>(
+  plan: RunPlan<"cluster", Run>,
+  scenario: ScenarioModel,
+  precision: number,
+): RunPlan<"cluster", Run> {
+  const policies = scenario.policies.map(({ name }) => name);
+  if (policies.length < 2) throw new BadInput(["--until: expected at least two policies to compare, got 1"]);
+  if (separateFailuresOf(scenario.model).length > 1)
+    throw new BadInput(["--until: expected failures without separateRuns; raise --replications instead"]);
+  return {
+    ...plan,
+    shardByVariant: true,
+    runs(variant, findRun) {
+      let count = Math.max(scenario.replications, REPLICATIONS_MIN);
+      for (; ; count = Math.min(2 * count, REPLICATIONS_MAX)) {
+        const runs = planRuns(policies.length, count);
+        const results = runs.flatMap((run) => {
+          const ended = findRun({ variant, ...run });
+          return ended?.status === "done" ? [ended.read()] : [];
+        });
+        if (results.length < runs.length || count >= REPLICATIONS_MAX) return runs;
+        if (isSettled(scenario, summarise(policies, results).rows, precision)) return runs;
+      }
+    },
+  };
+}
+
+export function unsettledWarnings(
+  scenario: ScenarioModel,
+  result: CompactResult,
+  precision: number,
+): string[] {
+  if (!result.complete || isSettled(scenario, result.summary, precision)) return [];
+  return [
+    `--until adds replications only up to ${REPLICATIONS_MAX}, and the ranking is not settled; raise --replications for more`,
+  ];
+}
+
+function isSettled(
+  { model, policies, declaredMetrics = [] }: ScenarioModel,
+  summary: readonly SummaryRow[],
+  precision: number,
+): boolean {
+  const names = policies.map(({ name }) => name);
+  return isRankingSettled(names, summary, declaredMetrics, placeholdersOf(model), precision);
+}

@@ -1,0 +1,294 @@
+/**
+ * Reads a Study and compiles its variants. The validation errors of all variants are thrown before anything
+ * runs.
+ */
+
+import { extname } from "node:path";
+import { parseDuration, SECOND } from "../../base/units/time.js";
+import type { Unmodelled } from "../../base/unmodelled.js";
+import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { FileSource } from "../../kube/read/files.js";
+import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import { compileObjectives } from "../../scenario/objectives.js";
+import { pathBeside } from "../../scenario/paths.js";
+import { questionOf } from "../../scenario/question.js";
+import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
+import { addProblem } from "../../scenario/shape.js";
+import { parseStudy, relocateToStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
+import { UniqueProblems } from "../../scenario/unique-problems.js";
+import type { StoppingRule, StudyPlan } from "../execution/study-plan.js";
+import { separateFailuresOf } from "../statistics/failure-runs.js";
+import { BadInput, stopOnErrors } from "./bad-input.js";
+import { recorded, userFiles } from "./files.js";
+import { compileOpened, type OpenedScenario } from "./open-scenario.js";
+import type { ScenarioOptions } from "./options.js";
+import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
+import { scenarioFile } from "./shipped.js";
+
+export interface OpenedStudy {
+  readonly study: StudyFile;
+  readonly plan: StudyPlan;
+  /** Compiles a variant. Only the most recent one is cached. */
+  readonly compiledVariant: (variant: number) => ScenarioModel;
+  readonly policies: readonly ChosenPolicy[];
+  readonly files: ReturnType<typeof recorded>;
+  readonly warnings: readonly string[];
+  /** What is not simulated in any of the variants. */
+  readonly unmodelled: readonly Unmodelled[];
+}
+
+/** Reads a study with every file that it refers to, and validates each variant by compiling it. */
+export async function openStudyFile(written: string, options: ScenarioOptions): Promise<OpenedStudy> {
+  const files = recorded(userFiles());
+  const { from } = files;
+  const {
+    problems,
+    study,
+    policies,
+    first,
+    separateFailures = [],
+  } = await checkStudy(scenarioFile(written, from), options, from);
+  stopOnErrors(problems);
+  if (study === undefined || first === undefined) {
+    throw new BadInput([`${written}: expected a valid study`]);
+  }
+  const own = optionsOf(study, options);
+  let last = { variant: 0, model: first };
+  return {
+    study,
+    plan: planOf(study, first, separateFailures, options, questionOf(from.readFile(study.file) ?? "")),
+    compiledVariant: (variant) => {
+      if (last.variant === variant) return last.model;
+      const found = new Problems();
+      const model = compileVariant(study, variant, policies, own, from, found);
+      stopOnErrors(found);
+      // This variant compiled successfully during validation. If it fails now, an input file must have
+      // changed since then.
+      if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
+      last = { variant, model };
+      return model;
+    },
+    policies,
+    files,
+    warnings: problems.list().map(formatProblem),
+    unmodelled: problems.unmodelled(),
+  };
+}
+
+/**
+ * Collects the errors that can be found without running the study. `first` in the result is the study's first
+ * variant in compiled form.
+ */
+export async function checkStudy(
+  file: string,
+  options: ScenarioOptions,
+  from: FileSource,
+): Promise<ReadStudy & Pick<StudyPlan, "separateFailures"> & { readonly first?: ScenarioModel }> {
+  const read = await readStudy(file, from);
+  const { study, policies, problems } = read;
+  if (study === undefined) return read;
+  const own = optionsOf(study, options);
+  const once = new UniqueProblems(problems);
+  let first: ScenarioModel | undefined;
+  const separateFailures: string[][] = [];
+  for (const variant of study.variants.keys()) {
+    const found = new Problems();
+    const compiled = compileVariant(study, variant, policies, own, from, found);
+    if (variant === 0) first = compiled;
+    separateFailures.push(compiled === undefined ? [] : separateFailuresOf(compiled.model));
+    for (const problem of found.list()) once.add(problem);
+  }
+  if (first === undefined) return read;
+  await checkPolicyFiles(first, problems);
+  return { ...read, first, separateFailures };
+}
+
+/** Opens one variant as a scenario of its own. */
+export async function openVariant(
+  written: string,
+  variant: number,
+  options: ScenarioOptions,
+): Promise<OpenedScenario> {
+  const { from, read } = recorded(userFiles());
+  const { problems, study, policies } = await readStudy(scenarioFile(written, from), from);
+  if (study === undefined) throw new BadInput(problems.list().map(formatProblem));
+  const settings = study.variants[variant];
+  if (settings === undefined) {
+    throw new BadInput([
+      `--variant: expected a variant from 0 to ${study.variants.length - 1}, got ${variant}`,
+    ]);
+  }
+  const varied = variantScenario(study, settings, problems);
+  stopOnErrors(problems);
+  if (varied === undefined) throw new BadInput([`${written}: expected a valid variant`]);
+  // Give the variant its own name, so that its results folder differs from those of the study and of the base
+  // scenario.
+  const metadata = { name: `${study.written.metadata.name}-variant-${variant}` };
+  const parsed = { ...varied, scenario: { ...varied.scenario, metadata } };
+  const chosen = options.policy?.map((name) => {
+    const policy = policies.find((each) => each.name === name || each.argument === name);
+    if (policy !== undefined) return policy;
+    const names = policies.map((each) => each.name);
+    throw new BadInput([
+      `--policy: expected one of the study's policies (${names.join(", ")}), got "${name}"`,
+    ]);
+  });
+  const question = questionOf(from.readFile(study.file) ?? "");
+  const own = optionsOf(study, options);
+  return {
+    file: written,
+    parsed,
+    question,
+    policies: chosen ?? policies,
+    options: own,
+    from,
+    read,
+    hashes: new Map(),
+    variantOf: { file: study.file, variant },
+  };
+}
+
+interface ReadStudy {
+  readonly problems: Problems;
+  readonly study?: StudyFile;
+  readonly policies: readonly ChosenPolicy[];
+}
+
+async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
+  const problems = new Problems();
+  const study = parseStudy(file, from, problems);
+  if (study === undefined) return { problems, policies: [] };
+  const { base, document, written } = study;
+  const own = policyNames(base);
+  const policies: ChosenPolicy[] = [];
+  for (const [index, name] of (written.spec.policies ?? own).entries()) {
+    // The path of a policy file is relative to the study's file.
+    const isPath = !own.includes(name) && extname(name) !== "";
+    const found = new Problems();
+    const [policy] = await choosePolicies([isPath ? pathBeside(file, name) : name], base, from, found);
+    const place = { document, at: ["spec", "policies", index] };
+    for (const { message } of found.list()) addProblem(place, [], { message }, problems);
+    if (policy === undefined) continue;
+    if (policies.some((each) => each.name === policy.name)) {
+      addProblem(place, [], { message: "expected each policy once", value: policy.name }, problems);
+    } else policies.push(policy);
+  }
+  // The study is returned even if its policies have errors, so that the caller can also report the errors of
+  // its variants.
+  return { problems, study, policies };
+}
+
+function compileVariant(
+  study: StudyFile,
+  variant: number,
+  policies: readonly ChosenPolicy[],
+  options: ScenarioOptions,
+  from: FileSource,
+  problems: Problems,
+): ScenarioModel | undefined {
+  const settings = study.variants[variant];
+  if (settings === undefined) return undefined;
+  const parsed = variantScenario(study, settings, problems);
+  if (parsed === undefined) return undefined;
+  const found = new Problems();
+  const compiled = compileOpened({ parsed, policies, options, from }, [], found)?.compiled;
+  if (options.strict === true) found.rejectUnmodelled();
+  for (const problem of found.list()) problems.add(relocateToStudy(study, settings.settings, problem));
+  return found.hasErrors ? undefined : compiled;
+}
+
+/** The study's settings replace the scenario's, and the command's options replace both. */
+function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOptions {
+  const { seed, warmUp } = written.spec;
+  const warmUpUs = typeof warmUp === "string" ? parseDuration(warmUp) : undefined;
+  return {
+    ...(seed === undefined ? {} : { seed: String(seed) }),
+    ...(warmUpUs === undefined ? {} : { warmUp: warmUpUs }),
+    ...options,
+  };
+}
+
+function planOf(
+  { written, axes }: StudyFile,
+  { model, policies }: ScenarioModel,
+  separateFailures: readonly (readonly string[])[],
+  options: ScenarioOptions,
+  question: string,
+): StudyPlan {
+  const {
+    primary,
+    also = [],
+    objectives = [],
+    design = "factorial",
+    replications,
+    until,
+    warmUp,
+  } = written.spec;
+  const configured = until === undefined ? replications : until.replications;
+  const fallback =
+    until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
+  const turns = separateFailures.reduce((most, { length }) => Math.max(most, length), 1);
+  const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
+  return {
+    name: written.metadata.name,
+    question,
+    seed: model.seed,
+    kubernetesVersion: model.kubernetesVersion,
+    design,
+    axes: axes.map(({ name, values }) => ({ name, values: values.map(({ text }) => text) })),
+    policies: policies.map(({ name }) => name),
+    primary: nameOf(primary),
+    also: also.map(nameOf),
+    // Every failure needs a run.
+    replications: Math.max(turns, options.replications ?? configured ?? fallback),
+    ...(until === undefined ? {} : { until: parseStoppingRule(until.halfWidth) }),
+    ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
+    ...(objectives.length === 0 ? {} : { objectives: compileObjectives(objectives) }),
+    ...(turns > 1 && { separateFailures }),
+  };
+}
+
+/**
+ * Parses the target half-width of the confidence interval. It can be a percentage of the mean, a duration, or
+ * a number in the metric's unit.
+ */
+function parseStoppingRule(written: string | number): StoppingRule {
+  if (typeof written === "number") return { halfWidth: written, unit: "metric" };
+  if (written.endsWith("%")) return { halfWidth: Number(written.slice(0, -1)) / 100, unit: "mean" };
+  return { halfWidth: (parseDuration(written) ?? 0) / SECOND, unit: "metric" };
+}
+
+/** The largest number of names that a message lists. */
+const NAMES_SHOWN = 12;
+
+/**
+ * Formats the known names (such as `metric of subject`) for an error message. If there are more than
+ * `NAMES_SHOWN`, it lists only those with the same metric as `name`. If none has that metric, it lists the
+ * distinct metrics.
+ */
+function listSimilarNames(name: string, known: readonly string[]): string {
+  const metricOf = (one: string): string => one.split(" of ")[0] ?? one;
+  const alike = known.filter((one) => metricOf(one) === metricOf(name));
+  const many = alike.length > 0 ? alike : [...new Set(known.map(metricOf))];
+  const listed = known.length <= NAMES_SHOWN ? known : many;
+  const more = listed.length - NAMES_SHOWN;
+  return `${listed.slice(0, NAMES_SHOWN).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}
+
+/**
+ * The validation error for a metric or column that the results do not have. It can be detected only after a
+ * run.
+ */
+export function unknownName(
+  { study }: OpenedStudy,
+  at: readonly string[],
+  name: string,
+  known: readonly string[],
+): BadInput {
+  const problems = new Problems();
+  const place = { document: study.document, at: ["spec", ...at] };
+  const suggestion = closestOf(name, known);
+  const message = `expected a name that occurs in the results: ${listSimilarNames(name, [...new Set(known)])}`;
+  addProblem(place, [], { message, value: name, suggestion }, problems);
+  return new BadInput(problems.list().map(formatProblem));
+}

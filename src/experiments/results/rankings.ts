@@ -1,0 +1,253 @@
+/** Chooses the metrics by which each kind of experiment is ranked, and ranks its policies or variants. */
+
+import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
+import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
+import { parseSubject } from "../../base/metrics/subject.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
+import { type Candidate, type Contest, isSettled, rankAll, worstCandidate } from "../statistics/ranking.js";
+import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
+import type { SummaryRow } from "../statistics/summary.js";
+import type { EtcdExperimentResult } from "./etcd-result.js";
+
+/**
+ * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured, a
+ * workload of jobs is ranked by their wait. For any other, the metrics in which the policies differ come first.
+ * The waits of `placeholders` count only if they are declared, because the purpose of those workloads is to wait.
+ */
+export function policyRankings(
+  policies: readonly string[],
+  summary: readonly SummaryRow[],
+  declared: readonly MetricRef[],
+  placeholders: readonly string[] = [],
+): Ranking[] {
+  if (policies.length < 2) return [];
+  const contestsOf = (names: readonly MetricRef[]): Contest[] =>
+    names.flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
+  const measured = contestsOf(declared);
+  const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
+  if (primary !== undefined) return [...rankAll([primary]), ...rankAll(also)];
+  return differingFirst(
+    rankAll(contestsOf(suitableMetrics(summary, waitMetrics(policies, summary, placeholders)))),
+  );
+}
+
+/** Whether the first of {@link policyRankings} needs no further runs. */
+export function isRankingSettled(
+  policies: readonly string[],
+  summary: readonly SummaryRow[],
+  declared: readonly MetricRef[],
+  placeholders: readonly string[],
+  precision: number,
+): boolean {
+  return policyRankings(policies, summary, declared, placeholders)
+    .slice(0, 1)
+    .flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary))
+    .every((contest) => isSettled(contest, precision));
+}
+
+/** Warns of each declared metric that no run produced, which is usually due to a misspelled subject. */
+export function unmeasuredWarnings(declared: readonly MetricRef[], summary: readonly SummaryRow[]): string[] {
+  return declared
+    .filter((name) => summary.length > 0 && !summary.some((row) => isOf(name, row)))
+    .map(
+      ({ metric, of }) =>
+        `no run produced ${metric} of ${of}, which spec.primary or spec.also names; summary.csv lists what was measured`,
+    );
+}
+
+/** Returns nothing unless jobs had to wait, and no Service gets requests. */
+function batchMetrics(summary: readonly SummaryRow[]): MetricRef[] {
+  const has = (name: string, test: (row: SummaryRow) => boolean): boolean =>
+    summary.some((row) => row.metric === name && row.of === "cluster" && test(row));
+  if (has("availability", () => true) || !has("jobWaitMean", (row) => row.censored > 0 || isWaiting(row)))
+    return [];
+  const cost = has("cost", isNonZero) ? ["cost"] : [];
+  return ["jobWaitMean", ...cost, "jobWaitP95", "makespan", "jobSlowdown"].map((metric) => ({
+    metric,
+    of: "cluster",
+  }));
+}
+
+function isNonZero({ mean, censored }: SummaryRow): boolean {
+  return censored > 0 || (mean ?? 0) > 0;
+}
+
+/** A wait of less than a second is only the scheduler's processing time. */
+function isWaiting({ mean }: SummaryRow): boolean {
+  return (mean ?? 0) >= 1;
+}
+
+const WAITING_WORKLOADS_MAX = 3;
+
+/**
+ * Returns the wait of jobs, or else that of the workloads whose pods wait longest, among those that every policy has.
+ * The cluster's mean is the last choice, because it includes placeholder pods.
+ */
+function waitMetrics(
+  policies: readonly string[],
+  summary: readonly SummaryRow[],
+  placeholders: readonly string[],
+): MetricRef[] {
+  const jobs = summary.find((row) => isOf({ metric: "jobWaitMean", of: "cluster" }, row) && isWaiting(row));
+  if (jobs !== undefined) return [jobs];
+  const rows = summary.filter(({ metric }) => metric === "schedulingWaitMean");
+  const workloads = rows.filter(
+    ({ of }) => !["cluster", "priority", "queue"].includes(parseSubject(of).kind),
+  );
+  const total = (own: readonly SummaryRow[]): number => own.reduce((sum, { mean }) => sum + (mean ?? 0), 0);
+  return [...groupedBy(workloads.length > 0 ? workloads : rows, ({ of }) => of).values()]
+    .filter((own) => !own.some(({ of }) => placeholders.includes(of)))
+    .filter((own) => own.length === policies.length && own.some(isWaiting))
+    .sort((a, b) => total(b) - total(a))
+    .slice(0, WAITING_WORKLOADS_MAX)
+    .flatMap((own) => own.slice(0, 1));
+}
+
+/** In order of importance. */
+function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricRef[]): MetricRef[] {
+  const rowsOf = (metric: string): SummaryRow[] => summary.filter((row) => row.metric === metric);
+  const length = ({ mean }: SummaryRow): number => mean ?? Number.MAX_VALUE;
+  const [slowest] = rowsOf("rto")
+    .filter(isNonZero)
+    .sort((a, b) => length(b) - length(a));
+  const gpu = rowsOf("utilisationAtEnd").find((row) => /gpu/i.test(row.of) && isNonZero(row));
+  const ifNonZero = (metric: string): SummaryRow | undefined => rowsOf(metric).find(isNonZero);
+  const availability = rowsOf("availability").find(({ of }) => of === "cluster");
+  const chosen = [availability, slowest, gpu, ...waits, ifNonZero("cost"), ifNonZero("podsPendingAtEnd")];
+  // Policies that fill the same nodes still differ by the milliseconds until each node gets its first pod.
+  const used = rowsOf("nodesUsed").map(({ mean }) => mean ?? 0);
+  const packing = Math.max(...used) - Math.min(...used) >= 0.5 ? ifNonZero("nodesUsed") : undefined;
+  const measured = [...chosen, packing].filter((row) => row !== undefined);
+  const fallback = rowsOf("jobWaitMean").length > 0 ? "jobWaitMean" : "podsPendingAtEnd";
+  return measured.length > 0 ? measured : [{ metric: fallback, of: "cluster" }];
+}
+
+/** Ranks every combination of a variant and a policy by the study's primary metric, and by those in `also`. */
+export function studyRankings(plan: StudyPlan, { rows }: StudySummary): Ranking[] {
+  const nameOf = variantNamer(plan);
+  const [primary = [], ...also] = [plan.primary, ...plan.also].map((name): Contest[] => {
+    const metric = METRICS.Scenario.find(name.metric);
+    const candidates = rows
+      .filter((row) => isOf(name, row))
+      .map((row) => ({ name: nameOf(row), runs: row.runs ?? [] }));
+    return metric === undefined || candidates.length === 0 ? [] : [{ metric, of: name.of, candidates }];
+  });
+  return [...rankAll(primary, "signFlips"), ...rankAll(also.flat(), "signFlips")];
+}
+
+/** Returns a function that names a combination of a variant and a policy. No two combinations get the same name. */
+export function variantNamer(plan: StudyPlan): (row: Pick<VariantRow, "variant" | "policy">) => string {
+  const labels = labelsOf(plan);
+  const changed = groupedBy(
+    plan.axes.flatMap(({ values }) => values.slice(1)),
+    (label) => label,
+  );
+  return ({ variant, policy }) => {
+    // With several parameters, a variant is named by what it changes.
+    const values = plan.axes.flatMap(({ name }, axis) => {
+      const label = labels[variant]?.[axis] ?? "";
+      if (plan.axes.length > 1 && label === labels[0]?.[axis]) return [];
+      return (changed.get(label)?.length ?? 0) > 1 ? `${name}=${label}` : valueName(name, label);
+    });
+    if (plan.policies.length > 1 || plan.axes.length === 0) return [...values, policy].join(" + ");
+    return values.join(" + ") || "the first variant";
+  };
+}
+
+const ETCD_DEFAULT_METRIC: MetricRef = { metric: "writeOutage", of: "clients" };
+const ETCD_FALLBACK_METRIC: MetricRef = { metric: "leaderless", of: "group" };
+
+/**
+ * Ranks an etcd study's variants. With `rankBy`, it ranks the values of that parameter instead, each by its
+ * worst variant. The other parameters are then circumstances, such as which centre fails.
+ */
+export function etcdRankings({ study, summary }: EtcdExperimentResult): Ranking[] {
+  const names = study.cells.map(({ name }) => name);
+  const contestsOf = (metrics: readonly MetricRef[]): Contest[] =>
+    metrics.flatMap((name) => contestOf(METRICS.EtcdStudy, name, names, summary));
+  const declared = contestsOf(study.declaredMetrics ?? []);
+  const contests =
+    declared.length > 0 ? declared : contestsOf([ETCD_DEFAULT_METRIC, ETCD_FALLBACK_METRIC]).slice(0, 1);
+  const [primary, ...also] = contests.map((contest): Contest => {
+    if (study.rankBy === undefined) return contest;
+    const rankedAs = ({ name }: Candidate): string => etcdRankedName(study, names.indexOf(name));
+    const candidates = [...groupedBy(contest.candidates, rankedAs)].map(([name, variants]) => ({
+      name,
+      runs: worstCandidate(contest.metric, variants)?.runs ?? [],
+    }));
+    return { ...contest, candidates };
+  });
+  return primary === undefined ? [] : [...rankAll([primary]), ...rankAll(also)];
+}
+
+/** With `rankBy`, finds the value that beats the first of the ranking under more than half of the circumstances. */
+export function etcdRival(
+  { study, summary }: EtcdExperimentResult,
+  ranking: Ranking | undefined,
+): Rival | undefined {
+  const axis = study.axes.findIndex(({ name }) => name === study.rankBy);
+  if (ranking === undefined || axis < 0) return undefined;
+  const means = new Map(
+    summary.filter((row) => isOf(ranking, row)).map(({ policy, mean }) => [policy, mean]),
+  );
+  const sign = ranking.better === "lower" ? 1 : -1;
+  const variants = study.cells.map(({ name, labels }, variant) => ({
+    ranked: etcdRankedName(study, variant),
+    circumstance: JSON.stringify(labels.toSpliced(axis, 1)),
+    cost: sign * (means.get(name) ?? sign * Number.POSITIVE_INFINITY),
+  }));
+  const ofWinner = variants.filter(({ ranked }) => ranked === ranking.rows[0]?.name);
+  const winnerCosts = new Map(ofWinner.map(({ circumstance, cost }) => [circumstance, cost]));
+  const better = variants.filter(({ circumstance, cost }) => cost < (winnerCosts.get(circumstance) ?? cost));
+  const [rival] = [...groupedBy(better, ({ ranked }) => ranked)]
+    .map(([name, wins]) => ({ name, wins: wins.length, circumstances: ofWinner.length }))
+    .sort((a, b) => b.wins - a.wins);
+  return rival !== undefined && rival.wins > rival.circumstances / 2 ? rival : undefined;
+}
+
+/** The row of the rankings in which a variant is counted. */
+export function etcdRankedName(
+  { cells, axes, rankBy }: EtcdExperimentResult["study"],
+  variant: number,
+): string {
+  const { name = "", labels = [] } = cells[variant] ?? {};
+  if (rankBy === undefined) return name;
+  return valueName(rankBy, labels[axes.findIndex((axis) => axis.name === rankBy)] ?? "");
+}
+
+/** A value that is a word names itself. A number, a flag or `none` needs the name of its parameter. */
+function valueName(parameter: string, label: string): string {
+  return /^[0-9-]|^(?:true|false|none|on|off|yes|no)$/.test(label) ? `${parameter}=${label}` : label;
+}
+
+/** Returns nothing if no run has the metric. */
+function contestOf(
+  table: MetricTable,
+  name: MetricRef,
+  candidates: readonly string[],
+  summary: readonly SummaryRow[],
+): Contest[] {
+  const metric = table.find(name.metric);
+  const runsOf = new Map(summary.filter((row) => isOf(name, row)).map((row) => [row.policy, row.runs]));
+  if (metric === undefined || runsOf.size === 0) return [];
+  return [
+    {
+      metric,
+      of: name.of,
+      candidates: candidates.map((one) => ({ name: one, runs: runsOf.get(one) ?? [] })),
+    },
+  ];
+}
+
+function differingFirst(rankings: readonly Ranking[]): Ranking[] {
+  const differs = ({ metric, rows }: Ranking): number => {
+    // A wait that doubles is the answer even if the runs are too few to confirm it.
+    const best = rows[0]?.mean ?? 0;
+    const doubles = metric === "schedulingWaitMean" && rows.some(({ mean }) => (mean ?? 0) >= 2 * best + 1);
+    return doubles || rows.some((row) => row.isBehindBest)
+      ? 2
+      : Number(rows.some((row) => row.isAlwaysBehind));
+  };
+  return rankings.toSorted((a, b) => differs(b) - differs(a));
+}

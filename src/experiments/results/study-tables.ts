@@ -1,0 +1,168 @@
+/** The result files of a study. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Assumption } from "../../base/assumption.js";
+import type { Unmodelled } from "../../base/unmodelled.js";
+import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
+import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
+import { policyFileIfThrownIn } from "../runner/experiment.js";
+import type { EndedRun, FailedRun } from "../runner/runs.js";
+import type { StudySummary, VariantComparison } from "../statistics/study-summary.js";
+import {
+  comparisonCells,
+  comparisonColumns,
+  derived,
+  SUMMARY_COLUMNS,
+  summaryCells,
+  type Table,
+} from "./columns.js";
+import { type Destination, writeTables } from "./csv.js";
+import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
+import type { ResultFile } from "./results-folder.js";
+import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
+
+/** The tables that every result has. */
+export const STUDY_TABLES = [
+  "cells.csv",
+  "replications.csv",
+  "summary.csv",
+  "primary.csv",
+  "comparison.csv",
+  "tornado.csv",
+];
+
+/** The first fields of a study's manifest.json, which identify the study and describe its design. */
+export interface StudyHead extends StudyPlan, ExperimentHead {
+  readonly kind: "Study";
+  /** The first variant's assumptions and the warnings about the input, so that merged shards can report them too. */
+  readonly caveats?: {
+    readonly assumptions: readonly Assumption[];
+    readonly warnings: readonly string[];
+    readonly unmodelled?: readonly Unmodelled[];
+  };
+}
+
+export interface StudyResults {
+  /** The runs that completed or failed, sorted by variant, then policy, then replication. */
+  readonly ended: readonly EndedRun<StudyRun>[];
+  readonly rows: readonly RunRow[];
+  readonly summary: StudySummary;
+  readonly verdicts: readonly VariantVerdict[];
+}
+
+function namesOf(plan: StudyPlan): StudyNames {
+  return { axes: plan.axes.map(({ name }) => name), labels: labelsOf(plan), policies: plan.policies };
+}
+
+/**
+ * Writes the study's result files and returns their names, with the manifest first. If some cannot be
+ * written, it still tries the rest and then throws `UnwrittenFilesError`.
+ */
+export function writeStudyResults(
+  destination: Destination,
+  head: StudyHead,
+  { ended, rows, summary, verdicts }: StudyResults,
+  extra: readonly ResultFile[],
+): string[] {
+  const names = namesOf(head);
+  const tables = [
+    ...runTables(names, ended, rows),
+    ...summaryTables(names, summary),
+    ...objectiveTables(verdicts),
+  ];
+  const failed = ended.filter((run) => run.status === "failed");
+  const manifest = (files: readonly string[]): object => ({
+    ...head,
+    complete: failed.length === 0,
+    files,
+    failed: failed.map((run) => ({
+      variant: run.variant,
+      policy: head.policies[run.policyIndex],
+      replication: run.replication,
+      error: run.error.split("\n", 1)[0],
+      ...policyFileOf(head, run),
+    })),
+  });
+  return writeTables(destination, tables, manifest, extra, [OBJECTIVES_FILE]);
+}
+
+/** Names the policy file that threw a run's error, relative to the study's folder. */
+export function policyFileOf(head: StudyHead, run: FailedRun): { readonly policyFile?: string } {
+  if (run.policyFile !== undefined) return { policyFile: run.policyFile };
+  const { policies } = head.inputs as { readonly policies?: readonly { readonly file?: string }[] };
+  return policyFileIfThrownIn(policies?.[run.policyIndex]?.file, run.error);
+}
+
+/** Reads back the runs of a finished study or shard. Only the manifest says which errors came from a policy file. */
+export function readStudyResults(folder: string, head: StudyHead): EndedRun<StudyRun>[] {
+  const { failed = [] } = JSON.parse(readFileSync(join(folder, "manifest.json"), "utf8")) as {
+    readonly failed?: readonly { readonly policyFile?: string }[];
+  };
+  // The manifest lists the failed runs in the order of the tables.
+  let failures = 0;
+  return readStudyRuns(folder, namesOf(head)).map((run) => {
+    const policyFile = run.status === "failed" ? failed[failures++]?.policyFile : undefined;
+    return policyFile === undefined ? run : { ...run, policyFile };
+  });
+}
+
+function summaryTables({ axes, labels }: StudyNames, summary: StudySummary): Table[] {
+  const labelsFor = (variant: number): readonly string[] => labels[variant] ?? [];
+  const hasTurns = summary.rows.some(({ worstFailure }) => worstFailure !== undefined);
+  const comparisonTable = (file: string, rows: readonly VariantComparison[]): Table => ({
+    file,
+    header: [...axes, ...comparisonColumns("policy"), "baselineVariant"],
+    rows: rows.map((row) => [...labelsFor(row.variant), ...comparisonCells(row), row.baselineVariant]),
+  });
+  return [
+    {
+      file: "summary.csv",
+      header: [...axes, "policy", ...SUMMARY_COLUMNS, ...(hasTurns ? ["worstFailure"] : [])],
+      rows: summary.rows.map((row) => [
+        ...labelsFor(row.variant),
+        row.policy,
+        ...summaryCells(row),
+        ...(hasTurns ? [row.worstFailure ?? null] : []),
+      ]),
+    },
+    comparisonTable("primary.csv", summary.primary),
+    comparisonTable("comparison.csv", summary.comparison),
+    {
+      file: "tornado.csv",
+      header: [
+        "policy",
+        "axis",
+        "from",
+        "to",
+        "metric",
+        "of",
+        "unit",
+        "n",
+        "censored",
+        "meanDifference",
+        "ci95Low",
+        "ci95High",
+        "significant",
+      ],
+      rows: summary.tornado.map(({ policy, axis, value, comparison }) => {
+        const { metric, of, unit, difference, variant } = comparison;
+        const { n, censored, mean, ci95Low, ci95High, significant } = difference;
+        const [from = "", to = String(value)] = [labelsFor(0)[axis], labelsFor(variant)[axis]];
+        return [
+          policy,
+          axes[axis] ?? "",
+          from,
+          to,
+          metric,
+          of,
+          unit,
+          n,
+          censored,
+          ...[mean, ci95Low, ci95High].map(derived),
+          significant,
+        ];
+      }),
+    },
+  ];
+}

@@ -1,0 +1,186 @@
+/**
+ * Evaluates objectives. An objective sets a lower or upper limit on a metric: on its mean over the runs, on
+ * every run, or on a fraction of the runs. Its `of` field selects what is measured, such as a workload, and
+ * may contain the wildcard `*`.
+ */
+
+import { assert } from "../../base/assert.js";
+import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
+import type { RunValue } from "../../base/metrics/replication.js";
+import { worseFirst } from "../../base/metrics/run-values.js";
+import { isWaitOfGroup } from "../../base/metrics/waits.js";
+import { namePattern } from "../../base/name-pattern.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { rowsByFailure } from "../statistics/failure-runs.js";
+import type { SummaryRow } from "../statistics/summary.js";
+
+/** The result of one objective for one row of the summary. */
+export interface Verdict {
+  readonly objective: Objective;
+  readonly policy: string;
+  readonly of: string;
+  /** If the failures have `separateRuns`: the one whose runs were evaluated. */
+  readonly failure?: string;
+  readonly met: boolean;
+  /** False if no run of the policy finished. `met` is then false as well. */
+  readonly judged?: false;
+  /**
+   * The value that was compared with the bound: the mean, or the value of the run that decides an objective
+   * with `runsFraction`. It is null if a run ended before the value could be measured (a censored value), if
+   * no run produced the metric, or if no failure affected the subject.
+   */
+  readonly value: number | null;
+  /** The mean over the runs, or null as for `value`. */
+  readonly mean: number | null;
+  /** The value of the worst run, or null if no run has one. */
+  readonly worst: Omit<RunValue, "replication"> | null;
+  /** The number of runs that were evaluated, including those in which no failure affected the subject. */
+  readonly runs: number;
+  /** How many of them were outside the bound or ended before the value could be measured. */
+  readonly missedRuns: number;
+  readonly unit: string;
+  /** The measured value and the objective's limit, as a sentence without a full stop. */
+  readonly detail: string;
+}
+
+/**
+ * Returns a verdict for each objective, each policy, and each subject (such as a workload) that the
+ * objective's `of` matches. An objective counts as missed if no run produced its metric. It also counts as
+ * missed if a run ended before the metric could be measured, because there is then no mean. A policy without
+ * a finished run gets a verdict with `judged: false`.
+ *
+ * If `separateFailures` take turns, an objective must hold under each of them. There is then one verdict for each
+ * failure that affected the subject.
+ */
+export function evaluateObjectives(
+  objectives: readonly Objective[],
+  policies: readonly string[],
+  summary: readonly SummaryRow[],
+  separateFailures: readonly string[] = [],
+): Verdict[] {
+  // Some metrics exist in every run, so the largest count is the number of finished runs.
+  const finished = new Map<string, number>();
+  for (const { policy, n, censored } of summary)
+    finished.set(policy, Math.max(finished.get(policy) ?? 0, n + censored));
+  return objectives.flatMap((objective) => {
+    const pattern = namePattern(objective.of);
+    // Only some groups are measured unless they are named, and placeholder pods are meant to wait.
+    const rows = summary
+      .filter((row) => row.metric === objective.metric && pattern.test(row.of))
+      .filter((row) => objective.of !== "*" || !isWaitOfGroup(row));
+    return policies.flatMap((policy) => {
+      const runs = finished.get(policy);
+      if (runs === undefined) return [unevaluated(objective, policy)];
+      const own = rows.filter((row) => row.policy === policy);
+      return own.length > 0
+        ? own.flatMap((row) => verdictsOf(objective, row, runs, separateFailures))
+        : [missing(objective, policy)];
+    });
+  });
+}
+
+/**
+ * Whether the objective could not be tested. That is the case if its metric exists only after a failure, like
+ * a recovery time, and none of these runs produced the metric.
+ */
+export function isUntested({ metric, of }: Objective, summary: readonly SummaryRow[]): boolean {
+  if (METRICS.Scenario.find(metric)?.onlyAfterFailure !== true) return false;
+  const pattern = namePattern(of);
+  return !summary.some((row) => row.metric === metric && pattern.test(row.of));
+}
+
+const NO_VALUE = { value: null, mean: null, worst: null, runs: 0, missedRuns: 0 } as const;
+
+function verdictsOf(
+  objective: Objective,
+  row: SummaryRow,
+  finishedRuns: number,
+  separateFailures: readonly string[],
+): Verdict[] {
+  const rows = separateFailures.length > 1 ? [...rowsByFailure(row, separateFailures)] : [];
+  if (rows.length === 0) return [verdictOf(objective, row, finishedRuns)];
+  const runsEach = Math.floor(finishedRuns / separateFailures.length);
+  return rows.map(([failure, own]) => {
+    const verdict = verdictOf(objective, own, Math.max(runsEach, own.n + own.censored));
+    return { ...verdict, failure, detail: `under ${failure}, ${verdict.detail}` };
+  });
+}
+
+function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number): Verdict {
+  const { atLeast, atMost, runsFraction } = objective;
+  assert((atLeast === undefined) !== (atMost === undefined), "an objective has exactly one bound");
+  const { policy, metric, of, unit, mean, n, censored } = row;
+  if (n + censored === 0) {
+    const detail = `${metric} of ${of}: not tested, no failure affected it in any run`;
+    return { objective, policy, of, met: true, ...NO_VALUE, unit, detail };
+  }
+  assert(row.runs !== undefined || runsFraction === undefined, "an objective over runs needs their values");
+  const isWithin = (value: number): boolean => value >= (atLeast ?? value) && value <= (atMost ?? value);
+  // A run in which no failure affected the subject has no value, and is within the bound.
+  const runs = METRICS.Scenario.find(metric)?.onlyAfterFailure === true ? finishedRuns : n + censored;
+  const missedRuns = row.runs?.filter((run) => run.censored || !isWithin(run.value)).length ?? censored;
+  const worstFirst = [...(row.runs ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
+  const [first] = worstFirst;
+  const worst = first === undefined ? null : { value: first.value, censored: first.censored };
+  const counts = { mean, worst, runs, missedRuns };
+  const expected = `expected ${boundText(objective, unit)}`;
+  if (runsFraction === undefined) {
+    const measured =
+      mean === null
+        ? `${censored} of ${n + censored} replications ended before it could be measured`
+        : meanText(mean, row, atLeast ?? atMost ?? 0);
+    const missed =
+      mean === null || missedRuns === 0 || runs === 1 ? "" : `; missed in ${missedRuns} of ${runs} runs`;
+    const detail = `${metric} of ${of}: ${measured}, ${expected}${missed}`;
+    return {
+      objective,
+      policy,
+      of,
+      met: mean !== null && isWithin(mean),
+      value: mean,
+      ...counts,
+      unit,
+      detail,
+    };
+  }
+  const allowed = runs - Math.ceil(runsFraction * runs - ROUNDING);
+  const unaffected =
+    atLeast === undefined && worstFirst.length < runs ? { value: 0, censored: false } : undefined;
+  const deciding = worstFirst[allowed] ?? unaffected ?? worstFirst.at(-1);
+  const value = deciding === undefined || deciding.censored ? null : deciding.value;
+  const detail = `${metric} of ${of}: missed in ${missedRuns} of ${runs} runs, ${expected}`;
+  return { objective, policy, of, met: missedRuns <= allowed, value, ...counts, unit, detail };
+}
+
+/** Keeps a product such as 0.07 × 100 from being rounded up to the next whole run. */
+const ROUNDING = 1e-9;
+
+function missing(objective: Objective, policy: string): Verdict {
+  // A bound on everything does not say that anything exists, as a bound on a named subject does.
+  if (objective.of === "*") {
+    const detail = `${objective.metric}: not tested, no run produced this metric`;
+    return { objective, policy, of: objective.of, met: true, ...NO_VALUE, unit: "", detail };
+  }
+  // etcd loses objects only if it is restored, so these metrics are absent from runs that lost none.
+  if (objective.of === SUBJECT_FORMS.etcdObjects) {
+    const detail = `${objective.metric} of ${objective.of}: not tested, etcd was not restored in any run`;
+    return { objective, policy, of: objective.of, met: true, ...NO_VALUE, unit: "", detail };
+  }
+  const detail = `${objective.metric} of ${objective.of}: no run produced this metric`;
+  return { objective, policy, of: objective.of, met: false, ...NO_VALUE, unit: "", detail };
+}
+
+function unevaluated(objective: Objective, policy: string): Verdict {
+  const detail = `${objective.metric} of ${objective.of}: not evaluated, no run finished`;
+  return { objective, policy, of: objective.of, met: false, judged: false, ...NO_VALUE, unit: "", detail };
+}
+
+/** The interval is limited to the values that the metric can have. */
+function meanText(mean: number, { ci95Low, ci95High, unit }: SummaryRow, bound: number): string {
+  const text = (value: number): string => valueNearBoundText(value, bound, unit);
+  if (ci95Low === null || ci95High === null) return `mean ${text(mean)}`;
+  const high = unit === "share" && mean <= 1 ? Math.min(1, ci95High) : ci95High;
+  return `mean ${text(mean)} (95 % interval ${text(Math.max(0, ci95Low))} to ${text(high)})`;
+}

@@ -1,0 +1,31 @@
+import { present } from "../../base/assert.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
+import { simulate } from "../../cluster/simulate.js";
+import { loadPolicy } from "../../policies/load.js";
+import { registryWith } from "../../policies/registry.js";
+import { measureFailureCost } from "./failure-cost.js";
+import type { RunIndex } from "./runs.js";
+import type { JobContext } from "./worker-messages.js";
+
+/** Loads the policy's file, if it has one, and simulates one replication of the scenario. */
+export async function simulateCluster(
+  scenario: ScenarioModel,
+  { policyIndex, replication }: RunIndex,
+  { blocking, onProgress }: JobContext,
+): Promise<Replication> {
+  const policy = present(scenario.policies[policyIndex], `the scenario has policy ${policyIndex}`);
+  const registry = await registryFor(policy);
+  const options =
+    replication === scenario.eventsOf ? { ...scenario.options, events: true } : scenario.options;
+  return blocking(() => {
+    const run = simulate(scenario.model, policy, replication, options, registry, onProgress);
+    const failureCost = measureFailureCost(scenario.model, policy, replication, registry);
+    return failureCost === undefined ? run : { ...run, failureCost };
+  });
+}
+
+/** The built-in plugins, and that of the policy's file if it has one. */
+export async function registryFor({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
+  return registryWith(file === undefined ? [] : [await loadPolicy(file)]);
+}

@@ -1,0 +1,64 @@
+/**
+ * Failures with `separateRuns` are alternatives without probabilities, so a mean over their runs describes none of
+ * them. These functions divide the runs, and the statistics over them, by failure.
+ */
+import type { Replication } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
+import type { Model } from "../../cluster/model/model.js";
+import { type SummaryRow, summaryRow } from "./summary.js";
+
+export interface FailureRuns<Run> {
+  readonly failure: string;
+  readonly runs: readonly Run[];
+}
+
+/** Returns the names of the failures that take turns. */
+export function separateFailuresOf({ failures }: Pick<Model, "failures">): string[] {
+  return failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
+}
+
+/** Returns the failure whose turn it is in a run, or undefined if the failures do not take turns. */
+export function failureOfRun(replication: number, separateFailures: readonly string[]): string | undefined {
+  return separateFailures.length > 1 ? separateFailures[replication % separateFailures.length] : undefined;
+}
+
+/**
+ * Returns the runs of each failure that has any, in the order of the scenario. Failures that share their runs form one
+ * group. There is no group if nothing failed.
+ */
+export function runsByFailure<Run extends Pick<Replication, "replication" | "failures" | "unfelt">>(
+  runs: readonly Run[],
+  separateFailures: readonly string[] = [],
+): FailureRuns<Run>[] {
+  if (separateFailures.length > 1) {
+    const groups = groupedBy(runs, ({ replication }) => failureOfRun(replication, separateFailures));
+    return separateFailures.flatMap((failure) => {
+      const own = groups.get(failure);
+      return own === undefined ? [] : [{ failure, runs: own }];
+    });
+  }
+  const names = injectedIn(runs);
+  return names.length === 0 ? [] : [{ failure: listText(names, 2), runs }];
+}
+
+/** Returns the names of the failures that occurred and found a target, in order of time. */
+export function injectedIn(runs: readonly Pick<Replication, "failures" | "unfelt">[]): string[] {
+  const injected = runs
+    .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
+    .filter(({ scope }) => scope !== "")
+    .sort((a, b) => a.atUs - b.atUs);
+  // A further occurrence has a suffix such as `#2`, and the name of a standard failure can end with ` #2`.
+  return [...new Set(injected.map(({ failure }) => failure.replace(/(?<! )#\d+$/, "")))];
+}
+
+/** Returns the row's statistics over the runs of each failure that has a value. The row must have kept its `runs`. */
+export function rowsByFailure(row: SummaryRow, separateFailures: readonly string[]): Map<string, SummaryRow> {
+  const groups = groupedBy(row.runs ?? [], ({ replication }) => failureOfRun(replication, separateFailures));
+  return new Map(
+    separateFailures.flatMap((failure) => {
+      const values = groups.get(failure)?.map(({ replication, ...value }) => [replication, value] as const);
+      return values === undefined ? [] : [[failure, summaryRow(row.policy, row, new Map(values))]];
+    }),
+  );
+}

@@ -1,0 +1,156 @@
+/** Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology. */
+import type { FailureTarget } from "../base/failures/targets.js";
+import { durationText } from "../base/units/duration-text.js";
+import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { HOUR, MINUTE, type Micros } from "../base/units/time.js";
+import { listText } from "../base/words.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { Model, ScenarioModel } from "../cluster/model/model.js";
+import { clusterAt } from "../cluster/store/objects-at.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
+import { registryFor } from "../experiments/runner/simulate-cluster.js";
+import { publishedRates, withRates } from "../scenario/compile/failures.js";
+import { type ClusterState, stateOf } from "./equivalent-machines.js";
+import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
+
+/** With more failures, the table is too long to read, and the runs take hours on a cluster of that size. */
+const FAILURES_MAX = 200;
+const RUNS_PER_FAILURE = 3;
+/** The time from the end of the warm-up to the failures, unless the file's own failures show another. */
+const SETTLING_US = 2 * MINUTE;
+/** Kubernetes marks a node NotReady after 50 s, evicts its pods 5 min later, and detaches their volumes after 6 min more. */
+const RECOVERY_US = 15 * MINUTE;
+
+/** `recompile` compiles the scenario again with another horizon. */
+export async function withEachFailure(
+  valid: ValidatedScenario,
+  { parsed, options }: OpenedScenario,
+  recompile: (horizonUs: Micros) => Promise<ValidatedScenario>,
+): Promise<ValidatedScenario> {
+  const { model: own } = valid.compiled;
+  const atUs = injectionUs(own);
+  const horizonUs = options.horizon ?? fittingHorizonUs(own, atUs);
+  if (horizonUs <= atUs) {
+    const expected = `expected more than ${durationText(atUs)}, when --each-failure injects the failures`;
+    throw new BadInput([`--horizon: ${expected}, got ${durationText(horizonUs)}`]);
+  }
+  const { compiled, ...rest } = horizonUs === own.horizonUs ? valid : await recompile(horizonUs);
+  const ownTurns = Math.max(1, own.failures.filter(({ separateRuns }) => separateRuns).length);
+  const ownRounds = parsed.scenario.spec.replications && valid.compiled.replications / ownTurns;
+  const rounds = options.replications ?? ownRounds ?? RUNS_PER_FAILURE;
+  const standard = await failuresOf(compiled, atUs, rounds, options.publishedRates === true);
+  const tried = new Set(standard.map(keyOf));
+  // Without these, the yearly availability would be too high.
+  const further = own.failures.flatMap((one): FailureModel | [] => {
+    const rates = ratesOf(one);
+    if (rates === undefined || isTried(one, tried)) return [];
+    return { ...one, occurrence: { kind: "at", timesUs: [atUs] }, separateRuns: true, ...withRates(rates) };
+  });
+  const failures = [...standard, ...further];
+  const namesOf = (kind: FailureModel["occurrence"]["kind"]): string =>
+    listText(
+      own.failures.flatMap((one) =>
+        ratesOf(one) === undefined && one.occurrence.kind === kind ? one.name : [],
+      ),
+    );
+  const notes = [
+    namesOf("at") !== "" && `replaces the file's ${namesOf("at")}`,
+    namesOf("random") !== "" && `cannot use the rates of ${namesOf("random")} without timeToRepair`,
+    horizonUs !== own.horizonUs &&
+      `ends the runs at ${durationText(horizonUs)} instead of ${durationText(own.horizonUs)} (--horizon)`,
+  ].filter((note) => note !== false);
+  return {
+    ...rest,
+    compiled: {
+      ...compiled,
+      model: { ...compiled.model, failures },
+      replications: rounds * failures.length,
+      wantedReplications: rounds,
+      assumptions: compiled.assumptions?.filter(({ field }) => field !== "failures") ?? [],
+    },
+    warnings: [
+      ...rest.warnings,
+      ...(notes.length > 0 ? [`${parsed.file}: warning: --each-failure ${notes.join(", and ")}`] : []),
+    ],
+  };
+}
+
+/** The file's first failure shows when its author expects the cluster to be settled, and its manual actions follow it. */
+function injectionUs({ failures, warmUpUs, horizonUs }: Model): Micros {
+  const firstUs = failures
+    .flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : []))
+    .reduce((min, atUs) => (atUs > warmUpUs ? Math.min(min, atUs) : min), horizonUs);
+  return firstUs < horizonUs ? firstUs : warmUpUs + SETTLING_US;
+}
+
+/** A file with random failures has a long horizon in order to meet them, which is not needed here. */
+function fittingHorizonUs({ failures, horizonUs }: Model, atUs: Micros): Micros {
+  const hasRandom = failures.some(({ occurrence }) => occurrence.kind === "random");
+  return Math.max(atUs + RECOVERY_US, hasRandom ? Math.min(horizonUs, atUs + HOUR) : horizonUs);
+}
+
+async function failuresOf(
+  { model, policies }: ScenarioModel,
+  atUs: Micros,
+  rounds: number,
+  usesPublished: boolean,
+): Promise<FailureModel[]> {
+  const lenders = groupedBy(model.failures, keyOf);
+  const lentTo = (failure: Subject): Rates[] =>
+    lenders.get(keyOf(failure))?.flatMap((one) => ratesOf(one) ?? []) ?? [];
+  const states: ClusterState[] = [];
+  const list = (): StandardFailure[] => {
+    const all = standardFailures(model, states, (target) => lentTo({ kind: "power", targets: [target] }));
+    const kept = all.filter((one) => one.isRedundant !== true || lentTo(one).length > 0);
+    if (kept.length <= FAILURES_MAX) return kept;
+    throw new BadInput([
+      `--each-failure: expected at most ${FAILURES_MAX} different failures, got ${kept.length} or more; choose some in spec.failures, with separateRuns: true`,
+    ]);
+  };
+  for (const policy of policies) {
+    const registry = await registryFor(policy);
+    for (let round = 0; round < rounds; round++) {
+      states.push(stateOf(clusterAt({ ...model, failures: [] }, policy, round, atUs, registry)));
+      // A cluster with too many different nodes is refused before its other runs are simulated.
+      if (states.length === 1) list();
+    }
+  }
+  const uses = new Map<string, number>();
+  return list().flatMap(({ name, byState, isRedundant: _, ...failure }) => {
+    const lent = lentTo(failure);
+    const published = usesPublished ? publishedRates(failure) : undefined;
+    // Two entries for one target are two causes of its failure, and each has a row.
+    return (lent.length > 0 ? lent : [published]).map((rates): FailureModel => {
+      const use = (uses.get(name) ?? 0) + 1;
+      uses.set(name, use);
+      const ofPolicy = (index: number) => byState?.slice(index * rounds, (index + 1) * rounds) ?? [];
+      return {
+        ...failure,
+        name: use === 1 ? name : `${name} #${use}`,
+        occurrence: { kind: "at", timesUs: [atUs] },
+        separateRuns: true,
+        ...(byState && { targetByRound: new Map(policies.map((one, index) => [one.name, ofPolicy(index)])) }),
+        ...(rates && withRates(rates)),
+      };
+    });
+  });
+}
+
+type Subject = Pick<FailureModel, "kind" | "targets">;
+
+function keyOf({ kind, targets }: Subject): string {
+  return `${kind} ${sortTexts(targets.map((target) => JSON.stringify(target)))}`;
+}
+
+/** Whether the failure is one of the standard ones. The loss of any node or rack is, through an equivalent one. */
+function isTried(failure: Subject, tried: ReadonlySet<string>): boolean {
+  const isMachine = ({ kind }: FailureTarget): boolean => kind === "node" || kind === "rack";
+  const { kind, targets } = failure;
+  return tried.has(keyOf(failure)) || (kind === "power" && targets.length === 1 && targets.every(isMachine));
+}
+
+function ratesOf({ expected, occurrence, repairUs }: FailureModel): Rates | undefined {
+  if (occurrence.kind !== "random" || repairUs === undefined) return expected;
+  return { timeToFailureUs: occurrence.timeToFailureUs, repairUs };
+}

@@ -1,0 +1,130 @@
+/**
+ * Chooses the nodes and racks to fail, so that a large cluster does not need a failure for each of them.
+ *
+ * Two nodes are equivalent if they are alike in the topology and run the same pods when the failure begins. A node
+ * with a pod that has an identity, such as a database member, is equivalent to no other. The placement differs
+ * between runs, so a choice names one machine for each run. In every run, each machine is then either chosen or
+ * represented by exactly one equivalent machine. The worst case and the sum over all machines are therefore kept.
+ */
+import { present } from "../base/assert.js";
+import type { FailureTarget } from "../base/failures/targets.js";
+import { parseSubject } from "../base/metrics/subject.js";
+import { groupedBy, sortTexts } from "../base/units/lists.js";
+import type { Cluster } from "../cluster/cluster.js";
+import { isActive } from "../cluster/controllers/pods.js";
+import { hostsOf } from "../cluster/entry-points/rules/model.js";
+import type { Model } from "../cluster/model/model.js";
+import { LABEL_HOSTNAME, LABEL_RACK } from "../topology/topology.js";
+
+/** A node or a rack. */
+export interface Machine {
+  readonly target: FailureTarget;
+  readonly name: string;
+  readonly nodes: readonly number[];
+}
+
+export interface NodeState {
+  /** Equivalent nodes have the same signature. */
+  readonly signature: string;
+  /** The names of its workloads, without DaemonSets. Those whose pods have an identity come first. */
+  readonly workloads: readonly string[];
+  readonly hasIdentity: boolean;
+}
+
+/** The nodes of one run just before the failure, by id. One that does not exist or is down is undefined. */
+export type ClusterState = readonly (NodeState | undefined)[];
+
+export interface Choice {
+  /** One for each state. */
+  readonly machines: readonly Machine[];
+  readonly standsFor: number;
+  /** The workloads that the machine runs in every state. It is undefined if it never runs any. */
+  readonly workloads: readonly string[] | undefined;
+}
+
+/** `alike` holds machines whose nodes have the same {@link nodeKinds}. */
+export function chooseMachines(alike: readonly Machine[], states: readonly ClusterState[]): Choice[] {
+  const choiceOf = (machines: readonly Machine[], standsFor: number): Choice => {
+    const held = states.map((state, run) =>
+      nodesIn(state, machines[run]).flatMap(({ workloads }) => workloads),
+    );
+    const common = [...new Set(held[0])].filter((name) => held.every((names) => names.includes(name)));
+    return { machines, standsFor, workloads: held.some(({ length }) => length > 0) ? common : undefined };
+  };
+  const exists = ({ machines }: Choice): boolean =>
+    states.some((state, run) => nodesIn(state, machines[run]).length > 0);
+  const classes = states.map((state) => classesOf(alike, state));
+  const shared: Choice[] = [];
+  for (const signature of [...(classes[0]?.keys() ?? [])]) {
+    const count = classes.reduce((min, all) => Math.min(min, all.get(signature)?.length ?? 0), alike.length);
+    if (count === 0) continue;
+    const taken = classes.map((all) => all.get(signature)?.splice(0, count) ?? []);
+    shared.push(choiceOf(nthOfEach(taken, 0), count));
+  }
+  const rest = classes.map((all) => [...all.values()].flat());
+  const single = (rest[0] ?? []).map((_, index) => choiceOf(nthOfEach(rest, index), 1));
+  const pruned = [...shared, ...single].filter(exists);
+  const all = alike.map((machine) => choiceOf(Array(states.length).fill(machine), 1)).filter(exists);
+  // A failure of one named machine is easier to understand, so a small saving is not worth it.
+  return 2 * pruned.length <= all.length ? pruned : all;
+}
+
+/** Groups the machines by signature. Those with an identity come first, each in a class of its own. */
+function classesOf(machines: readonly Machine[], state: ClusterState): Map<string, Machine[]> {
+  const seen = new Map<string, number>();
+  const signed = machines.map((machine) => {
+    const nodes = nodesIn(state, machine);
+    const pods = sortTexts(nodes.map(({ signature }) => `[${signature}]`)).join();
+    if (!nodes.some(({ hasIdentity }) => hasIdentity)) return { machine, signature: `1 ${pods}` };
+    seen.set(pods, (seen.get(pods) ?? 0) + 1);
+    return { machine, signature: `0 ${pods} ${seen.get(pods)}` };
+  });
+  const groups = groupedBy(signed, ({ signature }) => signature);
+  return new Map(
+    sortTexts([...groups.keys()]).map((key) => [key, groups.get(key)?.map(({ machine }) => machine) ?? []]),
+  );
+}
+
+function nodesIn(state: ClusterState, machine: Machine | undefined): NodeState[] {
+  return machine?.nodes.flatMap((node) => state[node] ?? []) ?? [];
+}
+
+function nthOfEach(lists: readonly (readonly Machine[])[], index: number): Machine[] {
+  return lists.map((machines) => present(machines[index], "every state has the same machines"));
+}
+
+/**
+ * Describes each node without its pods, by id. A node is unlike all others if it hosts a part of the control plane or
+ * an entry point, or if a manual action names it.
+ */
+export function nodeKinds({ topology, controlPlane, network, actors }: Model): string[] {
+  const named = actors
+    .flatMap(({ steps }) => steps)
+    .flatMap((step) => ("nodes" in step && step.nodes !== "observed" ? step.nodes : []))
+    .filter((target) => target.kind === "node");
+  const special = [...(controlPlane.hosts ?? []), ...hostsOf(network.entryPoints), ...named];
+  const unique = new Set(special.map(({ node }) => node));
+  return topology.nodes.map(({ id, centre, labels, taints, allocatable, unschedulable }) => {
+    const { [LABEL_HOSTNAME]: _name, [LABEL_RACK]: _rack, ...others } = labels;
+    const size = Object.entries(allocatable).join();
+    return JSON.stringify(unique.has(id) ? id : [centre, others, taints, size, unschedulable]);
+  });
+}
+
+export function stateOf({ store, core: { model } }: Cluster): ClusterState {
+  const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
+  const hasIdentity = (workload: string): boolean =>
+    members.has(workload) || parseSubject(workload).kind === "statefulset";
+  const podsByNode = groupedBy([...store.livePods].filter(isActive), ({ node }) => node);
+  return model.topology.nodes.map(({ id }) => {
+    const { exists, unschedulable } = store.node(id);
+    if (!exists || model.downNodes?.includes(id) === true) return undefined;
+    const pods = podsByNode.get(id) ?? [];
+    const workloads = sortTexts(pods.filter(({ onlyNode }) => onlyNode < 0).map(({ workload }) => workload));
+    return {
+      signature: `${sortTexts(pods.map(({ workload, ready }) => `${workload} ${ready}`))} ${unschedulable}`,
+      workloads: [...workloads.filter(hasIdentity), ...workloads].map((one) => parseSubject(one).name),
+      hasIdentity: workloads.some(hasIdentity),
+    };
+  });
+}

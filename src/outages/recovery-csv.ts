@@ -1,0 +1,65 @@
+/** Builds recovery.csv, which has a row for each policy, failure and Service. */
+
+import { derived, type Table, type TableCell } from "../experiments/results/columns.js";
+import type { Measured, RecoveryTable } from "./types.js";
+
+export const RECOVERY_FILE = "recovery.csv";
+
+export const RECOVERY_COLUMNS = [
+  "policy",
+  "failure",
+  "of",
+  "runs",
+  "rtoSeconds",
+  "rtoEndedBy",
+  "store",
+  "rpoSeconds",
+  "lostWrites",
+  "noCopyLeft",
+  "noQuorumSeconds",
+  "noQuorumAtEnd",
+  "manualAction",
+  "wasDown",
+  "result",
+  "missed",
+  "downtimePerYearSeconds",
+  "downtimeCertainty",
+] as const;
+
+/** Returns no table if nothing failed. */
+export function recoveryCsv(tables: readonly RecoveryTable[]): Table[] {
+  if (tables.length === 0) return [];
+  return [{ file: RECOVERY_FILE, header: RECOVERY_COLUMNS, rows: tables.flatMap(recoveryCsvRows) }];
+}
+
+export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[][] {
+  return failures.flatMap(({ failure, runs, noQuorum, rows }) =>
+    rows.map(
+      ({ of, rto, store, rpo, lostWrites, manualAction, wasDown, result, missed, downtimePerYear }) => [
+        policy,
+        failure,
+        of,
+        runs,
+        derived(rto?.value ?? null),
+        rto?.end ?? null,
+        store,
+        lossCell(rpo),
+        lossCell(lostWrites),
+        rpo?.censored ?? null,
+        derived(noQuorum?.value ?? null),
+        noQuorum?.censored ?? null,
+        rto === null ? null : manualAction,
+        wasDown,
+        result,
+        missed.join(" "),
+        derived(downtimePerYear?.seconds ?? null),
+        downtimePerYear?.certainty ?? null,
+      ],
+    ),
+  );
+}
+
+/** If no copy was left, the loss depends on the last backup, which the simulation does not know. */
+function lossCell(loss: Measured | null): TableCell {
+  return loss === null || loss.censored ? null : derived(loss.value);
+}

@@ -1,0 +1,272 @@
+/** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
+import { present } from "../base/assert.js";
+import { worseFirst } from "../base/metrics/run-values.js";
+import { groupedBy } from "../base/units/lists.js";
+import { type Micros, SECOND } from "../base/units/time.js";
+import type { Verdict } from "../experiments/runner/objectives.js";
+import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
+import {
+  endsWithoutQuorum,
+  isWithoutQuorum,
+  manualActionFor,
+  needsHelpForQuorum,
+  OUTAGE_ENDS,
+  type OutageRun,
+  recoveryTimeOf,
+  slowerFirst,
+  wasDownBefore,
+} from "./recovery-time.js";
+import type {
+  FailureOutcome,
+  ManualAction,
+  Measured,
+  RecoveryResult,
+  RecoveryRow,
+  RecoveryTable,
+} from "./types.js";
+import { downtimePerYear, yearlyAvailability } from "./yearly.js";
+
+type RowVerdict = Omit<Verdict, "mean" | "detail">;
+
+export interface RecoverySources {
+  readonly runs: readonly OutageRun[];
+  readonly verdicts: readonly RowVerdict[];
+  readonly separateFailures?: readonly string[] | undefined;
+  readonly horizonUs: Micros;
+  /** False for a managed control plane, whose etcd is not simulated. */
+  readonly hasEtcd: boolean;
+  /** The longest node monitor grace period. */
+  readonly graceUs?: Micros;
+  /** Returns the data stores whose loss the simulation cannot tell under a failure. */
+  readonly untestedStores?: (failure: string) => readonly string[];
+}
+
+/** Returns null if none of the policy's runs had a failure. */
+export function recoveryTable(sources: RecoverySources, policy: string): RecoveryTable | null {
+  const runs = sources.runs.filter((run) => run.policy === policy);
+  const { separateFailures = [] } = sources;
+  const verdicts = sources.verdicts.filter(
+    (one) => one.policy === policy && (one.runs > 0 || (!one.met && one.judged !== false)),
+  );
+  const byFailure = groupedBy(verdicts, ({ failure }) => failure);
+  const bounded = new Set(verdicts.map(({ of }) => of));
+  const yearly = yearlyAvailability(runs, separateFailures);
+  const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) =>
+    outcomeOf(failure, yearly?.services[0]?.of, {
+      ...sources,
+      runs: own,
+      verdicts: [...(byFailure.get(failure) ?? []), ...(byFailure.get(undefined) ?? [])],
+      bounded,
+      didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
+      needsQuorum: own.some(needsHelpForQuorum),
+      untested: sources.untestedStores?.(failure) ?? [],
+    }),
+  );
+  if (failures.length === 0) return null;
+  const shared =
+    separateFailures.length < 2 ? [] : injectedIn(runs).filter((name) => !separateFailures.includes(name));
+  return {
+    policy,
+    failures: failures.sort(worseOutcomeFirst),
+    ...(shared.length > 0 && { sharedFailures: shared }),
+    ...(yearly && { yearly }),
+  };
+}
+
+/** Returns the table whose first failure is the worst. Among equals, it is the first. */
+export function worstTable(tables: readonly RecoveryTable[]): RecoveryTable | undefined {
+  const firstOf = ({ failures }: RecoveryTable): FailureOutcome =>
+    present(failures[0], "a table has a failure");
+  return tables.toSorted((a, b) => worseOutcomeFirst(firstOf(a), firstOf(b)))[0];
+}
+
+/** Whether the row lost a whole write or, if their rate is unknown, any time of writes. */
+export function hasLostData({ rpo, lostWrites }: Pick<RecoveryRow, "rpo" | "lostWrites">): boolean {
+  return rpo !== null && (rpo.censored || (lostWrites === null ? rpo.value > 0 : lostWrites.value >= 0.5));
+}
+
+export const DATA_METRICS: readonly string[] = ["rpo", "writesLost"];
+
+/** The runs and the verdicts of one failure. */
+interface FailureSources extends RecoverySources {
+  /** The subjects of objectives. One that the failure did not affect has no verdict, and meets its objective. */
+  readonly bounded: ReadonlySet<string>;
+  readonly didOccur: boolean;
+  /** Whether etcd lost its quorum and did not get it back by itself. */
+  readonly needsQuorum: boolean;
+  readonly untested: readonly string[];
+}
+
+/** The downtime is that of `yearlyService` under every failure, so that it adds up to its total. */
+function outcomeOf(
+  failure: string,
+  yearlyService: string | undefined,
+  sources: FailureSources,
+): FailureOutcome {
+  const { runs, verdicts, bounded, horizonUs, hasEtcd, didOccur, needsQuorum } = sources;
+  const rows = rowsOf(sources).sort(worseRowFirst);
+  const first = present(rows[0], "a failure has a row");
+  const [slowest = first] = rows.toSorted(slowerRowFirst);
+  const [data = first] = rows.toSorted(moreLossFirst);
+  const downtime = rows.find(({ of }) => of === yearlyService)?.downtimePerYear;
+  return {
+    failure,
+    runs: runs.length,
+    of: slowest.rto === null ? first.of : slowest.of,
+    rto: slowest.rto,
+    wasDown: rows.some(({ wasDown }) => wasDown),
+    ...(!didOccur && { didNotOccur: true }),
+    store: data.store,
+    rpo: data.rpo,
+    lostWrites: data.lostWrites,
+    noQuorum: hasEtcd && didOccur ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
+    manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
+    ...resultOf(verdicts, first.result === "warn", bounded.size > 0),
+    ...(downtime && { downtimePerYear: downtime }),
+    rows,
+  };
+}
+
+function rowsOf(sources: FailureSources): RecoveryRow[] {
+  const { runs, verdicts, didOccur, untested } = sources;
+  const backends = new Map<string, Set<string>>();
+  for (const [service, workloads] of runs.flatMap((run) => Object.entries(run.backends ?? {})))
+    backends.set(service, new Set([...(backends.get(service) ?? []), ...workloads]));
+  const losses = dataLosses(runs).map((loss) =>
+    didOccur && (hasLostData(loss) || !untested.includes(loss.store))
+      ? loss
+      : { ...NO_DATA, store: loss.store },
+  );
+  const served = new Set([...backends.values()].flatMap((workloads) => [...workloads]));
+  const rows = [
+    ...Array.from(backends, ([of, workloads]) => {
+      const [loss] = losses.filter(({ store }) => workloads.has(store)).sort(moreLossFirst);
+      return judged({ of, ...serviceRecovery(of, sources), ...(loss ?? NO_DATA) }, [...workloads], sources);
+    }),
+    ...losses
+      .filter(({ store }) => !served.has(store))
+      .map((loss) => judged({ of: loss.store, ...NO_TRAFFIC, ...loss }, [], sources)),
+  ];
+  // An objective can be about something that has no row yet, such as the whole cluster.
+  const others = new Set(verdicts.flatMap(({ of, met }) => (met || served.has(of) ? [] : of)));
+  for (const { of } of rows) others.delete(of);
+  if (rows.length + others.size === 0) others.add("cluster");
+  return [...rows, ...Array.from(others, (of) => judged({ of, ...NO_TRAFFIC, ...NO_DATA }, [], sources))];
+}
+
+const NO_DATA = { store: null, rpo: null, lostWrites: null } as const;
+const NO_TRAFFIC = { rto: null, wasDown: false, manualAction: "no" } as const;
+
+function serviceRecovery(
+  of: string,
+  { runs, horizonUs, graceUs, didOccur, needsQuorum }: FailureSources,
+): Pick<RecoveryRow, "rto" | "wasDown" | "manualAction" | "downtimePerYear"> {
+  if (!didOccur) return NO_TRAFFIC;
+  if (runs.some((run) => wasDownBefore(run, of)))
+    return { rto: null, wasDown: true, manualAction: "unknown" };
+  const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, horizonUs) }));
+  const downtime = downtimePerYear(runs, of);
+  return {
+    ...(downtime && { downtimePerYear: downtime }),
+    rto: times.map(({ rto }) => rto).sort(slowerFirst)[0] ?? null,
+    wasDown: false,
+    manualAction: needsQuorum
+      ? "yes"
+      : worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto, graceUs))),
+  };
+}
+
+/** A store that never accepted a write has no values. */
+function dataLosses(
+  runs: readonly OutageRun[],
+): (Pick<RecoveryRow, "rpo" | "lostWrites"> & { store: string })[] {
+  const values = runs.flatMap(({ replication, metrics }) =>
+    metrics.filter(({ metric }) => DATA_METRICS.includes(metric)).map((one) => ({ ...one, replication })),
+  );
+  return Array.from(
+    groupedBy(values, ({ of }) => of),
+    ([store, own]) => {
+      const worstOf = (name: string): Measured | null =>
+        worst(
+          own
+            .filter(({ metric, untouched }) => metric === name && untouched !== true)
+            .map(({ value, censored = false, replication }) => ({ value, censored, replication })),
+        );
+      return { store, rpo: worstOf("rpo"), lostWrites: worstOf("writesLost") };
+    },
+  );
+}
+
+function timeWithoutQuorum({ conditions = [], replication, endUs }: OutageRun, horizonUs: Micros): Measured {
+  const rows = conditions.filter(isWithoutQuorum);
+  const us = rows.reduce((sum, { fromUs, untilUs }) => sum + (untilUs ?? endUs ?? horizonUs) - fromUs, 0);
+  return { value: us / SECOND, censored: rows.some(({ untilUs }) => untilUs === null), replication };
+}
+
+/** Adds the result of the objectives on the row's subject and on the workloads behind it. */
+function judged(
+  row: Omit<RecoveryRow, "result" | "missed">,
+  workloads: readonly string[],
+  { verdicts, bounded, didOccur, runs }: FailureSources,
+): RecoveryRow {
+  const own = verdicts.filter(({ of }) => of === row.of || workloads.includes(of));
+  const isLossAccepted = own.some(
+    ({ of, objective }) => of === row.store && DATA_METRICS.includes(objective.metric),
+  );
+  const hasNoQuorum = runs.some(endsWithoutQuorum);
+  const isStuck = hasNoQuorum || row.rto?.end === "repair" || row.rto?.end === "none";
+  const isUntested = !didOccur || row.wasDown || (row.store !== null && row.rpo === null);
+  const warns = isUntested || isStuck || (hasLostData(row) && !isLossAccepted);
+  const hasObjective = [row.of, ...workloads].some((of) => bounded.has(of));
+  return { ...row, ...(!didOccur && { didNotOccur: true }), ...resultOf(own, warns, hasObjective) };
+}
+
+function resultOf(
+  verdicts: readonly RowVerdict[],
+  warns: boolean,
+  hasObjective: boolean,
+): Pick<RecoveryRow, "result" | "missed"> {
+  const missed = [...new Set(verdicts.filter(({ met }) => !met).map(({ objective }) => objective.metric))];
+  if (missed.length > 0) return { result: "missed", missed };
+  if (warns || verdicts.some(({ missedRuns }) => missedRuns > 0)) return { result: "warn", missed };
+  return { result: hasObjective ? "met" : "none", missed };
+}
+
+function worst(values: readonly Measured[]): Measured | null {
+  return values.toSorted(worseFirst("lower"))[0] ?? null;
+}
+
+function worstAction(actions: readonly ManualAction[]): ManualAction {
+  return actions.includes("yes") ? "yes" : actions.includes("unknown") ? "unknown" : "no";
+}
+
+const RESULT_RANKS: Readonly<Record<RecoveryResult, number>> = { missed: 2, warn: 1, met: 0, none: 0 };
+
+/** Orders by the result, then by what ended the outage, then by the data lost, and then by the recovery time. */
+function worseRowFirst(a: RecoveryRow, b: RecoveryRow): number {
+  const endRank = ({ rto }: RecoveryRow): number => OUTAGE_ENDS.indexOf(rto?.end ?? "automatic");
+  return (
+    RESULT_RANKS[b.result] - RESULT_RANKS[a.result] ||
+    b.missed.length - a.missed.length ||
+    endRank(b) - endRank(a) ||
+    Number(hasLostData(b)) - Number(hasLostData(a)) ||
+    slowerRowFirst(a, b) ||
+    moreLossFirst(a, b)
+  );
+}
+
+function worseOutcomeFirst(a: FailureOutcome, b: FailureOutcome): number {
+  return worseRowFirst(a, b) || (b.noQuorum?.value ?? 0) - (a.noQuorum?.value ?? 0);
+}
+
+function slowerRowFirst({ rto: a }: RecoveryRow, { rto: b }: RecoveryRow): number {
+  return a === null || b === null ? Number(a === null) - Number(b === null) : slowerFirst(a, b);
+}
+
+export function moreLossFirst(
+  { rpo: a }: Pick<RecoveryRow, "rpo">,
+  { rpo: b }: Pick<RecoveryRow, "rpo">,
+): number {
+  if (a === null || b === null) return Number(a === null) - Number(b === null);
+  return Number(b.censored) - Number(a.censored) || b.value - a.value;
+}

@@ -1,0 +1,212 @@
+/** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
+import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
+import type { CauseKindName } from "../base/metrics/cause-kinds.js";
+import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
+import { isDown } from "../base/metrics/down.js";
+import {
+  type FailureRow,
+  outageStartUs,
+  type Replication,
+  type ServiceRecovery,
+} from "../base/metrics/replication.js";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import type { ManualAction, OutageEnd, RecoveryTime } from "./types.js";
+
+export type OutageRun = Pick<
+  Replication,
+  | "policy"
+  | "replication"
+  | "endUs"
+  | "metrics"
+  | "failures"
+  | "unfelt"
+  | "conditions"
+  | "causes"
+  | "backends"
+  | "facts"
+  | "failureCost"
+>;
+
+/** From the best to the worst. */
+export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repair", "none"];
+
+/** Returns the recovery of one of the workload's Services, which can differ from that of the workload. */
+export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
+  const { censored, preShare, minShare, outageAfterUs } = row;
+  const rtoUs = row.rtoUs ?? row.rtoAtLeastUs ?? 0;
+  return (
+    row.services?.find((service) => service.of === of) ?? {
+      of,
+      rtoUs,
+      censored,
+      preShare,
+      minShare,
+      ...(outageAfterUs !== undefined && { outageAfterUs }),
+    }
+  );
+}
+
+/** Returns the time of the run's first failure, or Infinity if it had none. */
+export function firstFailureUs({ failures, unfelt = [] }: Pick<OutageRun, "failures" | "unfelt">): Micros {
+  return [...failures, ...unfelt].reduce(
+    (first, { atUs }) => Math.min(first, atUs),
+    Number.POSITIVE_INFINITY,
+  );
+}
+
+/** Whether the Service served nothing when the first failure began. */
+export function wasDownBefore(run: OutageRun, service: string): boolean {
+  const atUs = firstFailureUs(run);
+  const first = rowsOf(run, service).filter((row) => row.atUs === atUs);
+  if (first.length > 0) return first.every((row) => isDown(recoveryIn(row, service).preShare));
+  const last = lastOutage(run, service);
+  return last !== undefined && last.fromUs < atUs && isDown(1 - last.amount);
+}
+
+/** Returns the Service's worst recovery in the run. */
+export function recoveryTimeOf(run: OutageRun, service: string, horizonUs: Micros): RecoveryTime {
+  const { replication } = run;
+  const times = rowsOf(run, service).map((row): RecoveryTime => {
+    const { rtoUs, censored } = recoveryIn(row, service);
+    // A harmless failure just before the end of the run is censored at 0.
+    const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs);
+    return { replication, value: rtoUs / SECOND, censored: end === "none", end };
+  });
+  // A lasting outage can also follow from a failure that is not its main cause, and that the metric therefore leaves out.
+  const last = lastOutage(run, service);
+  const atUs = firstFailureUs(run);
+  const isByFailure = run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
+  if (last !== undefined && last.fromUs >= atUs && isByFailure && times.every(({ censored }) => !censored))
+    return {
+      replication,
+      value: ((run.endUs ?? horizonUs) - last.fromUs) / SECOND,
+      censored: true,
+      end: "none",
+    };
+  return times.sort(slowerFirst)[0] ?? { replication, value: 0, censored: false, end: "automatic" };
+}
+
+/** An outage that the cluster did not end by itself is worse than any that it did. */
+export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
+  return OUTAGE_ENDS.indexOf(b.end) - OUTAGE_ENDS.indexOf(a.end) || b.value - a.value;
+}
+
+/** These states last until someone repairs the failure or intervenes, however long the run is. */
+const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
+  "waitsForNode",
+  "noOwner",
+  "membersCutOff",
+  "noFailover",
+  "noCopy",
+];
+
+/** Kubernetes works around these only by marking nodes NotReady. If it has not done so in time, it never will. */
+const NETWORK_CAUSES: readonly CauseKindName[] = ["partition", "packetLoss", "slowNetwork"];
+/** The time beyond the grace period in which the control plane elects its leaders and the proxies follow. */
+const REACTION_US = 2 * MINUTE;
+
+/** `graceUs` is the longest node monitor grace period, if it is known. */
+export function manualActionFor(
+  run: OutageRun,
+  service: string,
+  { end }: RecoveryTime,
+  graceUs = Number.POSITIVE_INFINITY,
+): ManualAction {
+  if (end !== "none") return end === "automatic" ? "no" : "yes";
+  const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
+  const objects = new Set(causes.map(({ object }) => object));
+  const isLasting =
+    endsWithoutQuorum(run) ||
+    causes.some(({ kind }) => kind === "noCentreLeft") ||
+    causes.some(
+      (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + REACTION_US,
+    ) ||
+    (run.conditions ?? []).some(
+      ({ of, cause, untilUs }) => untilUs === null && objects.has(of) && LASTING_CONDITIONS.includes(cause),
+    );
+  return isLasting ? "yes" : "unknown";
+}
+
+/** Whether etcd lost its quorum and did not get it back by itself. */
+export function needsHelpForQuorum(run: OutageRun): boolean {
+  return (run.conditions ?? []).some((row) => isWithoutQuorum(row) && quorumEnd(run, row) !== "automatic");
+}
+
+export function endsWithoutQuorum({ conditions = [] }: OutageRun): boolean {
+  return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
+}
+
+export function isWithoutQuorum({ of, condition }: ConditionRow): boolean {
+  return of === "etcd" && condition === "noLeader";
+}
+
+function rowsOf({ failures, backends }: OutageRun, service: string): FailureRow[] {
+  const workloads = backends?.[service] ?? [];
+  return failures.filter(({ workload }) => workloads.includes(workload));
+}
+
+/** The outage that lasted until the end of the run. */
+function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionRow | undefined {
+  return conditions.find(({ of, condition }) => of === service && condition === "unanswered");
+}
+
+function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros): OutageEnd {
+  const { endedUs, users = [] } = row;
+  const atUs = outageStartUs({ atUs: row.atUs, ...recoveryIn(row, service) });
+  const untilUs = atUs + rtoUs;
+  const stages = users.filter(({ toUs }) => row.atUs + toUs <= untilUs).map(({ stage }) => stage);
+  // A promoted replica becomes Ready by itself.
+  const neededPods = stages.includes("podsReady") && !stages.includes("failover");
+  const neededLeaders = stages.includes("controlPlane");
+  // Every failure during an outage has a row. That of a control plane process matters only if something waited for it.
+  const mattered: Partial<Record<TargetName["kind"], boolean>> = {
+    etcdMember: false,
+    scheduler: neededPods,
+    controllerManager: neededPods || neededLeaders,
+    apiServer: neededPods || neededLeaders,
+  };
+  const isBystander =
+    run.failures.some(({ failure }) => failure !== row.failure) &&
+    targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
+  if (stages.includes("repaired") && !isBystander) return "repair";
+  // The stages miss the repair of a link if some other change of the endpoints followed it.
+  if (
+    !isBystander &&
+    endedUs !== null &&
+    endedUs > atUs &&
+    endedUs <= untilUs &&
+    isCutOff(run, service, endedUs)
+  )
+    return "repair";
+  // The control plane can have waited for the repair of another failure, or for an operator.
+  const waits = (neededLeaders ? (run.conditions ?? []) : [])
+    .filter(
+      (one) => isWithoutQuorum(one) && one.untilUs !== null && one.untilUs > atUs && one.untilUs <= untilUs,
+    )
+    .map((one) => quorumEnd(run, one));
+  if (waits.includes("repair")) return "repair";
+  // Any other recovery ends with a timer, whatever an operator does meanwhile.
+  const isOpenToHelp = neededPods || stages.includes("shifted") || stages.includes("load");
+  const wasHelped = waits.includes("operator") || (isOpenToHelp && hasIntervention(run, atUs, untilUs));
+  return wasHelped ? "operator" : "automatic";
+}
+
+function isCutOff({ causes = [] }: OutageRun, service: string, atUs: Micros): boolean {
+  return causes.some(
+    ({ of, kind, fromUs, untilUs }) =>
+      of === service && NETWORK_CAUSES.includes(kind) && fromUs < atUs && untilUs >= atUs,
+  );
+}
+
+function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd {
+  if (untilUs === null) return "none";
+  if (hasIntervention(run, fromUs, untilUs)) return "operator";
+  const isRepaired = [...run.failures, ...(run.unfelt ?? [])].some(
+    ({ endedUs }) => endedUs !== null && endedUs > fromUs && endedUs <= untilUs,
+  );
+  return isRepaired ? "repair" : "automatic";
+}
+
+function hasIntervention({ facts }: OutageRun, fromUs: Micros, untilUs: Micros): boolean {
+  return facts?.interventionsUs?.some((atUs) => atUs >= fromUs && atUs <= untilUs) ?? false;
+}

@@ -1,0 +1,140 @@
+/**
+ * Finds the first scheduling decision in which two policies differ, and shows how each of them scored the
+ * nodes.
+ */
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { Cluster } from "../../cluster/cluster.js";
+import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
+import type { PodRecord } from "../../cluster/store/records.js";
+import { modelForRun, streamsForRun } from "../../cluster/under-policy.js";
+import type { RandomStreams } from "../../engine/random.js";
+import { registryFor } from "../../experiments/runner/simulate-cluster.js";
+import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
+import type { registryWith } from "../../policies/registry.js";
+
+export interface NodeScore {
+  readonly node: string;
+  /** The node's total score: the sum over the score plugins of weight × normalised score. */
+  readonly total: number;
+  readonly scores: readonly ScoreDetail[];
+}
+
+/** What one of the two policies did with the pod on which they first differ. */
+export interface Side {
+  readonly policy: string;
+  /** Undefined if the pod was never scheduled. */
+  readonly node: string | undefined;
+  readonly atUs: Micros | undefined;
+  /** The feasible nodes, best first. Ties are in node order. */
+  readonly nodes: readonly NodeScore[];
+  /** The infeasible nodes, each with the plugin that rejected it. */
+  readonly refused: Readonly<Record<string, string>>;
+}
+
+export interface Divergence {
+  /** `namespace/name` */
+  readonly pod: string;
+  /** The number of identical decisions before this one. */
+  readonly same: number;
+  readonly sides: readonly [Side, Side];
+}
+
+/** Simulates one replication under the first two policies. Returns undefined if they never differ. */
+export async function firstDivergence(
+  scenario: ScenarioModel,
+  replication: number,
+): Promise<Divergence | undefined> {
+  const policies = scenario.policies.slice(0, 2);
+  const runs = await Promise.all(
+    policies.map(async (policy) => new PolicyRun(scenario, policy, replication, await registryFor(policy))),
+  );
+  const [first, second] = [present(runs[0], "two policies"), present(runs[1], "two policies")];
+  const [before, after] = [first.placements(), second.placements()];
+  const differs = (index: number): boolean =>
+    before[index]?.pod !== after[index]?.pod || before[index]?.node !== after[index]?.node;
+  let same = 0;
+  while (same < Math.max(before.length, after.length) && !differs(same)) same++;
+  const pod = (before[same] ?? after[same])?.pod;
+  if (pod === undefined) return undefined;
+  const sideOf = (run: PolicyRun, placements: readonly Placement[]): Side => {
+    const own = placements.findIndex((placement, index) => index >= same && placement.pod === pod);
+    const { node, atUs } = placements[own] ?? {};
+    return { policy: run.policy.name, node, atUs, ...run.diagnose(pod, atUs) };
+  };
+  return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
+}
+
+interface Placement {
+  readonly pod: string;
+  readonly node: string;
+  readonly atUs: Micros;
+}
+
+/** One replication under one policy. Each method simulates it again from the start. */
+class PolicyRun {
+  readonly policy: PolicyModel;
+  readonly #model: Model;
+  readonly #newStreams: () => RandomStreams;
+  readonly #registry: ReturnType<typeof registryWith>;
+
+  constructor(
+    { model }: ScenarioModel,
+    policy: PolicyModel,
+    replication: number,
+    registry: ReturnType<typeof registryWith>,
+  ) {
+    this.policy = policy;
+    this.#model = modelForRun(model, policy, replication);
+    this.#newStreams = () => streamsForRun(model, replication);
+    this.#registry = registry;
+  }
+
+  /** Returns the placements in the order in which the scheduler made them. */
+  placements(): Placement[] {
+    const placements: Placement[] = [];
+    const cluster = this.#cluster();
+    cluster.scheduler.onPlaced = (pod, node) => {
+      placements.push({ pod: keyOf(pod), node: this.#nameOf(node), atUs: cluster.sim.now });
+    };
+    cluster.start();
+    cluster.run();
+    return placements;
+  }
+
+  /**
+   * Returns the nodes' scores and filter rejections from the last attempt to schedule the pod `wanted`. The
+   * run is simulated up to `untilUs`, or to its end if that is undefined.
+   */
+  diagnose(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
+    const cluster = this.#cluster();
+    let seen: Diagnosis | undefined;
+    cluster.scheduler.onAttempt = (pod, diagnose) => {
+      if (keyOf(pod) === wanted) seen = diagnose();
+    };
+    cluster.start();
+    if (untilUs === undefined) cluster.run();
+    else cluster.sim.run(untilUs);
+    const nodes: NodeScore[] = [];
+    const refused: Record<string, string> = {};
+    for (const answer of seen?.nodes ?? []) {
+      const node = this.#nameOf(answer.node);
+      if (answer.kind === "rejected") refused[node] = answer.rejection.plugin;
+      else nodes.push({ node, total: answer.total, scores: answer.scores });
+    }
+    return { nodes: nodes.sort((a, b) => b.total - a.total), refused };
+  }
+
+  #cluster(): Cluster {
+    const streams = this.#newStreams();
+    return new Cluster(this.#model, this.policy, this.#registry, streams, {});
+  }
+
+  #nameOf(node: number): string {
+    return present(this.#model.topology.nodes[node], "a placement is on a node").name;
+  }
+}
+
+function keyOf({ namespace, name }: PodRecord): string {
+  return `${namespace}/${name}`;
+}

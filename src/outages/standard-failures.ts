@@ -1,0 +1,107 @@
+/** Lists the failures that `--each-failure` tries: those of every node, rack, centre, site and link. */
+import { present } from "../base/assert.js";
+import type { FailureKindName } from "../base/failures/failure-kinds.js";
+import type { FailureTarget } from "../base/failures/targets.js";
+import { placeText, termFor } from "../base/topology-terms.js";
+import { groupedBy, sortTexts } from "../base/units/lists.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { Model } from "../cluster/model/model.js";
+import {
+  type Choice,
+  type ClusterState,
+  chooseMachines,
+  type Machine,
+  nodeKinds,
+} from "./equivalent-machines.js";
+
+export type Rates = NonNullable<FailureModel["expected"]>;
+
+export interface StandardFailure {
+  /** Failures of nodes or racks that stand for several can have the same name. */
+  readonly name: string;
+  readonly kind: FailureKindName;
+  readonly targets: readonly FailureTarget[];
+  /** If the target depends on the placement: the one for each state. */
+  readonly byState?: readonly FailureTarget[];
+  readonly standsFor?: number;
+  /** Set if another failure has the same effect, so that this one matters only if it has rates of its own. */
+  readonly isRedundant?: boolean;
+}
+
+/** The longest list of workloads in the name of a failure. */
+const WORKLOADS_NAMED_MAX = 2;
+
+/** Machines are merged only if `ratesOf` gives the same rates for their loss. */
+export function standardFailures(
+  model: Model,
+  states: readonly ClusterState[],
+  ratesOf: (target: FailureTarget) => readonly Rates[],
+): StandardFailure[] {
+  const { sites, centres, racks, nodes } = model.topology;
+  const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
+  const ofCentres = (kind: FailureKindName, outcome: string): StandardFailure[] =>
+    centres.map(({ id, name }) => ({
+      name: `${placeText(centreWord, name)} ${outcome}`,
+      kind,
+      targets: [{ kind: "centre", centre: id }],
+      isRedundant: kind === "isolate" && centres.length === 1,
+    }));
+  const kinds = nodeKinds(model);
+  const ofMachines = (machines: readonly Machine[]): StandardFailure[] => {
+    const keyOf = (one: Machine): string =>
+      JSON.stringify([sortTexts(one.nodes.map((node) => kinds[node] ?? "")), ratesOf(one.target)]);
+    return [...groupedBy(machines, keyOf).values()].flatMap((alike) =>
+      chooseMachines(alike, states).map((choice) => machineFailure(choice, model)),
+    );
+  };
+  const nodesByRack = groupedBy(nodes, ({ rack }) => rack);
+  // The only rack of a centre is not redundant, because the control plane and the entry of users outlive it.
+  const distinctRacks = racks.flatMap(({ id, name }): Machine[] => {
+    const target = { kind: "rack", rack: id } as const;
+    const inside = nodesByRack.get(id)?.map((node) => node.id) ?? [];
+    return inside.length === 1 && ratesOf(target).length === 0 ? [] : [{ target, name, nodes: inside }];
+  });
+  return [
+    ...sites.map(
+      ({ id, name }): StandardFailure => ({
+        name: `${placeText(siteWord, name)} lost`,
+        kind: "power",
+        targets: [{ kind: "site", site: id }],
+        isRedundant: centres.filter(({ site }) => site === id).length === 1,
+      }),
+    ),
+    ...ofCentres("power", "lost"),
+    ...ofCentres("isolate", "isolated"),
+    ...centres.flatMap((from) =>
+      centres.slice(from.id + 1).map(
+        (to): StandardFailure => ({
+          name: `link ${from.name}-${to.name} down`,
+          kind: "linkDown",
+          targets: [
+            { kind: "link", from: from.id, to: to.id },
+            { kind: "link", from: to.id, to: from.id },
+          ],
+        }),
+      ),
+    ),
+    ...ofMachines(distinctRacks),
+    ...ofMachines(nodes.map(({ id, name }) => ({ target: { kind: "node", node: id }, name, nodes: [id] }))),
+  ];
+}
+
+function machineFailure({ machines, standsFor, workloads }: Choice, { topology }: Model): StandardFailure {
+  const { target, name, nodes } = present(machines[0], "there is at least one state");
+  const failure = { kind: "power", targets: [target] } as const;
+  if (standsFor === 1 && machines.every((one) => one.target === target))
+    return { ...failure, name: `${placeText(target.kind, name)} lost` };
+  const centre = topology.centres[topology.nodes[nodes[0] ?? -1]?.centre ?? -1];
+  const what = `${centre?.name} ${target.kind}`;
+  const held = workloads?.slice(0, WORKLOADS_NAMED_MAX).join("+");
+  const subject = held === undefined ? `idle ${what}` : held === "" ? `other ${what}` : `${what} of ${held}`;
+  return {
+    ...failure,
+    name: `${subject} lost${standsFor > 1 ? ` (${standsFor})` : ""}`,
+    byState: machines.map((one) => one.target),
+    ...(standsFor > 1 && { standsFor }),
+  };
+}

@@ -1,0 +1,42 @@
+/**
+ * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre or
+ * site.
+ */
+import { groupedBy } from "../base/units/lists.js";
+import type { Node } from "../kube/api/nodes.js";
+import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
+
+/** What a plan can be required to survive: the failure of any one node, rack, centre or site. */
+export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite"] as const;
+export type Survival = (typeof SURVIVALS)[number];
+
+export interface Loss {
+  /** For example `centre north`, `rack north-r1`, `node north-web-0` or `site metro`. */
+  readonly name: string;
+  readonly scope: "node" | "rack" | "centre" | "site";
+  readonly of: string;
+  /** The names of the nodes that lose power. */
+  readonly nodes: readonly string[];
+}
+
+const LABELS = { anyRack: LABEL_RACK, anyCentre: LABEL_ZONE, anySite: LABEL_REGION } as const;
+const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
+
+/**
+ * Lists one loss for each site, centre, rack or node, as selected by `survive` and in that order. A failure
+ * domain that contains all nodes is listed too, although the cluster cannot survive its loss.
+ */
+export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): Loss[] {
+  const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));
+  return kinds.flatMap((kind) => {
+    const scope = SCOPES[kind];
+    const groups = groupedBy(nodes, ({ metadata }) =>
+      kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]],
+    );
+    return [...groups].flatMap(([of, group]): Loss[] =>
+      of === undefined
+        ? []
+        : [{ name: `${scope} ${of}`, scope, of, nodes: group.map(({ metadata }) => metadata.name) }],
+    );
+  });
+}

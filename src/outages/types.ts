@@ -1,0 +1,108 @@
+/** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+import type { Certainty } from "../base/metrics/replication.js";
+
+/** A value of the worst run. */
+export interface Measured {
+  readonly value: number;
+  /** True if the run ended first, so that `value` is a lower bound. For lost data, no copy was left. */
+  readonly censored: boolean;
+  readonly replication: number;
+}
+
+/**
+ * What ended an outage:
+ * - `automatic`: the cluster recovered by itself, or there was no outage
+ * - `operator`: a manual action of the scenario
+ * - `repair`: the end of the failure itself, so the cluster did not work around it
+ * - `none`: it lasted until the end of the run
+ */
+export type OutageEnd = "automatic" | "operator" | "repair" | "none";
+
+export interface RecoveryTime extends Measured {
+  readonly end: OutageEnd;
+}
+
+/** It is `unknown` if an outage outlasted the run, and nothing shows that it could not end by itself. */
+export type ManualAction = "no" | "unknown" | "yes";
+
+/**
+ * - `missed`: an objective was missed
+ * - `warn`: none was missed, but writes were lost without an objective, a Service or etcd did not recover by itself,
+ *   nothing was tested, or a single run missed a bound on the mean
+ * - `met`: the objectives that apply were met
+ * - `none`: no objective applies
+ */
+export type RecoveryResult = "missed" | "warn" | "met" | "none";
+
+/** Expected downtime per year. It is weighted by requests: if a third of them fail for 60 s, that is 20 s. */
+export interface YearlyDowntime {
+  readonly seconds: number;
+  readonly certainty: Certainty;
+}
+
+/** The expected availability of one Service, under all failures that have rates. */
+export interface ServiceYear {
+  readonly of: string;
+  readonly downtime: YearlyDowntime;
+  /** From 0 to 1. */
+  readonly availability: number;
+  /** The failure that causes the most downtime, and its fraction of the total. It is null without downtime. */
+  readonly dominant: { readonly failure: string; readonly fraction: number } | null;
+  /** The fraction of requests that fail without any failure. They count as downtime only if all fail. */
+  readonly failingAnyway: number;
+}
+
+export interface YearlyAvailability {
+  /** The worst comes first. There is at least one. */
+  readonly services: readonly ServiceYear[];
+  /** The time per year for which two or more failures are in effect: an upper estimate of what overlaps add. */
+  readonly overlapSeconds: number;
+  /** The failures that have no rates, or no runs. */
+  readonly notIncluded: readonly string[];
+  /** Set if an outage still lasted after this time, and is assumed to last until the repair. */
+  readonly extrapolatedAfterSeconds?: number;
+}
+
+/** One Service under one failure. A data store that is behind no Service with traffic has a row of its own. */
+export interface RecoveryRow {
+  /** `service/NAMESPACE/NAME`, a workload, `etcd`, or `cluster` if the scenario has none of these. */
+  readonly of: string;
+  /** It is null without traffic, and if `wasDown` is set. */
+  readonly rto: RecoveryTime | null;
+  /** Whether it was already down before the failure in some run, which therefore tested nothing. */
+  readonly wasDown: boolean;
+  /** Set if the failure occurred in none of its runs, or found no target. The row then has no values. */
+  readonly didNotOccur?: true;
+  /** The data store that `rpo` and `lostWrites` describe. It is null if the scenario describes no data here. */
+  readonly store: string | null;
+  readonly rpo: Measured | null;
+  /** It is null if the rate of writes is unknown. */
+  readonly lostWrites: Measured | null;
+  readonly manualAction: ManualAction;
+  readonly result: RecoveryResult;
+  /** The metrics whose objectives were missed. */
+  readonly missed: readonly string[];
+  /** It is undefined without traffic, and for a failure without rates. */
+  readonly downtimePerYear?: YearlyDowntime;
+}
+
+/** One failure. Its values are the worst of its rows, and its result also covers objectives that belong to no row. */
+export interface FailureOutcome extends RecoveryRow {
+  /** The name of the failure. Failures that share their runs share one outcome, with their names joined. */
+  readonly failure: string;
+  readonly runs: number;
+  /** The time without an etcd quorum. It is null if etcd is not simulated. */
+  readonly noQuorum: Measured | null;
+  /** The worst comes first. */
+  readonly rows: readonly RecoveryRow[];
+}
+
+export interface RecoveryTable {
+  readonly policy: string;
+  /** The worst comes first. */
+  readonly failures: readonly FailureOutcome[];
+  /** If the failures take turns: those without `separateRuns`, which are part of every row. */
+  readonly sharedFailures?: readonly string[];
+  /** It is undefined unless a failure has rates and a Service has traffic. */
+  readonly yearly?: YearlyAvailability;
+}

@@ -1,0 +1,294 @@
+/**
+ * What to change, for each diagnosis. The root of the diagnosis selects the entry, or its cause if it has no root.
+ * Each entry returns an imperative clause, or "" if the model knows of nothing that would help in this case.
+ */
+
+import type { CauseFacts } from "../base/metrics/cause-facts.js";
+import type { CauseKindName } from "../base/metrics/cause-kinds.js";
+import type { Effect } from "../base/metrics/causes.js";
+import { percentText } from "../base/metrics/metric-text.js";
+import { parseSubject } from "../base/metrics/subject.js";
+import { budgetText, listText, nameText, subjectText } from "../base/words.js";
+import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../kube/api/well-known.js";
+import { pendingAdvice } from "../outages/diagnosis/pending-remedies.js";
+import { NODE_RULE_TEXTS } from "../outages/diagnosis/root-text.js";
+import type { Diagnosis, Explanation, Root } from "../outages/diagnosis/types.js";
+
+interface Words {
+  /** For example `Deployment shop/web`, whose `kind` is `deployment`. */
+  readonly object: string;
+  readonly kind: string;
+  readonly detail: string;
+  readonly effect: Effect;
+  readonly facts: CauseFacts;
+}
+
+export function adviceFor(diagnosis: Explanation & Partial<Pick<Diagnosis, "cause">>): string {
+  const { object, chain, cause } = diagnosis;
+  const { detail = "", effect = "noReadyPod", facts: own = {} } = cause ?? {};
+  // The other facts describe the application, and not its operator.
+  const facts = own.operator ? { replicas: own.operator.replicas } : own;
+  const words = { object: subjectText(object), kind: parseSubject(object).kind, detail, effect, facts };
+  const root = chain.at(-1);
+  if (root !== undefined) return adviceForRoot(root, words);
+  return cause === undefined ? "" : CAUSE_REMEDIES[cause.kind](words);
+}
+
+function adviceForRoot<Kind extends Root["kind"]>(
+  root: Root & { readonly kind: Kind },
+  words: Words,
+): string {
+  const kind: Kind = root.kind;
+  return ROOT_REMEDIES[kind](root, words);
+}
+
+function forProxy({ proxyDrainSetting }: CauseFacts): string {
+  return proxyDrainSetting === undefined
+    ? ""
+    : `, and make the mesh's proxy outlast it with ${proxyDrainSetting}`;
+}
+
+const SPREAD = "topologySpreadConstraints";
+const AVOID_NETWORK =
+  "shift traffic away from the affected zone, or keep requests in their zone with trafficDistribution";
+const RETRY = "retry failed requests on another pod";
+
+const ROOT_REMEDIES: {
+  readonly [Kind in Root["kind"]]: (root: Root & { readonly kind: Kind }, words: Words) => string;
+} = {
+  oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
+  lastPod: (_, words) => `remove what keeps ${words.object} from having all its pods`,
+  evictedWhileCutOff: (_, { object }) =>
+    `let ${object} tolerate node.kubernetes.io/unreachable for longer than a partition lasts (tolerationSeconds)`,
+  nowhereElse: () => "add nodes that do not fail together with these",
+  pinned: (root, words) => thenReplicate(unpin(root, words), words),
+  drawnTogether: (_, words) =>
+    words.facts.replicas === 1
+      ? thenReplicate(`remove the pod affinity of ${words.object}`, words)
+      : `remove the pod affinity of ${words.object}, and spread its pods with ${SPREAD}`,
+  noNewNode: () => "remove what keeps the autoscaler from adding a node, or lower the requests",
+  sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
+  onePodService: ({ service }) =>
+    `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
+  noFailover: () => "add automatic failover, for example with an operator, Patroni or Sentinel",
+  operatorLost: none,
+  notKeptApart: ({ topologyKey, state }, { object }) => {
+    if (state === "selectsOthers") return `make that labelSelector match the pods of ${object}`;
+    if (topologyKey !== undefined)
+      return `also spread the pods of ${object} by a label that separates what failed from the rest, with ${SPREAD}`;
+    return state === "strict"
+      ? ""
+      : `make the spread of ${object} a requirement, with maxSkew: 1 and DoNotSchedule`;
+  },
+  noRule: ({ domain }, { object }) => `spread the pods of ${object} over ${domain}s with ${SPREAD}`,
+  tooFewMembers: ({ over }, { object }) =>
+    over !== undefined && over.count < 3
+      ? `run the members of ${object} in at least three ${over.domain}s`
+      : `run an odd number of members of ${object}, at least 3, and spread them evenly`,
+  maxReplicas: ({ autoscaler }) => `raise the maxReplicas of HorizontalPodAutoscaler ${nameText(autoscaler)}`,
+  rejected: (binding) => pendingAdvice(binding),
+  cordoned: ({ nodes }) =>
+    nodes === 1
+      ? "run kubectl uncordon; before a drain, add a node, for example with maxSurge"
+      : "run kubectl uncordon; in an upgrade, drain fewer nodes at a time, or add nodes first with maxSurge",
+  blockedDrain: ({ budgets, nodes }, { object }) =>
+    `${nodes.length > 1 ? "drain one node at a time, " : ""}add nodes first with maxSurge, let PodDisruptionBudget ${listText(budgets.map(({ of }) => nameText(of)))} allow a disruption, or protect ${object} with a budget of its own`,
+  overQuota: () =>
+    "give the pods the requests and limits that the ResourceQuota admits or, if it is used up, raise it",
+  webhook: () => "keep the webhook available, or set its failurePolicy to Ignore",
+  noLeader: (_, { facts }) =>
+    facts.isControlPlaneManaged
+      ? RETRY
+      : `place the etcd members so that a quorum survives this failure, or ${RETRY}`,
+  evicted: (root, words) => {
+    const { object } = words;
+    if (root.by === "scheduler")
+      return `${root.priority > HIGHEST_USER_DEFINABLE_PRIORITY ? "" : `give ${object} a priority of at least ${root.priority}, or `}add nodes for both workloads`;
+    if ("nodePool" in root) {
+      const pool = `NodePool ${root.nodePool}`;
+      if (root.forcedAfterUs !== undefined)
+        return `let the pods of ${object} be evicted one at a time, or raise the terminationGracePeriod of ${pool}`;
+      return root.by === "drift"
+        ? protect(words)
+        : `${protect(words)}; a longer expireAfter of ${pool} only makes this rarer`;
+    }
+    if (root.by === "karpenter")
+      return `${protect(words)}; or annotate its pods with karpenter.sh/do-not-disrupt: "true"`;
+    if (root.by === "clusterAutoscaler")
+      return `${protect(words)}; or annotate its pods with cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`;
+    const exempt = `exempt ${object} with the labelSelector of the DefaultEvictor`;
+    const { threshold } = root;
+    // Such a pod overloads whichever node it gets, so further replicas would only be evicted in turn.
+    if (threshold !== undefined && threshold.podRequests > threshold.target)
+      return `raise targetThresholds for ${threshold.resource} above the ${percentText(threshold.nodeRequests / 100)} of its node, or ${exempt}`;
+    return `${protect(words)}; or ${exempt}`;
+  },
+};
+
+const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> = {
+  // Infrastructure
+  nodeFailure: lostPods,
+  allReplicasLost: lostPods,
+  spotInterruption: ({ object, effect }) =>
+    effect === "deadEndpoint"
+      ? `let the pods of ${object} leave within the notice: check its PodDisruptionBudget and its start-up time`
+      : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
+  nodeNotReady: (words) => (words.effect === "deadEndpoint" ? "" : lostPods(words)),
+  partition: () => "keep requests in their zone with trafficDistribution, or retry them on another pod",
+  packetLoss: () => AVOID_NETWORK,
+  slowNetwork: () => AVOID_NETWORK,
+  deadConnection: () =>
+    "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
+  entryFailover: () =>
+    "move clients sooner, with faster health checks or a shorter DNS TTL (in the scenario: an entry point, or network.entryFailover)",
+  noCentreLeft: () => "run the application in one more location, which does not fail together with these",
+  entryPoint: ({ object, facts }) =>
+    facts.hasSeveralHosts
+      ? `make ${object} fail over sooner, with a shorter VRRP advert interval, BFD or faster health checks, and keep its hosts from failing together`
+      : `give ${object} redundant hosts, and health checks that remove dead targets quickly`,
+  ejected: () => "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
+  deadTarget: ({ object }) => `give ${object} faster health checks, and let clients retry on another address`,
+  nodeWithoutPod: () =>
+    "use faster health checks and a preStop sleep that outlasts them, or start each new pod first with maxSurge",
+  lateDeregistration: ({ facts }) =>
+    `add a preStop sleep that outlasts the load balancer's deregistration, within terminationGracePeriodSeconds${forProxy(facts)}`,
+  pendingTarget: () =>
+    "keep old pods until the load balancer uses the new ones, with a readiness gate or minReadySeconds",
+  zoneWithoutTarget: () => "turn on cross-zone load balancing, or keep a pod in every zone",
+  entryPointCapacity: ({ object }) => `give ${object} more or larger hosts`,
+
+  // Containers
+  crash: none,
+  slowStartKilled: ({ object }) =>
+    `give ${object} a startupProbe whose failureThreshold × periodSeconds is longer than its start-up`,
+  livenessKill: () =>
+    "raise timeoutSeconds and failureThreshold of the livenessProbe, or remove it, and add capacity for the peak",
+  readinessFailed: () =>
+    "raise timeoutSeconds and failureThreshold of the readinessProbe, and keep enough replicas for the peak",
+  readinessDependency: ({ detail }) =>
+    `take the call to ${detail} out of the readinessProbe, so that only the requests that need it fail`,
+  livenessDependency: ({ detail }) =>
+    `take the call to ${detail} out of the livenessProbe, because a restart does not bring it back`,
+  startupDependency: ({ detail }) =>
+    `take the call to ${detail} out of the startupProbe, and let the application connect when it can`,
+  oomKill: ({ object }) => `raise the memory request and limit of ${object}, or bound its request queue`,
+  memoryEviction: ({ object }) => `raise the memory request of ${object} to what its pods use`,
+  brokenVersion: ({ object }) => `give ${object} a readinessProbe and a rolling update with maxUnavailable 0`,
+  brokenPod: ({ object }) => `repair the pods of ${object}, and take a new snapshot`,
+  portConflict: () => "give each container its own port",
+  imagePull: () => "mirror the registry, or pull the image onto every node in advance",
+  imagePullAlways: () => "set imagePullPolicy: IfNotPresent, with a fixed tag or digest",
+  volume: () => "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service",
+  multiAttach: () =>
+    "use a ReadWriteMany volume, give each pod its own claim, or keep the pods on one node with a required pod affinity",
+  noAddress: () => "enlarge the address range or the subnets for pods",
+  noReadinessProbe: ({ object }) => `give ${object} a readinessProbe`,
+  exitedEarly: ({ facts }) =>
+    `add a preStop sleep that lasts until the proxies have removed the pod${forProxy(facts)}`,
+
+  // Replicated applications
+  noQuorum: none,
+  noPrimary: none,
+
+  // Scheduling and changes to workloads
+  starting: none,
+  unschedulable: none,
+  notCreated: none,
+  preempted: none,
+  rollout: (words) => {
+    if (words.facts.holdsData) return replicate(words, "update one copy at a time");
+    return words.kind === "deployment"
+      ? "use the RollingUpdate strategy with maxUnavailable: 0"
+      : `run more replicas of ${words.object} than a rollout takes down at once`;
+  },
+  scaledDown: ({ effect }) =>
+    effect === "overload"
+      ? "keep enough replicas; if a HorizontalPodAutoscaler sets them, leave spec.replicas out of the manifest"
+      : "keep at least one replica while the Service is in use",
+  noReplicas: () => "keep at least one replica while the Service is in use",
+  podDeleted: none,
+  drain: protect,
+  consolidation: protect,
+  nodeExpired: protect,
+  nodeDrifted: protect,
+  descheduled: protect,
+
+  // Demand and routing
+  overloaded: ({ object, facts }) =>
+    facts.autoscaler === undefined
+      ? `give ${object} more replicas or more CPU before demand peaks`
+      : `raise the minReplicas of ${object} before demand peaks, or let its autoscaler start earlier with a lower target`,
+  retryStorm: ({ object }) =>
+    `bound the request queue of ${object} so that it answers or refuses within the clients' timeout, or retry less`,
+  slowResponse: () => "raise the clients' timeout, or make requests cheaper",
+  slowDependency: ({ detail }) =>
+    `make the calls to ${detail} fail sooner, with a short timeout and a bounded queue, or give it more capacity`,
+  hotZone: () => "let requests cross zones, or size each zone for its own demand",
+  localTrafficPolicy: ({ detail }) => `run a pod wherever requests arrive, or set ${detail}: Cluster`,
+  noPods: () => "check that the selector matches the labels of the pods",
+  invalidBackend: () => "correct the route's backend, or add the object that it needs",
+  staleEndpoints: none,
+  notReadyPublished: () =>
+    "give clients a Service without publishNotReadyAddresses, and keep this one for the peers",
+  networkPolicy: () => "allow this traffic in the NetworkPolicy",
+  serviceMissing: () => "create the Service before its callers start",
+  unknown: none,
+};
+
+function none(): string {
+  return "";
+}
+
+function lostPods(words: Words): string {
+  const { object, effect, facts } = words;
+  if (effect === "overload" && !facts.holdsData)
+    return `run enough replicas of ${object} for the survivors to carry the load`;
+  // The other replicas were not Ready either, for a reason that has its own advice.
+  if (effect !== "deadEndpoint") return facts.isReplicated && !facts.holdsData ? "" : secondReplica(words);
+  return facts.isControlPlaneManaged
+    ? RETRY
+    : `${RETRY}, or shorten node-monitor-grace-period if you run the control plane`;
+}
+
+function unpin({ rules, isByLocation }: Extract<Root, { kind: "pinned" }>, { object }: Words): string {
+  if (rules.join() === "resources.requests") return `add nodes elsewhere that can hold the pods of ${object}`;
+  if (rules.join() === "volumes") return `provide volumes for ${object} elsewhere too`;
+  const nodes = isByLocation ? "" : ", or add nodes elsewhere that it accepts";
+  return `change ${listText(rules.map((rule) => NODE_RULE_TEXTS[rule]))} so that ${object} can run elsewhere${nodes}`;
+}
+
+function thenReplicate(first: string, words: Words): string {
+  return words.facts.replicas === 1 && words.kind !== "daemonset"
+    ? `${first}; then ${secondReplica(words)}`
+    : first;
+}
+
+function secondReplica(words: Words): string {
+  if (words.kind === "daemonset") return `let ${words.object} run on more nodes`;
+  if (words.kind === "pod") return `replace ${words.object} with a Deployment of at least 2 replicas`;
+  if (words.facts.holdsData) return replicate(words, `spread the copies over zones with ${SPREAD}`);
+  // A second pod of a database has its own volume, so it does not help by itself.
+  const caveat =
+    words.kind === "statefulset"
+      ? "; if it holds data, the application must also replicate it and fail over"
+      : "";
+  return `run at least 2 replicas of ${words.object}, and spread them over nodes and zones with ${SPREAD}${caveat}`;
+}
+
+/** The advice against evictions. */
+function protect(words: Words): string {
+  const { object, effect, facts } = words;
+  if (facts.holdsData) return replicate(words, "protect the copies with a PodDisruptionBudget");
+  const [budget] = (facts.eviction && "budgets" in facts.eviction && facts.eviction.budgets) || [];
+  const keeps = `keeps ${effect === "overload" ? "enough pods" : "one pod"} Ready`;
+  const limit = budget
+    ? `tighten PodDisruptionBudget ${budgetText(budget)} so that it ${keeps}`
+    : `give ${object} a PodDisruptionBudget that ${keeps}`;
+  if (effect === "overload") return `run spare replicas, and ${limit}`;
+  return (facts.replicas ?? 1) > 1 ? limit : `${limit}, which needs at least 2 replicas`;
+}
+
+/** The usual advice to run a second replica would split the data, or leave that pod without its volume. */
+function replicate({ object }: Words, then: string): string {
+  return `replicate the data of ${object} with failover and ${then}, or use a managed service; more replicas alone would not share the data`;
+}

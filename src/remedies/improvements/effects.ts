@@ -1,0 +1,151 @@
+/** Compares the results of a scenario before and after a change, and ranks changes by the differences. */
+import type { CompactRun } from "../../base/metrics/replication.js";
+import { MILLISECOND, SECOND } from "../../base/units/time.js";
+import type { Model } from "../../cluster/model/model.js";
+import type { Verdict } from "../../experiments/runner/objectives.js";
+import type { RecoveryRow, RecoveryTable } from "../../outages/types.js";
+import type { Objective } from "../../scenario/objectives.js";
+import type { Effect, Improvement, Level, Measure } from "./types.js";
+
+/** The results of one version of the files. */
+export interface Trial {
+  readonly model: Model;
+  readonly runs: readonly CompactRun[];
+  readonly verdicts: readonly Verdict[];
+  readonly table: RecoveryTable;
+  readonly isEachFailure: boolean;
+}
+
+/**
+ * Returns the name under which a failure is compared. `--each-failure` chooses and names nodes and racks by the pods
+ * that they hold, which a change can alter, so only the worst of them is comparable.
+ */
+export function comparedAs(failure: string, { model, isEachFailure }: Trial): string {
+  const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
+  return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
+}
+
+/**
+ * A change also shifts heartbeats, elections and placements, which alters a recovery time by some seconds. A smaller
+ * difference than this fraction of the larger value is therefore not an effect.
+ */
+const FRACTION_MIN = 0.2;
+/** The downtime per year is a sum over many outages, in which such shifts mostly cancel out. */
+const YEARLY_FRACTION_MIN = 0.05;
+
+/** The smallest difference that is an effect, in the order in which the measures are shown. */
+const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
+  objective: 1,
+  yearlyDowntime: 1,
+  rto: 2,
+  rpo: 0.01,
+  manualAction: 1,
+  noQuorum: 2,
+  writeLatency: 0.0001,
+};
+
+export function effectsBetween(before: Trial, after: Trial): Pick<Improvement, "better" | "worse"> {
+  const [old, now] = [readingsOf(before), readingsOf(after)];
+  const effects = [...new Map([...old, ...now])].flatMap(([key, { level: _, ...subject }]): Effect[] => {
+    // Only the missed objectives have a reading.
+    const absent = subject.measure === "objective" ? { value: 0 } : undefined;
+    const [first, second] = [old.get(key)?.level ?? absent, now.get(key)?.level ?? absent];
+    return first && second ? [{ ...subject, before: first, after: second }] : [];
+  });
+  const missed = new Set(before.verdicts.flatMap(({ met, objective }) => (met ? [] : objective.metric)));
+  const measures = Object.keys(DIFFERENCES_MIN);
+  const order = ({ measure }: Effect): number =>
+    measure === "objective" ? -2 : missed.has(measure) ? -1 : measures.indexOf(measure);
+  const sorted = effects.sort((a, b) => order(a) - order(b) || Math.abs(gainOf(b)) - Math.abs(gainOf(a)));
+  return { better: sorted.filter((one) => gainOf(one) > 0), worse: sorted.filter((one) => gainOf(one) < 0) };
+}
+
+export function missedIn(trial: Trial): number {
+  return [...readingsOf(trial).values()].filter(({ measure }) => measure === "objective").length;
+}
+
+/** Whether fewer objectives are missed afterwards, or the same number with a clearly better RTO or RPO for one. */
+export function isCloser(before: Trial, after: Trial): boolean {
+  if (missedIn(after) !== missedIn(before)) return missedIn(after) < missedIn(before);
+  const isMissed = ({ measure, failure }: Effect): boolean =>
+    after.verdicts.some(
+      ({ met, objective, failure: own }) =>
+        !met && objective.metric === measure && (own === undefined || comparedAs(own, after) === failure),
+    );
+  const { better, worse } = effectsBetween(before, after);
+  return better.some(isMissed) && !worse.some(isMissed);
+}
+
+const RANKED_MEASURES: readonly Measure[] = ["objective", "manualAction", "yearlyDowntime", "rto", "rpo"];
+
+/** Orders by the net gain in each measure. Among equals, the change with less harm and fewer parts comes first. */
+export function betterFirst(a: Improvement, b: Improvement): number {
+  const net = ({ better, worse }: Improvement, measure: Measure): number =>
+    [...better, ...worse].reduce((sum, one) => sum + (one.measure === measure ? gainOf(one) : 0), 0);
+  const difference = RANKED_MEASURES.map((measure) => net(b, measure) - net(a, measure)).find(Boolean);
+  return difference ?? (a.worse.length - b.worse.length || a.changes.length - b.changes.length);
+}
+
+/** What a value without an end counts as, in seconds. It is longer than any outage that ends by itself. */
+const UNBOUNDED = 1e6;
+
+/** It is negative for a harm, and 0 if the difference is too small to count. */
+function gainOf({ measure, before, after }: Effect): number {
+  const [first, second] = [sizeOf(measure, before), sizeOf(measure, after)];
+  const fraction = measure === "yearlyDowntime" ? YEARLY_FRACTION_MIN : FRACTION_MIN;
+  const isClear =
+    Math.abs(first - second) >= Math.max(DIFFERENCES_MIN[measure], fraction * Math.max(first, second));
+  return isClear ? first - second : 0;
+}
+
+function sizeOf(measure: Measure, { value, censored, end, wasDown }: Level): number {
+  if (measure === "manualAction" || measure === "yearlyDowntime") return value;
+  return wasDown ? 2 * UNBOUNDED : censored || end === "repair" ? UNBOUNDED : value;
+}
+
+type Reading = Omit<Effect, "before" | "after"> & { readonly level: Level };
+
+/** Returns the worst value of each measure for each failure and subject. */
+function readingsOf(trial: Trial): Map<string, Reading> {
+  const readings = new Map<string, Reading>();
+  const add = (
+    measure: Measure,
+    name: string | null,
+    of: string,
+    level: Level | null,
+    objective?: Objective,
+  ): void => {
+    const failure = name === null ? null : comparedAs(name, trial);
+    const key = JSON.stringify([measure, failure, of, objective]);
+    const known = readings.get(key)?.level;
+    if (level !== null && (known === undefined || sizeOf(measure, level) > sizeOf(measure, known)))
+      readings.set(key, { measure, failure, of, ...(objective && { metric: objective.metric }), level });
+  };
+  for (const { objective, failure = null, of, met } of trial.verdicts)
+    if (!met) add("objective", failure, of, { value: 1 }, objective);
+  for (const { failure, rows, noQuorum, manualAction } of trial.table.failures) {
+    for (const row of rows) {
+      add("rto", failure, row.of, rtoOf(row));
+      add("rpo", failure, row.store ?? row.of, row.rpo && levelOf(row.rpo));
+    }
+    add("noQuorum", failure, "etcd", noQuorum && levelOf(noQuorum));
+    const isUnknown = manualAction === "unknown";
+    add("manualAction", failure, "cluster", { value: Number(manualAction !== "no"), censored: isUnknown });
+  }
+  for (const { of, downtime } of trial.table.yearly?.services ?? [])
+    add("yearlyDowntime", null, of, {
+      value: downtime.seconds,
+      censored: downtime.certainty === "lowerBound",
+    });
+  for (const { metric, of, value } of trial.runs.flatMap(({ metrics }) => metrics))
+    if (metric === "writeLatency") add("writeLatency", null, of, { value: (value * MILLISECOND) / SECOND });
+  return readings;
+}
+
+function rtoOf({ rto, wasDown }: RecoveryRow): Level | null {
+  return wasDown ? { value: 0, wasDown } : rto && { ...levelOf(rto), end: rto.end };
+}
+
+function levelOf({ value, censored = false }: Level): Level {
+  return { value, censored };
+}

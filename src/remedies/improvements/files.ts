@@ -1,0 +1,126 @@
+/** The scenario and its manifests with some edits applied. The edits are those of `seatrial check`, and stay in memory. */
+import { present } from "../../base/assert.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
+import { stopOnErrors } from "../../experiments/input/bad-input.js";
+import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
+import { readManifests } from "../../kube/read/manifests.js";
+import { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
+import { compileWithFailures } from "../../outages/compile-failures.js";
+import { pathInData } from "../../scenario/aliases.js";
+import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.js";
+import { clusterFacts } from "../../scenario/init/facts.js";
+import { pathFrom } from "../../scenario/paths.js";
+import { validateScenario } from "../../scenario/scenario.js";
+import { scenarioSchema } from "../../scenario/schema/scenario.js";
+import { applyEdits, type Edit, type WrittenObject, WrittenObjects } from "../manifests/edits.js";
+import { Manifests } from "../manifests/targets.js";
+import { setMembers } from "../workloads/remedy.js";
+import type { FieldEdit } from "./types.js";
+
+type Opened = OpenedScenario<ExperimentInputOptions>;
+
+export class EditedFiles {
+  readonly opened: Opened;
+  readonly #edits: readonly Edit[];
+  /** The documents of the manifest files and the inline objects, without the edits. */
+  readonly #documents: readonly YamlDocument[];
+  #manifests: Manifests | undefined;
+
+  constructor(
+    opened: Opened,
+    documents: readonly YamlDocument[] = documentsOf(opened),
+    edits: readonly Edit[] = [],
+  ) {
+    this.opened = opened;
+    this.#documents = documents;
+    this.#edits = edits;
+  }
+
+  with(edits: readonly Edit[]): EditedFiles {
+    return new EditedFiles(this.opened, this.#documents, [...this.#edits, ...edits]);
+  }
+
+  /** Returns a field below the scenario's `spec` as it is written. */
+  field(path: YamlPath): unknown {
+    const { manifest } = this.#scenario();
+    return valueAt(manifest, pathInData(scenarioSchema, manifest, ["spec", ...path]));
+  }
+
+  /** Returns the edits that give a mapping below the scenario's `spec` these members. */
+  set(path: YamlPath, members: Readonly<Record<string, unknown>>): Edit[] {
+    const source = this.#scenario();
+    return setMembers(source, pathInData(scenarioSchema, source.manifest, ["spec", ...path]), members);
+  }
+
+  manifests(): Manifests {
+    if (this.#manifests !== undefined) return this.#manifests;
+    const { parsed, from } = this.opened;
+    const documents = applyEdits(this.#documents, this.#edits);
+    const configuration = new PodConfiguration();
+    const objects = readManifests(documents, new Problems(), { configuration });
+    const { applications = {}, workload: { nativeSidecars } = {} } = parsed.scenario.spec;
+    const cluster = { applications, ...(nativeSidecars !== undefined && { workload: { nativeSidecars } }) };
+    const facts = clusterFacts({ objects, configuration }, { cluster, document: parsed.document, from });
+    this.#manifests = new Manifests(documents, facts);
+    return this.#manifests;
+  }
+
+  /** Compiles the edited files with the command's options. Throws `BadInput` if they are invalid. */
+  async compile(): Promise<ValidatedScenario> {
+    const { opened } = this;
+    const inline = applyEdits(inlineOf(opened), this.#edits).map(({ data }) => data);
+    const inlineEdits = inline.length > 0 ? this.set(["workload"], { objects: inline }) : [];
+    const { document } = this.with(inlineEdits).#scenario();
+    const { scenario, problems } = validateScenario(document.data, document, new Problems());
+    stopOnErrors(problems);
+    const parsed = present(scenario, "a scenario without errors is valid");
+    const editManifests = (documents: readonly YamlDocument[]) => applyEdits(documents, this.#edits);
+    return compileWithFailures({ ...opened, parsed, editManifests }, opened.options.nodes);
+  }
+
+  /** Lists each edited field once, with its value in the user's file and its value after all edits. */
+  fieldEdits(): FieldEdit[] {
+    const { parsed } = this.opened;
+    const documents = [parsed.document, ...this.#documents];
+    const [before, after] = [documents, applyEdits(documents, this.#edits)].map(
+      (one) => new WrittenObjects(one),
+    );
+    const fields = this.#edits.flatMap((edit): FieldEdit[] => {
+      if (edit.op === "create") return [];
+      const { manifest } = present(before?.get(edit.object), "an edited object is written");
+      const { file, line } = present(before?.locate(edit), "an edited object has a position");
+      return [
+        {
+          file: pathFrom(parsed.file, file),
+          line,
+          object:
+            manifest === parsed.document.data
+              ? null
+              : `${manifest.kind} ${valueAt(manifest, ["metadata", "name"])}`,
+          path: edit.path,
+          from: valueAt(manifest, edit.path) ?? null,
+          to: valueAt(after?.get(edit.object)?.manifest, edit.path) ?? null,
+        },
+      ];
+    });
+    return fields.filter((one, index) => fields.findIndex((other) => isDeepEqual(one, other)) === index);
+  }
+
+  #scenario(): WrittenObject {
+    const [scenario] = new WrittenObjects(applyEdits([this.opened.parsed.document], this.#edits)).all();
+    return present(scenario, "a scenario is an object");
+  }
+}
+
+function documentsOf(opened: Opened): YamlDocument[] {
+  const { file, document, scenario } = opened.parsed;
+  const context = { file, from: opened.from, place: { document, at: ["spec"] }, problems: new Problems() };
+  return [...manifestDocuments(scenario.spec.workload?.manifests ?? [], context), ...inlineOf(opened)];
+}
+
+function inlineOf({ parsed: { document, scenario } }: Opened): YamlDocument[] {
+  return inlineDocuments(scenario.spec.workload?.objects ?? [], { document, at: ["spec"] });
+}

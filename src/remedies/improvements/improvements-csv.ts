@@ -1,0 +1,67 @@
+/** Builds improvements.csv: a row for each edit, effect, cost and caveat of each change that `--try-fixes` simulated. */
+
+import { derived, type Table, type TableCell } from "../../experiments/results/columns.js";
+import { formatPath } from "../../kube/read/field.js";
+import { flowText } from "../../kube/read/yaml-layout.js";
+import type { Effect, FieldEdit, Improvements } from "./types.js";
+
+export const IMPROVEMENTS_FILE = "improvements.csv";
+
+const COLUMNS = [
+  "kind",
+  "file",
+  "line",
+  "of",
+  "field",
+  "failure",
+  "measure",
+  "before",
+  "after",
+  "beforeEnd",
+  "afterEnd",
+  "note",
+] as const;
+
+type Row = Partial<Record<(typeof COLUMNS)[number], TableCell | undefined>>;
+
+export function improvementsCsv(improvements: Improvements | undefined): Table[] {
+  if (improvements === undefined) return [];
+  const { helpful, unhelpful, notTried } = improvements;
+  const rowsOf = (rank: number | null, changes: readonly string[], rows: readonly Row[]): TableCell[][] =>
+    rows.map((row) => [rank, changes.join(" + "), ...COLUMNS.map((column) => row[column] ?? null)]);
+  const rows = [
+    ...helpful.flatMap(({ changes, edits, better, worse, cost, caveats }, index) =>
+      rowsOf(index + 1, changes, [
+        ...edits.map(editRow),
+        ...better.map((effect) => effectRow("better", effect)),
+        ...worse.map((effect) => effectRow("worse", effect)),
+        ...Object.entries(cost).flatMap(([measure, after]) =>
+          after === 0 ? [] : { kind: "cost", measure, after },
+        ),
+        ...caveats.map((note) => ({ kind: "notSimulated", note })),
+      ]),
+    ),
+    ...unhelpful.flatMap(({ changes, worse }) =>
+      rowsOf(null, changes, [{ kind: "noGain" }, ...worse.map((effect) => effectRow("worse", effect))]),
+    ),
+    ...rowsOf(
+      null,
+      [],
+      notTried.map((note) => ({ kind: "notTried", note })),
+    ),
+  ];
+  return [{ file: IMPROVEMENTS_FILE, header: ["rank", "change", ...COLUMNS], rows }];
+}
+
+function editRow({ file, line, object, path, from, to }: FieldEdit): Row {
+  const [before, after] = [from, to].map((value) => (value === null ? null : flowText(value)));
+  return { kind: "edit", file, line, of: object, field: formatPath(path), before, after };
+}
+
+function effectRow(kind: string, { measure, metric, failure, of, before, after }: Effect): Row {
+  const [beforeEnd, afterEnd] = [before, after].map(({ wasDown, end, censored }) =>
+    wasDown ? "wasDown" : (end ?? (censored ? "none" : null)),
+  );
+  const values = { before: derived(before.value), after: derived(after.value), beforeEnd, afterEnd };
+  return { kind, of, field: metric, failure, measure, ...values };
+}

@@ -1,0 +1,150 @@
+/** Chooses the remedies that can help with what was diagnosed under each failure. */
+import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Model } from "../../cluster/model/model.js";
+import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.js";
+import { failedIn } from "../../outages/diagnosis/main-cause.js";
+import type { Diagnosis, Root } from "../../outages/diagnosis/types.js";
+import { hasLostData } from "../../outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow } from "../../outages/types.js";
+import {
+  MORE_MEMBERS,
+  MORE_REPLICAS,
+  SPREAD_MEMBERS,
+  SPREAD_REPLICAS,
+  UNBLOCK,
+  UNPIN,
+} from "../workloads/candidates.js";
+import { shorterTolerations } from "../workloads/pods.js";
+import { oneMoreReplica } from "../workloads/replicas.js";
+import { comparedAs, type Trial } from "./effects.js";
+import { FAILSAFE, FASTER_FAILOVER, SYNCHRONOUS_COPIES, SYNCHRONOUS_REPLICAS } from "./remedies/data.js";
+import { OTHER_ETCD_LAYOUT } from "./remedies/etcd-layout.js";
+import type { Remedy } from "./remedies/remedy.js";
+import { FASTER_ENTRY, SHORTER_GRACE_PERIOD } from "./remedies/timers.js";
+import { LOCAL_TRAFFIC, ofManifests, SPARE_NODES } from "./remedies/workloads.js";
+
+/** A remedy, with the objects that it should change. */
+export interface Need {
+  readonly remedy: Remedy;
+  readonly subjects: readonly string[];
+  /** The failures under which its cause prolongs an outage. */
+  readonly outages: ReadonlySet<string>;
+  /** Whether one of its causes occurs under a failure that misses an objective. */
+  readonly isMissed: boolean;
+}
+
+/** A cause with a smaller fraction of an outage's failed requests is left alone, unless it lasts longest. */
+const FRACTION_MIN = 0.02;
+
+/** The needs of the worst failure come first, and among them that of the cause which ends its outage. */
+export function needsOf(trial: Trial): Need[] {
+  const { table, model } = trial;
+  const found = table.failures.flatMap((outcome) => {
+    const { failure, rows, noQuorum, result } = outcome;
+    const ofOutages = [
+      ...((noQuorum?.value ?? 0) > 0 ? [{ remedy: OTHER_ETCD_LAYOUT, subject: "etcd" }] : []),
+      ...rows.flatMap((row) => outageRemedies(row, trial)),
+    ];
+    return [
+      ...ofOutages.map((one) => ({ ...one, outage: [comparedAs(failure, trial)] })),
+      ...dataRemedies(outcome, model).map((one) => ({ ...one, outage: [] })),
+    ].map((one) => ({ ...one, isMissed: result === "missed" }));
+  });
+  return Array.from(
+    groupedBy(found, ({ remedy }) => remedy),
+    ([remedy, own]) => ({
+      remedy,
+      subjects: [...new Set(own.map(({ subject }) => subject))],
+      outages: new Set(own.flatMap(({ outage }) => outage)),
+      isMissed: own.some(({ isMissed }) => isMissed),
+    }),
+  );
+}
+
+interface Wanted {
+  readonly remedy: Remedy;
+  readonly subject: string;
+}
+
+/** Diagnoses the worst run of a row. The cause that lasts longest comes first. */
+function outageRemedies({ of, rto }: RecoveryRow, { runs, model }: Trial): Wanted[] {
+  const run = runs.find(({ replication }) => replication === rto?.replication);
+  if (run === undefined || rto?.value === 0) return [];
+  // A replica that never found a node fails no request itself, but would have kept the Service up.
+  const atEnd = (run.conditions ?? []).filter(({ untilUs }) => untilUs === null);
+  const pending = atEnd.flatMap(({ of: subject, facts }) => {
+    if (facts?.pending === undefined || !run.backends?.[of]?.includes(subject)) return [];
+    const { chain } = diagnosePending(atEnd, subject, facts.pending);
+    return chain.flatMap((root) => remediesForRoot(root, false)).map((remedy) => ({ remedy, subject }));
+  });
+  const causes = (run.causes ?? []).filter((row) => row.of === of).sort((a, b) => b.untilUs - a.untilUs);
+  const least = FRACTION_MIN * failedIn(causes);
+  const main = causes.filter(({ failedRequests }, index) => index === 0 || failedRequests >= least);
+  return [...pending, ...main.flatMap((cause) => remediesFor(diagnose(run, cause), model))];
+}
+
+const REPLICAS = ofManifests(MORE_REPLICAS);
+const SPARE_REPLICA = ofManifests([[oneMoreReplica]]);
+const TOLERATIONS = ofManifests([[shorterTolerations]]);
+const MORE_ZONES = ofManifests(UNPIN);
+const REPLICAS_APART = ofManifests(SPREAD_REPLICAS);
+const MEMBERS_APART = ofManifests(SPREAD_MEMBERS);
+const MEMBERS = ofManifests(MORE_MEMBERS);
+const FEWER_RULES = ofManifests(UNBLOCK);
+
+const LOST_PODS: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "nodeNotReady", "partition"];
+const SLOW_ENTRY: readonly CauseKindName[] = ["entryFailover", "entryPoint", "deadTarget", "nodeWithoutPod"];
+
+function remediesFor({ cause, object, chain, field }: Diagnosis, { applications = [] }: Model): Wanted[] {
+  const { kind, effect, facts: { outage } = {} } = cause;
+  const application = applications.find(({ members }) => members.some(({ workload }) => workload === object));
+  const isLost = LOST_PODS.includes(kind);
+  const waitsForOperator = outage === "failover" && application?.election === "operator";
+  const ofWorkload = [
+    ...chain.flatMap((root) => remediesForRoot(root, application !== undefined)),
+    SLOW_ENTRY.includes(kind) && FASTER_ENTRY,
+    (isLost || waitsForOperator) && SHORTER_GRACE_PERIOD,
+    isLost && (effect === "noReadyPod" || effect === "overload") && TOLERATIONS,
+    (kind === "overloaded" || (isLost && effect === "overload")) && SPARE_REPLICA,
+  ];
+  const ofApplication = [outage === "failover" && FASTER_FAILOVER, outage === "noApiAccess" && FAILSAFE];
+  return [
+    ...(field?.setting === "trafficDistribution" ? [{ remedy: LOCAL_TRAFFIC, subject: field.object }] : []),
+    ...ofApplication.flatMap((remedy) =>
+      remedy && application ? { remedy, subject: application.name } : [],
+    ),
+    ...ofWorkload.flatMap((remedy) => (remedy ? { remedy, subject: object } : [])),
+  ];
+}
+
+function remediesForRoot(root: Root, isApplication: boolean): Remedy[] {
+  switch (root.kind) {
+    case "oneReplica":
+      return [REPLICAS];
+    case "pinned":
+    case "drawnTogether":
+      return [MORE_ZONES];
+    case "noRule":
+    case "notKeptApart":
+      return [isApplication ? MEMBERS_APART : REPLICAS_APART];
+    case "tooFewMembers":
+      return [MEMBERS];
+    case "rejected": {
+      const isFull = root.reasons.some(({ code }) => code === "resource" || code === "pods");
+      return isFull ? [SPARE_NODES] : [FEWER_RULES];
+    }
+    default:
+      return [];
+  }
+}
+
+function dataRemedies({ rows }: FailureOutcome, { data = [] }: Model): Wanted[] {
+  return rows.filter(hasLostData).flatMap(({ store: subject }) => {
+    if (subject === null || subject === "etcd") return [];
+    return {
+      remedy: data.some(({ of }) => of === subject) ? SYNCHRONOUS_COPIES : SYNCHRONOUS_REPLICAS,
+      subject,
+    };
+  });
+}

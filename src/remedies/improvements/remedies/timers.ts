@@ -1,0 +1,79 @@
+/** Remedies that make the cluster and its entry points notice a failure sooner. */
+import { durationText } from "../../../base/units/duration-text.js";
+import { formatDuration, type Micros, SECOND } from "../../../base/units/time.js";
+import { listText } from "../../../base/words.js";
+import type { EntryPointModel, HealthCheck } from "../../../cluster/entry-points/rules/model.js";
+import { mean } from "../../../engine/variates.js";
+import type { Edit } from "../../manifests/edits.js";
+import type { EditedFiles } from "../files.js";
+import { changeOf, type Remedy } from "./remedy.js";
+
+/** With less than this many lease renewals in the grace period, one lost renewal marks a healthy node NotReady. */
+const RENEWALS_MIN = 2.5;
+/** Two failed health checks 5 s apart, and a DNS TTL of 10 s. */
+const FAST = { everyUs: 5 * SECOND, failures: 2, ttlUs: 10 * SECOND, failoverUs: 20 * SECOND } as const;
+/** A load balancer beside its backends can afford more frequent checks. */
+const LOCAL_CHECK_US = SECOND;
+
+export const SHORTER_GRACE_PERIOD: Remedy = [
+  ({ files, model: { controlPlane, kubelet } }) => {
+    if (controlPlane.isManaged)
+      return { obstacle: "A managed control plane does not let you shorten node-monitor-grace-period." };
+    const oldUs = controlPlane.controllerManager.nodeMonitorGracePeriodUs;
+    const newUs = Math.ceil((RENEWALS_MIN * kubelet.leaseRenewUs) / SECOND) * SECOND;
+    if (newUs >= oldUs) return undefined;
+    return changeOf(
+      `nodeMonitorGracePeriod ${durationText(oldUs)} -> ${durationText(newUs)}`,
+      files.set(["controlPlane", "controllerManager"], { nodeMonitorGracePeriod: formatDuration(newUs) }),
+      `A network problem or a slow API server that lasts ${durationText(newUs)} then takes healthy nodes out of service.`,
+    );
+  },
+];
+
+export const FASTER_ENTRY: Remedy = [
+  ({ files, model: { network } }) => {
+    const caveat = "Faster checks also react to short glitches, and some clients ignore a short TTL.";
+    if (network.entryPoints === undefined) {
+      const oldUs = mean(network.entryFailoverUs);
+      if (oldUs <= FAST.failoverUs) return undefined;
+      return changeOf(
+        `entryFailover ${durationText(oldUs)} -> ${durationText(FAST.failoverUs)}`,
+        files.set(["network"], { entryFailover: formatDuration(FAST.failoverUs) }),
+        caveat,
+      );
+    }
+    // Each entry point waits for those behind it, so the one that loses the requests is not the only one to blame.
+    const edits = network.entryPoints.map((one, index) => fasterDetection(one, index, files));
+    const names = network.entryPoints.flatMap(({ name }, index) => (edits[index]?.length ? name : []));
+    return changeOf(`faster health checks for ${listText(names)}`, edits.flat(), caveat);
+  },
+];
+
+function fasterDetection(entryPoint: EntryPointModel, index: number, files: EditedFiles): Edit[] {
+  const path = ["network", "entryPoints", index];
+  const faster = (checks: readonly HealthCheck[], everyUs: Micros): Edit[] => {
+    const least = (key: keyof HealthCheck): number => Math.min(...checks.map((check) => check[key]));
+    return files.set([...path, "check"], {
+      ...(least("everyUs") > everyUs && { every: formatDuration(everyUs) }),
+      ...(least("timeoutUs") > everyUs && { timeout: formatDuration(everyUs) }),
+      ...(least("failures") > FAST.failures && { failures: FAST.failures }),
+    });
+  };
+  switch (entryPoint.kind) {
+    case "dns": {
+      const ttl = entryPoint.ttlUs > FAST.ttlUs ? files.set(path, { ttl: formatDuration(FAST.ttlUs) }) : [];
+      return [...ttl, ...faster([entryPoint.check], FAST.everyUs)];
+    }
+    case "loadBalancer":
+      return faster([entryPoint.check], LOCAL_CHECK_US);
+    case "cloudLoadBalancer":
+      return faster(
+        Object.values(entryPoint.services).map(({ check }) => check),
+        FAST.everyUs,
+      );
+    case "bgp":
+      return entryPoint.bfd === undefined ? files.set(path, { bfd: {} }) : [];
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * Searches for the changes that improve the recovery from a scenario's failures.
+ *
+ * `seatrial check` looks for the first change that removes a finding. An outage is usually only shortened, by several
+ * changes that can mask each other, so this search measures all of them, in three steps:
+ *
+ * 1. Each remedy is tried alone, from its smallest alternative on, until its cause is gone and nothing is worse.
+ * 2. Each change is extended by the remedy for what then ends the same outages.
+ * 3. While the best change misses an objective, the others are added to it.
+ *
+ * Every change is simulated under all failures, with the seeds of the original runs.
+ */
+
+import { isDeepEqual } from "../../base/units/plain-data.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import type { ValidatedScenario } from "../../experiments/input/open-scenario.js";
+import { addedResources } from "../manifests/added-resources.js";
+import { betterFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";
+import type { EditedFiles } from "./files.js";
+import { type Need, needsOf } from "./needs.js";
+import type { Change, Proposal } from "./remedies/remedy.js";
+import type { Improvement, Improvements } from "./types.js";
+
+/** Each change takes as long as the scenario itself. */
+export const CHANGES_MAX = 24;
+/** The first two steps leave the rest to the third, which looks for a way to meet all objectives. */
+const EARLY_CHANGES_MAX = 18;
+
+/** `count` numbers the simulations from 1. It returns the error of a failed run, or undefined if it was interrupted. */
+export type Simulate = (
+  scenario: Pick<ValidatedScenario, "compiled" | "objectives">,
+  count: number,
+) => Promise<Trial | { readonly error: string } | undefined>;
+
+interface Move {
+  readonly need: Need;
+  readonly proposal: Proposal;
+}
+
+/** The files after some moves, and what the simulation made of them. */
+interface State {
+  readonly moves: readonly Move[];
+  readonly trial: Trial;
+  readonly improvement: Improvement;
+}
+
+export async function findImprovements(
+  files: EditedFiles,
+  original: Trial,
+  simulate: Simulate,
+): Promise<Improvements> {
+  const search = new Search(files, original, simulate);
+  const singles: State[] = [];
+  for (const need of needsOf(original)) singles.push(...(await search.tryRemedy([], need)));
+  for (const single of ranked(singles)) await extend(single, search);
+  search.limit = CHANGES_MAX;
+  await combine(search);
+  return search.result();
+}
+
+/** Tries the change together with the first remedy that then applies to the same outages. */
+async function extend({ moves, trial }: State, search: Search): Promise<void> {
+  const outages = moves.flatMap(({ need }) => [...need.outages]);
+  for (const need of needsOf(trial)) {
+    const isShared = outages.some((one) => need.outages.has(one));
+    if (isShared && (await search.tryRemedy(moves, need)).length > 0) return;
+  }
+}
+
+/** Starts with the simplest change that misses the fewest objectives, and adds whatever brings it closer to them. */
+async function combine(search: Search): Promise<void> {
+  const [first, ...others] = ranked(search.helpful()).sort(
+    (a, b) => a.improvement.missed - b.improvement.missed || a.moves.length - b.moves.length,
+  );
+  if (first === undefined) return;
+  let best = first;
+  const adopt = (states: readonly State[]): void => {
+    best = ranked(states.filter(({ trial }) => isCloser(best.trial, trial)))[0] ?? best;
+  };
+  const isWanted = ({ need }: Move): boolean =>
+    needsOf(best.trial).some(({ remedy, isMissed }) => isMissed && remedy === need.remedy);
+  for (const { moves } of others) {
+    const added = moves.filter(({ need }) => !hasRemedy(best.moves, need));
+    if (added.some(isWanted)) adopt([(await search.tryMoves([...best.moves, ...added])) ?? []].flat());
+  }
+  // A change can bring a cause to light that no earlier run had.
+  for (let last: State | undefined; last !== best; ) {
+    last = best;
+    for (const need of needsOf(last.trial))
+      if (need.isMissed && best.improvement.missed > 0) adopt(await search.tryRemedy(best.moves, need));
+  }
+}
+
+/** Simulates each set of edits at most once, and records what it could not simulate. */
+class Search {
+  limit = EARLY_CHANGES_MAX;
+  readonly #files: EditedFiles;
+  readonly #original: Trial;
+  readonly #simulate: Simulate;
+  readonly #states = new Map<string, State | undefined>();
+  readonly #notTried = new Set<string>();
+  #stoppedBy: Improvements["stoppedBy"] = null;
+
+  constructor(files: EditedFiles, original: Trial, simulate: Simulate) {
+    this.#files = files;
+    this.#original = original;
+    this.#simulate = simulate;
+  }
+
+  /** Returns the alternatives that were simulated on top of `moves`. */
+  async tryRemedy(moves: readonly Move[], need: Need): Promise<State[]> {
+    const states = new Set<State>();
+    for (const proposal of hasRemedy(moves, need) ? [] : need.remedy) {
+      const state = await this.tryMoves([...moves, { need, proposal }]);
+      if (state === undefined) continue;
+      states.add(state);
+      const remains = needsOf(state.trial).some(({ remedy }) => remedy === need.remedy);
+      if (!remains && state.improvement.worse.every(({ failure }) => failure === null)) break;
+    }
+    return [...states];
+  }
+
+  /** Returns undefined if a move does not apply, or if the search has stopped. */
+  async tryMoves(moves: readonly Move[]): Promise<State | undefined> {
+    let files = this.#files;
+    const changes: Change[] = [];
+    for (const { need, proposal } of moves) {
+      const change = proposal({ files, model: this.#original.model, subjects: need.subjects });
+      if (change !== undefined && "obstacle" in change) this.#notTried.add(change.obstacle);
+      if (change === undefined || "obstacle" in change) return undefined;
+      changes.push(change);
+      files = files.with(change.edits);
+    }
+    const edits = files.fieldEdits();
+    const key = edits
+      .map((edit) => JSON.stringify(edit))
+      .sort()
+      .join();
+    if (this.#states.has(key)) return this.#states.get(key);
+    const summaries = changes.map(({ summary }) => summary);
+    if (this.#states.size >= this.limit) this.#stoppedBy ??= "limit";
+    if (this.#states.size >= this.limit || this.#stoppedBy === "interrupt") return undefined;
+    const trial = await this.#trialOf(files, summaries.join(" + "));
+    const state = trial && {
+      moves,
+      trial,
+      improvement: {
+        changes: summaries,
+        edits,
+        missed: missedIn(trial),
+        ...effectsBetween(this.#original, trial),
+        cost: this.#costOf(moves, files, trial),
+        caveats: [...new Set(changes.flatMap(({ caveats }) => caveats))],
+        recovery: trial.table,
+      },
+    };
+    this.#states.set(key, state);
+    return state;
+  }
+
+  /** Returns the changes that are better in some respect than the original files, and than each simpler change. */
+  helpful(): State[] {
+    const kept: State[] = [];
+    for (const state of this.#simulated().sort(
+      (a, b) => a.improvement.edits.length - b.improvement.edits.length,
+    )) {
+      const simpler = kept.filter((one) => isPartOf(one, state)).map(({ trial }) => trial);
+      const gainsOver = (other: Trial): boolean => effectsBetween(other, state.trial).better.length > 0;
+      if ([this.#original, ...simpler].every(gainsOver)) kept.push(state);
+    }
+    return kept;
+  }
+
+  result(): Improvements {
+    const helpful = ranked(this.helpful());
+    const others = this.#simulated().flatMap((one) => (helpful.includes(one) ? [] : one.improvement));
+    return {
+      missed: missedIn(this.#original),
+      helpful: helpful.map(({ improvement }) => improvement),
+      unhelpful: others.map(({ changes, better, worse }) => ({ changes, better, worse })),
+      unfixed: missedFailures(this.#original).filter((failure) =>
+        this.#simulated().every(({ trial }) => missedFailures(trial).includes(failure)),
+      ),
+      editedFields: [
+        ...new Set(
+          this.#simulated().flatMap(({ improvement }) =>
+            improvement.edits.map(({ path }) => String(path.at(-1))),
+          ),
+        ),
+      ],
+      notTried: [...this.#notTried],
+      stoppedBy: this.#stoppedBy,
+    };
+  }
+
+  #simulated(): State[] {
+    return [...this.#states.values()].filter((one) => one !== undefined);
+  }
+
+  async #trialOf(files: EditedFiles, title: string): Promise<Trial | undefined> {
+    const result = await files.compile().then(
+      (scenario) => this.#simulate(scenario, this.#states.size + 1),
+      (error: unknown) => {
+        if (error instanceof BadInput) return { error: error.message };
+        throw error;
+      },
+    );
+    if (result === undefined) this.#stoppedBy = "interrupt";
+    else if ("error" in result) this.#notTried.add(`"${title}" could not be simulated: ${result.error}`);
+    else return result;
+    return undefined;
+  }
+
+  #costOf(moves: readonly Move[], files: EditedFiles, { model }: Trial): Improvement["cost"] {
+    const added = (count: (one: Trial["model"]) => number): number =>
+      count(model) - count(this.#original.model);
+    const subjects = moves.flatMap(({ need }) => need.subjects);
+    return {
+      ...addedResources(subjects, this.#files, files),
+      nodes: added(
+        ({ topology }) => topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length,
+      ),
+      etcdMembers: added(({ controlPlane }) => controlPlane.etcd.members.length),
+    };
+  }
+}
+
+function missedFailures(trial: Trial): string[] {
+  const missed = trial.table.failures.filter(({ result }) => result === "missed");
+  return [...new Set(missed.map(({ failure }) => comparedAs(failure, trial)))];
+}
+
+function ranked(states: readonly State[]): State[] {
+  return states.toSorted((a, b) => betterFirst(a.improvement, b.improvement));
+}
+
+function hasRemedy(moves: readonly Move[], { remedy }: Need): boolean {
+  return moves.some(({ need }) => need.remedy === remedy);
+}
+
+/** Whether the whole has all remedies of the part, if only as other alternatives, or all its edits. */
+function isPartOf(part: State, whole: State): boolean {
+  return (
+    part.moves.every(({ need }) => hasRemedy(whole.moves, need)) ||
+    part.improvement.edits.every((edit) => whole.improvement.edits.some((one) => isDeepEqual(one, edit)))
+  );
+}

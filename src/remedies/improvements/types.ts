@@ -1,0 +1,84 @@
+/** The result of `--try-fixes`, as plain data. Times are in seconds. */
+import type { Fix } from "../../base/check/result.js";
+import type { YamlPath } from "../../kube/read/yaml-document.js";
+import type { OutageEnd, RecoveryTable } from "../../outages/types.js";
+
+/** One field to change by hand. */
+export interface FieldEdit {
+  /** Relative to the scenario's folder. */
+  readonly file: string;
+  /** The line of the field, or of its nearest parent if the file does not have it yet. */
+  readonly line: number;
+  /** The kind and name of the object that has the field, such as `Deployment web`. It is null for the scenario. */
+  readonly object: string | null;
+  readonly path: YamlPath;
+  /** It is null if the field is not written. */
+  readonly from: unknown;
+  /** It is null if the field must be removed. */
+  readonly to: unknown;
+}
+
+/** `objective` is 1 if it is missed, and `manualAction` is 1 if it is or may be needed. */
+export type Measure =
+  | "objective"
+  | "rto"
+  | "rpo"
+  | "manualAction"
+  | "noQuorum"
+  | "yearlyDowntime"
+  | "writeLatency";
+
+/** Lower is better. `censored` and `end` mean the same as in the recovery table. */
+export interface Level {
+  readonly value: number;
+  readonly censored?: boolean;
+  readonly end?: OutageEnd;
+  /** Set on the RTO of a Service that was down before the failure. */
+  readonly wasDown?: true;
+}
+
+/** A value that a change clearly alters. */
+export interface Effect {
+  readonly measure: Measure;
+  /** It is null for a value that belongs to no single failure. */
+  readonly failure: string | null;
+  readonly of: string;
+  /** The metric of an objective. */
+  readonly metric?: string;
+  readonly before: Level;
+  readonly after: Level;
+}
+
+/** One or more changes that were simulated together. */
+export interface Improvement {
+  /** A phrase for each change, such as `replicas 1 -> 2 for shop/web`. */
+  readonly changes: readonly string[];
+  readonly edits: readonly FieldEdit[];
+  /** The objectives that are still missed, counted once for each failure and subject. */
+  readonly missed: number;
+  /** In both lists, the most important effect comes first. */
+  readonly better: readonly Effect[];
+  readonly worse: readonly Effect[];
+  readonly cost: Fix["cost"] & { readonly etcdMembers: number };
+  /** The risks, costs and open questions that are not simulated, in full sentences. */
+  readonly caveats: readonly string[];
+  /** The table that `seatrial run` gives after the edits. */
+  readonly recovery: RecoveryTable;
+}
+
+export interface Improvements {
+  /** The objectives that are missed without a change, counted as in `Improvement`. */
+  readonly missed: number;
+  /** The changes that make something better. The best comes first. */
+  readonly helpful: readonly Improvement[];
+  /** The other changes that were simulated. One that helps is also here if it adds nothing to a simpler one. */
+  readonly unhelpful: readonly Pick<Improvement, "changes" | "better" | "worse">[];
+  /** The failures that miss an objective with every change that was simulated. */
+  readonly unfixed: readonly string[];
+  /** The last part of the path of each field that some simulated change edited, such as `trafficDistribution`. */
+  readonly editedFields: readonly string[];
+  /** Why a remedy for a diagnosed cause was not simulated, in full sentences. */
+  readonly notTried: readonly string[];
+  /** Why the search ended before it had tried everything, or null. */
+  readonly stoppedBy: "limit" | "interrupt" | null;
+}

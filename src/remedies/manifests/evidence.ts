@@ -1,0 +1,184 @@
+/**
+ * What the manifests show about how an application behaves. The simulation assumes that any pod can run twice and
+ * listens on its Service's port, so it cannot tell whether a fix that relies on this is safe.
+ */
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
+import type { Container } from "../../kube/api/containers.js";
+import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import type { ServicePort } from "../../kube/api/services.js";
+import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.js";
+import { workloadSize } from "../../kube/rules/workload-kinds.js";
+import { imageName } from "../../scenario/applications/data-stores.js";
+import { isInterchangeable, signOfLocalData } from "./replication.js";
+import { autoscalerOf, type FixTarget, servicesOf } from "./targets.js";
+
+/** Programs that start work by the clock, so that two of them do it twice. Charts often give them a web server's ports. */
+const TIMED_WORK = /(?:^|[^a-z])(celerybeat|beat|scheduler|cron|crond|clockwork|singleton)(?:$|[^a-z])/i;
+/** Programs that take their work from a queue, and need not listen on any port. */
+const QUEUED_WORK = /(?:^|[^a-z])(celery|sidekiq|resque|rqworker|worker|consumer)(?:$|[^a-z])/i;
+/** With these, a Celery worker also runs the scheduler. */
+const CELERY_BEAT_FLAGS = ["-B", "--beat"];
+const LEADER_ELECTION = /--(?:enable-)?leader-elect(?:ion)?(?:[= ](true|false))?(?:\s|$)/;
+
+export const DECLARE_INTERCHANGEABLE = `If they can, annotate the workload with "${ANNOTATION_APPLICATION}: any".`;
+
+/** A port of a Service, with the container that it leads to. */
+export interface ServedPort {
+  readonly port: string | number;
+  /** The index of the container. */
+  readonly index: number;
+  /** How the manifests show that the container listens on it. A port that a probe uses is certain to be open. */
+  readonly evidence: "probed" | "declared" | "none";
+  readonly isForMetrics: boolean;
+}
+
+/** Returns the question that the owner must answer before a workload with one pod gets a second, if there is one. */
+export function questionAboutSecondPod(target: FixTarget): string | undefined {
+  const doubt = isInterchangeable(target) ? undefined : doubtAboutSecondPod(target);
+  return doubt && `Can two pods of ${target.name} run at once? ${doubt} ${DECLARE_INTERCHANGEABLE}`;
+}
+
+/** A pod on a node that is cut off keeps running beside its replacement, and a worker then does its work twice. */
+export function questionAboutOverlap(target: FixTarget): string | undefined {
+  const isOnlyWorker =
+    workloadSize(target.workload) === 1 && servedPorts(target).every((one) => one.isForMetrics);
+  return isOnlyWorker ? questionAboutSecondPod(target) : undefined;
+}
+
+function doubtAboutSecondPod(target: FixTarget): string | undefined {
+  if ((autoscalerOf(target)?.spec.maxReplicas ?? 1) > 1) return undefined;
+  const rollout = doubtFromRollouts(target);
+  if (rollout !== undefined) return rollout;
+  const elections = argumentsOf(target).flatMap((text) => LEADER_ELECTION.exec(text)?.slice(1) ?? []);
+  if (elections.includes("false")) return "Its leader election is switched off.";
+  const data = signOfLocalData(target);
+  if (data !== undefined) return `It seems to keep data of its own (${data}).`;
+  const word = wordFor(target, TIMED_WORK);
+  if (word !== undefined) return `Its name or command ("${word}") suggests work that must happen only once.`;
+  // The flag of a sidecar says nothing about the other containers.
+  if (elections.length > 0 && target.workload.template.spec.containers.length === 1) return undefined;
+  if (!servedPorts(target).some(isForRequests))
+    return "Nothing shows that it serves requests, so it may do work that must happen only once.";
+  return hasOwnReadinessProbe(target)
+    ? undefined
+    : "It has no readiness probe of its own, so nothing shows that it is built to share its requests.";
+}
+
+/** A rollout that waits for the new pod to be Ready has already run two pods side by side. */
+function doubtFromRollouts({ workload }: FixTarget): string | undefined {
+  if (workload.kind !== "Deployment") return "It has no rollout in which they already do.";
+  const { strategy } = workload;
+  if (strategy.type === "Recreate") return "Its strategy Recreate suggests that they must not.";
+  return resolveIntOrPercent(strategy.maxUnavailable, 1, "down") > 0 ||
+    resolveIntOrPercent(strategy.maxSurge, 1, "up") === 0
+    ? "Its rollouts stop the old pod without waiting for the new one."
+    : undefined;
+}
+
+/** Whether a container that serves requests has a readiness probe. One that a fix has added shows nothing. */
+export function hasOwnReadinessProbe(target: FixTarget): boolean {
+  const { workload, source, paths } = target;
+  return servedPorts(target)
+    .filter(isForRequests)
+    .some(({ port, index }) => {
+      const written = paths.pod && valueAt(source?.manifest, [...paths.pod, "containers", index]);
+      return (
+        workload.template.spec.containers[index]?.readinessProbe !== undefined &&
+        !isDeepEqual(valueAt(written, ["readinessProbe"]), addedProbe(port))
+      );
+    });
+}
+
+/** The readiness probe that a fix adds. */
+export function addedProbe(port: string | number): Mapping {
+  return { tcpSocket: { port }, periodSeconds: 5, timeoutSeconds: 2 };
+}
+
+/** Returns the question that the owner must answer before a probe is added. A wrong probe keeps every pod unready. */
+export function questionAboutPort(target: FixTarget, served: ServedPort): string | undefined {
+  const { port, index, evidence } = served;
+  if (evidence === "probed") return undefined;
+  const container = target.workload.template.spec.containers[index]?.name;
+  const question = `Does the container ${container} of ${target.name} listen on port ${port}? If not, no new pod becomes Ready.`;
+  if (evidence === "none") return `${question} If so, declare that port in the container's ports.`;
+  const word = wordFor(target, TIMED_WORK) ?? wordFor(target, QUEUED_WORK);
+  if (word !== undefined) return `${question} Its name or command ("${word}") suggests that it is no server.`;
+  const others = servedPorts(target).filter((one) => one.index === index && one.port !== port);
+  return served.isForMetrics || others.some(isForRequests)
+    ? `${question} The manifests do not show that it is the port of the application's requests.`
+    : undefined;
+}
+
+/** Returns the TCP ports of the workload's Services that can lead to a container, the most certain one first. */
+export function servedPorts({ workload, neighbours }: FixTarget): ServedPort[] {
+  const clients = serviceClients(neighbours);
+  const { containers } = workload.template.spec;
+  const ports = servicesOf(workload, neighbours).flatMap(({ metadata, ports: own }) => {
+    const isScraped = clients.get(`${metadata.namespace}/${metadata.name}`) === "metrics";
+    return own
+      .filter(({ protocol }) => protocol === "TCP")
+      .flatMap((port) => servedPort(containers, port, isScraped) ?? []);
+  });
+  const order: readonly ServedPort["evidence"][] = ["probed", "declared", "none"];
+  return ports.sort(
+    (a, b) =>
+      Number(a.isForMetrics) - Number(b.isForMetrics) ||
+      order.indexOf(a.evidence) - order.indexOf(b.evidence),
+  );
+}
+
+function servedPort(
+  containers: readonly Container[],
+  servicePort: ServicePort,
+  isScraped: boolean,
+): ServedPort | undefined {
+  const port = servicePort.targetPort ?? servicePort.port;
+  const declaredIn = ({ ports }: Container) =>
+    ports.find(
+      ({ name, containerPort, protocol }) => protocol === "TCP" && [name, containerPort].includes(port),
+    );
+  const isProbedIn = (container: Container): boolean => {
+    const { name = port, containerPort = port } = declaredIn(container) ?? {};
+    const { readinessProbe, livenessProbe, startupProbe } = container;
+    return [readinessProbe, livenessProbe, startupProbe].some(
+      (probe) => probe?.port === name || probe?.port === containerPort,
+    );
+  };
+  const common = { port, isForMetrics: isScraped || isMetricsPort(servicePort) };
+  const probed = containers.findIndex(isProbedIn);
+  if (probed >= 0) return { ...common, index: probed, evidence: "probed" };
+  const declared = containers.findIndex(declaredIn);
+  if (declared >= 0) return { ...common, index: declared, evidence: "declared" };
+  const isPossible = typeof port === "number" && containers.length === 1;
+  return isPossible ? { ...common, index: 0, evidence: "none" } : undefined;
+}
+
+function isForRequests({ evidence, isForMetrics }: ServedPort): boolean {
+  return evidence !== "none" && !isForMetrics;
+}
+
+/** Returns the word of the pattern that the workload's names or arguments have. It is never other text of the input. */
+function wordFor(target: FixTarget, pattern: RegExp): string | undefined {
+  const { metadata, template } = target.workload;
+  const names = [
+    metadata.name,
+    ...template.spec.containers.flatMap(({ name, image }) => [name, imageName(image)]),
+  ];
+  // An option such as --worker-class configures a web server, and says nothing about the program.
+  const words = argumentsOf(target)
+    .flatMap((text) => text.split(/\s+/))
+    .filter((word) => !word.startsWith("-") || CELERY_BEAT_FLAGS.includes(word));
+  const isCelery = words.some((word) => word.endsWith("celery"));
+  return [...names, ...words.map((word) => (isCelery && CELERY_BEAT_FLAGS.includes(word) ? "beat" : word))]
+    .map((text) => pattern.exec(text)?.[1]?.toLowerCase())
+    .find((word) => word !== undefined);
+}
+
+function argumentsOf({ workload, manifests }: FixTarget): string[] {
+  return manifests.configuration
+    .settingsOf(workload)
+    .filter(({ name, isForStart }) => (name === "command" || name === "args") && isForStart !== true)
+    .map(({ text }) => text);
+}

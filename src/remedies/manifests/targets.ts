@@ -1,0 +1,182 @@
+/** Connects a simulated workload with the objects that the user wrote for it, so that a remedy can edit them. */
+import { groupedBy } from "../../base/units/lists.js";
+import { valueAt } from "../../base/units/plain-data.js";
+import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
+import type { MeshProxy } from "../../kube/api/meshes.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { PodFault } from "../../kube/api/pod-faults.js";
+import type { PodSpec } from "../../kube/api/pods.js";
+import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
+import type { Service } from "../../kube/api/services.js";
+import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
+import type { WorkloadObject } from "../../kube/api/workloads.js";
+import { type InjectionOptions, meshIn, withMeshProxies } from "../../kube/read/mesh-proxies.js";
+import { type FieldPaths, WORKLOAD_PATHS } from "../../kube/read/operators/field-paths.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { OPERATORS, operatorId } from "../../kube/read/operators/registry.js";
+import { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { groupOf } from "../../kube/read/unmodelled.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
+import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.js";
+import { presentState } from "../../kube/rules/snapshot/present-state.js";
+import {
+  isWorkload,
+  podSpecOf,
+  scaleTargetOf,
+  subjectOf,
+  WORKLOAD_KINDS,
+} from "../../kube/rules/workload-kinds.js";
+import type { FoundApplications } from "../../scenario/applications/find.js";
+import type { ClusterFacts } from "../../scenario/init/facts.js";
+import { manifestKey, type WrittenObject, WrittenObjects } from "./edits.js";
+import { ownerFinder } from "./owners.js";
+import { frozenWorkloads } from "./present-state.js";
+
+export interface FixTarget {
+  readonly workload: WorkloadObject;
+  /** `namespace/name`, for messages. */
+  readonly name: string;
+  /** The workload's manifest or its operator's custom resource. It is undefined if neither can be edited. */
+  readonly source: WrittenObject | undefined;
+  readonly paths: FieldPaths;
+  /** The kind and name of the custom resource that the workload belongs to. */
+  readonly manager: string | undefined;
+  /** The budgets that select its pods. */
+  readonly budgets: readonly PodDisruptionBudget[];
+  /** All objects of its namespace. */
+  readonly neighbours: readonly KubernetesObject[];
+  readonly manifests: Manifests;
+  /** What is wrong with its pods in a snapshot. */
+  readonly faults: readonly PodFault[];
+  /** True if a webhook that is down now rejects its new pods. */
+  readonly isFrozen: boolean;
+}
+
+/** One version of the input, as written and as read. */
+export class Manifests {
+  readonly written: WrittenObjects;
+  readonly configuration: PodConfiguration;
+  readonly applications: FoundApplications;
+  readonly #namespaces: ReadonlyMap<string, readonly KubernetesObject[]>;
+  readonly #workloads: ReadonlyMap<string, WorkloadObject>;
+  readonly #injection: InjectionOptions;
+  #injected: ReadonlyMap<string, PodSpec | undefined> | undefined;
+  readonly #faults: ReadonlyMap<string, readonly { readonly fault: PodFault }[]>;
+  readonly #frozen: ReadonlySet<string>;
+
+  constructor(
+    documents: readonly YamlDocument[],
+    { given: objects, configuration, applications, own }: ClusterFacts,
+  ) {
+    this.#injection = { cluster: objects, nativeSidecars: own.cluster.workload?.nativeSidecars };
+    this.written = new WrittenObjects(documents);
+    this.configuration = configuration ?? new PodConfiguration();
+    this.applications = applications;
+    this.#namespaces = groupedBy(objects, ({ metadata }) => metadata.namespace);
+    this.#workloads = new Map(objects.filter(isWorkload).map((one) => [subjectOf(one), one]));
+    this.#frozen = frozenWorkloads(objects);
+    const broken = [...presentState(objects).faults].map(([pod, fault]) => ({ pod, fault }));
+    const ownerOf = ownerFinder(broken.length === 0 ? [] : objects);
+    this.#faults = groupedBy(broken, ({ pod }) => ownerOf(pod));
+  }
+
+  /** Returns undefined for a bare pod, and for a controller that a snapshot lacks. */
+  target(subject: string): FixTarget | undefined {
+    const workload = this.#workloads.get(subject);
+    if (workload === undefined) return undefined;
+    const { namespace, name } = workload.metadata;
+    const neighbours = this.#namespaces.get(namespace) ?? [];
+    const budgets = neighbours
+      .filter((object) => object.kind === "PodDisruptionBudget")
+      .filter(({ selector }) => selector && compileLabelSelector(selector)(workload.template.labels));
+    const common = { workload, name: `${namespace}/${name}`, budgets, neighbours, manifests: this };
+    const faults = this.#faults.get(subject)?.map(({ fault }) => fault) ?? [];
+    return { ...common, faults, isFrozen: this.#frozen.has(subject), ...this.#sourceOf(workload) };
+  }
+
+  /** Returns the workload's pod with the proxy that its labels and annotations ask for. */
+  injectedSpecOf(workload: WorkloadObject): PodSpec {
+    this.#injected ??= new Map(
+      withMeshProxies([...this.#workloads.values()], this.#injection).map((one) => [
+        subjectOf(one),
+        podSpecOf(one),
+      ]),
+    );
+    return this.#injected.get(subjectOf(workload)) ?? workload.template.spec;
+  }
+
+  /** Returns the proxy that a mesh adds to the workload's pods, also if only the pods of a snapshot show it. */
+  meshProxyOf(workload: WorkloadObject): MeshProxy | undefined {
+    const neighbours = this.#namespaces.get(workload.metadata.namespace) ?? [];
+    if (!neighbours.some((one) => one.kind === "Pod" && meshIn(one.spec)))
+      return this.injectedSpecOf(workload).meshProxy;
+    const [injected] = withMeshProxies(withPodAdditions([workload], neighbours), this.#injection);
+    return injected && podSpecOf(injected)?.meshProxy;
+  }
+
+  /** Returns the workloads that these Services select. */
+  backendsOf(services: readonly string[]): string[] {
+    return [...this.#workloads].flatMap(([subject, workload]) => {
+      const own = servicesOf(workload, this.#namespaces.get(workload.metadata.namespace) ?? []);
+      return own.some((service) => services.includes(subjectOf(service))) ? [subject] : [];
+    });
+  }
+
+  /** Returns the object as the user wrote it, unless a controller would undo an edit. */
+  editable(group: string, { kind, metadata }: KubernetesObject): WrittenObject | undefined {
+    return controllerOf(metadata) === undefined
+      ? this.written.get(manifestKey(group, kind, metadata.namespace, metadata.name))
+      : undefined;
+  }
+
+  #sourceOf(workload: WorkloadObject): Pick<FixTarget, "source" | "paths" | "manager"> {
+    const { namespace, name, annotations } = workload.metadata;
+    const owner = controllerOf(workload.metadata);
+    if (owner !== undefined) return { source: undefined, paths: {}, manager: `${owner.kind} ${owner.name}` };
+    const operator = annotations[ANNOTATION_OPERATOR];
+    if (operator === undefined) {
+      const source = this.editable(groupOf(WORKLOAD_KINDS[workload.kind].apiVersion), workload);
+      return { source, paths: source === undefined ? {} : WORKLOAD_PATHS, manager: undefined };
+    }
+    // Every operator names its workloads after the resource.
+    const prefix = `${operator}/${namespace}/`;
+    const [source] = this.written
+      .all()
+      .filter(({ key }) => key.startsWith(prefix) && name.includes(key.slice(prefix.length)))
+      .sort((a, b) => b.key.length - a.key.length);
+    const resourceName = source?.key.slice(prefix.length) ?? name;
+    const known = OPERATORS.find((one) => operatorId(one) === operator);
+    const paths = source && known?.paths?.(name, resourceName, source.manifest);
+    return { source, paths: paths ?? {}, manager: `${operator.split(".")[0]} ${resourceName}` };
+  }
+}
+
+export function autoscalerOf({ workload, neighbours }: FixTarget): HorizontalPodAutoscaler | undefined {
+  return neighbours
+    .filter((object) => object.kind === "HorizontalPodAutoscaler")
+    .find((autoscaler) => scaleTargetOf(autoscaler) === subjectOf(workload));
+}
+
+/** Returns the objects of these kinds in the workload's namespace as they are written, also those that were not read. */
+export function writtenBeside({ workload, manifests }: FixTarget, kinds: readonly unknown[]): Mapping[] {
+  return manifests.written.all().flatMap(({ manifest }) => {
+    const namespace = valueAt(manifest, ["metadata", "namespace"]) || "default";
+    return kinds.includes(manifest.kind) && mayBe(namespace, workload.metadata.namespace) ? [manifest] : [];
+  });
+}
+
+/** Whether a written value is this name, or is no name at all, like a variable that is substituted later. */
+export function mayBe(value: unknown, name: string): boolean {
+  return value === name || !/^[a-z0-9.-]+$/.test(String(value));
+}
+
+export function servicesOf({ template }: WorkloadObject, neighbours: readonly KubernetesObject[]): Service[] {
+  return neighbours
+    .filter((object) => object.kind === "Service")
+    .filter(
+      ({ selector = {} }) =>
+        Object.keys(selector).length > 0 && compileMatchLabels(selector)(template.labels),
+    );
+}

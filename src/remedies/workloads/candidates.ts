@@ -1,0 +1,82 @@
+/** The sequences of remedies that several rules try, from the smallest change to the largest. */
+
+import { faultText } from "../../kube/api/pod-faults.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { changesPods } from "../manifests/edits.js";
+import { questionAboutRestart } from "../manifests/replication.js";
+import type { FixTarget } from "../manifests/targets.js";
+import {
+  dropMinDomains,
+  honorTaints,
+  preferSpread,
+  relaxAntiAffinity,
+  requireSpread,
+  requireSpreadOverNodes,
+  spreadAllMembers,
+  unpin,
+} from "./placement.js";
+import { preStopSleep, shorterTolerations } from "./pods.js";
+import type { ClusterTraits, Obstacle, Remedy, RemedyStep } from "./remedy.js";
+import { oddMembers, secondReplica, thirdReplica } from "./replicas.js";
+
+/** Remedies that are tried together. The first one must apply, and the others are added if they do. */
+export type Candidate = readonly [Remedy, ...Remedy[]];
+
+/** A step, with the workload that it was made for. */
+export interface Change extends RemedyStep {
+  readonly workload: string;
+  /** What the owner must answer before the change starts a rollout. */
+  readonly restartQuestion: string | undefined;
+}
+
+/** Applies a candidate to one workload. The list is empty if it does not apply. */
+export function stepsOf(
+  [first, ...others]: Candidate,
+  target: FixTarget,
+  cluster: ClusterTraits,
+): Change[] | Obstacle {
+  const main = first(target, cluster);
+  if (main === undefined || "obstacle" in main) return main ?? [];
+  const steps = [main, ...others.map((remedy) => remedy(target, cluster))].filter(
+    (step): step is RemedyStep => step !== undefined && !("obstacle" in step),
+  );
+  if (target.isFrozen)
+    return { obstacle: `Repair the admission webhook that rejects the new pods of ${target.name} first.` };
+  const [fault] = target.faults;
+  // The simulation would start the new pods as healthy ones, and so credit the change with their repair.
+  if (fault !== undefined && steps.some(({ edits }) => edits.some(changesPods)))
+    return {
+      obstacle: `Repair the pods of ${target.name} that are ${faultText(fault.reason)} first, and then check a new snapshot.`,
+    };
+  const question = questionAboutRestart(target);
+  return steps.map((step) => ({
+    ...step,
+    workload: subjectOf(target.workload),
+    restartQuestion: step.edits.some(changesPods) && !step.isAdvice ? question : undefined,
+  }));
+}
+
+export const SPREAD: readonly Candidate[] = [[preferSpread], [requireSpread], [requireSpreadOverNodes]];
+export const UNPIN: readonly Candidate[] = [[unpin, preferSpread]];
+export const SPREAD_REPLICAS: readonly Candidate[] = [...SPREAD, ...UNPIN];
+export const SPREAD_MEMBERS: readonly Candidate[] = [
+  [spreadAllMembers],
+  ...SPREAD,
+  [unpin, requireSpread],
+  [oddMembers, requireSpread],
+];
+export const MORE_MEMBERS: readonly Candidate[] = [[oddMembers], [oddMembers, requireSpread]];
+export const MORE_REPLICAS: readonly Candidate[] = [
+  [secondReplica, preferSpread],
+  [thirdReplica, requireSpread],
+];
+export const UNBLOCK: readonly Candidate[] = [[honorTaints], [dropMinDomains], [unpin], [relaxAntiAffinity]];
+export const PRE_STOP_SECONDS = [5, 15, 60];
+export const PRE_STOP = PRE_STOP_SECONDS.map((seconds): Candidate => [preStopSleep(seconds)]);
+export const ANY_OUTAGE: readonly Candidate[] = [...MORE_REPLICAS, ...SPREAD_REPLICAS, [shorterTolerations]];
+
+/** A change is safe if the manifests leave no question about it. */
+export function questionsOf(changes: readonly Change[]): string[] {
+  const all = changes.flatMap(({ question, restartQuestion }) => [question ?? [], restartQuestion ?? []]);
+  return [...new Set(all.flat())];
+}

@@ -1,0 +1,204 @@
+/** Remedies for planned changes: disruption budgets for drains, and strategies for rollouts. */
+import { valueAt } from "../../base/units/plain-data.js";
+import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
+import { type IntOrPercent, resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
+import { compileLabelSelector } from "../../kube/api/selectors.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
+import { isScalable, isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { keyOfManifest } from "../manifests/edits.js";
+import { DECLARE_INTERCHANGEABLE, hasOwnReadinessProbe } from "../manifests/evidence.js";
+import {
+  holdsData,
+  isInterchangeable,
+  whyNoOverlap,
+  whyVolumeIsExclusive,
+} from "../manifests/replication.js";
+import { autoscalerOf, type FixTarget, writtenBeside } from "../manifests/targets.js";
+import { ifChanged, type Remedy, type RemedyStep, selectorOf, setMembers } from "./remedy.js";
+
+/** Lets a drain evict one pod at a time, through the existing budget or a new one. */
+export const oneAtATime: Remedy = (target) => {
+  const { budgets, manifests, workload, name } = target;
+  const [budget] = budgets;
+  if (!isScalable(workload)) return undefined;
+  if (budget === undefined) return newBudget(target);
+  if (budgets.length > 1) {
+    const names = budgets.map(({ metadata }) => metadata.name).join(" and ");
+    return {
+      obstacle: `The budgets ${names} select the same pods of ${name}, and the API refuses to evict a pod that has more than one. Delete all but one.`,
+    };
+  }
+  const source = manifests.editable("policy", budget);
+  if (source === undefined) return undefined;
+  const field = budget.minAvailable === undefined ? "maxUnavailable" : "minAvailable";
+  const old = valueAt(source.manifest, ["spec", field]);
+  return ifChanged({
+    summary: `PodDisruptionBudget ${budget.metadata.name}: ${old === undefined ? "" : `${field} ${old} -> `}maxUnavailable 1`,
+    edits: setMembers(source, ["spec"], { maxUnavailable: 1, minAvailable: undefined }),
+    question: questionAboutBudget(target, budget),
+  });
+};
+
+/** Lets a drain evict the pods that are Running but not Ready, whatever their budget allows. */
+export const evictUnhealthy: Remedy = (target) => {
+  const { budgets, manifests, faults, name } = target;
+  const [budget, other] = budgets;
+  const source = budget && other === undefined && faults.length > 0 && manifests.editable("policy", budget);
+  if (!source) return undefined;
+  return ifChanged({
+    summary: `PodDisruptionBudget ${budget.metadata.name}: unhealthyPodEvictionPolicy AlwaysAllow`,
+    edits: setMembers(source, ["spec"], { unhealthyPodEvictionPolicy: "AlwaysAllow" }),
+    caveat: "The broken pods stay broken. The field needs Kubernetes 1.27 or later.",
+    question: holdsData(target)
+      ? `May a drain evict a pod of ${name} that is not Ready? It may be recovering data that no other pod has.`
+      : undefined,
+  });
+};
+
+/** A budget that allows no disruption may be meant to make an administrator ask first. */
+function questionAboutBudget(target: FixTarget, budget: PodDisruptionBudget): string | undefined {
+  const { workload, name, neighbours } = target;
+  const { minAvailable, selector, metadata } = budget;
+  const isSelected = compileLabelSelector(selector);
+  const selected = neighbours
+    .filter(isWorkload)
+    .filter((one) => controllerOf(one.metadata) === undefined && isSelected(one.template.labels));
+  const replicas = autoscalerOf(target)?.spec.minReplicas ?? workloadSize(workload) ?? 0;
+  const question = `May a drain evict one pod of ${name} at any time?`;
+  if (selected.length > 1)
+    return `${question} The PodDisruptionBudget ${metadata.name} also covers other workloads.`;
+  // With a fixed number of pods to keep, the budget blocks drains only because there are too few replicas.
+  const isAccidental = minAvailable !== undefined && "absolute" in minAvailable;
+  const othersServe = replicas > 1 && !holdsData(target) && hasOwnReadinessProbe(target);
+  return allowedDisruptions(budget, replicas) > 0 || (isAccidental && othersServe)
+    ? undefined
+    : `${question} The PodDisruptionBudget ${metadata.name} may forbid that on purpose.`;
+}
+
+function newBudget(target: FixTarget): ReturnType<Remedy> {
+  const { source, workload, neighbours, manager, paths } = target;
+  if (source === undefined) return undefined;
+  const taken = neighbours.flatMap(({ kind, metadata }) =>
+    kind === "PodDisruptionBudget" ? [metadata.name] : [],
+  );
+  const isRead = (one: Mapping): boolean => taken.some((name) => name === valueAt(one, ["metadata", "name"]));
+  if (!writtenBeside(target, ["PodDisruptionBudget"]).every(isRead))
+    return {
+      obstacle: `A PodDisruptionBudget that is not simulated may already protect ${target.name}, and a second one would block every eviction.`,
+    };
+  const name = [workload.metadata.name, `${workload.metadata.name}-${workload.kind.toLowerCase()}`].find(
+    (one) => !taken.includes(one),
+  );
+  if (name === undefined) return undefined;
+  const namespace = valueAt(source.manifest, ["metadata", "namespace"]);
+  const manifest = {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: namespace ? { name, namespace } : { name },
+    spec: { maxUnavailable: 1, selector: selectorOf(target) },
+  };
+  return {
+    summary: "a PodDisruptionBudget with maxUnavailable 1",
+    edits: [{ op: "create", object: keyOfManifest(manifest), manifest, beside: source.key }],
+    question:
+      manager !== undefined && paths.pod === undefined
+        ? `Does the operator of the ${manager} create no PodDisruptionBudget itself? A pod with two cannot be evicted.`
+        : undefined,
+  };
+}
+
+/** Starts a new pod before an old one stops. */
+export const surgeFirst: Remedy = (target) => {
+  const { workload, name } = target;
+  if (workload.kind !== "Deployment") return undefined;
+  const obstacle = whyNoOverlap(target);
+  if (obstacle !== undefined) return { obstacle };
+  const { strategy, replicas } = workload;
+  const ask = (doubt: string): string | undefined =>
+    isInterchangeable(target)
+      ? undefined
+      : `Can an old and a new pod of ${name} run side by side? ${doubt} ${DECLARE_INTERCHANGEABLE}`;
+  if (strategy.type === "Recreate") {
+    const question = ask("Its strategy Recreate suggests that they must not.");
+    return withStrategy(target, "strategy Recreate -> RollingUpdate", { type: "RollingUpdate" }, question);
+  }
+  if (resolveIntOrPercent(strategy.maxSurge, replicas, "up") === 0)
+    return withLimits(
+      target,
+      { maxSurge: 1, maxUnavailable: 0 },
+      ask("Its maxSurge of 0 allows no additional pod."),
+    );
+  const doubt =
+    replicas > 1 ? undefined : ask("The new pod may become Ready only after the old one has stopped.");
+  return withLimits(target, { maxUnavailable: 0 }, doubt);
+};
+
+/** Stops one old pod if the new one needs its place. */
+export const replaceOne: Remedy = (target) => withOneUnavailable(target, {});
+
+/** A surge pod that is waiting can block its own rollout, for example by using up a quota. */
+export const replaceOneWithoutSurge: Remedy = (target) => withOneUnavailable(target, { maxSurge: 0 });
+
+/**
+ * The new pod can attach an exclusive volume only after the old ones have gone. The strategy Recreate would do that
+ * too, but server-side apply keeps the defaulted `rollingUpdate` of a running Deployment, and the API server rejects
+ * the two together (ValidateDeploymentStrategy).
+ */
+export const stopFirst: Remedy = (target) => {
+  const { workload, name } = target;
+  if (workload.kind !== "Deployment" || workload.strategy.type !== "RollingUpdate") return undefined;
+  if (whyVolumeIsExclusive(target) === undefined) return undefined;
+  const question = `May ${name} be down in every rollout? The old pod then stops before the new one starts.`;
+  return withLimits(target, { maxSurge: 0, maxUnavailable: workload.replicas > 1 ? "100%" : 1 }, question);
+};
+
+function withOneUnavailable(target: FixTarget, limits: Mapping): RemedyStep | undefined {
+  const { workload, name } = target;
+  if (workload.kind !== "Deployment" || workload.replicas < 2) return undefined;
+  const { strategy, replicas } = workload;
+  if (strategy.type !== "RollingUpdate") return undefined;
+  const question =
+    resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") >= replicas
+      ? questionAboutVersions(target)
+      : isZero(strategy.maxUnavailable)
+        ? `Can ${name} do with one pod less during a rollout? Its maxUnavailable of 0 forbids that.`
+        : undefined;
+  return withLimits(target, { ...limits, maxUnavailable: 1 }, question);
+}
+
+/** A rollout that stops all old pods at once, and starts no additional one, is the usual way to write Recreate. */
+function questionAboutVersions(target: FixTarget): string | undefined {
+  const { workload, name } = target;
+  const strategy = workload.kind === "Deployment" ? workload.strategy : undefined;
+  return strategy?.type === "RollingUpdate" && isZero(strategy.maxSurge) && !isInterchangeable(target)
+    ? `Can an old and a new pod of ${name} run side by side? Its rollouts stop all old pods first. ${DECLARE_INTERCHANGEABLE}`
+    : undefined;
+}
+
+function isZero(limit: IntOrPercent): boolean {
+  return ("absolute" in limit ? limit.absolute : limit.percent) === 0;
+}
+
+function withLimits(
+  target: FixTarget,
+  limits: Mapping,
+  question: string | undefined,
+): RemedyStep | undefined {
+  const old = valueAt(target.source?.manifest, ["spec", "strategy", "rollingUpdate"]) as Mapping | undefined;
+  const changed = Object.entries(limits)
+    .filter(([field, value]) => old?.[field] !== value)
+    .map(([field, value]) => `${field} ${old?.[field] ?? "25%"} -> ${value}`);
+  return withStrategy(target, changed.join(", "), { rollingUpdate: { ...old, ...limits } }, question);
+}
+
+function withStrategy(
+  { source, manager }: FixTarget,
+  summary: string,
+  members: Mapping,
+  question: string | undefined,
+): RemedyStep | undefined {
+  if (source === undefined || manager !== undefined) return undefined;
+  return ifChanged({ summary, edits: setMembers(source, ["spec", "strategy"], members), question });
+}

@@ -1,0 +1,273 @@
+/** Remedies that change where pods may run. */
+
+import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
+import { ROLES } from "../../cluster/applications/rules/model.js";
+import type { PodAffinityTerm } from "../../kube/api/affinity.js";
+import type { Labels } from "../../kube/api/metadata.js";
+import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
+import {
+  LABEL_HOSTNAME,
+  LABEL_POD_TEMPLATE_HASH,
+  LABEL_ZONE,
+  LABEL_ZONE_BETA,
+} from "../../kube/api/well-known.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
+import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { applicationOf, hasClaimTemplate, whyVolumeIsExclusive } from "../manifests/replication.js";
+import type { FixTarget } from "../manifests/targets.js";
+import {
+  type ClusterTraits,
+  ifChanged,
+  itemsAt,
+  orNothing,
+  type Remedy,
+  selectorOf,
+  setMembers,
+} from "./remedy.js";
+
+const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
+const PINS: readonly unknown[] = [LABEL_ZONE, LABEL_ZONE_BETA, LABEL_HOSTNAME];
+
+type Strength = "ScheduleAnyway" | "DoNotSchedule";
+
+/** A preference never leaves a pod Pending. Some operators add such constraints themselves, and reject a second one. */
+export const preferSpread: Remedy = (target, cluster) =>
+  target.paths.pod === undefined ? undefined : spread(target, cluster, "ScheduleAnyway", "ScheduleAnyway");
+
+export const requireSpread: Remedy = (target, cluster) =>
+  spread(target, cluster, "DoNotSchedule", cluster.zones.length > 1 ? "ScheduleAnyway" : "DoNotSchedule");
+
+export const requireSpreadOverNodes: Remedy = (target, cluster) =>
+  spread(target, cluster, "DoNotSchedule", "DoNotSchedule");
+
+/** Spreads the voting members of an application that consists of several workloads, by the labels that they share. */
+export const spreadAllMembers: Remedy = (target, cluster) => {
+  const application = applicationOf(target);
+  if (application === undefined || application.own.serves === "any") return undefined;
+  const members = application.members.flatMap(({ workload, role }) => (ROLES[role].votes ? workload : []));
+  const shared = Object.entries(selectorOf(target).matchLabels ?? {}).filter(([key, value]) =>
+    members.every(({ labels }) => labels[key] === value),
+  );
+  const matchLabels: Labels = Object.fromEntries(shared);
+  const selected = target.neighbours.filter(
+    (one) =>
+      isScalable(one) &&
+      controllerOf(one.metadata) === undefined &&
+      compileMatchLabels(matchLabels)(one.template.labels),
+  );
+  if (members.length < 2 || shared.length === 0 || selected.length !== members.length) return undefined;
+  const { workload } = target;
+  if (!isScalable(workload) || workload.template.spec.topologySpreadConstraints.length > 0) return undefined;
+  const selector = { matchLabels, matchExpressions: [] };
+  const step = requireSpread({ ...target, workload: { ...workload, selector } }, cluster);
+  return step && "edits" in step ? { ...step, summary: `${step.summary}, counting all members` } : step;
+};
+
+function spread(
+  target: FixTarget,
+  cluster: ClusterTraits,
+  overZones: Strength,
+  overNodes: Strength,
+): ReturnType<Remedy> {
+  const { source, paths, workload } = target;
+  if (source === undefined || paths.spread === undefined || workloadSize(workload) === undefined)
+    return undefined;
+  const { affinity, topologySpreadConstraints: existing } = workload.template.spec;
+  const isSeparated = (key: string): boolean =>
+    affinity?.podAntiAffinity?.required.some(
+      (term) => term.topologyKey === key && selectsItself(target, term),
+    ) === true;
+  const wanted = new Map<string, Strength>();
+  if (cluster.zones.length > 1 && !isSeparated(LABEL_ZONE)) wanted.set(LABEL_ZONE, overZones);
+  // Any constraint switches off the scheduler's default ones, of which one spreads over nodes.
+  const losesDefault = existing.length === 0 && wanted.size > 0 && paths.pod !== undefined;
+  const needsNodes = losesDefault || overNodes === "DoNotSchedule" || cluster.zones.length === 1;
+  if (needsNodes && !isSeparated(LABEL_HOSTNAME)) wanted.set(LABEL_HOSTNAME, overNodes);
+  const written = itemsAt(source.manifest, [...paths.spread, "topologySpreadConstraints"]);
+  let constraints = written;
+  for (const [key, strength] of wanted) constraints = withConstraint(target, constraints, key, strength);
+  const [[key, strength] = [LABEL_ZONE, overZones]] = wanted;
+  const isOverBoth = wanted.size === 2 && overNodes === strength;
+  const domains = isOverBoth ? "zones and nodes" : key === LABEL_ZONE ? "zones" : "nodes";
+  const required = constraints.filter(
+    (one, index) => one.whenUnsatisfiable === "DoNotSchedule" && !isDeepEqual(one, written[index]),
+  );
+  return ifChanged({
+    summary: `spread over ${domains}${strength === "DoNotSchedule" ? " (DoNotSchedule)" : ""}`,
+    topic: "spread",
+    edits: setMembers(source, paths.spread, { topologySpreadConstraints: orNothing(constraints) }),
+    question: questionAboutSpread(target, cluster, required),
+    caveat:
+      hasClaimTemplate(target) && workloadSize(workload) !== 1
+        ? "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again."
+        : undefined,
+  });
+}
+
+/** `required` are the new or changed constraints with DoNotSchedule. Unlike a preference, they can keep a pod Pending. */
+function questionAboutSpread(
+  target: FixTarget,
+  { knowsNodes }: ClusterTraits,
+  required: readonly Mapping[],
+): string | undefined {
+  if (required.length === 0) return undefined;
+  if (hasClaimTemplate(target))
+    return `Are the existing volumes of ${target.name} spread in the same way? If not, a pod that must follow its volume stays Pending.`;
+  if (knowsNodes) return undefined;
+  const needed = required.some(({ topologyKey }) => topologyKey === LABEL_ZONE)
+    ? `Do the nodes have the label ${LABEL_ZONE}, and free capacity in every zone?`
+    : "Does every node have free capacity for a pod?";
+  return `${needed} If not, pods of ${target.name} stay Pending. If so, describe the nodes in spec.topology of seatrial.yaml.`;
+}
+
+/** Adds a constraint, or tightens the existing one. The API allows only one for each key and strength. */
+function withConstraint(
+  target: FixTarget,
+  constraints: Mapping[],
+  topologyKey: string,
+  strength: Strength,
+): Mapping[] {
+  const sameKey = constraints.filter((one) => one.topologyKey === topologyKey);
+  const old = sameKey.find((one) => one.whenUnsatisfiable === "DoNotSchedule") ?? sameKey[0];
+  const index = old === undefined ? constraints.length : constraints.indexOf(old);
+  const read = old && target.workload.template.spec.topologySpreadConstraints[index];
+  const isStrict = strength === "DoNotSchedule" || old?.whenUnsatisfiable === "DoNotSchedule";
+  const hasRevisions = target.workload.kind === "Deployment" && target.manager === undefined;
+  const constraint = {
+    ...old,
+    maxSkew: 1,
+    topologyKey,
+    whenUnsatisfiable: isStrict ? "DoNotSchedule" : "ScheduleAnyway",
+    // Otherwise a zone that is down or cordoned counts as empty, and blocks the pods that would replace its own.
+    ...(strength === "DoNotSchedule" && { nodeTaintsPolicy: "Honor" }),
+    ...(!(read && selectsItself(target, read)) && { labelSelector: selectorOf(target) }),
+    // Otherwise the old pods count during a rollout, and the new ones can end up in one zone.
+    ...(hasRevisions && old === undefined && { matchLabelKeys: [LABEL_POD_TEMPLATE_HASH] }),
+  };
+  return constraints.toSpliced(index, 1, constraint);
+}
+
+export const honorTaints: Remedy = ({ source, paths, name }) => {
+  if (source === undefined || paths.spread === undefined) return undefined;
+  const written = itemsAt(source.manifest, [...paths.spread, "topologySpreadConstraints"]);
+  const isRequired = (one: Mapping): boolean => one.whenUnsatisfiable === "DoNotSchedule";
+  const constraints = written.map((one) => (isRequired(one) ? { ...one, nodeTaintsPolicy: "Honor" } : one));
+  return ifChanged({
+    summary: "nodeTaintsPolicy: Honor",
+    edits: setMembers(source, paths.spread, { topologySpreadConstraints: orNothing(constraints) }),
+    question: written.some((one) => isRequired(one) && one.nodeTaintsPolicy === "Ignore")
+      ? `May the pods of ${name} gather in fewer zones or nodes while others are down? Its nodeTaintsPolicy: Ignore forbids that.`
+      : undefined,
+  });
+};
+
+/** With fewer domains than `minDomains`, each domain takes only `maxSkew` pods. */
+export const dropMinDomains: Remedy = ({ source, paths, name }) => {
+  if (source === undefined || paths.spread === undefined) return undefined;
+  const constraints = itemsAt(source.manifest, [...paths.spread, "topologySpreadConstraints"]);
+  if (constraints.every(({ minDomains }) => minDomains === undefined)) return undefined;
+  const relaxed = constraints.map(({ minDomains, ...rest }) =>
+    minDomains === undefined ? rest : { ...rest, nodeTaintsPolicy: "Honor" },
+  );
+  return {
+    summary: "no minDomains, nodeTaintsPolicy: Honor",
+    edits: setMembers(source, paths.spread, { topologySpreadConstraints: relaxed }),
+    question: `May ${name} run in fewer zones or nodes than its minDomains? A node autoscaler then no longer adds one for its pods.`,
+  };
+};
+
+/** Removes what ties the pods to one zone or node: a node name, selector or affinity, or an affinity to each other. */
+export const unpin: Remedy = (target) => {
+  const { source, paths } = target;
+  if (source === undefined || paths.nodeSelector === undefined || paths.affinity === undefined)
+    return undefined;
+  const selector = [...paths.nodeSelector, "nodeSelector"];
+  const nodeAffinity = [...paths.affinity, "nodeAffinity"];
+  const removals = {
+    nodeName: paths.pod === undefined ? [] : setMembers(source, paths.pod, { nodeName: undefined }),
+    nodeSelector: setMembers(source, selector, Object.fromEntries(PINS.map((key) => [key, undefined]))),
+    nodeAffinity: setMembers(source, nodeAffinity, withoutPins(valueAt(source.manifest, nodeAffinity))),
+    podAffinity: withoutOwnTerms(target, "podAffinity", () => true),
+  };
+  const fields = Object.entries(removals).flatMap(([field, edits]) => (edits.length > 0 ? [field] : []));
+  if (fields.length === 0) return undefined;
+  const obstacle = whyVolumeIsExclusive(target);
+  if (obstacle !== undefined) return { obstacle };
+  return {
+    summary: `remove the pin in ${fields.join(" and ")}`,
+    edits: Object.values(removals).flat(),
+    question: `Can ${target.name} run in any zone and on any node? The pin may have a reason that the manifests do not show, such as a device, local data, latency or the cost of traffic.`,
+  };
+};
+
+/** A required anti-affinity allows one pod for each domain. A spread constraint allows more once each has one. */
+export const relaxAntiAffinity: Remedy = (target) => {
+  const { source, paths, workload } = target;
+  const terms = workload.template.spec.affinity?.podAntiAffinity?.required ?? [];
+  const keys = terms.filter((term) => selectsItself(target, term)).map(({ topologyKey }) => topologyKey);
+  if (source === undefined || paths.pod === undefined || keys.length === 0) return undefined;
+  const constraints = keys.reduce(
+    (all, key) => withConstraint(target, all, key, "DoNotSchedule"),
+    itemsAt(source.manifest, [...paths.pod, "topologySpreadConstraints"]),
+  );
+  return {
+    summary: "a spread constraint instead of the required podAntiAffinity",
+    edits: [
+      ...withoutOwnTerms(target, "podAntiAffinity", (list) => list === REQUIRED),
+      ...setMembers(source, paths.pod, { topologySpreadConstraints: constraints }),
+    ],
+    question: `May two pods of ${target.name} share a zone or node? Nothing separates them again after a repair.`,
+  };
+};
+
+/** Returns the members of a node affinity without the expressions that name one zone or node. */
+function withoutPins(affinity: unknown): Mapping {
+  const isPin = ({ key, operator, values }: Mapping): boolean =>
+    [...PINS, "metadata.name"].includes(key) &&
+    operator === "In" &&
+    Array.isArray(values) &&
+    values.length === 1;
+  const loosened = (term: unknown): Mapping =>
+    Object.fromEntries(
+      Object.keys(isMapping(term) ? term : {})
+        .map((list) => [list, itemsAt(term, [list]).filter((one) => !isPin(one))] as const)
+        .filter(([, kept]) => kept.length > 0),
+    );
+  const isEmpty = (term: Mapping): boolean => Object.keys(term).length === 0;
+  const terms = itemsAt(affinity, [REQUIRED, "nodeSelectorTerms"]).map(loosened);
+  const preferred = itemsAt(affinity, [PREFERRED]).map((one) => ({
+    ...one,
+    preference: loosened(one.preference),
+  }));
+  return {
+    // A node needs to match only one term, so a term without conditions would allow every node.
+    [REQUIRED]: terms.length === 0 || terms.some(isEmpty) ? undefined : { nodeSelectorTerms: terms },
+    [PREFERRED]: orNothing(preferred.filter(({ preference }) => !isEmpty(preference))),
+  };
+}
+
+function withoutOwnTerms(
+  target: FixTarget,
+  kind: "podAffinity" | "podAntiAffinity",
+  isWanted: (list: string) => boolean,
+): ReturnType<typeof setMembers> {
+  const { source, paths, workload } = target;
+  const read = workload.template.spec.affinity?.[kind];
+  if (source === undefined || paths.pod === undefined || read === undefined) return [];
+  const path = [...paths.pod, "affinity", kind];
+  const lists = { [REQUIRED]: read.required, [PREFERRED]: read.preferred.map((one) => one.podAffinityTerm) };
+  return Object.entries(lists).flatMap(([list, terms]) => {
+    const isOwn = terms.map((term) => isWanted(list) && selectsItself(target, term));
+    const kept = itemsAt(source.manifest, [...path, list]).filter((_, index) => !isOwn[index]);
+    return isOwn.includes(true) ? setMembers(source, path, { [list]: orNothing(kept) }) : [];
+  });
+}
+
+function selectsItself(
+  { workload }: FixTarget,
+  { labelSelector }: Pick<PodAffinityTerm, "labelSelector">,
+): boolean {
+  return labelSelector !== undefined && compileLabelSelector(labelSelector)(workload.template.labels);
+}

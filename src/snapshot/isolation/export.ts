@@ -1,0 +1,75 @@
+/** Exports a scenario's isolation rules as the Kubernetes fields that enforce them. */
+
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
+import { writtenManifests } from "../../experiments/input/written-manifests.js";
+import type { TextFile } from "../../kube/read/texts.js";
+import { IsolationExport } from "./export-files.js";
+
+export interface IsolationExportOptions {
+  /**
+   * If true, exports whole manifests with the fields added. The default is a kustomize component with
+   * patches.
+   */
+  readonly manifests?: boolean;
+  /**
+   * The node label that names racks in the user's cluster. If it is set, it replaces Seatrial's own rack
+   * label in the output.
+   */
+  readonly rackLabel?: string;
+}
+
+export interface ExportedIsolation {
+  /** The export as files of a folder. */
+  readonly files: readonly TextFile[];
+  /** The content of the files as one YAML stream. */
+  readonly text: string;
+  /** The kubectl commands for settings outside the manifests: node taints and namespace labels. */
+  readonly commands: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** The file for the objects that the kustomize component adds: PriorityClasses and ResourceQuotas. */
+const RESOURCES = "resources.yaml";
+
+export async function exportIsolation(
+  file: string,
+  options: IsolationExportOptions = {},
+): Promise<ExportedIsolation> {
+  const opened = await openScenario(file, {}, "first");
+  const { compiled: scenario, warnings } = await compileAndValidate(opened);
+  const { isolation, objects } = scenario.model;
+  if (isolation === undefined || isolation.rules.length === 0) {
+    throw new BadInput([
+      `${file}: expected spec.isolation, such as [{ name: spread, of: deployment/shop/web, over: centre }]`,
+    ]);
+  }
+  const { rackLabel } = options;
+  const exported = new IsolationExport({
+    isolation,
+    objects,
+    raw: writtenManifests(opened.parsed, opened.from),
+    ...(rackLabel === undefined ? {} : { rackLabel }),
+  });
+  const output =
+    options.manifests === true ? singleFile("manifests.yaml", exported.manifests()) : componentOf(exported);
+  return { ...output, commands: exported.commands(), warnings };
+}
+
+type Output = Pick<ExportedIsolation, "files" | "text">;
+
+function componentOf(exported: IsolationExport): Output {
+  const resources = exported.resources();
+  if (resources === "") return singleFile("kustomization.yaml", exported.component());
+  return {
+    files: [
+      { path: "kustomization.yaml", text: exported.component(RESOURCES) },
+      { path: RESOURCES, text: resources },
+    ],
+    text: `${exported.component()}---\n${resources}`,
+  };
+}
+
+function singleFile(path: string, text: string): Output {
+  return { files: [{ path, text }], text };
+}

@@ -1,0 +1,97 @@
+/** Decides whether the drains of a planned cluster end. A PodDisruptionBudget holds a drain until replacements run. */
+import { groupedBy } from "../../base/units/lists.js";
+import type { Node } from "../../kube/api/nodes.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Pod } from "../../kube/api/pods.js";
+import { isControlPlaneRole } from "../../kube/api/well-known.js";
+import { LABEL_POOL, LABEL_ZONE } from "../../topology/topology.js";
+import { Budgets } from "../budgets.js";
+import type { PlacedPod, PlacementCluster } from "../cluster.js";
+import { Displacement } from "../displacement.js";
+import { isDrained } from "../nodes.js";
+import { scheduleAfterChanges } from "../schedule-after-changes.js";
+
+/**
+ * Returns the sets of `count` nodes to drain: in each zone the nodes with the most CPU, and the nodes with the most
+ * pods of each of its worker pools, whose pods may be unable to run in another pool.
+ */
+export function drainSets(placed: PlacementCluster, count: number, lost: readonly string[] = []): string[][] {
+  const cpuOf = (node: Node): number => Number(node.allocatable.cpu ?? 0n);
+  const podsOf = (node: Node): number => placed.podsOn(node.metadata.name).length;
+  const alive = placed.nodes
+    .filter(({ metadata }) => !lost.includes(metadata.name))
+    .sort((a, b) => cpuOf(b) - cpuOf(a) || podsOf(b) - podsOf(a));
+  // If the loss leaves no node, it must still be checked.
+  if (alive.length === 0) return [[]];
+  const sets = [...groupedBy(alive, ({ metadata }) => metadata.labels[LABEL_ZONE]).values()].flatMap(
+    (zone) => {
+      const workers = zone.filter(({ metadata }) => !Object.keys(metadata.labels).some(isControlPlaneRole));
+      const pools = groupedBy(workers, ({ metadata }) => metadata.labels[LABEL_POOL]).values();
+      return [zone, ...pools].map((nodes) => nodes.slice(0, count).map(({ metadata }) => metadata.name));
+    },
+  );
+  return [...new Map(sets.map((names) => [names.join(), names])).values()];
+}
+
+/** Returns why the eviction API refuses pods even if every pod is Ready. No number of nodes changes that. */
+export function permanentRefusals(placed: PlacementCluster, objects: readonly KubernetesObject[]): string[] {
+  const pods = [...placed.pods].map(({ object }) => ready(object));
+  const budgets = budgetsOf(objects, pods);
+  return [...new Set(pods.filter(isDrained).flatMap((pod) => budgets.refusal(pod) ?? []))];
+}
+
+export interface Drain {
+  /** The cluster when the drain has ended or can go no further. */
+  readonly cluster: PlacementCluster;
+  /** The Pending pods for which a budget waits before it allows the next eviction. */
+  readonly awaited: readonly PlacedPod[];
+}
+
+/** Drains the nodes of a copy of the cluster as the budgets allow. */
+export function drainOf(
+  placed: PlacementCluster,
+  objects: readonly KubernetesObject[],
+  nodes: readonly string[],
+): Drain {
+  const cluster = placed.copy();
+  const pods = [...placed.pods];
+  const budgets = budgetsOf(
+    objects,
+    pods.map(({ object, node }) => (node === undefined ? object : ready(object))),
+  );
+  const drain = new Displacement(cluster, budgets);
+  for (const { key, object } of nodes.flatMap((name) => placed.podsOn(name)))
+    cluster.relist(key, ready(object));
+  for (const node of nodes.flatMap((name) => cluster.node(name) ?? []))
+    drain.drain(
+      node,
+      cluster.podsOn(node.metadata.name).map(({ object }) => object),
+    );
+  const { held } = scheduleAfterChanges(cluster, { ...drain, budgets });
+  if (held.size === 0) return { cluster, awaited: [] };
+  const allReady = budgetsOf(
+    objects,
+    pods.map(({ object }) => ready(object)),
+  );
+  const waiting = [...held.keys()]
+    .map((key) => cluster.pod(key).object)
+    .filter((pod) => allReady.refusal(pod) === undefined);
+  const awaited = [...cluster.pods].filter(
+    ({ node, object }) => node === undefined && waiting.some((pod) => budgets.selectBoth(pod, object)),
+  );
+  return { cluster, awaited };
+}
+
+/** The status of a snapshot's budget describes the old pods, so it is left out. */
+function budgetsOf(objects: readonly KubernetesObject[], pods: readonly Pod[]): Budgets {
+  const others = objects.flatMap((object): KubernetesObject[] => {
+    if (object.kind !== "PodDisruptionBudget") return object.kind === "Pod" ? [] : [object];
+    const { disruptionsAllowed, ...budget } = object;
+    return [budget];
+  });
+  return new Budgets([...others, ...pods]);
+}
+
+function ready(pod: Pod): Pod {
+  return { ...pod, status: { phase: "Running", ready: true } };
+}

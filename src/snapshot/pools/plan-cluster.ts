@@ -1,0 +1,378 @@
+/**
+ * A static model of a scenario's cluster for any node counts. It schedules all pods at once, and finds the
+ * pods that would stay Pending after the loss of a node, rack, centre or site. It uses the real scheduler
+ * logic, but no time passes.
+ */
+
+import { present } from "../../base/assert.js";
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
+import { namePattern } from "../../base/name-pattern.js";
+import type { Model } from "../../cluster/model/model.js";
+import { newMetadata } from "../../kube/api/metadata.js";
+import type { Node } from "../../kube/api/nodes.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Pod } from "../../kube/api/pods.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
+import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { type Loss, lossesOf, type Survival } from "../../outages/survivals.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
+import { withObstacles } from "../../policies/framework/obstacles.js";
+import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
+import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
+import { Displacement, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
+import { schedulePending } from "../schedule.js";
+import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import { type ChangedSnapshot, whatIf } from "../what-if.js";
+import type { Counts } from "./counts.js";
+import { type Demand, demandOf } from "./demand.js";
+import { drainOf, drainSets, permanentRefusals } from "./drains.js";
+import { withVolumeLimits } from "./volume-limits.js";
+
+/** A pod that stays Pending. */
+export interface PendingPod {
+  /** `namespace/name` */
+  readonly pod: string;
+  readonly message: string;
+  /** The rejection reasons of `message` in structured form. They are not written to plan.json. */
+  readonly reasons?: PendingReasons | undefined;
+}
+
+/**
+ * Whether all pods can be scheduled, both with all nodes up and after each node, rack, centre or site failure
+ * that the plan must survive.
+ */
+export interface FitResult {
+  readonly fits: boolean;
+  /**
+   * The name of the failure (such as `rack north-r1`) that left pods Pending. It is undefined if all pods
+   * fit, or if pods are Pending even with all nodes up.
+   */
+  readonly lost: string | undefined;
+  /** The parts of `lost`, if it also names drained nodes. */
+  readonly duringDrain?: { readonly lost: string; readonly drained: readonly string[] };
+  /** Set if pods stay Pending in a drain of these nodes, without a failure. `isHeld` means that a budget waits for them. */
+  readonly drain?: { readonly nodes: readonly string[]; readonly isHeld: boolean };
+  /** The Pending pods that make the check fail. Batch jobs and pods that match `plan.allowPending` are excluded. */
+  readonly left: readonly PendingPod[];
+  /** Set if all pods fit, but the counts break a rule of the plan, such as the target utilisation. */
+  readonly rule?: string;
+}
+
+export interface PlanClusterOptions extends ClusterOptions {
+  readonly survive: readonly Survival[];
+  /**
+   * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
+   * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
+   */
+  readonly allowPending?: readonly string[];
+  /**
+   * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
+   */
+  readonly drained?: number;
+  /** The number of further placements that must fit too, in each of which ties between nodes fall differently. */
+  readonly reshuffles?: number;
+}
+
+/** The annotation that gives the run time of a Job's pods. */
+const DURATION = "seatrial.dev/duration";
+
+/** With more losses than this, single-node losses are first checked without a copy of the cluster. */
+const COPIED_LOSSES_MAX = 24;
+
+export class PlanCluster {
+  readonly #topology: Topology;
+  readonly #objects: readonly KubernetesObject[];
+  readonly #options: PlanClusterOptions;
+  readonly #pools: ReadonlyMap<string, readonly TopologyNode[]>;
+  readonly #allowPending: readonly RegExp[];
+  readonly #objectAt: ObjectLookup;
+
+  /** `model` must be compiled with at least one node in each pool to be sized. */
+  constructor(model: Pick<Model, "topology" | "objects">, options: PlanClusterOptions) {
+    this.#topology = model.topology;
+    this.#objects = model.objects;
+    this.#options = options;
+    const pools = new Map<string, TopologyNode[]>();
+    for (const node of model.topology.nodes) {
+      if (node.pool === "") continue;
+      const name = poolOf(model.topology, node);
+      const nodes = pools.get(name) ?? [];
+      pools.set(name, nodes);
+      if (nodes.length === 0 || node.joinsAtUs === undefined) nodes.push(node);
+    }
+    this.#pools = pools;
+    this.#allowPending = (options.allowPending ?? []).map(namePattern);
+    const byKey = new Map(model.objects.map((object) => [keyOf(object), object]));
+    this.#objectAt = (key) => byKey.get(key);
+  }
+
+  get survive(): readonly Survival[] {
+    return this.#options.survive;
+  }
+
+  /** The number of racks of each centre. */
+  get racks(): ReadonlyMap<string, number> {
+    const { centres, racks } = this.#topology;
+    return new Map(centres.map(({ id, name }) => [name, racks.filter(({ centre }) => centre === id).length]));
+  }
+
+  get pools(): readonly string[] {
+    return [...this.#pools.keys()];
+  }
+
+  /** Returns a copy with other objects or options. */
+  with(
+    change: { readonly objects?: readonly KubernetesObject[] } & Partial<PlanClusterOptions>,
+  ): PlanCluster {
+    const { objects = this.#objects, ...options } = change;
+    return new PlanCluster({ topology: this.#topology, objects }, { ...this.#options, ...options });
+  }
+
+  get objects(): readonly KubernetesObject[] {
+    return this.#objects;
+  }
+
+  /** A pool that `counts` does not list keeps the count of the model. */
+  nodes(counts: Counts): Node[] {
+    const { centres, racks, sites } = this.#topology;
+    const nodes: Node[] = [];
+    for (const centre of centres) {
+      const centreRacks = racks.filter((rack) => rack.centre === centre.id);
+      let machine = 0;
+      for (const [name, templates] of this.#pools) {
+        const [template] = templates;
+        if (template?.centre !== centre.id) continue;
+        const count = counts[name] ?? templates.filter(({ joinsAtUs }) => joinsAtUs === undefined).length;
+        // Like layOutTopology, this assigns racks round robin across all pools of the centre.
+        for (let ordinal = 0; ordinal < count; ordinal++, machine++) {
+          const rack = centreRacks.length === 0 ? undefined : centreRacks[machine % centreRacks.length];
+          nodes.push(nodeOf(template, `${centre.name}-${template.pool}-${ordinal}`, rack?.name));
+        }
+      }
+    }
+    present(sites[0], "a topology has a site");
+    for (const node of this.#topology.nodes)
+      if (node.pool === "" && node.joinsAtUs === undefined) nodes.push(nodeOf(node, node.name, undefined));
+    return nodes;
+  }
+
+  /**
+   * Returns the objects together with the ReplicaSets and unscheduled pods that their controllers would
+   * create.
+   */
+  expand(counts: Counts): ChangedSnapshot {
+    const problems = new Problems();
+    const changed = whatIf(
+      withVolumeLimits(this.nodes(counts), this.#objects),
+      { add: this.#objects },
+      problems,
+    );
+    if (problems.hasErrors) throw new Error(problems.list().map(formatProblem).join("\n"));
+    return changed;
+  }
+
+  /** Schedules all pods on a cluster with these node counts. */
+  place(counts: Counts): PlacementCluster {
+    return this.#place(counts).placed;
+  }
+
+  #place(counts: Counts): { placed: PlacementCluster; objects: readonly KubernetesObject[] } {
+    const changed = this.expand(counts);
+    const cluster = PlacementCluster.of(changed.objects, { ...this.#options, volumes: changed.volumes });
+    keepingBarePods(cluster, () => scheduleAfterChanges(cluster, changed));
+    return { placed: cluster, objects: changed.objects };
+  }
+
+  /** Returns what the pods need and what the nodes of each pool offer. */
+  demand(): Demand {
+    const { objects, volumes } = this.expand(Object.fromEntries(this.pools.map((name) => [name, 1])));
+    const cluster = PlacementCluster.of(objects, { ...this.#options, volumes });
+    const poolOfNode = new Map(this.pools.map((pool) => [`${pool.replace("/", "-")}-0`, pool]));
+    const nodes = new Map(
+      cluster.nodes.map((node) => [poolOfNode.get(node.metadata.name) ?? node.metadata.name, node]),
+    );
+    return demandOf(cluster, nodes, {
+      mayStayPending: ({ key, object }) => this.#mayStayPending(key, object),
+      isReplaced: ({ object }) => fateOnFailedNode(object, this.#objectAt) === "replaced",
+    });
+  }
+
+  /**
+   * Returns a copy of the cluster in which the nodes have lost power and the replacement pods are scheduled
+   * where they fit.
+   */
+  lose(
+    placed: PlacementCluster,
+    nodes: readonly string[],
+    drained: readonly string[] = [],
+  ): PlacementCluster {
+    const cluster = placed.copy();
+    this.#displace(cluster, nodes, drained);
+    keepingBarePods(cluster, () => schedulePending(cluster));
+    return cluster;
+  }
+
+  /**
+   * Returns the pods that got a replacement. The drain has ended when the nodes fail, so the budgets are checked
+   * without the failure, in `drainOf`.
+   */
+  #displace(cluster: PlacementCluster, failed: readonly string[], drained: readonly string[]): string[] {
+    const displaced = new Displacement(cluster);
+    const podsOn = (name: string): Pod[] => cluster.podsOn(name).map(({ object }) => object);
+    for (const node of drained.flatMap((name) => cluster.node(name) ?? []))
+      displaced.drain(node, podsOn(node.metadata.name));
+    for (const node of failed.flatMap((name) => cluster.node(name) ?? [])) {
+      const { name } = node.metadata;
+      displaced.markUnreachable(node);
+      for (const pod of podsOn(name)) displaced.failPod(pod, name, this.#objectAt);
+    }
+    return [...displaced.moved.keys()];
+  }
+
+  /** Returns the refusals of budgets that keep a drain from ending, whatever the number of nodes. */
+  blockedDrains(counts: Counts): string[] {
+    const { placed, objects } = this.#place(counts);
+    return permanentRefusals(placed, objects);
+  }
+
+  /**
+   * Checks whether all pods fit on these node counts, with all nodes up and after each failure that must be
+   * survived. `first` names a failure to check before the others, such as the last one that left pods
+   * Pending.
+   */
+  answer(counts: Counts, first?: string): FitResult {
+    const { reshuffles = 0, seed } = this.#options;
+    const profiles = this.#options.profiles.map((profile) => ({ ...profile, tieBreak: "random" as const }));
+    let answer = this.#answerOnce(counts, first);
+    for (let index = 0; index < reshuffles && answer.fits; index++)
+      answer = this.with({ profiles, seed: `${seed}/${index}` }).#answerOnce(counts, first);
+    return answer;
+  }
+
+  #answerOnce(counts: Counts, first: string | undefined): FitResult {
+    const { placed, objects } = this.#place(counts);
+    const now = this.left(placed);
+    if (now.length > 0) return { fits: false, lost: undefined, left: now };
+    const { drained: count = 0 } = this.#options;
+    for (const nodes of count === 0 ? [] : drainSets(placed, count)) {
+      const { cluster, awaited } = drainOf(placed, objects, nodes);
+      const isHeld = awaited.length > 0;
+      // A budget that blocks the drain for good has to be changed, and its pods then need a node too.
+      const left = isHeld ? pendingPods(cluster, awaited) : this.left(this.lose(placed, [], nodes));
+      if (left.length > 0) return { fits: false, lost: undefined, left, drain: { nodes, isHeld } };
+    }
+    const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
+    const survivesNode = losses.length > COPIED_LOSSES_MAX ? this.#nodeLossCheck(placed) : undefined;
+    for (const loss of losses) {
+      if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
+      for (const drained of count === 0 ? [[]] : drainSets(placed, count, loss.nodes)) {
+        const left = this.left(this.lose(placed, loss.nodes, drained));
+        if (left.length === 0) continue;
+        if (drained.length === 0) return { fits: false, lost: loss.name, left };
+        const lost = `${loss.name} (${drained.join(", ")} drained)`;
+        return { fits: false, lost, left, duringDrain: { lost: loss.name, drained } };
+      }
+    }
+    return { fits: true, lost: undefined, left: [] };
+  }
+
+  /**
+   * Returns a quick check of single-node losses. Copying a large cluster for each of its nodes takes quadratic
+   * time, so the check loses a node in one shared copy and then undoes the loss. A result of false is not final:
+   * the caller then repeats the loss on a fresh copy.
+   */
+  #nodeLossCheck(placed: PlacementCluster): ((name: string) => boolean) | undefined {
+    if ((this.#options.drained ?? 0) > 0) return undefined;
+    const scratch = placed.copy();
+    return (name) => {
+      const node = present(scratch.node(name), "a lost node is in the cluster");
+      const pods = scratch.podsOn(name);
+      // The deletion of an ephemeral claim cannot be undone.
+      if (pods.some(({ object }) => object.spec.volumes.some(({ ephemeral }) => ephemeral))) return false;
+      const replaced = this.#displace(scratch, [name], []);
+      const fits = replaced.every((key) => {
+        const { info, object } = scratch.pod(key);
+        if (this.#mayStayPending(key, object)) return true;
+        const decision = scratch.framework(info)?.schedule(info);
+        if (decision?.kind === "scheduled") scratch.bind(key, scratch.cache.node(decision.node).name);
+        return decision?.kind === "scheduled";
+      });
+      for (const key of replaced) scratch.removePod(key);
+      scratch.restoreNode(node, pods);
+      return fits;
+    };
+  }
+
+  losses(counts: Counts): Loss[] {
+    return lossesOf(this.nodes(counts), this.#options.survive);
+  }
+
+  /** Returns the Pending pods that are not allowed to wait. */
+  left(cluster: PlacementCluster): PendingPod[] {
+    const pods = [...cluster.pods].filter(
+      ({ key, object, info, node }) =>
+        node === undefined && !info.terminating && !this.#mayStayPending(key, object),
+    );
+    return pendingPods(cluster, pods);
+  }
+
+  #mayStayPending(key: string, { metadata }: Pod): boolean {
+    const ofJob = workloadKindOf(controllerOf(metadata)?.kind ?? "")?.controller === "Job";
+    if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
+    return this.#allowPending.some((pattern) => pattern.test(key));
+  }
+}
+
+/** A preempted pod without a controller is gone and not Pending. It is added again, so that it still needs a node. */
+function keepingBarePods(cluster: PlacementCluster, schedule: () => unknown): void {
+  const bare = [...cluster.pods].filter(({ object }) => controllerOf(object.metadata) === undefined);
+  schedule();
+  const preempted = bare.filter(({ key }) => cluster.find(key) === undefined);
+  for (const { object } of preempted) {
+    const { nodeName, ...spec } = object.spec;
+    cluster.addPod({ ...object, spec, status: { phase: "Pending", ready: false } });
+  }
+  if (preempted.length > 0) keepingBarePods(cluster, () => schedulePending(cluster));
+}
+
+function pendingPods(cluster: PlacementCluster, pods: readonly PlacedPod[]): PendingPod[] {
+  // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
+  // reason is cached. Pods with volumes are not cached, because their claims differ.
+  const known = new Map<number, Omit<PendingPod, "pod">>();
+  return pods.map((pod) => {
+    const { shape } = pod.info;
+    const refusal = known.get(shape.id) ?? refusalOf(cluster, pod);
+    if (shape.volumes.length === 0) known.set(shape.id, refusal);
+    return { pod: pod.key, ...refusal };
+  });
+}
+
+/** The message is empty if the scheduler accepts the pod, which then waits for a gate or for its PodGroup. */
+function refusalOf(cluster: PlacementCluster, { info, object }: PlacedPod): Omit<PendingPod, "pod"> {
+  const decision = cluster.framework(info)?.schedule(info);
+  if (decision?.kind !== "unschedulable") return { message: "" };
+  return {
+    message: decision.message,
+    reasons: withObstacles(pendingReasonsOf(decision), cluster, info, object.spec),
+  };
+}
+
+function poolOf({ centres }: Topology, { centre, pool }: TopologyNode): string {
+  return `${present(centres[centre], "a node is in a centre").name}/${pool}`;
+}
+
+function nodeOf(template: TopologyNode, name: string, rack: string | undefined): Node {
+  const { labels, taints, unschedulable, allocatable } = template;
+  return {
+    kind: "Node",
+    metadata: newMetadata(name, {
+      labels: { ...labels, [LABEL_HOSTNAME]: name, ...(rack === undefined ? {} : { [LABEL_RACK]: rack }) },
+    }),
+    taints,
+    unschedulable,
+    allocatable,
+    images: [],
+    ready: true,
+  };
+}

@@ -1,0 +1,95 @@
+/** Finds the Cluster Autoscaler's node groups in a snapshot, with their nodes and size limits. */
+
+import { groupedBy } from "../../../base/units/lists.js";
+import { parseQuantity } from "../../../base/units/quantity.js";
+import { taggedOnly } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.js";
+import { BadInput, unknownValue } from "../../../experiments/input/bad-input.js";
+import { newMetadata } from "../../../kube/api/metadata.js";
+import { type Node, nodeGroupOf } from "../../../kube/api/nodes.js";
+import {
+  LABEL_HOSTNAME,
+  LABEL_ZONE,
+  machineLabels,
+  NODE_GROUP_LABELS,
+} from "../../../kube/api/well-known.js";
+import { allocatableOf, labelsOf } from "../../../kube/machines/allocatable.js";
+import { machineType } from "../../../kube/machines/catalogue.js";
+import { defaultPodLimit } from "../../../kube/machines/pod-limit.js";
+import type { AutoscaledGroup, NodeGroup } from "../../../kube/read/node-groups.js";
+import { nodeLike } from "../../nodes.js";
+
+export interface SnapshotGroup {
+  readonly name: string;
+  readonly minSize: number;
+  readonly maxSize: number;
+  readonly nodes: readonly Node[];
+  /** What a new node looks like. It is undefined if the group has neither a Ready node nor a description. */
+  readonly template: Node | undefined;
+  /** The target size, which can exceed the number of nodes in the snapshot. */
+  readonly count: number;
+  /** The node-template tags that the template was built without. */
+  readonly missingTags: readonly string[];
+}
+
+/** `flags` are of the form `NAME=MIN:MAX`. If no group has limits, all labelled groups count as unlimited. */
+export function snapshotGroups(
+  nodes: readonly Node[],
+  declared: readonly AutoscaledGroup[],
+  flags: readonly string[],
+): SnapshotGroup[] {
+  const members = groupedBy(nodes, ({ metadata }) => nodeGroupOf(metadata));
+  const labelled = [...members.keys()].filter((name) => name !== undefined);
+  const groups = new Map(declared.map((group) => [group.name, group]));
+  for (const flag of flags) {
+    const [, name = "", min = "", max = ""] = /^(.+)=([0-9]{1,6}):([0-9]{1,6})$/.exec(flag) ?? [];
+    if (name === "" || Number(min) > Number(max))
+      throw new BadInput([
+        `--node-group: expected NAME=MIN:MAX with MIN at most MAX, such as web=2:10, got ${flag}`,
+      ]);
+    if (!members.has(name) && !groups.has(name))
+      throw unknownValue("--node-group", "a node group of the snapshot", name, [
+        ...labelled,
+        ...groups.keys(),
+      ]);
+    groups.set(name, { ...groups.get(name), name, minSize: Number(min), maxSize: Number(max) });
+  }
+  if (groups.size === 0)
+    for (const name of labelled) groups.set(name, { name, minSize: 0, maxSize: Number.POSITIVE_INFINITY });
+  if (groups.size === 0)
+    throw new BadInput([
+      `--autoscaler: expected nodes with a node group label, such as ${NODE_GROUP_LABELS[1]}`,
+    ]);
+  return Array.from(groups.values(), ({ name, minSize, maxSize, count = 0, description }) => {
+    const own = members.get(name) ?? [];
+    const like = own.find(({ ready, unschedulable }) => ready && !unschedulable) ?? own[0];
+    const template = like === undefined ? description && describedNode(description) : newNodeLike(like, name);
+    const missingTags = like === undefined ? (description?.missingTags ?? []) : [];
+    return { name, minSize, maxSize, nodes: own, template, missingTags, count: Math.max(count, own.length) };
+  });
+}
+
+function newNodeLike(like: Node, group: string): Node {
+  const node = nodeLike(like, `new node of ${group}`);
+  return { ...node, taints: node.taints.filter(({ key }) => !key.endsWith("ClusterAutoscaler")) };
+}
+
+function describedNode(described: NodeGroup): Node {
+  const { name: group, instanceType, allocatable, zones, missingTags = [] } = described;
+  const { labels, taints } = taggedOnly(described, missingTags);
+  const type = machineType(instanceType ?? "");
+  const name = `new node of ${group}`;
+  const own = { ...(type && labelsOf(type)), ...(zones[0] && { [LABEL_ZONE]: zones[0] }), ...labels };
+  const amounts = Object.entries({
+    ...(type && allocatableOf(type, { maxPods: defaultPodLimit(type, described.labels) })),
+    ...allocatable,
+  });
+  return {
+    kind: "Node",
+    metadata: newMetadata(name, { labels: { ...machineLabels(own), ...own, [LABEL_HOSTNAME]: name } }),
+    unschedulable: false,
+    taints,
+    allocatable: Object.fromEntries(amounts.map(([resource, text]) => [resource, parseQuantity(text) ?? 0n])),
+    images: [],
+    ready: true,
+  };
+}

@@ -1,0 +1,41 @@
+/** Inspects one run by simulating it again. The command line and the web page share these functions. */
+
+import type { Micros } from "../../base/units/time.js";
+import type { Model, PolicyModel } from "../../cluster/model/model.js";
+import { type NodeView, simulateNodeViews } from "../../cluster/node-views/node-views.js";
+import { objectsAt } from "../../cluster/store/objects-at.js";
+import { unknownValue } from "../../experiments/input/bad-input.js";
+import { loadPolicy } from "../../policies/load.js";
+import { registryWith } from "../../policies/registry.js";
+import { PlacementCluster } from "../cluster.js";
+import { Explainer, type Explanation } from "../explain.js";
+
+/** One run: a compiled scenario, one of its policies, and a replication. */
+export interface InspectedRun {
+  readonly model: Model;
+  readonly policy: PolicyModel;
+  readonly replication: number;
+}
+
+/**
+ * Simulates the run and returns how a node appears to its kubelet, the node lifecycle controller, the
+ * scheduler, the service proxies and the users. There is one row for each time at which any of these views
+ * changes.
+ */
+export async function nodeViews(
+  { model, policy, replication }: InspectedRun,
+  name: string,
+): Promise<NodeView[]> {
+  const names = model.topology.nodes.map((node) => node.name);
+  if (!names.includes(name)) throw unknownValue(model.name, "a node of the scenario", name, names);
+  const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  return [...simulateNodeViews(model, policy, names.indexOf(name), replication, registryWith(own))];
+}
+
+/** Explains why each pod that is Pending at the given time has not been scheduled. */
+export function explainPendingAt({ model, policy, replication }: InspectedRun, atUs: Micros): Explanation[] {
+  const objects = objectsAt(model, policy, replication, atUs);
+  return new Explainer(
+    PlacementCluster.of(objects, { profiles: policy.profiles, volumes: true }),
+  ).explainPending();
+}

@@ -1,0 +1,124 @@
+/**
+ * Converts a scenario into a cluster snapshot. The snapshot holds the scenario's nodes and the pods of its
+ * manifests, which are either Pending or already scheduled.
+ */
+
+import { formatDuration, type Micros } from "../../base/units/time.js";
+import { objectsAt } from "../../cluster/store/objects-at.js";
+import { BadInput, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
+import { declaredKind } from "../../experiments/input/file-kind.js";
+import { writtenManifests } from "../../experiments/input/written-manifests.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { DEFAULT_KUBERNETES_VERSION, type KubernetesVersion } from "../../kube/api/version.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
+import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
+import { loadScenario } from "../../scenario/compile/compile.js";
+import type { ScenarioFile } from "../../scenario/scenario.js";
+import { movedPod } from "../changes.js";
+import { PlanCluster } from "../pools/plan-cluster.js";
+import type { RawObject, ReadObjects } from "../read.js";
+
+/**
+ * Whether the file is a Scenario. Only the start of the file is read, because it may instead be a cluster
+ * snapshot that is too large to read twice.
+ */
+export function isScenario(path: string, from: FileSource): boolean {
+  if (path === "-" || from.list(path) !== undefined) return false;
+  for (const chunk of from.readChunks?.(path, { offset: 0, length: HEAD_BYTES }) ?? []) {
+    return declaredKind(new TextDecoder().decode(chunk)) === "Scenario";
+  }
+  return false;
+}
+const HEAD_BYTES = 1 << 14;
+
+export interface OpenedSnapshot {
+  readonly snapshot: ReadObjects;
+  /** Manifests to apply to the snapshot. */
+  readonly added: ReadObjects;
+  readonly profiles: readonly ProfileSpec[];
+  readonly kubernetesVersion: KubernetesVersion;
+  /**
+   * Whether the snapshot is known to contain all PersistentVolumeClaims and PersistentVolumes. If so, volume
+   * constraints are checked even if it has none.
+   */
+  readonly volumes?: boolean;
+}
+
+export interface ScenarioState {
+  /** If true, the scenario's first policy has placed the pods. Otherwise they are Pending. */
+  readonly isSettled: boolean;
+  /**
+   * The simulated time at which the snapshot is taken, in the scenario's first replication. If it is
+   * undefined, nothing is simulated.
+   */
+  readonly atUs: Micros | undefined;
+  /** Replaces the scenario's version. */
+  readonly kubernetesVersion?: KubernetesVersion | undefined;
+}
+
+export function scenarioSnapshot(
+  file: string,
+  from: FileSource,
+  { isSettled, atUs, kubernetesVersion: given }: ScenarioState,
+  warn: Warn,
+): OpenedSnapshot {
+  const { compiled, scenario, problems } = loadScenario(file, from, given && { kubernetesVersion: given });
+  stopOrWarn(problems, warn);
+  const profiles = compiled?.policies[0]?.profiles ?? [];
+  const kubernetesVersion = compiled?.model.kubernetesVersion ?? DEFAULT_KUBERNETES_VERSION;
+  const empty = {
+    objects: [],
+    raw: new Map<KubernetesObject, RawObject>(),
+    leftOut: new Map<string, number>(),
+  };
+  if (compiled === undefined || scenario === undefined)
+    return { snapshot: empty, added: empty, profiles, kubernetesVersion };
+  for (const text of storageAssumptions(compiled.model.objects)) warn(`assumed: ${text}`);
+  const [policy] = compiled.policies;
+  if (atUs !== undefined && policy !== undefined) {
+    const { horizonUs } = compiled.model;
+    if (atUs > horizonUs)
+      throw new BadInput([
+        `--at: expected a time within the run, which ends at ${formatDuration(horizonUs)}, got ${formatDuration(atUs)}`,
+      ]);
+    const objects = objectsAt(compiled.model, policy, 0, atUs);
+    return { snapshot: { ...empty, objects }, added: empty, profiles, kubernetesVersion, volumes: true };
+  }
+  const cluster = new PlanCluster(compiled.model, { profiles, seed: compiled.model.seed, survive: [] });
+  const { objects } = cluster.expand({});
+  const raw = manifestsOf(compiled.model.objects, scenario, from);
+  if (!isSettled) return { snapshot: { ...empty, objects, raw }, added: empty, profiles, kubernetesVersion };
+  const placed = cluster.place({});
+  const pods = Array.from(placed.pods, ({ object, node }) =>
+    node === undefined ? object : movedPod(object, node),
+  );
+  const { volumeObjects } = placed;
+  const replaced = new Set(["Pod", ...volumeObjects.map(({ kind }) => kind)]);
+  const others = [...objects.filter(({ kind }) => !replaced.has(kind)), ...volumeObjects];
+  return {
+    snapshot: { ...empty, objects: [...others, ...pods], raw },
+    added: empty,
+    profiles,
+    kubernetesVersion,
+  };
+}
+
+/** Pairs each compiled object with the manifest that it came from. */
+function manifestsOf(
+  objects: readonly KubernetesObject[],
+  scenario: ScenarioFile,
+  from: FileSource,
+): Map<KubernetesObject, RawObject> {
+  const keyOf = ({ kind, metadata }: KubernetesObject): string =>
+    `${kind}/${metadata.namespace}/${metadata.name}`;
+  const written = new Map(
+    Array.from(writtenManifests(scenario, from), ([object, raw]) => [keyOf(object), raw]),
+  );
+  return new Map(
+    objects.flatMap((object) => {
+      const raw = written.get(keyOf(object));
+      return raw === undefined ? [] : [[object, raw] as const];
+    }),
+  );
+}

@@ -1,0 +1,98 @@
+import { describe, expect, it } from "vitest";
+import type { CheckResult } from "../../src/base/check/result.js";
+import type { CheckReview } from "../../src/base/check/review.js";
+import { baselinesFor, withFormerEnvironments } from "../../src/check/environment-baselines.js";
+import { mergeEnvironments } from "../../src/check/merge-environments.js";
+import { reviewCheck } from "../../src/check/review.js";
+import { omittedPath } from "../../src/kube/read/omissions.js";
+import { checkSarif } from "../../src/report/check/sarif.js";
+import { type Baseline, baselineOf } from "../../src/scenario/check/baseline.js";
+import { finding, result } from "../report/check/results.js";
+
+type Environments = Record<string, CheckResult>;
+
+const WEAK = result([finding("cart")], { workloads: ["deployment/shop/cart", "deployment/shop/web"] });
+const SOUND = { ...WEAK, findings: [] };
+const WITHOUT_CART = result([], { services: ["service/shop/web"], workloads: ["deployment/shop/web"] });
+const MOVED = JSON.parse(JSON.stringify(WEAK).replaceAll("/shop/", "/default/")) as CheckResult;
+const BROKEN = result([], { services: [], unchecked: [omittedPath("chart", "helm failed")] });
+
+function reviewed(environments: Environments, baseline?: Baseline): CheckReview {
+  const baselines =
+    baseline && baselinesFor(baseline, new Map(Object.entries(environments)), Object.keys(environments));
+  const parts = Object.entries(environments).map(([name, own]) => ({
+    name,
+    sources: [{ kind: "chart", path: "chart", isRendered: own !== BROKEN } as const],
+    review: reviewCheck(own, { baseline: baselines?.get(name) }),
+  }));
+  return withFormerEnvironments(mergeEnvironments(parts), baseline, true);
+}
+
+const compared = (before: Environments, after: Environments) =>
+  reviewed(after, baselineOf(reviewed(before), { file: "main" }));
+
+describe("a baseline with environments", () => {
+  it.each<[string, Environments, Environments]>([
+    ["production gets a weakness of staging", { dev: WEAK, prod: SOUND }, { dev: WEAK, prod: WEAK }],
+    ["production is also renamed", { dev: WEAK, prod: SOUND }, { dev: WEAK, live: WEAK }],
+    ["both are also renamed", { dev: WEAK, prod: SOUND }, { development: WEAK, production: WEAK }],
+    ["both get unrelated names", { dev: WEAK, prod: SOUND }, { test: WEAK, live: WEAK }],
+    ["a promotion comes with new names", { dev: WEAK, prod: WITHOUT_CART }, { test: WEAK, live: WEAK }],
+    ["a weak workload is promoted", { dev: WEAK, prod: WITHOUT_CART }, { dev: WEAK, prod: WEAK }],
+  ])("fails if %s", (_, before, after) => {
+    const failing = compared(before, after).findings.filter(({ fails }) => fails);
+    expect(failing.map(({ environments }) => environments)).toEqual([Object.keys(after).slice(1)]);
+  });
+
+  it.each<[string, Environments, Environments]>([
+    ["renamed", { dev: WEAK, prod: SOUND }, { test: WEAK, live: SOUND }],
+    ["renamed beside a new one", { dev: WEAK, prod: SOUND }, { a: WEAK, b: WEAK, c: SOUND }],
+    ["added", { dev: WEAK }, { dev: WEAK, prod: WEAK }],
+    ["added without the weakness", { dev: WEAK }, { dev: WEAK, prod: SOUND }],
+    ["added in another namespace", { dev: WEAK }, { dev: WEAK, prod: MOVED }],
+    ["split", { all: WEAK }, { cart: WEAK, web: WITHOUT_CART }],
+    ["merged", { cart: WEAK, web: WITHOUT_CART }, { web: WEAK }],
+    ["moved to a chart in another namespace", { shop: WEAK }, { chart: MOVED }],
+  ])("finds nothing new, fixed or lost if an environment is %s", (_, before, after) => {
+    expect(compared(before, after)).toMatchObject({
+      passed: true,
+      baseline: { fixed: [], lost: [], notRechecked: [] },
+    });
+  });
+
+  it("excuses no promoted workload with an environment that exists but is not checked", () => {
+    const baseline = baselineOf(reviewed({ dev: WEAK, prod: WITHOUT_CART }), { file: "main" });
+    const own = baselinesFor(baseline, new Map([["prod", WEAK]]), ["dev", "prod"]).get("prod");
+    expect(reviewCheck(WEAK, { baseline: own }).passed).toBe(false);
+  });
+
+  it("applies to all environments if it has none", () => {
+    const review = reviewed({ dev: WEAK, prod: SOUND }, baselineOf(reviewCheck(WEAK), { file: "old.json" }));
+    expect(review).toMatchObject({
+      passed: true,
+      baseline: { fixed: [{ title: expect.stringMatching(/in prod/) }] },
+    });
+  });
+
+  it("fails if a source no longer renders, also when its environment gets another name", () => {
+    expect(compared({ dev: WEAK, prod: SOUND }, { dev: WEAK, other: BROKEN })).toMatchObject({
+      passed: false,
+      baseline: { lost: [{ subject: "chart", reason: "helm failed" }] },
+    });
+    expect(compared({ dev: WEAK, prod: BROKEN }, { dev: WEAK, prod: BROKEN }).passed).toBe(true);
+    expect(compared({ dev: WEAK }, { dev: WEAK, prod: BROKEN }).passed).toBe(true);
+  });
+});
+
+describe("SARIF for several environments", () => {
+  it("has a fingerprint for each, which stays when another one is fixed", () => {
+    const fingerprints = (environments: Environments) =>
+      JSON.stringify(checkSarif(reviewed(environments), "1.0.0", String)).match(/single-replica:[^"]+/g);
+    const inProduction = "single-replica:deployment/default/cart@prod";
+    expect(fingerprints({ dev: WEAK, prod: MOVED })).toEqual([
+      "single-replica:deployment/shop/cart@dev",
+      inProduction,
+    ]);
+    expect(fingerprints({ dev: SOUND, prod: MOVED })).toEqual([inProduction]);
+  });
+});

@@ -1,0 +1,196 @@
+import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
+import { compareWithBaseline } from "../../src/check/baseline.js";
+import { NO_CONFIG, readCheckConfig } from "../../src/check/config.js";
+import { regressions } from "../../src/check/fixes/search.js";
+import { reviewCheck } from "../../src/check/review.js";
+import type { CheckSettings } from "../../src/check/types.js";
+import type { Mapping } from "../../src/kube/read/operators/manifest.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { result } from "../report/check/results.js";
+import { assessed } from "./harness.js";
+
+const SERVICE = "service/default/api";
+const labels = { app: "api" };
+
+function api(port: Mapping, annotations: Mapping = {}, service: Mapping = {}): Mapping[] {
+  const spread = {
+    maxSkew: 1,
+    topologyKey: "topology.kubernetes.io/zone",
+    whenUnsatisfiable: "ScheduleAnyway",
+    labelSelector: { matchLabels: labels },
+  };
+  const containers = [{ name: "api", image: "registry.example/api:1" }];
+  const template = {
+    metadata: { labels, annotations },
+    spec: { containers, topologySpreadConstraints: [spread] },
+  };
+  const metadata = { name: "api" };
+  return [
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: { replicas: 3, selector: { matchLabels: labels }, template },
+    },
+    {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
+      spec: { selector: labels, ports: [{ port: 80, ...port }], ...service },
+    },
+  ];
+}
+
+const stated = (timeoutUs: number): Partial<CheckSettings> => ({
+  connections: [{ of: "service/default/*", timeoutUs, file: "seatrial.yaml", line: 4 }],
+});
+
+async function hanging(manifests: Mapping[], settings: Partial<CheckSettings> = {}) {
+  const { findings, assumptions } = await assessed(manifests, settings);
+  return {
+    finding: findings.find(({ rule }) => rule === "long-lived-connections"),
+    isAssumed: assumptions.some(({ text }) => text.includes("new connection")),
+  };
+}
+
+describe("long-lived connections", () => {
+  it.each([
+    { name: "grpc-api" },
+    { name: "api", appProtocol: "kubernetes.io/h2c" },
+    { targetPort: 50_051 },
+  ])("to %j keep a third of the requests failing until TCP gives up", async (port) => {
+    const { finding, isAssumed } = await hanging(api(port));
+    expect(finding).toMatchObject({
+      severity: "warning",
+      figures: { downSeconds: 0, degradedSeconds: 925, lowestSuccessRate: 0.667 },
+      condition: { timing: "deadConnection", of: SERVICE },
+    });
+    expect(finding?.title).toMatch(
+      /33.* of the requests on long-lived connections for 15m 25s .* keep-alive pings/,
+    );
+    expect(isAssumed).toBe(false);
+  });
+
+  it("hang after the loss of a node if the Service keeps its requests in their zone", async () => {
+    const [deployment = {}, service = {}] = api({ name: "grpc" });
+    const spec = {
+      selector: labels,
+      ports: [{ name: "grpc", port: 80 }],
+      trafficDistribution: "PreferClose",
+    };
+    expect((await hanging([deployment, { ...service, spec }])).finding).toMatchObject({
+      trial: { kind: "nodeFailure" },
+      figures: { degradedSeconds: 925, lowestSuccessRate: 0.667 },
+    });
+  });
+
+  it("are stated as an assumption for other ports", async () => {
+    expect(await hanging(api({ name: "grpc-web" }))).toEqual({ finding: undefined, isAssumed: true });
+  });
+
+  it("end at the proxy of a mesh, or at an ingress controller", async () => {
+    const backend = { service: { name: "api", port: { number: 80 } } };
+    const ingress = {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "Ingress",
+      metadata: { name: "api" },
+      spec: { defaultBackend: backend },
+    };
+    const port = { name: "grpc" };
+    for (const manifests of [[...api(port), ingress], api(port, { "linkerd.io/inject": "enabled" })])
+      expect((await hanging(manifests)).finding).toBeUndefined();
+  });
+
+  it("bypass an ingress controller that serves only another port", async () => {
+    const backend = { service: { name: "api", port: { number: 80 } } };
+    const ingress = {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "Ingress",
+      metadata: { name: "api" },
+      spec: { defaultBackend: backend },
+    };
+    const ports = [
+      { name: "http", port: 80 },
+      { name: "grpc", port: 9000 },
+    ];
+    const { finding } = await hanging([...api({}, {}, { ports }), ingress]);
+    expect(finding?.why).toMatch(/^Port 9000 /);
+  });
+
+  it("hang behind Google's load balancer, and are stated as an assumption behind that of AWS", async () => {
+    const behind = (provider: "aws" | "google") =>
+      hanging(api({ name: "grpc" }, {}, { type: "LoadBalancer" }), {
+        cluster: { network: { entryPoints: [{ name: "lb", kind: "cloudLoadBalancer", provider }] } },
+      });
+    expect((await behind("google")).finding?.figures.lowestSuccessRate).toBe(0.667);
+    expect(await behind("aws")).toEqual({ finding: undefined, isAssumed: true });
+  });
+
+  it("keep their condition if a call gives no timeout", async () => {
+    const [caller] = api({}).map(
+      (one) => JSON.parse(JSON.stringify(one).replaceAll('"api"', '"web"')) as Mapping,
+    );
+    const calls = [{ from: "deployment/default/web", to: "default/api", keepAliveFraction: 0.5 }];
+    const { finding } = await hanging([...api({ name: "http" }), caller ?? {}], {
+      cluster: { workload: { calls } },
+    });
+    expect(finding?.condition?.timing).toBe("deadConnection");
+  });
+
+  it("rule out no fix, and are not new against a release that did not try them", async () => {
+    const { finding } = await hanging(api({ name: "grpc" }));
+    const findings = [present(finding, "a gRPC port has a finding")];
+    expect(regressions([], findings)).toEqual([]);
+    const statesAgainst = (hasFewerTrials: boolean) => {
+      const baseline = {
+        file: "old.json",
+        findings: [],
+        services: [SERVICE],
+        workloads: [],
+        unchecked: [],
+        hasFewerTrials,
+      };
+      return [...compareWithBaseline({ ...result(findings), services: [SERVICE] }, baseline).states.values()];
+    };
+    expect(statesAgainst(true)).toEqual([{ state: "known" }]);
+    expect(statesAgainst(false)).toEqual([{ state: "new" }]);
+  });
+
+  it("are not the only cause if the Service is down for longer anyway", async () => {
+    const [deployment = {}, service = {}] = api({ name: "grpc" });
+    const containers = [{ name: "api", image: "registry.example/api:1" }];
+    const nodeSelector = { "topology.kubernetes.io/zone": "zone-a" };
+    const template = { metadata: { labels }, spec: { containers, nodeSelector } };
+    const pinned = { ...deployment, spec: { selector: { matchLabels: labels }, template } };
+    expect((await hanging([pinned, service])).finding?.why).toContain("stays down after that");
+  });
+
+  it("last as long as the user says, on any port and without a condition", async () => {
+    const { finding } = await hanging(api({ name: "http" }), stated(30 * MINUTE));
+    expect(finding?.figures.degradedSeconds).toBe(1800);
+    expect((await hanging(api({}), stated(365 * DAY))).finding?.title).toContain("for at least 1h");
+    expect(finding?.condition).toBeUndefined();
+    expect((await hanging(api({ name: "grpc" }), stated(40 * SECOND))).finding).toBeUndefined();
+  });
+
+  it("are validated in seatrial.yaml", () => {
+    const problems = new Problems();
+    const configOf = (entry: string) => {
+      const text = `apiVersion: seatrial.dev/v1alpha1\nkind: Check\nspec:\n  connections: [${entry}]\n`;
+      return readCheckConfig(
+        "seatrial.yaml",
+        withTexts(NO_FILES, "", [{ path: "seatrial.yaml", text }]),
+        problems,
+      );
+    };
+    const config = configOf("{ of: service/shop/crat, deadConnectionTimeout: 40s }") ?? NO_CONFIG;
+    expect(reviewCheck(result([]), { config }).warnings).toEqual([
+      expect.stringMatching(/^seatrial.yaml:4: .*no checked Service matches service\/shop\/crat/),
+    ]);
+    expect(configOf("{ of: cart, deadConnectionTimeout: 0s }")).toBeUndefined();
+    expect(problems.list().map(formatProblem)).toHaveLength(2);
+  });
+});

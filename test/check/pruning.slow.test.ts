@@ -1,0 +1,38 @@
+/** SEATRIAL_CHECK_SEEDS sets the number of random clusters, and SEATRIAL_SEED the first seed. */
+import { describe, expect, it } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
+import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
+import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.js";
+import { assessed, seeds, verdicts } from "./harness.js";
+
+/** The others name zones and hosts that a random cluster does not have. */
+const KINDS = (Object.keys(WEAKNESSES) as WeaknessName[]).filter(
+  (kind) => kind !== "oneNode" && kind !== "oneZone",
+);
+
+function randomCluster(seed: string): Record<string, unknown>[] {
+  const random = new RandomStreams(seed).stream("cluster");
+  const shape = { zones: 1 + random.below(3), nodesPerZone: 2 + random.below(2), cores: 16 };
+  // One cluster in four has no pods yet, and one in four no nodes either.
+  const form = Number(seed) % 4;
+  const applications = Array.from({ length: form < 2 ? 5 : 2 }, (_, index) =>
+    generateApplication(
+      seed,
+      `app-${index}`,
+      random.below(3) === 0 ? undefined : KINDS[random.below(KINDS.length)],
+      4,
+    ),
+  );
+  if (form < 2) return generateSnapshot(seed, shape, applications);
+  return [...(form === 2 ? generateNodes(shape) : []), ...applications.flatMap(({ manifests }) => manifests)];
+}
+
+describe("the pruned set of trials", () => {
+  it.each(seeds(2))("finds what the exhaustive set finds, in fewer runs (seed %s)", async (seed) => {
+    const manifests = randomCluster(seed);
+    const pruned = await assessed(manifests);
+    const exhaustive = await assessed(manifests, { exhaustive: true });
+    expect(verdicts(pruned)).toEqual(verdicts(exhaustive));
+    expect(pruned.runs).toBeLessThan(exhaustive.runs);
+  });
+});

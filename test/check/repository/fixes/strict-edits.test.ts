@@ -1,0 +1,112 @@
+import { describe, expect, it } from "vitest";
+import { findValues } from "../../../../src/check/repository/fixes/chart-probes.js";
+import { parsed } from "../../../../src/check/repository/fixes/data.js";
+import { newDuplicateKeys } from "../../../../src/check/repository/fixes/differences.js";
+import type { Need } from "../../../../src/check/repository/fixes/origins.js";
+import { differencesInOtherRelease } from "../../../../src/check/repository/fixes/other-release.js";
+import type { Mapping } from "../../../../src/kube/read/operators/manifest.js";
+import { isOnPath } from "../../../real-api-server.js";
+import { chart, chartFiles, rendererIn, repository } from "../render/support.js";
+
+const SOURCE = chart("web", { release: "web", namespace: "default" });
+
+function rendererWith(pod: string, more = "") {
+  const template = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: "{{ .Release.Name }}"}
+spec:
+  template:
+    metadata: {labels: {app: shop, release: "{{ .Release.Name }}"}}
+    spec:
+      ${pod.replaceAll("\n", "\n      ")}
+${more}`;
+  return rendererIn(repository({ ...chartFiles("web", "web"), "web/templates/app.yaml": template }));
+}
+
+function withValues(values: object): Map<string, string> {
+  return new Map([["web/values.yaml", JSON.stringify(values)]]);
+}
+
+describe.skipIf(!isOnPath("helm"))("an edit of a chart", () => {
+  it("is blamed only for the duplicate keys that it adds", async () => {
+    const render = rendererWith("a: 1\na: 1\n{{ with .Values.b }}b: {{ . }}{{ end }}\nb: 1");
+    expect(newDuplicateKeys(await render(SOURCE), await render(SOURCE, withValues({ b: 2 })))).toMatchObject([
+      { kind: "Deployment", name: "web", duplicateKey: "spec.template.spec.b" },
+    ]);
+  });
+
+  const spread = (matchLabels: object) => ({ a: [{ labelSelector: { matchLabels } }] });
+  it.each([
+    ["a selector without the name", "a: {{ toJson .Values.a }}", spread({ app: "shop" }), []],
+    ["a selector with the name", "a: {{ toJson .Values.a }}", spread({ release: "web" }), ["labelSelector"]],
+    [
+      "a name that the template fills in",
+      "a: {{ tpl (toJson .Values.a) . }}",
+      spread({ release: "{{ .Release.Name }}" }),
+      [],
+    ],
+    [
+      "a name that replaces the template's",
+      "a: {{ .Values.a | default .Release.Name }}",
+      { a: "web" },
+      ["a"],
+    ],
+    ["a value for one name", 'a: {{ if eq .Release.Name "web" }}{{ .Values.a }}{{ end }}', { a: 2 }, ["a"]],
+    [
+      "a failure",
+      '{{ if and .Values.a (ne .Release.Name "web") }}{{ fail "" }}{{ end }}',
+      { a: 2 },
+      undefined,
+    ],
+  ])("is compared under another release name: %s", async (_, pod, values, fields) => {
+    const found = await differencesInOtherRelease(SOURCE, SOURCE, withValues(values), rendererWith(pod));
+    expect(found?.map(({ path }) => path.at(-1))).toEqual(fields);
+  });
+});
+
+describe.skipIf(!isOnPath("helm"))("the search for a chart's values", () => {
+  async function search(render: ReturnType<typeof rendererWith>, values: Mapping, wanted: Partial<Need>) {
+    const renderWith = async (data: unknown) => (await render(SOURCE, withValues(data as Mapping))).documents;
+    const [document = parsed("{}")[0]] = (await renderWith(values)).filter(
+      ({ data }) => (data as Mapping).kind === "Deployment",
+    );
+    const need = { release: undefined, document, path: [], ...wanted } as Need;
+    const found = await findValues({ values, templatesOf: () => "", render: renderWith }, [need]);
+    return { assignments: found.assignments.get(need), own: found.ownBudgets.get(need.document) };
+  }
+
+  it("keeps the existing items of a list as they are written, and leaves out the template's own", async () => {
+    const render = rendererWith(
+      'topologySpreadConstraints: {{ tpl (toJson (prepend .Values.spread (dict "own" 1))) . }}',
+    );
+    const { assignments } = await search(
+      render,
+      { spread: [{ of: "{{ .Release.Name }}", maxSkew: 2 }] },
+      {
+        path: ["spec", "template", "spec", "topologySpreadConstraints"],
+        value: [{ own: 1 }, { of: "web", maxSkew: 1 }, { maxSkew: 3 }],
+      },
+    );
+    expect(assignments).toEqual([
+      { path: ["spread"], value: [{ of: "{{ .Release.Name }}", maxSkew: 1 }, { maxSkew: 3 }] },
+    ]);
+  });
+
+  const budget = (limit: string): string =>
+    `{{ if .Values.pdb.enabled }}\n---\nkind: PodDisruptionBudget\nspec: {${limit}, selector: {matchLabels: {app: shop}}}\n{{ end }}`;
+  const enable = { path: ["pdb", "enabled"], value: true };
+  it.each([
+    ["minAvailable: {{ .Values.pdb.minAvailable }}", [{ path: ["pdb", "minAvailable"], value: 1 }, enable]],
+    ["minAvailable: 1", [enable]],
+    ["minAvailable: 50%", undefined],
+  ])("finds the chart's own budget with %s", async (limit, expected) => {
+    const value = { kind: "PodDisruptionBudget", spec: { minAvailable: 1 } };
+    const values = { pdb: { enabled: false, minAvailable: 5 } };
+    const { assignments, own } = await search(rendererWith("", budget(limit)), values, {
+      value,
+      isNewObject: true,
+    });
+    expect(assignments).toEqual(expected);
+    if (expected === undefined) expect(own?.enabledBy).toEqual(enable.path);
+  });
+});

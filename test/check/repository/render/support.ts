@@ -1,0 +1,68 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { onTestFinished } from "vitest";
+import { valueAt } from "../../../../src/base/units/plain-data.js";
+import { createRenderer, type RendererOptions } from "../../../../src/check/repository/render/renderer.js";
+import type { ChartSource, Render, Rendered } from "../../../../src/check/repository/types.js";
+
+export type Files = Readonly<Record<string, string | Uint8Array>>;
+
+/** Writes a repository. A path that starts with `../` is beside it, and a text that starts with `#!` is executable. */
+export function repository(files: Files): string {
+  const parent = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-test-")));
+  onTestFinished(() => rmSync(parent, { recursive: true }));
+  const root = join(parent, "repo");
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), content, { mode: String(content).startsWith("#!") ? 0o755 : 0o644 });
+  }
+  return root;
+}
+
+export function rendererIn(cwd: string, options: Partial<RendererOptions> = {}): Render {
+  const { render, close } = createRenderer({ root: ".", cwd, ...options });
+  onTestFinished(close);
+  return render;
+}
+
+/** Serves `files` on loopback, and records the requests. */
+export async function serve(files: Files): Promise<{ readonly url: string; readonly requests: string[] }> {
+  const requests: string[] = [];
+  const server = createServer(({ url = "" }, response) => {
+    requests.push(url);
+    const content = files[url.slice(1)];
+    response.writeHead(content === undefined ? 404 : 200).end(content);
+  });
+  await new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening));
+  onTestFinished(() => void server.close());
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
+}
+
+export function deployment(name: string, replicas = "1"): string {
+  return `apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: ${name}\nspec:\n  replicas: ${replicas}\n`;
+}
+
+export function chartFiles(folder: string, name: string, dependencies: readonly object[] = []): Files {
+  return {
+    [`${folder}/Chart.yaml`]: JSON.stringify({ apiVersion: "v2", name, version: "1.2.3", dependencies }),
+    [`${folder}/values.yaml`]: "replicas: 1\n",
+    [`${folder}/templates/app.yaml`]: deployment("{{ .Chart.Name }}", "{{ .Values.replicas }}"),
+  };
+}
+
+export function chart(path: ChartSource["chart"], more: Partial<ChartSource> = {}): ChartSource {
+  return { kind: "chart", chart: path, release: "r", namespace: "shop", values: [], ...more };
+}
+
+/** Describes each object as `NAMESPACE/NAME REPLICAS FILE:LINE`. */
+export function summary({ documents, failure }: Rendered): string[] | string {
+  const lines = documents.map((document) => {
+    const at = (...path: string[]): unknown => valueAt(document.data, path) ?? "";
+    const { line } = document.positionOf(["spec", "replicas"]);
+    return `${at("metadata", "namespace")}/${at("metadata", "name")} ${at("spec", "replicas")} ${document.file}:${line}`;
+  });
+  return failure ?? lines.sort();
+}

@@ -1,0 +1,253 @@
+import { describe, expect, it } from "vitest";
+import { formatCheck } from "../../src/app/experiments/check-folder.js";
+import type { Finding } from "../../src/base/check/result.js";
+import { openCheckFiles } from "../../src/check/open-check.js";
+import { reviewCheck } from "../../src/check/review.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { configText, figures, finding, result } from "../report/check/results.js";
+
+function open(texts: Record<string, string>, paths = ["."], options = {}) {
+  const warnings: string[] = [];
+  const from = withTexts(
+    NO_FILES,
+    ".",
+    Object.entries(texts).map(([path, text]) => ({ path, text })),
+  );
+  return { ...openCheckFiles(paths, options, from, (line) => warnings.push(line)), warnings };
+}
+
+const configOf = (spec: string) => open({ "seatrial.yaml": configText(spec) }).config;
+
+/** Passes the earlier findings through the JSON output, as a user does. */
+function baselineOf(...findings: Finding[]) {
+  const json = formatCheck({ review: reviewCheck(result(findings)), folder: "out", files: [] }, "json");
+  return open({ "before.json": json }, ["."], { baseline: "before.json" }).baseline;
+}
+
+describe("--fail-on", () => {
+  it.each([
+    ["critical", [false, true, true]],
+    ["warning", [false, false, true]],
+    ["info", [false, false, false]],
+    ["never", [true, true, true]],
+  ] as const)("%s fails at that severity and above", (failOn, passed) => {
+    const severities = ["critical", "warning", "info"] as const;
+    expect(
+      severities.map((severity) => reviewCheck(result([finding("cart", { severity })]), { failOn }).passed),
+    ).toEqual(passed);
+  });
+
+  it("fails a check that could check no Service, also with a baseline", () => {
+    const nothing = result([], { services: [] });
+    expect(reviewCheck(nothing).passed).toBe(false);
+    expect(reviewCheck(nothing, { baseline: baselineOf() }).passed).toBe(false);
+  });
+});
+
+describe("a baseline", () => {
+  const compared = (before: Finding, after: Finding) =>
+    reviewCheck(result([after]), { baseline: baselineOf(before) });
+  const unspread = finding("cart", {
+    rule: "replicas-not-spread",
+    severity: "warning",
+    likelihood: { placements: 8, of: 32 },
+  });
+
+  it("does not fail on a known finding whose lines moved and whose figures vary a little", () => {
+    const moved = finding("cart", {
+      file: "other.yaml",
+      line: 90,
+      figures: figures({ downSeconds: 402, failedRequests: 4_020 }),
+    });
+    expect(compared(finding("cart"), moved)).toMatchObject({
+      passed: true,
+      findings: [{ baseline: { state: "known" } }],
+    });
+  });
+
+  it("fails on a new finding, and lists the fixed one", () => {
+    expect(compared(finding("cart"), finding("web"))).toMatchObject({
+      passed: false,
+      findings: [{ baseline: { state: "new" } }],
+      baseline: { fixed: [{ subject: "service/shop/cart" }] },
+    });
+  });
+
+  const drain = {
+    trial: { kind: "drain", target: "node-1" },
+    figures: figures({ downSeconds: 40 }),
+  } as const;
+  it.each<[Partial<Finding>, Partial<Finding>, string]>([
+    [{ severity: "warning" }, {}, "its severity was warning"],
+    [{}, { affected: ["service/shop/cart", "service/shop/web"] }, "it affects 2 Services instead of 1"],
+    [
+      {},
+      { figures: figures({ downSeconds: 600 }) },
+      "in a zone outage, it is down for 10m instead of 6m 27s",
+    ],
+    [
+      {},
+      { figures: figures({ untilRepair: true }) },
+      "in a zone outage, the harm now lasts until the failure is repaired",
+    ],
+    [{}, { otherTrials: [drain] }, "in a drain, it is down for 40s instead of 0s"],
+    [{ likelihood: { placements: 8, of: 32 } }, {}, "100 % of the placements have it instead of 25 %"],
+  ])("fails on a finding that went from %j to %j", (before, after, change) => {
+    expect(compared(finding("cart", before), finding("cart", after))).toMatchObject({
+      passed: false,
+      findings: [{ baseline: { state: "worse", change } }],
+    });
+  });
+
+  it("passes a partial fix that moves a weakness to another rule, without calling it fixed", () => {
+    expect(compared(finding("cart"), unspread)).toMatchObject({ passed: true, baseline: { fixed: [] } });
+  });
+
+  it("fails if unspread replicas are pinned to one zone, without calling anything fixed", () => {
+    const pinned = finding("cart", { rule: "pinned-placement", figures: figures({ untilRepair: true }) });
+    expect(compared(unspread, pinned)).toMatchObject({ passed: false, baseline: { fixed: [] } });
+  });
+
+  const states = (before: Finding[], after: Finding[]) =>
+    reviewCheck(result(after), { baseline: baselineOf(...before) }).findings.map(
+      (one) => one.baseline?.state,
+    );
+  const outage = (downSeconds: number) =>
+    figures({ downSeconds, degradedSeconds: downSeconds, failedRequests: 10 * downSeconds });
+
+  it("does not fail because more of the sampled placements have a weakness", () => {
+    expect(states([unspread], [{ ...unspread, likelihood: { placements: 90, of: 100 } }])).toEqual(["known"]);
+  });
+
+  it("does not fail because a new Service calls a weak one", () => {
+    const called = finding("cart", { affected: ["service/shop/cart", "service/shop/added"] });
+    expect(states([finding("cart")], [called])).toEqual(["known"]);
+  });
+
+  it("does not fail on an outage that a few seconds make critical, but on a clearly longer one", () => {
+    const before = finding("cart", { severity: "warning", figures: outage(53) });
+    expect(states([before], [finding("cart", { figures: outage(57) })])).toEqual(["known"]);
+    expect(states([before], [finding("cart", { figures: outage(75) })])).toEqual(["worse"]);
+  });
+
+  it("does not fail on a missed objective that a critical finding of the baseline had hidden", () => {
+    const missed = finding("cart", { rule: "objective-missed", figures: { ...outage(50), downSeconds: 0 } });
+    expect(states([{ ...unspread, severity: "critical" }], [missed, unspread])).toEqual(["known", "known"]);
+    expect(states([unspread], [missed, unspread])).toEqual(["new", "known"]);
+  });
+
+  const harmless = { ...outage(0), lowestSuccessRate: 1 };
+  it.each<[string, Partial<Finding>, Partial<Finding>]>([
+    [
+      "a blocked drain with an outage in a drain",
+      { rule: "drain-blocked", trial: drain.trial, figures: { ...harmless, neverEnds: true } },
+      { rule: "drain-outage", trial: drain.trial, figures: outage(8) },
+    ],
+    [
+      "a single replica with a useless budget",
+      { otherTrials: [drain] },
+      { rule: "budget-allows-all", trial: drain.trial, figures: harmless },
+    ],
+    [
+      "a lack of capacity with the loss of the control plane",
+      { rule: "insufficient-capacity", workloads: [] },
+      { rule: "control-plane-lost", workloads: [], figures: harmless },
+    ],
+  ])("does not take a change that replaces %s for a partial fix", (_, before, after) => {
+    expect(states([finding("cart", before)], [finding("cart", { severity: "warning", ...after })])).toEqual([
+      "new",
+    ]);
+  });
+
+  it("does not call a finding fixed if its Service was not checked", () => {
+    const { baseline } = reviewCheck(result([]), { baseline: baselineOf(finding("search")) });
+    expect(baseline).toMatchObject({ fixed: [], notRechecked: [{ subject: "service/shop/search" }] });
+  });
+
+  it.each([
+    ["", "the file is empty"],
+    ['{ "findings": [', "the file is not valid JSON"],
+    ['{ "runs": [] }', "it has no findings list"],
+    [
+      '{ "findings": [{ "severity": "high" }] }',
+      'before.json:1:30: findings[0].severity: expected critical, warning or info, got "high"',
+    ],
+  ])("rejects the file %j", (text, message) => {
+    expect(() => open({ "before.json": text }, ["."], { baseline: "before.json" })).toThrow(message);
+  });
+});
+
+describe("seatrial.yaml", () => {
+  it("accepts findings by subject or workload, and only for the named rule", () => {
+    const config = configOf(`  accepted:
+    - { rule: single-replica, subject: service/shop/cart, reason: Internal tool. }
+    - { rule: single-replica, workload: deployment/shop/w*, reason: Being replaced. }`);
+    const findings = [
+      finding("cart"),
+      finding("web"),
+      finding("web", { rule: "drain-blocked", severity: "warning" }),
+    ];
+    expect(reviewCheck(result(findings), { config })).toMatchObject({
+      passed: true,
+      findings: [{ rule: "drain-blocked" }],
+      accepted: [
+        { accepted: { reason: "Internal tool.", file: "seatrial.yaml", line: 5 } },
+        { accepted: { line: 6 } },
+      ],
+      warnings: [],
+    });
+  });
+
+  it("warns about an accepted finding or an objective that matches nothing", () => {
+    const config = configOf(`  accepted: [{ rule: single-replica, subject: service/shop/crat, reason: x }]
+  objectives: [{ metric: rto, of: service/bank/*, atMost: 1m }]`);
+    const { passed, warnings } = reviewCheck(result([finding("cart")]), { config });
+    expect(passed).toBe(false);
+    expect(warnings).toEqual([
+      expect.stringMatching(
+        /^seatrial.yaml:4: warning: spec.accepted\[0\]: .* did you mean "service\/shop\/cart"\?$/,
+      ),
+      expect.stringMatching(/^seatrial.yaml:5: warning: spec.objectives\[0\]: no checked Service matches/),
+    ]);
+  });
+
+  it("reads objectives and a scenario's fields, with the aliases of a scenario", () => {
+    const { settings } = configOf(`  objectives: [{ metric: rto, atMost: 90s }]
+  topology: { regions: [{ name: eu, zones: [{ name: a }] }] }`);
+    expect(settings).toMatchObject({
+      objectives: [{ of: "service/*", atMostUs: 90_000_000, severity: "critical" }],
+      cluster: { topology: { sites: [{ centres: [{ name: "a" }] }] } },
+    });
+  });
+
+  it("reports all errors at once, with their lines", () => {
+    const spec = `  objectives: [{ metric: availability, atMost: 60 }]
+  accepted: [{ rule: single-replicas, subject: x }]
+  horizon: 1m`;
+    expect(() => configOf(spec)).toThrow(
+      /:4:.*expected rto.*\n.*:4:.*atMost.*\n.*:5:.*reason.*missing\n.*:5:.*did you mean "single-replica".*\n.*:6:.*unknown field/,
+    );
+    expect(() =>
+      configOf("  topology: { regions: [{ name: eu, zones: [{ name: a }, { name: a }] }] }"),
+    ).toThrow("unique name");
+  });
+
+  it("prefers the file in the checked folder, and says that the other is not used", () => {
+    const texts = {
+      "seatrial.yaml": "broken: [",
+      "a/seatrial.yaml": configText(""),
+      "b/seatrial.yml": configText(""),
+    };
+    expect(open(texts, ["a"])).toMatchObject({
+      config: { settings: { document: { file: "a/seatrial.yaml" } } },
+      warnings: [
+        "seatrial.yaml: warning: this file is not used, because the checked folder has a/seatrial.yaml",
+      ],
+    });
+    expect(() => open(texts, ["a", "b"])).toThrow("choose one with --config");
+    expect(() => open(texts, ["c"])).toThrow(/^seatrial.yaml:/);
+    expect(() => open(texts, ["a"], { config: "c.yaml" })).toThrow(
+      "c.yaml: expected a Check file, but it does not exist",
+    );
+  });
+});

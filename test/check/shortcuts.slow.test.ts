@@ -1,0 +1,87 @@
+/** SEATRIAL_CHECK_SEEDS sets the number of generated sets, and SEATRIAL_SEED the first seed. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { bestPlacement } from "../../src/check/trials/placement.js";
+import { apartProbe } from "../../src/check/trials/probes.js";
+import { runTrials } from "../../src/check/trials/run-trials.js";
+import { setupOf } from "../../src/check/trials/setup.js";
+import { SHORTCUTS, type Shortcut, Simulator } from "../../src/check/trials/simulator.js";
+import type { TrialJob } from "../../src/check/trials/types.js";
+import type { ScenarioFields } from "../../src/scenario/schema/scenario.js";
+import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
+import { generateNodes } from "../../tools/generators/clusters.js";
+import { jobFor, jobsFor, seeds } from "./harness.js";
+
+const jobWith = (weakness: WeaknessName | undefined): TrialJob =>
+  jobFor(generateApplication("1", "web", weakness, 3).manifests).original;
+
+const resultsWith = (job: TrialJob, shortcuts: readonly Shortcut[]) =>
+  runTrials(job, 0, new Simulator(job, shortcuts));
+
+describe("the shortcuts of the trials", () => {
+  it.each(seeds(1))("together change no result (seed %s)", (seed) => {
+    // Four consecutive seeds cover every weakness.
+    const kinds = (Object.keys(WEAKNESSES) as WeaknessName[]).filter(
+      (_, at) => (at + Number(seed)) % 4 === 0,
+    );
+    const manifests = kinds.flatMap(
+      (kind, index) => generateApplication(seed, `app-${index}`, kind, 3).manifests,
+    );
+    for (const { original } of jobsFor(manifests))
+      expect.soft(resultsWith(original, SHORTCUTS), original.name).toEqual(resultsWith(original, []));
+  });
+
+  it.each(SHORTCUTS)("include %s, which changes no result by itself", (shortcut) => {
+    const job = jobWith("oneReplica");
+    expect(resultsWith(job, [shortcut])).toEqual(resultsWith(job, []));
+  });
+
+  it("start no pod on a node whose taint it tolerates only for a limited time", () => {
+    const taint = { key: "maintenance", effect: "NoExecute" };
+    const tolerations = JSON.stringify([{ ...taint, operator: "Exists", tolerationSeconds: 30 }]);
+    const text = JSON.stringify(generateApplication("1", "web", "oneReplica", 3).manifests);
+    const nodes = generateNodes({ zones: 3, nodesPerZone: 2, cores: 4 });
+    const jobs = jobsFor([
+      ...nodes.map((node) => (node === nodes.at(-1) ? { ...node, spec: { taints: [taint] } } : node)),
+      ...JSON.parse(text.replace('"containers":', `"tolerations":${tolerations},"containers":`)),
+    ]);
+    const { original } = present(jobs.at(-1), "the workload's job follows that of the whole cluster");
+    const placementWith = (shortcuts: readonly Shortcut[]) => {
+      const simulator = new Simulator(original, shortcuts);
+      return bestPlacement(setupOf(original, simulator), simulator);
+    };
+    expect(placementWith(["schedulerAlone"])).toEqual(placementWith([]));
+  });
+
+  const slowDetection = { controllerManager: { nodeMonitorGracePeriod: "20m" } };
+  it.each<[string, ScenarioFields]>([
+    ["no failure", {}],
+    ["a late outage", { failures: [{ kind: "power", scope: { centre: "zone-a" }, at: "1h" }] }],
+    ["a repair", { failures: [{ kind: "isolate", scope: { centre: "zone-a" }, at: "5m", for: "1h" }] }],
+    [
+      "a long grace period",
+      { controlPlane: slowDetection, failures: [{ kind: "power", scope: { centre: "zone-a" }, at: "5m" }] },
+    ],
+  ])("end a run with %s early, with the same tables", (_, fields) => {
+    const job = jobWith(undefined);
+    const runWith = (shortcuts: readonly Shortcut[]) => {
+      const simulator = new Simulator(job, shortcuts);
+      return simulator.run(simulator.compile({ ...fields, horizon: "4h" }));
+    };
+    const [early, whole] = [runWith(["earlyEnd"]), runWith([])];
+    expect(early.result.steps).toBeLessThan(whole.result.steps / 2);
+    expect(early.result).toEqual({ ...whole.result, steps: early.result.steps });
+    expect(early.histories).toEqual(whole.histories);
+  });
+
+  it.each([
+    [1, true],
+    [2, false],
+  ])("ask the scheduler alone only if pods start on any node (%i with one claim)", (replicas, isAlone) => {
+    const text = JSON.stringify(generateApplication("1", "web", "sharedClaim", 3).manifests);
+    const job = jobFor(JSON.parse(text.replace('"replicas":1', `"replicas":${replicas}`))).original;
+    const simulator = new Simulator(job);
+    const nodes = simulator.nodesUnder(apartProbe(setupOf(job, simulator), false));
+    expect(nodes !== undefined).toBe(isAlone);
+  });
+});

@@ -1,0 +1,46 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, describe, expect, it } from "vitest";
+import { importTrace } from "../../../src/experiments/import/trace.js";
+import { alibaba2018 } from "../../../src/kube/traces/batch.js";
+
+const folder = mkdtempSync(join(tmpdir(), "seatrial-trace-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Imports onto machines with 10 cores. */
+function imported(content: string | Uint8Array) {
+  const file = join(folder, "trace");
+  writeFileSync(file, content);
+  const options = { out: join(folder, "out"), cpu: 10_000, memory: 1_000, force: true };
+  return importTrace(alibaba2018, [file], options, { warn: () => {} });
+}
+
+function tarEntry(name: string, text: string): Buffer {
+  const entry = Buffer.alloc(512 + Math.ceil(text.length / 512) * 512);
+  entry.write(name, 0);
+  entry.write(text.length.toString(8).padStart(11, "0"), 124);
+  entry.write("0", 156);
+  entry.write("ustar", 257);
+  entry.write(text, 512);
+  return entry;
+}
+
+describe("importing a trace", () => {
+  it("sizes the cluster for the load before the horizon, however long the tasks run", async () => {
+    // Twenty machines are busy from the start, for 90 days. At 70 %, they need 29.
+    const { scenarioFile } = await imported(
+      "a,20,j,1,Terminated,0,7776000,1000,1\nb,1,j,1,Terminated,3590,3591,1,1",
+    );
+    expect(readFileSync(scenarioFile, "utf8")).toContain("count: 29,");
+  });
+
+  it("unpacks a tar archive of one file, and refuses other archives", async () => {
+    const table = tarEntry("batch_task.csv", "a,1,j,1,Terminated,0,60,100,1\n".repeat(5_000));
+    const archive = Buffer.concat([tarEntry("._batch_task.csv", "attributes"), table, Buffer.alloc(1024)]);
+    expect((await imported(gzipSync(archive))).tasks).toBe(5_000);
+    await expect(imported(Buffer.concat([table, table]))).rejects.toThrow(/tar archive of one file/);
+    await expect(imported(table.subarray(0, 2_000))).rejects.toThrow(/truncated/);
+  });
+});

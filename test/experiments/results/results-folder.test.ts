@@ -1,0 +1,146 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { VERSION } from "../../../src/base/version.js";
+import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
+import { checkClaim, withResultsFolder } from "../../../src/experiments/results/results-folder.js";
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "seatrial-folder-"));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const pathOf = (name: string): string => join(folder, name);
+const read = (name: string): string => readFileSync(pathOf(name), "utf8");
+const claim =
+  (file: string, inputs: readonly string[] = []) =>
+  () =>
+    checkClaim(folder, { files: [file], inputs });
+const remove = (file: string, inputs: readonly string[] = []): void =>
+  withResultsFolder(folder, { files: [], inputs }, (results) => results.removeEarlier(file));
+
+function writeResults(files: Readonly<Record<string, string>>): void {
+  const texts = Object.entries(files).map(([path, text]) => ({ path, text }));
+  withResultsFolder(folder, { files: [] }, (results) => results.writeTexts(texts));
+}
+
+function writeAsUser(name: string, content: string | object): void {
+  mkdirSync(dirname(pathOf(name)), { recursive: true });
+  writeFileSync(pathOf(name), typeof content === "string" ? content : JSON.stringify(content));
+}
+
+describe("a results folder", () => {
+  it("replaces and removes its own files, and the folders that become empty", () => {
+    writeResults({ "a.csv": "1", "trials/web/scenario.yaml": "1" });
+    writeResults({ "a.csv": "2" });
+    remove("trials/web/scenario.yaml");
+    expect(read("a.csv")).toBe("2");
+    expect(readdirSync(folder).sort()).toEqual([RECORD_FILE, "a.csv"]);
+    expect(read(RECORD_FILE)).toBe(
+      "d4735e3a265e16eee03f59718b9b5d03019c07d8b6c51f90da3a666eec13ab35  a.csv\n",
+    );
+  });
+
+  it("neither replaces nor removes a result that the user has changed", () => {
+    writeResults({ "a.csv": "1" });
+    writeAsUser("a.csv", "2");
+    expect(claim("a.csv")).toThrow(/a\.csv: .* has changed since Seatrial wrote it; move it/);
+    remove("a.csv");
+    expect(read("a.csv")).toBe("2");
+  });
+
+  it("neither replaces nor removes a result that is an input, under any of its names", () => {
+    writeResults({ "plan.csv": "1", "trials/web/a.yaml": "1" });
+    symlinkSync("plan.csv", pathOf("forecast.csv"));
+    expect(claim("plan.csv", [pathOf("forecast.csv")])).toThrow(/plan\.csv: this command reads this file/);
+    expect(claim("trials/web/a.yaml", [pathOf("trials")])).toThrow(/this command reads this file/);
+    expect(claim("trials/web/a.yaml", [folder])).not.toThrow();
+    remove("plan.csv", [pathOf("plan.csv")]);
+    expect(read("plan.csv")).toBe("1");
+  });
+
+  it("names every collision at once: a broken link, a folder, and a file in the place of a folder", () => {
+    symlinkSync("nowhere", pathOf("a.csv"));
+    mkdirSync(pathOf("b.csv"));
+    writeAsUser("fixes", "mine");
+    expect(() => checkClaim(folder, { files: ["a.csv", "b.csv", "fixes/a", "fixes/b", "c.csv"] })).toThrow(
+      /^.*a\.csv: .*\n.*b\.csv: .*\n.*fixes: the results need a folder of this name.*$/,
+    );
+    expect(readdirSync(folder).sort()).toEqual(["a.csv", "b.csv", "fixes"]);
+  });
+
+  it("writes none of several files if the user has created one since the claim", () => {
+    withResultsFolder(folder, { files: ["a.csv", "b.csv"] }, (results) => {
+      writeAsUser("b.csv", "mine");
+      const texts = ["a.csv", "b.csv"].map((path) => ({ path, text: "1" }));
+      expect(() => results.writeTexts(texts)).toThrow(/b\.csv: .* not from an earlier result/);
+    });
+    expect(readdirSync(folder)).toEqual(["b.csv"]);
+  });
+
+  it("records a file before the command ends, so that a kill leaves no unknown file", () => {
+    const recordAtKill = withResultsFolder(folder, { files: [] }, (results) => {
+      for (const path of ["a.csv", "b.csv"]) results.writeTexts([{ path, text: "1" }]);
+      return read(RECORD_FILE);
+    });
+    writeAsUser(RECORD_FILE, recordAtKill);
+    expect(() => checkClaim(folder, { files: ["a.csv", "b.csv"] })).not.toThrow();
+  });
+});
+
+describe("a folder without a record", () => {
+  it("has the files that its manifest lists, even after that manifest is replaced", () => {
+    writeAsUser("manifest.json", { seatrial: "0.1.0", files: ["pods.csv"], notWritten: ["nodes.csv"] });
+    for (const file of ["pods.csv", "nodes.csv"]) writeAsUser(file, "1");
+    writeResults({ "manifest.json": "{}" });
+    expect(claim("pods.csv")).not.toThrow();
+    expect(claim("nodes.csv")).toThrow(/not from an earlier result/);
+  });
+
+  it("does not take the manifest of another program for its own", () => {
+    writeAsUser("manifest.json", { name: "web app", files: ["pods.csv"] });
+    writeAsUser("pods.csv", "mine");
+    for (const file of ["manifest.json", "pods.csv"])
+      expect(claim(file)).toThrow(/not from an earlier result/);
+  });
+
+  it("ignores the names in an index that its command cannot have written", () => {
+    const files = ["src/main.ts", "fixes/../notes.md", "fixes/README.md"];
+    writeAsUser("findings.json", { seatrial: "0.2.0", kind: "Check", files });
+    for (const file of files) writeAsUser(file, "1");
+    for (const file of files) remove(file);
+    expect(["src/main.ts", "notes.md", "fixes/README.md"].map((file) => existsSync(pathOf(file)))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it("does not take a forecast or a page beside plan.json for the plan's", () => {
+    writeAsUser("plan.json", { seatrial: "0.3.0", byMonth: {} });
+    writeAsUser("plan.csv", "month,load\n");
+    writeAsUser("report.html", "<title>Budget</title>");
+    expect(claim("plan.json")).not.toThrow();
+    for (const file of ["plan.csv", "report.html"]) expect(claim(file)).toThrow(/not from an earlier result/);
+  });
+
+  it("accepts what another version wrote over recorded results, but not an edited index", () => {
+    writeResults({ "manifest.json": "{}", "pods.csv": "1" });
+    writeAsUser("pods.csv", "2");
+    writeAsUser("manifest.json", { seatrial: VERSION, files: ["pods.csv"] });
+    expect(claim("manifest.json")).toThrow(/has changed/);
+    writeAsUser("manifest.json", { seatrial: "0.2.0", files: ["pods.csv"] });
+    expect(claim("pods.csv")).not.toThrow();
+  });
+});

@@ -1,0 +1,132 @@
+/** Each case has one reason for its outage. The diagnosis must blame that setting, and give advice that can help. */
+import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
+import { roundedStages } from "../../../src/outages/diagnosis/stages.js";
+import { rankCauses } from "../../../src/report/causes.js";
+import { app, type Parts, run } from "../../cluster/requests/runs.js";
+
+const ZONE = "topology.kubernetes.io/zone";
+const LINUX = `affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/os, operator: In, values: [linux] }] }] } } }`;
+const LOSE_A = "failures: [{ kind: power, scope: { zone: a }, at: 2m }]";
+const IN_A = `nodeSelector: { ${ZONE}: a }`;
+const spread = (label: string, more = ""): string =>
+  `topologySpreadConstraints: [{ maxSkew: 1, topologyKey: ${ZONE}, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: ${label} } }, ${more} }]`;
+const node = (name: string, zone: string, { labels = "", taint = "", more = "" } = {}): string =>
+  `{ apiVersion: v1, kind: Node, metadata: { name: ${name}, labels: { ${ZONE}: ${zone}, ${labels} } }, spec: { taints: [${taint && `{ key: ${taint}, effect: NoSchedule }`}] }, status: { allocatable: { cpu: "4", memory: 8Gi, pods: "110", ${more} } } }`;
+
+const CASES: readonly [title: string, setting: string, words: RegExp, parts: Parts][] = [
+  [
+    "a nodeSelector beside a harmless affinity",
+    "nodeSelector",
+    /its nodeSelector allows no node elsewhere.* can run elsewhere\.$/,
+    { nodes: [2, 2], objects: app("web", { pod: `${IN_A}, ${LINUX}` }), spec: [LOSE_A] },
+  ],
+  [
+    "a resource that only one zone has",
+    "resources.requests",
+    /Add nodes elsewhere that can hold the pods/,
+    {
+      nodes: [1, 1],
+      objects: [
+        node("gpu", "a", { more: 'example.com/gpu: "2"' }),
+        ...app("web", { resources: 'limits: { example.com/gpu: "1" }' }),
+      ],
+      spec: [LOSE_A],
+    },
+  ],
+  [
+    "a spread constraint that selects other pods",
+    "topologySpreadConstraints",
+    /labelSelector of its spread constraint does not match its own pods/,
+    {
+      nodes: [2, 1],
+      objects: app("web", { pod: spread("wbe") }),
+      workload: ["placement: [{ of: deployment/default/web, nodes: [a-w-0, a-w-1] }]"],
+      spec: [LOSE_A],
+    },
+  ],
+  [
+    "an affinity to a pinned workload, although there is one replica",
+    "podAffinity",
+    /Remove the pod affinity of Deployment web; then run at least 2 replicas/,
+    {
+      nodes: [2, 2],
+      objects: [
+        ...app("cache", { pod: IN_A }),
+        ...app("web", {
+          replicas: 1,
+          pod: `affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: ${ZONE}, labelSelector: { matchLabels: { app: cache } } }] } }`,
+        }),
+      ],
+      spec: [LOSE_A],
+    },
+  ],
+  [
+    "a taint on the nodes that the pod selects",
+    "tolerations",
+    /Tolerate the taint dedicated/,
+    {
+      objects: [
+        node("own", "a", { labels: "team: web", taint: "dedicated" }),
+        ...app("web", { pod: "nodeSelector: { team: web }" }),
+      ],
+    },
+  ],
+  [
+    "a taint on the only nodes that are large enough",
+    "tolerations",
+    /Tolerate the taint gpu/,
+    {
+      objects: [
+        node("gpu", "a", { taint: "gpu", more: 'example.com/gpu: "2"' }),
+        ...app("web", { resources: 'limits: { example.com/gpu: "1" }' }),
+      ],
+    },
+  ],
+  [
+    "a quota that rejects every pod, although the workload was also scaled down",
+    "spec.hard",
+    /ResourceQuota none rejects its new pods/,
+    {
+      objects: [
+        '{ apiVersion: v1, kind: ResourceQuota, metadata: { name: none }, spec: { hard: { pods: "0" } } }',
+        ...app("web", { replicas: 4 }),
+      ],
+      workload: ["rollouts: [{ at: 90s, deployment: default/web, change: { replicas: 1 } }]"],
+    },
+  ],
+  [
+    "a single worker beside a control plane node",
+    "",
+    /no worker node outside the failure/,
+    {
+      nodes: [1],
+      objects: [node("master", "a", { taint: "node-role.kubernetes.io/control-plane" }), ...app("web")],
+      spec: ["failures: [{ kind: power, scope: { node: a-w-0 }, at: 2m }]"],
+    },
+  ],
+];
+
+describe("the diagnosis", () => {
+  it.each(CASES)("finds %s", (_, setting, words, parts) => {
+    const [cause] = rankCauses([run(parts)]);
+    expect(`${cause?.sentence} ${cause?.remedy}`).toMatch(words);
+    expect(cause?.setting).toBe(setting);
+  });
+
+  it("names minDomains if the cluster has too few zones", () => {
+    const objects = app("web", { replicas: 3, pod: spread("web", "minDomains: 3") });
+    const { conditions = [] } = run({ nodes: [2, 2], objects });
+    const pending = conditions.find(({ condition }) => condition === "unscheduled")?.facts?.pending;
+    expect(pending?.obstacles?.map(({ minDomains }) => minDomains)).toEqual([3]);
+  });
+
+  it("rounds stages to their total, and leaves a timer at its value", () => {
+    const stages = [
+      { stage: "noticed", durationUs: 45.3 * SECOND },
+      { stage: "tainted", durationUs: 20.15 * SECOND },
+      { stage: "evicted", durationUs: 10.1 * SECOND },
+    ] as const;
+    expect(roundedStages(stages, SECOND).map(({ durationUs }) => durationUs / SECOND)).toEqual([46, 20, 10]);
+  });
+});
