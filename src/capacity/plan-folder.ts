@@ -40,7 +40,7 @@ export class PlanFolder {
         PLAN_FILES.json,
         PLAN_FILES.report,
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months]),
-        // Their numbers depend on the search.
+        // Which counter-examples the search writes is not known yet, so it claims every existing one.
         ...(simulate === false ? [] : existing.filter((file) => COUNTER_EXAMPLE.test(file))),
       ],
       inputs: [this.#file, forecast ?? [], prices ?? [], usage, [...read]].flat(),

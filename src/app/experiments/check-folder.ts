@@ -79,14 +79,15 @@ const FIX_FILES = [
  */
 export function prepareCheckFolder(folder: string, inputs: readonly string[], withFixes: boolean): void {
   makeFolder(folder);
-  const from = fileSource();
-  const environments = (from.list(join(folder, "environments")) ?? []).filter((name) => name.endsWith("/"));
+  const environments = (fileSource().list(join(folder, "environments")) ?? []).filter((name) =>
+    name.endsWith("/"),
+  );
   const fixes = ["", ...environments.map((name) => `environments/${name}`)].flatMap((start) =>
     FIX_FILES.map((name) => `${start}fixes/${name}`),
   );
   const always = [REPORT_FILE, ...Object.values(CHECK_FILES)];
   checkClaim(folder, {
-    files: [...always, ...listedFiles(folder, from), ...(withFixes ? fixes : [])],
+    files: [...always, ...(withFixes ? fixes : [])],
     inputs,
   });
 }

@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { quoted } from "../../base/shell-word.js";
+import { VERSION } from "../../base/version.js";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
 import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.js";
@@ -31,7 +32,7 @@ import type {
   RunError,
   VariantVerdict,
 } from "./kind.js";
-import { claimShardFolder, shardFolderName } from "./shard-folders.js";
+import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.js";
 import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
 
 export interface ExecuteOptions extends FollowUpOptions {
@@ -90,17 +91,21 @@ export async function executeExperiment<Details, Setup, Result>(
   const outFolder =
     out ?? resultsFolder({}, head.name, shard === undefined ? "" : `/${shardFolderName(shard)}`);
   makeFolder(outFolder, onWarning);
-  const mainFolder = shard === undefined ? outFolder : claimShardFolder(outFolder, shard);
+  const mainFolder = shard === undefined ? outFolder : chooseShardFolder(outFolder, shard);
   const usesSideFolder =
     sideFolder !== undefined && out === undefined && (completeReplications(mainFolder) ?? 0) > 1;
   const path = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;
   makeFolder(path);
   const files = [...resultFiles({ kind, head, setup }), ...followUpFiles];
-  const folder = new ResultsFolder(path, { files, inputs: source.files });
+  let folder: ResultsFolder | undefined;
   try {
+    folder = new ResultsFolder(path, { files, inputs: source.files });
     return { ...(await executeIn(folder, { ...experiment, head }, options)), mainFolder };
+  } catch (error) {
+    if (shard !== undefined && error instanceof BadInput) leaveShardFolder(mainFolder, shard);
+    throw error;
   } finally {
-    folder.release();
+    folder?.release();
   }
 }
 
@@ -230,8 +235,10 @@ function keepStoppedRuns(folder: string, notify: RunnerOptions["onWarning"]): vo
   try {
     const aside = setJournalAside(folder);
     if (aside === undefined) return;
+    const { seatrial = VERSION } = (journalHead(aside) ?? {}) as Partial<ExperimentHead>;
+    const version = seatrial === VERSION ? "" : ` in Seatrial ${seatrial}`;
     notify?.(
-      `warning: the journal of a stopped experiment was set aside; to continue it, repeat its command with --resume --out ${quoted(aside)}, or else delete that folder`,
+      `warning: the journal of a stopped experiment was set aside; to continue it, repeat its command${version} with --resume --out ${quoted(aside)}, or else delete that folder`,
     );
   } catch (error) {
     if (!isSystemError(error)) throw error;

@@ -7,24 +7,24 @@ import { basename, join, resolve } from "node:path";
 import { refuseToOverwrite } from "../input/files.js";
 import { MANIFEST_FILE } from "../results/csv.js";
 import { makeFolder, type ResultsFolder } from "../results/results-folder.js";
-import { isSystemError } from "../results/system-errors.js";
+import { isSystemError, unlessSystemError } from "../results/system-errors.js";
 import { journalHead } from "../runner/journal-folder.js";
 import { parseShard, type Shard } from "../runner/runs.js";
 import type { ExperimentHead } from "./kind.js";
 import { finishedHead } from "./shards.js";
 
 /** Holds the index of the shard that writes into the folder. Creating it exclusively settles a race between shards. */
-const CLAIM_FILE = ".shard";
+const MARKER_FILE = ".shard";
 
 export function shardFolderName({ index, count }: Shard): string {
   return `shard-${index + 1}-of-${count}`;
 }
 
 /** Returns the folder that the shard may write to: `folder`, which must exist, or a sub-folder of it. */
-export function claimShardFolder(folder: string, shard: Shard): string {
+export function chooseShardFolder(folder: string, shard: Shard): string {
   if (basename(resolve(folder)) === shardFolderName(shard)) return folder;
   const subFolder = join(folder, shardFolderName(shard));
-  if (!existsSync(subFolder) && !holdsOtherResults(folder, shard) && claim(folder, shard)) return folder;
+  if (!existsSync(subFolder) && !holdsOtherResults(folder, shard) && mark(folder, shard)) return folder;
   makeFolder(subFolder);
   return subFolder;
 }
@@ -52,19 +52,29 @@ export function moveIntoSubFolder({ path: folder }: ResultsFolder, shard: Shard)
   );
   makeFolder(subFolder);
   for (const file of moved) renameSync(join(folder, file), join(subFolder, file));
-  rmSync(join(folder, CLAIM_FILE), { force: true });
+  removeMarker(folder, shard);
   return subFolder;
+}
+
+/** Undoes {@link chooseShardFolder} for a shard that was refused, unless it has runs there from an earlier attempt. */
+export function leaveShardFolder(folder: string, shard: Shard): void {
+  if (journalHead(folder) === undefined && finishedHead(folder) === undefined) removeMarker(folder, shard);
+}
+
+function removeMarker(folder: string, { index }: Shard): void {
+  const file = join(folder, MARKER_FILE);
+  unlessSystemError(() => readFileSync(file, "utf8") === `${index + 1}\n` && rmSync(file));
 }
 
 function holdsOtherResults(folder: string, { index }: Shard): boolean {
   const head = (journalHead(folder) as Partial<ExperimentHead> | undefined) ?? finishedHead(folder);
   if (head !== undefined) return parseShard(head.shard ?? "")?.index !== index;
   // A manifest without a head belongs to a whole experiment, or to a shard that could not write all its files.
-  return existsSync(join(folder, MANIFEST_FILE)) && !existsSync(join(folder, CLAIM_FILE));
+  return existsSync(join(folder, MANIFEST_FILE)) && !existsSync(join(folder, MARKER_FILE));
 }
 
-function claim(folder: string, { index }: Shard): boolean {
-  const [file, text] = [join(folder, CLAIM_FILE), `${index + 1}\n`];
+function mark(folder: string, { index }: Shard): boolean {
+  const [file, text] = [join(folder, MARKER_FILE), `${index + 1}\n`];
   try {
     writeFileSync(file, text, { flag: "wx" });
     return true;

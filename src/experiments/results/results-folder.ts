@@ -15,14 +15,13 @@ import {
   rmSync,
   statSync,
 } from "node:fs";
-import { dirname, join, posix, sep } from "node:path";
+import { join, posix } from "node:path";
 import type { TextFile } from "../../kube/read/texts.js";
 import { BadInput, type Warn } from "../input/bad-input.js";
 import { createFolder } from "./create-folder.js";
 import { FileRecord, hashing } from "./file-record.js";
 import { lockFolder } from "./folder-lock.js";
 import { isSystemError, unlessSystemError } from "./system-errors.js";
-import { isWorstCaseFile } from "./unrecorded-results.js";
 import { writeTogether } from "./write-together.js";
 
 export interface Claim {
@@ -37,12 +36,18 @@ export interface ResultFile {
   readonly chunks: Iterable<string | Uint8Array>;
 }
 
+const MOVE_IT = "move it, or choose another place with --out";
 const COLLISIONS = {
-  input: "this command reads this file, and its results would replace it",
-  foreign: "the results would replace this file, which is not from an earlier result",
-  changed: "the results would replace this file, which has changed since Seatrial wrote it",
-  folder: "the results need a folder of this name",
+  input:
+    "this command reads this file, and its results would replace it; read a copy, or choose another place with --out",
+  foreign: `the results would replace this file, which is not from an earlier result; ${MOVE_IT}`,
+  changed: `the results would replace this file, which has changed since Seatrial wrote it; ${MOVE_IT}`,
+  folder: `the results need a folder of this name; ${MOVE_IT}`,
 };
+
+export function collisionLine(path: string, kind: keyof typeof COLLISIONS): string {
+  return `${path}: ${COLLISIONS[kind]}`;
+}
 
 export class ResultsFolder {
   readonly path: string;
@@ -78,8 +83,7 @@ export class ResultsFolder {
       if (real !== undefined) this.#inputs.add(real);
     }
     const lines = new Set(files.flatMap((file) => this.#collisionOf(file) ?? []));
-    if (lines.size > 0)
-      throw new BadInput([...lines].map((line) => `${line}; move it, or choose another place with --out`));
+    if (lines.size > 0) throw new BadInput([...lines]);
   }
 
   /** Writes all files or none. Throws {@link BadInput} for a collision, and the system's error for a failed write. */
@@ -129,21 +133,18 @@ export class ResultsFolder {
     const blocked = parentsOf(file)
       .map((parent) => join(this.path, parent))
       .find(isOtherThanFolder);
-    if (blocked !== undefined) return `${blocked}: ${COLLISIONS.folder}`;
+    if (blocked !== undefined) return collisionLine(blocked, "folder");
     const state = this.#record.stateOf(file);
     if (state === "missing") return undefined;
-    if (this.#isInput(file)) return `${path}: ${COLLISIONS.input}`;
-    if (state === "own" || (state === "foreign" && isWorstCaseFile(path))) return undefined;
-    return `${path}: ${COLLISIONS[state]}`;
+    if (this.#isInput(file)) return collisionLine(path, "input");
+    return state === "own" ? undefined : collisionLine(path, state);
   }
 
-  /** A folder that contains the whole results folder is read without the results, so it does not count. */
+  /** Whether the command reads the file, or a sub-folder of the results that holds it. */
   #isInput(file: string): boolean {
-    const inside = `${realPathOf(this.path)}${sep}`;
-    let path = realPathOf(join(this.path, file));
-    for (; path !== undefined; path = dirname(path).startsWith(inside) ? dirname(path) : undefined)
-      if (this.#inputs.has(path)) return true;
-    return false;
+    return [file, ...parentsOf(file)].some((name) =>
+      this.#inputs.has(realPathOf(join(this.path, name)) ?? ""),
+    );
   }
 
   #removeEmptyFolders(file: string): void {

@@ -1,27 +1,49 @@
 /**
  * Recognises results that the folder's record does not list. Versions up to 0.3.0 kept no record, and a copy of a folder
- * can lack its hidden files. Such results are known by their index: manifest.json, findings.json or plan.json.
+ * can lack its hidden files. Such results need an index: manifest.json, findings.json or plan.json. The index alone proves
+ * nothing, because users copy it into folders of their own, so each file must also start as Seatrial's files do.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { VERSION } from "../../base/version.js";
+import { chunksOf } from "../../kube/read/files.js";
+import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
 import type { FileState } from "./file-record.js";
 import { unlessSystemError } from "./system-errors.js";
 
-type Index = Readonly<Record<string, unknown>>;
+interface Index {
+  readonly seatrial: string;
+  readonly files?: unknown;
+}
 
 export const COUNTER_EXAMPLE = /^counter-example-[0-9]+\.yaml$/;
-/** An index can come from anywhere, such as a pull request, so it may name only what its command can write. */
-const EXPERIMENT_FILE = /^(?:[a-z-]+\.csv|report\.html|runs\.bin)$/;
-const CHECK_FILE =
-  /^(?:report\.html|findings\.sarif|junit\.xml|summary\.md|(?:environments\/[^/]+\/)?(?:fixes|trials)\/.+)$/;
-/** The whole file that `seatrial worst` writes. */
-const WORST_CASE =
-  /^# Question: .+\napiVersion: seatrial\.dev\/v1alpha1\nkind: Study\nmetadata: \{ name: worst \}\nspec:\n {2}base: ".+"\n {2}vary:\n {4}spec\.failures:\n {6}- \[\{".+\}\]\n {2}primary: \{ metric: \w+ \}\n$/;
+
+const START_BYTES = 1 << 14;
+const REPORT = / · Seatrial<\/title>/;
+const SCENARIO = /^apiVersion: seatrial\.dev\/v1alpha1\r?\nkind: Scenario\r?\n/;
+/** After its length, checksum and V8's header, the first record of a shard starts with this key. */
+const SHARD_RUNS = /^.{4,16}setup/s;
+/** Each table of an experiment has one of these runs of columns, after the axes of a study or the name of a layout. */
+const TABLE_COLUMNS = [
+  "policy,replication",
+  "metric,of,unit",
+  "replication,(?:metric,of|atSeconds,term|event,kind)",
+  "policy,failure,of,runs",
+  "rank,change,kind",
+  "layout,failure,until",
+  "layout,centre,writeMedianSeconds",
+];
+const TABLE = new RegExp(`^(?:.*,)?(?:${TABLE_COLUMNS.join("|")})\\b`);
+const CHECK_FILES: Readonly<Record<string, RegExp>> = {
+  "report.html": REPORT,
+  "findings.sarif": /"name": "Seatrial"/,
+  "junit.xml": /<testsuites name="seatrial check"/,
+  "summary.md": /^## Seatrial check/,
+};
 
 const FILES_OF_INDEX: Readonly<Record<string, (index: Index, folder: string) => string[]>> = {
-  "manifest.json": (index) => listed(index).filter((name) => EXPERIMENT_FILE.test(name)),
-  "findings.json": (index) => listed(index).filter((name) => CHECK_FILE.test(name)),
+  "manifest.json": experimentFiles,
+  "findings.json": checkFiles,
   "plan.json": planFiles,
 };
 
@@ -29,17 +51,13 @@ const FILES_OF_INDEX: Readonly<Record<string, (index: Index, folder: string) => 
 export function unrecordedResults(folder: string, stateOf: (name: string) => FileState): string[] {
   return Object.entries(FILES_OF_INDEX).flatMap(([name, filesOf]) => {
     const state = stateOf(name);
-    const index = state === "foreign" || state === "changed" ? indexIn(join(folder, name)) : undefined;
-    // An index that differs from the record was edited, unless another version has written it since.
-    if (index === undefined || (state === "changed" && index.seatrial === VERSION)) return [];
-    const files = filesOf(index, folder).filter((file) => state === "changed" || stateOf(file) === "foreign");
-    return [name, ...files];
+    const index = state === "missing" || state === "own" ? undefined : indexIn(join(folder, name));
+    if (index === undefined) return [];
+    if (state === "foreign")
+      return [name, ...filesOf(index, folder).filter((file) => stateOf(file) !== "changed")];
+    // A recorded index has changed: either the user edited it, or another version wrote its results over ours.
+    return index.seatrial === VERSION ? [] : [name, ...filesOf(index, folder)];
   });
-}
-
-/** The file of `seatrial worst` has any name and no index, so it is recognised by its content. */
-export function isWorstCaseFile(path: string): boolean {
-  return path.endsWith("ml") && WORST_CASE.test(textOf(path));
 }
 
 /** Whether the name stays inside its folder on every system. */
@@ -47,20 +65,46 @@ export function isRelativeName(name: string): boolean {
   return !/(?:^|\/)\.{0,2}(?:\/|$)|[\\:\0]/.test(name);
 }
 
-/** plan.json lists no files, so they are recognised by their names and content. */
-function planFiles(index: Index, folder: string): string[] {
-  const has = (name: string, pattern: RegExp): boolean => pattern.test(textOf(join(folder, name)));
-  const isScenario = (name: string): boolean =>
-    has(name, /^apiVersion: seatrial\.dev\/v1alpha1\nkind: Scenario\n/);
+function experimentFiles(index: Index, folder: string): string[] {
+  return listed(index).filter((name) => {
+    if (name === "runs.bin") return SHARD_RUNS.test(startOf(folder, name));
+    if (name === "report.html") return REPORT.test(startOf(folder, name));
+    return /^[a-z-]+\.csv$/.test(name) && TABLE.test(startOf(folder, name));
+  });
+}
+
+function checkFiles(index: Index, folder: string): string[] {
+  return listed(index).filter((name) => {
+    const [, fixes] = /^((?:environments\/[^/]+\/)?fixes)\//.exec(name) ?? [];
+    if (fixes !== undefined)
+      return startOf(folder, `${fixes}/README.md`).startsWith("# Fixes from seatrial check");
+    // The folder of a trial is named after a finding, which no user does by chance.
+    if (/^(?:environments\/[^/]+\/)?trials\/[^/]+\//.test(name)) return true;
+    return Object.hasOwn(CHECK_FILES, name) && CHECK_FILES[name]?.test(startOf(folder, name));
+  });
+}
+
+/** plan.json lists no files. */
+function planFiles({ seatrial }: Index, folder: string): string[] {
+  const matching = (pattern: RegExp, ...names: string[]): string[] =>
+    names.filter((name) => pattern.test(startOf(folder, name)));
   const namesIn = (path: string): string[] => unlessSystemError(() => readdirSync(join(folder, path))) ?? [];
+  // `seatrial import snapshot --out snapshot` writes the same names, but its scenario starts with a comment.
+  const scenario = startOf(folder, "snapshot/scenario.yaml");
+  const isConverted = scenario === "" || SCENARIO.test(scenario);
+  const hasNoNotice = /^0\.[12]\./.test(seatrial);
+  const manifests = (isConverted ? namesIn("snapshot/manifests") : [])
+    .map((name) => `snapshot/manifests/${name}`)
+    .filter((name) => hasNoNotice || startOf(folder, name).includes(REDUCED_NOTICE));
   return [
-    ...["report.html"].filter((name) => has(name, / · Seatrial<\/title>/)),
-    ...["plan.csv"].filter(
-      (name) => index.byMonth !== undefined && has(name, /^month,date,pods,nodes,cost,/),
+    ...matching(REPORT, "report.html"),
+    ...matching(/^month,date,pods,nodes,cost,currency,/, "plan.csv"),
+    ...matching(
+      SCENARIO,
+      "snapshot/scenario.yaml",
+      ...namesIn(".").filter((name) => COUNTER_EXAMPLE.test(name)),
     ),
-    ...namesIn(".").filter((name) => COUNTER_EXAMPLE.test(name) && isScenario(name)),
-    ...["snapshot/scenario.yaml"].filter(isScenario),
-    ...namesIn("snapshot/manifests").map((name) => `snapshot/manifests/${name}`),
+    ...manifests,
   ];
 }
 
@@ -70,7 +114,7 @@ function listed({ files }: Index): string[] {
 
 function indexIn(path: string): Index | undefined {
   try {
-    const index = JSON.parse(textOf(path)) as Index | null;
+    const index = statSync(path).isFile() ? (JSON.parse(readFileSync(path, "utf8")) as Index) : undefined;
     return typeof index?.seatrial === "string" && /^[0-9]+\.[0-9]+\./.test(index.seatrial)
       ? index
       : undefined;
@@ -79,7 +123,12 @@ function indexIn(path: string): Index | undefined {
   }
 }
 
-/** Reading a named pipe would block. */
-function textOf(path: string): string {
-  return unlessSystemError(() => (statSync(path).isFile() ? readFileSync(path, "utf8") : "")) ?? "";
+/** Returns "" for anything but a regular file. Reading a named pipe would block. */
+function startOf(folder: string, name: string): string {
+  const path = join(folder, name);
+  const read = (): string => {
+    const [start] = statSync(path).isFile() ? chunksOf(path, { length: START_BYTES }) : [];
+    return new TextDecoder().decode(start);
+  };
+  return unlessSystemError(read) ?? "";
 }

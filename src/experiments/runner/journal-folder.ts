@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { isOtherThanFolder } from "../results/results-folder.js";
 import { unlessSystemError } from "../results/system-errors.js";
-import { readRecords } from "./records.js";
+import { startsWithRecord } from "./records.js";
 
 export const RUNS_FILE = "runs.bin";
 export const HEAD_FILE = "study.json";
@@ -77,21 +77,12 @@ function journalFiles(resultsFolder: string): string[] {
   const folder = journalFolder(resultsFolder);
   const isFile = (file: string): boolean => statsOf(join(folder, file))?.isFile() === true;
   const text = headText(resultsFolder);
-  const isCutShort = text !== undefined && (text.startsWith(HEAD_START) || HEAD_START.startsWith(text));
-  if (journalHead(resultsFolder) === undefined && !isCutShort) {
-    // Versions up to 0.3.0 removed the head first.
-    const hasRecord = () => {
-      const [first] = readRecords(join(folder, RUNS_FILE));
-      return first !== undefined;
-    };
-    return isFile(RUNS_FILE) && unlessSystemError(hasRecord) === true ? [RUNS_FILE] : [];
-  }
-  const runs = isFile(RUNS_FILE)
-    ? [RUNS_FILE]
-    : text?.startsWith(`${HEAD_START}0.1.`)
-      ? CSV_JOURNAL_FILES
-      : [];
-  return [...runs.filter(isFile), HEAD_FILE];
+  const startsAsHead = text !== undefined && (text.startsWith(HEAD_START) || HEAD_START.startsWith(text));
+  const hasHead = startsAsHead || journalHead(resultsFolder) !== undefined;
+  // Versions up to 0.3.0 removed the head first, so a kill could leave the runs alone.
+  if (!hasHead) return isFile(RUNS_FILE) && startsWithRecord(join(folder, RUNS_FILE)) ? [RUNS_FILE] : [];
+  const tables = text?.startsWith(`${HEAD_START}0.1.`) ? CSV_JOURNAL_FILES : [];
+  return [...tables, RUNS_FILE, HEAD_FILE].filter(isFile);
 }
 
 function headText(resultsFolder: string): string | undefined {

@@ -6,6 +6,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
 import { crc32 } from "node:zlib";
+import { unlessSystemError } from "../results/system-errors.js";
 
 const RECORD_HEADER_BYTES = 8;
 
@@ -40,4 +41,13 @@ export function* readRecords(
   } finally {
     closeSync(file);
   }
+}
+
+/** Whether the file starts with an undamaged record, which no file of another program does. */
+export function startsWithRecord(path: string): boolean {
+  const first = unlessSystemError(() => {
+    const [record] = readRecords(path);
+    return record;
+  });
+  return first !== undefined;
 }

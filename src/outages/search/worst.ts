@@ -3,7 +3,7 @@
  * candidate schedule is simulated once, in place of the scenario's own failures.
  */
 
-import { basename, dirname, relative, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -11,7 +11,7 @@ import { externalLocation } from "../../cluster/network/rules/locations.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileOpened, type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
-import { checkClaim, makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
+import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
@@ -81,8 +81,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
     ]);
   }
   const { out } = options;
-  const claim = { files: [basename(out ?? "")], inputs: opened.read };
-  if (out !== undefined) checkClaim(dirname(out), claim);
+  if (out !== undefined) checkSingleResult(out, UNSEALED_STUDY);
   const untested = new Set(objectives);
   /** Returns the first missed objective of each schedule, or undefined if the schedule meets all of them. */
   const missedBy = async (schedules: readonly Schedule[]): Promise<(string | undefined)[]> =>
@@ -115,8 +114,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const [detail = ""] = await missedBy([failures]);
   if (out !== undefined) {
     const text = studyText(failures, opened.parsed.file, out, firstObjective.metric);
-    makeFolder(dirname(out));
-    withResultsFolder(dirname(out), claim, (folder) => folder.writeTexts([{ path: basename(out), text }]));
+    writeSingleResult(out, text, UNSEALED_STUDY);
   }
   return { kind: "found", failures, detail, tried };
 }
@@ -173,6 +171,10 @@ function targetsOf({ topology, controlPlane }: ScenarioModel["model"]): FailureT
       .map(({ name }) => name),
   };
 }
+
+/** The whole file as versions up to 0.3.0 wrote it. */
+const UNSEALED_STUDY =
+  /^# Question: .+\napiVersion: seatrial\.dev\/v1alpha1\nkind: Study\nmetadata: \{ name: worst \}\nspec:\n {2}base: ".+"\n {2}vary:\n {4}spec\.failures:\n {6}- \[\{".+\}\]\n {2}primary: \{ metric: \w+ \}\n$/;
 
 /** A Study with one variant, in which these failures replace those of the scenario. */
 function studyText(

@@ -35,6 +35,20 @@ describe("results of release 0.1.0", () => {
     expect(workspace.texts("killed")).toEqual(workspace.texts("fresh"));
   });
 
+  it("are set aside without --resume, with the version that can continue them", async () => {
+    cpSync(new URL("stored-by-0.1.0/killed", import.meta.url), `${workspace.folder}/forgotten`, {
+      recursive: true,
+    });
+    expect((await run("--out", "forgotten")).stderr).toContain(
+      "repeat its command in Seatrial 0.1.0 with --resume",
+    );
+    expect(workspace.list("forgotten/set-aside-1/unfinished")).toEqual([
+      "cells.csv",
+      "replications.csv",
+      "study.json",
+    ]);
+  });
+
   it("are merged under their own version, with a warning", async () => {
     const { code, stderr } = await merge();
     expect(code).toBe(0);

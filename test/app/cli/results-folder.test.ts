@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openExperiment } from "../../../src/app/experiments/open.js";
 import { executeExperiment } from "../../../src/experiments/execution/execute.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
 
 let workspace: Workspace;
 
@@ -87,6 +87,28 @@ describe("an input in the results folder", () => {
       stderr: expect.stringContaining("checked/findings.json: this command reads this file"),
     });
     expect(workspace.read("checked/findings.json")).toBe(before);
+  });
+});
+
+describe("a refusal", () => {
+  it("of a shard leaves nothing in the user's folder", async () => {
+    workspace.write("mine/runs.bin", "mine");
+    const { code } = await workspace.inProcess("run", "scenario.yaml", "--shard", "1/2", "--out", "mine");
+    expect([code, workspace.list("mine")]).toEqual([2, ["runs.bin"]]);
+  });
+
+  it("is not caused by an edited trial that the check no longer writes", async () => {
+    const check = (file: string) => workspace.inProcess("check", file, "--no-fixes", "--out", "edited");
+    await check(workspace.write("weak.yaml", `${SERVICE}---\n${deployment(1)}`));
+    const trial = workspace.write(
+      "edited/trials/single-replica_deployment_default_web/scenario.yaml",
+      "mine",
+    );
+    expect(JSON.parse(workspace.read("edited/findings.json")).files).toContain(trial.replace("edited/", ""));
+    expect(
+      (await check(workspace.write("strong.yaml", `${SERVICE}---\n${deployment(6)}`))).code,
+    ).toBeLessThan(2);
+    expect(workspace.read(trial)).toBe("mine");
   });
 });
 

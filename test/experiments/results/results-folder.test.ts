@@ -14,6 +14,10 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { VERSION } from "../../../src/base/version.js";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { checkClaim, withResultsFolder } from "../../../src/experiments/results/results-folder.js";
+import { checkSingleResult, writeSingleResult } from "../../../src/experiments/results/single-result.js";
+import { REDUCED_NOTICE } from "../../../src/kube/read/reduce/reduce.js";
+
+const TABLE = "policy,replication,pod\n";
 
 let folder: string;
 beforeEach(() => {
@@ -102,7 +106,7 @@ describe("a results folder", () => {
 describe("a folder without a record", () => {
   it("has the files that its manifest lists, even after that manifest is replaced", () => {
     writeAsUser("manifest.json", { seatrial: "0.1.0", files: ["pods.csv"], notWritten: ["nodes.csv"] });
-    for (const file of ["pods.csv", "nodes.csv"]) writeAsUser(file, "1");
+    for (const file of ["pods.csv", "nodes.csv"]) writeAsUser(file, TABLE);
     writeResults({ "manifest.json": "{}" });
     expect(claim("pods.csv")).not.toThrow();
     expect(claim("nodes.csv")).toThrow(/not from an earlier result/);
@@ -115,10 +119,42 @@ describe("a folder without a record", () => {
       expect(claim(file)).toThrow(/not from an earlier result/);
   });
 
+  it("does not take a user's files for results because an index was copied beside them", () => {
+    const ofCheck = [
+      "report.html",
+      "summary.md",
+      "junit.xml",
+      "findings.sarif",
+      "fixes/README.md",
+      "fixes/kustomization.yaml",
+    ];
+    const ofRun = ["nodes.csv", "events.csv", "runs.bin"];
+    writeAsUser("findings.json", { seatrial: "0.3.0", kind: "Check", files: ofCheck });
+    writeAsUser("manifest.json", { seatrial: "0.3.0", files: ofRun });
+    writeAsUser("plan.json", { seatrial: "0.3.0" });
+    const files = [...ofCheck, ...ofRun, "snapshot/manifests/deployments.yaml", "counter-example-1.yaml"];
+    for (const file of files) writeAsUser(file, "name,count\nmine,1\n");
+    for (const file of files) expect(claim(file), file).toThrow(/not from an earlier result/);
+  });
+
+  it("does not take an imported snapshot beside plan.json for the plan's", () => {
+    writeAsUser("plan.json", { seatrial: "0.3.0" });
+    writeAsUser("snapshot/manifests/nodes.yaml", `# ${REDUCED_NOTICE}`);
+    expect(claim("snapshot/manifests/nodes.yaml")).not.toThrow();
+    writeAsUser("snapshot/scenario.yaml", "# Question: what happens?");
+    expect(claim("snapshot/manifests/nodes.yaml")).toThrow(/not from an earlier result/);
+  });
+
+  it("has the plan.csv that an older plan left", () => {
+    writeAsUser("plan.json", { seatrial: "0.3.0" });
+    writeAsUser("plan.csv", "month,date,pods,nodes,cost,currency,orderByMonth\n");
+    expect(claim("plan.csv")).not.toThrow();
+  });
+
   it("ignores the names in an index that its command cannot have written", () => {
     const files = ["src/main.ts", "fixes/../notes.md", "fixes/README.md"];
     writeAsUser("findings.json", { seatrial: "0.2.0", kind: "Check", files });
-    for (const file of files) writeAsUser(file, "1");
+    for (const file of files) writeAsUser(file, "# Fixes from seatrial check");
     for (const file of files) remove(file);
     expect(["src/main.ts", "notes.md", "fixes/README.md"].map((file) => existsSync(pathOf(file)))).toEqual([
       true,
@@ -137,10 +173,30 @@ describe("a folder without a record", () => {
 
   it("accepts what another version wrote over recorded results, but not an edited index", () => {
     writeResults({ "manifest.json": "{}", "pods.csv": "1" });
-    writeAsUser("pods.csv", "2");
+    writeAsUser("pods.csv", TABLE);
     writeAsUser("manifest.json", { seatrial: VERSION, files: ["pods.csv"] });
     expect(claim("manifest.json")).toThrow(/has changed/);
     writeAsUser("manifest.json", { seatrial: "0.2.0", files: ["pods.csv"] });
     expect(claim("pods.csv")).not.toThrow();
+  });
+});
+
+describe("a result that is one file", () => {
+  const OLDER = /^older\n$/;
+
+  it("is replaced only while it is unchanged, and leaves nothing else in its folder", () => {
+    const path = pathOf("worst.yaml");
+    writeAsUser("worst.yaml", "older\n");
+    writeSingleResult(path, "at: 1m\n", OLDER);
+    writeAsUser("worst.yaml", read("worst.yaml").replaceAll("\n", "\r\n"));
+    writeSingleResult(path, "at: 2m\n", OLDER);
+    expect(readdirSync(folder)).toEqual(["worst.yaml"]);
+    writeAsUser("worst.yaml", read("worst.yaml").replace("2m", "3m"));
+    expect(() => writeSingleResult(path, "at: 1m\n", OLDER)).toThrow(/has changed since Seatrial wrote it/);
+    expect(read("worst.yaml")).toMatch(/^at: 3m\n/);
+  });
+
+  it("cannot be a folder", () => {
+    expect(() => checkSingleResult(folder, OLDER)).toThrow("--out: expected a file, got the folder");
   });
 });
