@@ -41,7 +41,7 @@ const SCHEMAS = anyOf(
   "values don't meet the specifications of the schema|- at '(?:/|':)|validation failed",
   `got ${JSON_TYPE}, want ${JSON_TYPE}(?: or ${JSON_TYPE})*`,
   `${VIOLATION}(?:missing propert(?:y|ies) '|value must be ).*`,
-  `${VIOLATION}(?:(?:min|max)(?:imum|Length|Items|Properties)|exclusiveM(?:in|ax)imum|multipleOf|'?(?:any|all|one)Of'? failed|false schema)`,
+  `${VIOLATION}(?:(?:min|max)(?:imum|Length|Items|Properties)|exclusiveM(?:in|ax)imum|multipleOf|'?(?:all|any|one)Of'? failed|false schema)`,
   "want [\\d,.]+$|does not match pattern '.*'$|is not valid [a-z\\d-]+(?=:)",
   "additional properties|not allowed$",
   // Older versions of Helm 3 validate with gojsonschema.
