@@ -30,7 +30,6 @@ const AVOIDED_WEIGHT = 1e-6;
 const ENTRY_CAUSES = {
   capacity: "entryPointCapacity",
   down: "entryPoint",
-  deadTarget: "deadTarget",
 } as const;
 
 const PROBE_CAUSES: readonly CauseKindName[] = [
@@ -106,6 +105,13 @@ export class PathDiagnosis {
         blame.addAll(this.#whyNoTarget(loss), 1, loss.isIngress ? this.#via(loss.service) : undefined);
         return blame;
       }
+      case "deadTarget":
+        return Blame.of({
+          kind: "deadTarget",
+          object: `entryPoint/${loss.name}`,
+          effect: "direct",
+          failure: this.#failureOfTargets(),
+        });
       default: {
         const kind = ENTRY_CAUSES[loss.kind];
         const ofHosts = loss.kind === "down" ? this.#failureOfHosts(loss.name) : undefined;
@@ -117,6 +123,17 @@ export class PathDiagnosis {
         });
       }
     }
+  }
+
+  /** An autoscaler removes nodes too, so a failure that affects neither nodes nor the network is not to blame. */
+  #failureOfTargets(): string | undefined {
+    const { failures } = this.#losses;
+    const likely = failures.find(
+      ({ kind, isOnPods }) =>
+        !isOnPods && (hasTrait(kind, "stopsNodes") || hasTrait(kind, "partitionsNetwork")),
+    );
+    return (likely ?? failures.find(({ kind, nodes }) => nodes.size > 0 || hasTrait(kind, "degradesNetwork")))
+      ?.name;
   }
 
   /** Dedicated hosts that are down, or still booting after a repair, are not down because of a node's failure. */

@@ -46,6 +46,26 @@ describe("externalTrafficPolicy: Local", () => {
     expect(mainCause(result)).toBe("deadTarget");
   });
 
+  it("does not blame an unrelated failure for a node that Karpenter removed", () => {
+    const nodePool =
+      "{ apiVersion: karpenter.sh/v1, kind: NodePool, metadata: { name: general }, spec: { template: { spec: { nodeClassRef: { group: karpenter.k8s.aws, kind: EC2NodeClass, name: default }, expireAfter: 8m, terminationGracePeriod: 2m } } } }";
+    const { causes = [] } = behind(
+      "kind: cloudLoadBalancer, provider: aws, targets: pods, deregistration: 60s",
+      {},
+      {
+        objects: [...app("web"), nodePool],
+        pool: "labels: { karpenter.sh/nodepool: general }",
+        horizon: "10m",
+        spec: [
+          "autoscaling: { nodes: { by: karpenter } }",
+          "failures: [{ kind: certificate, scope: { etcdMember: etcd-a-0 }, at: 90s }]",
+        ],
+      },
+    );
+    const dead = causes.filter(({ kind }) => kind === "deadTarget");
+    expect(new Set(dead.map(({ failure }) => failure))).toEqual(new Set([undefined]));
+  });
+
   it("uses a node's terminating pod until the health checks have removed the node", () => {
     const rollout = (seconds: number): Replication =>
       behind(
