@@ -38,7 +38,8 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmH
     const same = outages.filter(({ censored }) => censored);
     const time = amountText(Math.min(...same.map(({ value }) => value)), "s");
     const state = same.every(({ stayedDown }) => stayedDown) ? "was still down at" : "had not recovered by";
-    const text = `${name} ${state} the end of the run, ${time} after ${failureText(results, same).text}`;
+    const since = same.some(({ isLater }) => isLater) ? "into an outage that began after" : "after";
+    const text = `${name} ${state} the end of the run, ${time} ${since} ${failureText(results, same).text}`;
     return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
   }
   if (worst.stayedDown) {
@@ -96,6 +97,8 @@ interface Outage extends RunValue {
   readonly lowestSuccess: number;
   /** Whether the Service was down from the failure until the recovery. */
   readonly stayedDown: boolean;
+  /** Whether it is a later outage, whose length does not count from the failure. */
+  readonly isLater: boolean;
   /** A lower bound on the longest time for which it was down, in whole intervals of the time series. */
   readonly longestDownUs: number;
   /**
@@ -126,7 +129,8 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   const rates = isDown(minShare) ? successRates(run, service, fromUs, untilUs) : [];
   const stayedDown = rates.length > 0 && isDown(rates.reduce((sum, rate) => sum + rate, 0) / rates.length);
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
-  return { ...recovery, lowestSuccess: minShare, stayedDown, longestDownUs, incidents };
+  const isLater = fromUs > row.atUs;
+  return { ...recovery, lowestSuccess: minShare, stayedDown, isLater, longestDownUs, incidents };
 }
 
 function isHarmful({ workload, lostRequests }: FailureRow, { workloads }: ServiceRow): boolean {

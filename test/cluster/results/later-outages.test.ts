@@ -92,7 +92,9 @@ describe("an outage that a failure causes after a recovery", () => {
   it("is censored if the run ends during it", () => {
     const startUs = outageStartUs(run([LINK]).rowOf("link"));
     const horizon = `${Math.ceil(startUs / SECOND) + 5}s`;
-    expect(run([LINK], { horizon }).rowOf("link")).toMatchObject({ rtoUs: null, censored: true });
+    const { model, result, rowOf } = run([LINK], { horizon });
+    expect(rowOf("link")).toMatchObject({ rtoUs: null, censored: true });
+    expect(summaryOfRun(result, model).verdict.text).toContain("into an outage that began after the link");
   });
 
   it("belongs to its own failure, and not to one that began in between", () => {
