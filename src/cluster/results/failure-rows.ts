@@ -3,6 +3,7 @@
 import { recordedKind } from "../../base/failures/failure-kinds.js";
 import { scopeText } from "../../base/failures/target-names.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
+import { isDown } from "../../base/metrics/down.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
@@ -22,6 +23,7 @@ import { recoveryAfterNotice } from "./recovery-after-notice.js";
 import type { FaultTimes } from "./recovery-causes.js";
 import {
   differingRecoveries,
+  downSinceUs,
   type Recovery,
   recoveryOf,
   type WorkloadHistory,
@@ -69,12 +71,26 @@ export function failureRows(
         return recoveryOf(history, faultUs, horizonUs, model.metrics, impactDeadlineUs(faultUs));
       });
     const injected = describeFailure(model, open);
+    // An outage that no failure caused, such as that of a rollout, is in no other row. A failure that takes pods
+    // during it would go unmeasured, so the level to return to is the one before that outage.
+    const recoveryDuringOutage = (history: WorkloadHistory, services: readonly string[]) => {
+      const { atUs } = open;
+      const isInAnotherRow = services
+        .flatMap((of) => byService.get(of) ?? [])
+        .some(({ failure, fromUs, untilUs }) => failure !== undefined && fromUs < atUs && untilUs >= atUs);
+      const levelAtUs = isInAnotherRow ? undefined : downSinceUs(history, model.warmUpUs, atUs, horizonUs);
+      return levelAtUs === undefined
+        ? undefined
+        : recoveryOf(history, atUs, horizonUs, model.metrics, atUs, levelAtUs);
+    };
     const harmed = new Set(byFailure.get(injected.failure)?.map(({ of }) => of));
     const capacityOf = (loss: WorkloadLoss) =>
       loss.capacity(leaders, loss.isRecovered ? 0 : shortfallOf(loss));
     return [...open.workloads].map(([workload, loss]) => {
       const recoveryIn = (history: WorkloadHistory, services: readonly string[]): Recovery => {
-        const first = firstRecoveryIn(history);
+        let first = firstRecoveryIn(history);
+        if (isDown(first.preShare) && capacityOf(loss).lostPods > 0)
+          first = recoveryDuringOutage(history, services) ?? first;
         if (!services.some((of) => harmed.has(of))) return first;
         const aftermath = {
           ...injected,

@@ -76,7 +76,7 @@ export function recoveryOf(
   const before = levelBefore(combined, levelAtUs, horizonUs);
   const preShare = before.successRate;
   const threshold = metrics.recoveryThreshold * preShare;
-  let hasDropped = false;
+  let hasDropped = levelAtUs < faultUs && isDown(levelBefore(combined, faultUs, horizonUs).successRate);
   const isBelow = (interval: Interval): boolean =>
     (hasDropped ? interval.successRate : attributableRate(interval, before)) + 1e-12 < threshold;
   const hasImpact = [...intervalsOf(combined, faultUs, impactDeadlineUs, horizonUs)].some(isBelow);
@@ -113,6 +113,18 @@ export function recoveryOf(
       0,
     ),
   };
+}
+
+/** Returns when a Service that is down at `nowUs` went down, or undefined if it has not been up since `fromUs`. */
+export function downSinceUs(
+  { combined }: WorkloadHistory,
+  fromUs: Micros,
+  nowUs: Micros,
+  horizonUs: Micros,
+): Micros | undefined {
+  return [...intervalsOf(combined, fromUs, nowUs, horizonUs)].findLast(
+    ({ successRate }) => !isDown(successRate),
+  )?.toUs;
 }
 
 /** Yields the start of each interval of a period in which the success rate is too low for the level before `levelAtUs`. */

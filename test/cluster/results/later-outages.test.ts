@@ -104,6 +104,22 @@ describe("an outage that a failure causes after a recovery", () => {
   });
 });
 
+describe("a failure that takes the pods during the outage of a rollout", () => {
+  const workload = {
+    timings: [{ of: "deployment/default/web", ready: "60s" }],
+    rollouts: [{ at: "8m", deployment: "default/web", change: "template" }],
+  };
+  const edge = { name: "edge", kind: "power", scope: { zone: "edge" }, at: "8m45s" };
+
+  it("has a recovery time", () => {
+    expect(run([{ ...edge, for: "3m" }], { workload }).rowOf("edge").rtoUs).toBeGreaterThan(3 * MINUTE);
+  });
+
+  it("is censored if it is never repaired", () => {
+    expect(run([edge], { workload }).rowOf("edge")).toMatchObject({ rtoUs: null, censored: true });
+  });
+});
+
 describe("an unrelated later outage", () => {
   it("does not count if another failure causes it", () => {
     const { rowOf } = run([
