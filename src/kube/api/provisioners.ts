@@ -29,3 +29,8 @@ export function isNetworkStorage(provisioner: string): boolean {
 export function isZonal({ provisioner, replication }: StorageClass): boolean {
   return replication === undefined ? ZONAL_DISKS.includes(driverOf(provisioner)) : replication === "twoZones";
 }
+
+/** Whether a label is the well-known zone label or a driver's own, such as `topology.gke.io/zone`. */
+export function isZoneLabel(key: string): boolean {
+  return key.endsWith("/zone");
+}

@@ -9,6 +9,7 @@ import { assert } from "../../base/assert.js";
 import type { NodeSelectorTerm } from "../../kube/api/affinity.js";
 import { newMetadata } from "../../kube/api/metadata.js";
 import { driverOf } from "../../kube/api/migrated-volumes.js";
+import { isZonal, isZoneLabel } from "../../kube/api/provisioners.js";
 import { labelOf } from "../../kube/api/selectors.js";
 import {
   type PersistentVolume,
@@ -117,13 +118,15 @@ function canProvision({ provisioner }: StorageClass): boolean {
  */
 function topologyOf(
   volumes: VolumesView,
-  { provisioner, allowedTopologies }: StorageClass,
+  storageClass: StorageClass,
   node: NodeInfo,
 ): NodeSelectorTerm["matchExpressions"] {
+  const { provisioner, allowedTopologies } = storageClass;
   const driver = volumes.csiNode(node.name)?.drivers.find(({ name }) => name === driverOf(provisioner));
   const restricted = [...new Set(allowedTopologies.flatMap((term) => term.map(({ key }) => key)))];
-  // If the driver has not registered on the node and the class allows all topologies, the volume is zonal.
-  const keys = driver?.topologyKeys ?? (restricted.length > 0 ? restricted : [LABEL_ZONE]);
+  // A disk is in one zone even if its class names only a region.
+  const needsZone = restricted.length === 0 || (isZonal(storageClass) && !restricted.some(isZoneLabel));
+  const keys = driver?.topologyKeys ?? (needsZone ? [...restricted, LABEL_ZONE] : restricted);
   return keys.flatMap((key) => {
     const value = labelOf(node.labels, key);
     return value === undefined ? [] : [{ key, operator: "In" as const, values: [value] }];
@@ -139,11 +142,9 @@ function replicated(
   if (replication === undefined) return terms;
   return terms.flatMap((term) => {
     const [zone] = term.values;
-    if (!term.key.endsWith("/zone") || zone === undefined) return [term];
+    if (!isZoneLabel(term.key) || zone === undefined) return [term];
     if (replication === "allZones") return [];
-    const allowed = allowedTopologies
-      .flat()
-      .flatMap(({ key, values }) => (key.endsWith("/zone") ? values : []));
+    const allowed = allowedTopologies.flat().flatMap(({ key, values }) => (isZoneLabel(key) ? values : []));
     const zones =
       allowed.length > 0 ? allowed : nodes.flatMap(({ labels }) => labelOf(labels, term.key) ?? []);
     return [{ ...term, values: withReplicaZone(zone, zones) }];

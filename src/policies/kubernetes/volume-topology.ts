@@ -5,7 +5,7 @@
  */
 import { sortTexts } from "../../base/units/lists.js";
 import { driverOf } from "../../kube/api/migrated-volumes.js";
-import { isZonal } from "../../kube/api/provisioners.js";
+import { isZonal, isZoneLabel } from "../../kube/api/provisioners.js";
 import { labelOf } from "../../kube/api/selectors.js";
 import type { StorageClass } from "../../kube/api/storage.js";
 import { LABEL_ZONE } from "../../kube/api/well-known.js";
@@ -36,18 +36,23 @@ export function immediateTopology(
 }
 
 function allowedTopologies(storageClass: StorageClass, nodes: readonly LabelledNode[]): Topology[] {
-  // A driver puts its own zone label on real nodes, but the nodes of a scenario have only the well-known one.
-  const keyOnNodes = (key: string): string =>
-    key.endsWith("/zone") && nodes.every(({ labels }) => labelOf(labels, key) === undefined)
-      ? LABEL_ZONE
-      : key;
-  return storageClass.allowedTopologies.flatMap((term) =>
+  const allowed = storageClass.allowedTopologies.flatMap((term) =>
     term.reduce<Topology[]>(
       (partial, { key, values }) =>
-        partial.flatMap((one) => values.map((value): Topology => [...one, [keyOnNodes(key), value]])),
+        partial.flatMap((one) => values.map((value): Topology => [...one, [key, value]])),
       [[]],
     ),
   );
+  return isZonal(storageClass) ? allowed.flatMap((one) => zonesWithin(one, nodes)) : allowed;
+}
+
+/** A disk is in one zone even if its class names only a region. */
+function zonesWithin(topology: Topology, nodes: readonly LabelledNode[]): Topology[] {
+  if (topology.some(([key]) => isZoneLabel(key))) return [topology];
+  const zones = nodes
+    .filter(({ labels }) => topology.every(([key, value]) => labelOf(labels, key) === value))
+    .flatMap(({ labels }) => labelOf(labels, LABEL_ZONE) ?? []);
+  return zones.length === 0 ? [topology] : zones.map((zone) => [...topology, [LABEL_ZONE, zone]]);
 }
 
 /** Every node that has the driver's topology keys counts, whether or not it is Ready or schedulable. */

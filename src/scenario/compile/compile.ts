@@ -81,6 +81,7 @@ import { checkProvider, compileProvider, hasSurgeUpgrade } from "./provider.js";
 import { compileRequestPath } from "./request-path.js";
 import { noteRequestPathLimits } from "./request-path-limits.js";
 import { checkSizeLimits } from "./size-limits.js";
+import { withWellKnownZones } from "./storage-zones.js";
 import { compileTimings } from "./timings.js";
 import { compileTopology, type NodePoolCount, poolNodeTest } from "./topology.js";
 import { fittingIntervalUs, horizonWithTraces } from "./trace-end.js";
@@ -281,7 +282,8 @@ function compileModel(
   );
   const found = findApplications(spec.applications, written, context);
   const resolved = resolveServices(found.found, written.objects);
-  const applied = { ...written, objects: withDevices(resolved.objects, spec.topology) };
+  const zoned = withWellKnownZones(resolved.objects, spec.topology, written.nodes);
+  const applied = { ...written, objects: withDevices(zoned, spec.topology) };
   const { users, missing } = usersOfServices(spec, applied, place, problems);
   const loaded = missing.length === 0 ? applied : { ...applied, objects: [...applied.objects, ...missing] };
   const { objects, nodes } = loaded;

@@ -7,6 +7,7 @@ import type { NodeSelectorTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";
+import { isZoneLabel } from "../../kube/api/provisioners.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
@@ -234,7 +235,8 @@ export function namedValues(objects: readonly KubernetesObject[], label: string)
     if (object.kind === "PersistentVolume") ofTerms(object.nodeAffinity);
     if (object.kind === "StorageClass") {
       for (const { key, values: allowed } of object.allowedTopologies.flat()) {
-        if (key === label) for (const value of allowed) values.add(value);
+        if (key === label || (label === LABEL_ZONE && isZoneLabel(key)))
+          for (const value of allowed) values.add(value);
       }
     }
     for (const { spec } of groupOf(object)) {

@@ -6,6 +6,7 @@ import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.
 import { VolumeTable } from "../../../src/policies/framework/volumes.js";
 import { bindImmediateClaims } from "../../../src/policies/kubernetes/volume-controller.js";
 import { constraintOf } from "../../../src/remedies/constraints.js";
+import { estimateLayout } from "../../../src/scenario/init/nodes.js";
 import { scenarioSnapshot } from "../../../src/snapshot/queries/scenario-snapshot.js";
 import { compiledOf } from "../scenarios.js";
 
@@ -104,6 +105,11 @@ describe("the zone of a volume with Immediate binding", () => {
     expect(storageAssumptions(compiled({ provisioner }, [claim("a")]).model.objects)).toEqual([]);
   });
 
+  it("is not restricted for a regional disk of Alibaba", () => {
+    const parameters = { type: "cloud_regional_disk_auto" };
+    expect(zonesOf({ provisioner: "diskplugin.csi.alibabacloud.com", parameters }, ["a"])).toEqual(["any"]);
+  });
+
   it("is a stated assumption for an unknown provisioner, unless the input shows its topology", () => {
     const unknown = { provisioner: "disk.example.com" };
     const drivers = [{ name: "disk.example.com", nodeID: "n", topologyKeys: [ZONE] }];
@@ -180,5 +186,44 @@ describe("a pod whose volume is in a zone", () => {
     expect(pending(EBS, {}, failures)).toEqual([expect.not.stringContaining("WaitForFirstConsumer")]);
     const efs = { provisioner: "efs.csi.aws.com", volumeBindingMode: "WaitForFirstConsumer" };
     expect(pending(efs, {}, failures)).toEqual([]);
+  });
+
+  const zoneLost = [{ kind: "terminateInstance", scope: { zone: "a" }, at: "2m" }];
+
+  describe.each(["Immediate", "WaitForFirstConsumer"])("with %s", (volumeBindingMode) => {
+    it("starts if allowedTopologies uses the driver's own zone label", () => {
+      const allowed = allowing("topology.ebs.csi.aws.com/zone", "a", "b");
+      expect(pending({ ...EBS, ...allowed, volumeBindingMode }, {})).toEqual([]);
+    });
+
+    it("cannot leave the zone if allowedTopologies names only a region", () => {
+      const allowed = allowing("topology.kubernetes.io/region", "home");
+      expect(pending({ ...EBS, ...allowed, volumeBindingMode }, {}, zoneLost)).toHaveLength(1);
+    });
+  });
+
+  it.each([
+    ["driver.longhorn.io", "numberOfReplicas"],
+    ["pxd.portworx.com", "repl"],
+  ])("can leave the zone only if %s replicates the volume", (provisioner, key) => {
+    const withCopies = (count: string) =>
+      pending(
+        { provisioner, parameters: { [key]: count }, volumeBindingMode: "WaitForFirstConsumer" },
+        {},
+        zoneLost,
+      );
+    expect(withCopies("1")).toHaveLength(1);
+    expect(withCopies("3")).toEqual([]);
+  });
+});
+
+describe("the nodes that are estimated for manifests", () => {
+  it("are in the zones that a StorageClass names by the driver's own label", () => {
+    const { model } = compiled(EBS, []);
+    const allowedTopologies = [[{ key: "topology.ebs.csi.aws.com/zone", values: ["x", "y", "z"] }]];
+    const classes = model.objects.flatMap((one) =>
+      one.kind === "StorageClass" ? { ...one, allowedTopologies } : [],
+    );
+    expect(estimateLayout(classes).zones).toEqual(["x", "y", "z"]);
   });
 });

@@ -162,7 +162,11 @@ function replicationOf(provisioner: string, parameters: Field): StorageClass["re
   const has = (pattern: RegExp, ...keys: string[]): boolean =>
     keys.some((key) => pattern.test(String(parameters.at(key).value)));
   // Ceph's block driver restricts a volume only if its class has a pool for each failure domain.
-  if (isNetworkStorage(provisioner) && !has(/domainSegments/, "topologyConstrainedPools")) return "allZones";
+  const isConstrained = has(/domainSegments/, "topologyConstrainedPools");
+  // With one replica, the data of Longhorn or Portworx is lost with its node.
+  const hasOneCopy = has(/^1$/, "numberOfReplicas", "repl");
+  if (isNetworkStorage(provisioner) && !isConstrained && !hasOneCopy) return "allZones";
+  if (has(/^cloud_regional_disk_auto$/, "type")) return "allZones";
   if (has(/_ZRS$/i, "skuName", "skuname", "storageAccountType", "storageaccounttype")) return "allZones";
   const isRegional =
     has(/^regional-pd$/i, "replication-type") || has(/^hyperdisk-balanced-high-availability$/, "type");

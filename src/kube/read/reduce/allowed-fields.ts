@@ -122,7 +122,7 @@ export const CLOSED_FIELDS = closed({
   emptyDir: "medium",
   csi: "driver volumeHandle",
   ".parameters":
-    "skuName skuname storageAccountType storageaccounttype replication-type type topologyConstrainedPools",
+    "skuName skuname storageAccountType storageaccounttype replication-type type topologyConstrainedPools numberOfReplicas repl",
   "awsElasticBlockStore cinder portworxVolume": "volumeID",
   azureDisk: "diskURI",
   gcePersistentDisk: "pdName readOnly",
