@@ -32,7 +32,8 @@ import { VrrpEntryPoint } from "./vrrp-entry-point.js";
 export type EntryLoss = { readonly fraction: number } & (
   | { readonly kind: "centre"; readonly centre: number }
   | { readonly kind: "ingress"; readonly service: number; readonly centre: number }
-  | { readonly kind: "down" | "deadTarget" | "capacity"; readonly name: string }
+  | { readonly kind: "down" | "capacity"; readonly name: string }
+  | { readonly kind: "deadTarget"; readonly name: string; readonly nodes: readonly number[] }
   | ({
       readonly kind: "noTarget";
       readonly name: string;
@@ -169,7 +170,8 @@ export class EntryPointChain {
     const failed = untargeted.reduce((rest, one) => rest - one.fraction, 1 - sent);
     const lost = fraction * failed;
     const own = (): EntryLoss[] => {
-      if (entryPoint instanceof CloudLoadBalancer) return [{ kind: "deadTarget", name, fraction: lost }];
+      if (entryPoint instanceof CloudLoadBalancer)
+        return [{ kind: "deadTarget", name, nodes: entryPoint.deadNodes(target), fraction: lost }];
       if (!isPowered && (position > 0 || entryPoint instanceof IngressEntryPoint))
         return [{ kind: "centre", centre, fraction: lost }];
       if (entryPoint instanceof IngressEntryPoint)

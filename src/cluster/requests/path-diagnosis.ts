@@ -110,7 +110,8 @@ export class PathDiagnosis {
           kind: "deadTarget",
           object: `entryPoint/${loss.name}`,
           effect: "direct",
-          failure: this.#failureOfTargets(),
+          // Without a dead node, the clients use the address of a zone that is down.
+          failure: loss.nodes.length === 0 ? failure : this.#failureOfNodes(loss.nodes),
         });
       default: {
         const kind = ENTRY_CAUSES[loss.kind];
@@ -125,15 +126,9 @@ export class PathDiagnosis {
     }
   }
 
-  /** An autoscaler removes nodes too, so a failure that affects neither nodes nor the network is not to blame. */
-  #failureOfTargets(): string | undefined {
-    const { failures } = this.#losses;
-    const likely = failures.find(
-      ({ kind, isOnPods }) =>
-        !isOnPods && (hasTrait(kind, "stopsNodes") || hasTrait(kind, "partitionsNetwork")),
-    );
-    return (likely ?? failures.find(({ kind, nodes }) => nodes.size > 0 || hasTrait(kind, "degradesNetwork")))
-      ?.name;
+  /** An autoscaler removes nodes too, so a failure is to blame only if it took one of the dead nodes. */
+  #failureOfNodes(dead: readonly number[]): string | undefined {
+    return this.#losses.failures.find(({ nodes }) => dead.some((node) => nodes.has(node)))?.name;
   }
 
   /** Dedicated hosts that are down, or still booting after a repair, are not down because of a node's failure. */

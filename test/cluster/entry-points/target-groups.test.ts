@@ -44,6 +44,7 @@ describe("externalTrafficPolicy: Local", () => {
     expect(3 * lostSeconds(result)).toBeGreaterThanOrEqual(4);
     expect(3 * lostSeconds(result)).toBeLessThanOrEqual(7);
     expect(mainCause(result)).toBe("deadTarget");
+    expect(result.causes?.find(({ kind }) => kind === "deadTarget")?.failure).toBe("power-node-a-w-0");
   });
 
   it("does not blame an unrelated failure for a node that Karpenter removed", () => {
@@ -54,11 +55,12 @@ describe("externalTrafficPolicy: Local", () => {
       {},
       {
         objects: [...app("web"), nodePool],
+        nodes: [3, 0],
         pool: "labels: { karpenter.sh/nodepool: general }",
         horizon: "10m",
         spec: [
           "autoscaling: { nodes: { by: karpenter } }",
-          "failures: [{ kind: certificate, scope: { etcdMember: etcd-a-0 }, at: 90s }]",
+          "failures: [{ kind: certificate, scope: { etcdMember: etcd-a-0 }, at: 90s }, { kind: power, scope: { zone: b }, at: 90s }]",
         ],
       },
     );
