@@ -85,8 +85,9 @@ function statedPeriod({ row, column }: PriceCell, unit: string): Period | undefi
 function periodInOtherColumn(row: CsvRow): string | undefined {
   const name = row.header.names.find((one) => {
     const text = row.optionalText(one);
-    // A single letter is more often a name, and `3 years` under `term` is the length of a reservation.
-    if (text.length < 2 || NAME_COLUMN.test(one) || (TERM_COLUMN.test(one) && /\d/.test(text))) return false;
+    // A single letter is more often a name.
+    if (text.length < 2 || NAME_COLUMN.test(one)) return false;
+    if (TERM_COLUMN.test(one) && RESERVATION_LENGTH.test(text)) return false;
     return (periodHours(wordsOf(text)) ?? 1) !== 1;
   });
   return name && `the column "${name}" says "${row.optionalText(name)}"`;
@@ -94,13 +95,19 @@ function periodInOtherColumn(row: CsvRow): string | undefined {
 
 const NAME_COLUMN = /^(?:zone|region|sku)$|(?:name|(?:^|instance|machine)[ _-]?type)$/i;
 const TERM_COLUMN = /term|commit|contract|lease|reserv/i;
+/** `3 years` and `36 months` are reservations, but `1 month` is as likely to be the period of the price. */
+const RESERVATION_LENGTH = /\d\W*y|\d\d/i;
 
 function periodInTitle(title: string): string | undefined {
-  const phrases = title.matchAll(
-    /(?:\bper |\/ ?)([a-z]{2,})|\b([a-z]+) (?:\S+ )?(?:price|pricing|cost|rate)/gi,
-  );
-  const found = [...phrases].find(
-    ([, after, before]) => (periodHours(wordsOf(after ?? before ?? "")) ?? 1) !== 1,
+  const found = TITLE_PHRASES.flatMap((phrase) => [...title.matchAll(phrase)]).find(
+    ([, word = ""]) => (periodHours(wordsOf(word)) ?? 1) !== 1,
   );
   return found && `the title says "${found[0]}"`;
 }
+
+/** These capture the period in `EUR per month`, `Monthly list prices` and `Prices (monthly)`, but not in `updated monthly`. */
+const TITLE_PHRASES = [
+  /(?:\bper |\/ ?)([a-z]{2,})/gi,
+  /\b([a-z]+) (?:\S+ )?(?:price|pricing|cost|rate)/gi,
+  /(?<=(?:[(,:;-]|\b(?:prices?|are)) *)\b([a-z]+ly)\b/gi,
+];

@@ -26,8 +26,9 @@ const ON_DEMAND_NAMES = [
 const SPOT_NAMES = ["spot", "spot price", "spot cost", "price spot"];
 const NAME_WORDS = new Set([...ON_DEMAND_NAMES, ...SPOT_NAMES].flatMap((name) => name.split(" ")));
 
+/** A billing cycle or frequency is not a unit, because hourly prices are also invoiced monthly. */
 const UNIT_NAME =
-  /^(?:(?:price|pricing|billing|billed|time|usage|cost|rate) ?)?(?:units?|period|per|interval|cycle|frequency|uom|unit ?of ?measure(?:ment)?|unit description)$/;
+  /^(?:(?:price|pricing|billing|billed|time|usage|cost|rate) ?)?(?:units?|period|per|interval|uom|unit ?of ?measure(?:ment)?|unit (?:description|name|type))$/;
 
 export function priceColumns(
   header: readonly string[],
@@ -71,9 +72,17 @@ function parseName(
   const isRate = name.includes("/") || words.includes("per");
   // `price 3yr` names the term of a reservation, and not the period of the price.
   const hours = isRate || rest.length === 1 ? periodHours(rest) : undefined;
-  if (hours === undefined) return isRate && subject !== "" ? { name, subject, hours: "unknown" } : undefined;
+  if (hours === undefined)
+    return isRate && isPriceRate(name) ? { name, subject, hours: "unknown" } : undefined;
   // `monthly` and `EUR/month` are prices, but `month` may be a date.
   const isPrice =
     subject !== "" || isRate || name.match(CURRENCIES) !== null || /ly$|^annual$/.test(rest.join());
   return isPrice ? { name, subject, hours } : undefined;
+}
+
+/** `spot per vCPU` is a price with an unknown period, but `spot interruptions per month` is not a price. */
+function isPriceRate(name: string): boolean {
+  const words = wordsOf(name.replace("/", " per "));
+  const measured = withoutFiller(words.slice(0, words.indexOf("per")));
+  return measured.length > 0 && measured.every((word) => NAME_WORDS.has(word));
 }

@@ -77,6 +77,12 @@ describe("a price file", () => {
     'type,price\nx,"$1,460.00 / mo"',
     "type,price,term,month\nx,2,3 years,May",
     "type;price\nx;2,000",
+    "type,price,unit_name\nx,1460,month",
+    "type,hourly_price,billing_cycle\nx,2,monthly",
+    "type,price,frequency\nx,2,3.5 GHz",
+    "type,price,spot interruptions per month\nx,2,3",
+    "type,price,commitment\nx,2,36 months",
+    "Prices, updated monthly\ntype,price\nx,2",
   ])("gives an hourly price of 2 for %j", (text) => {
     const problems = new Problems();
     const list = readPrices(text, "p.csv", problems);
@@ -137,6 +143,9 @@ describe("a price file", () => {
     ["type,monthly,spot\na,70,20\n", 'other prices have the header "monthly"'],
     ["type,price,charged\na,70,monthly\n", 'the column "charged" says "monthly"'],
     ["Prices in EUR per month\ntype,price\na,70\n", 'the title says "per month"'],
+    ["Prices (monthly)\ntype,price\na,70\n", 'the title says "monthly"'],
+    ["type,price,billing_cycle\na,0.1,monthly\n", 'the column "billing_cycle" says "monthly"'],
+    ["type,price,term\na,70,1 month\n", 'the column "term" says "1 month"'],
     ["type;price;unit\na;1.460;month\n", "expected a number that is unambiguous"],
     ["type,price,unit\na,$70,EUR/month\n", "expected all prices in $, but this is in EUR"],
   ])("refuses %j", (text, message) => {
