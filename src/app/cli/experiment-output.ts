@@ -5,6 +5,7 @@ import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { Execution } from "../../experiments/execution/execute.js";
+import { folderOfAllShards } from "../../experiments/execution/shard-folders.js";
 import { withoutRuns } from "../../experiments/statistics/summary.js";
 import { rankLayouts } from "../../report/layout-ranking.js";
 import { layoutsTable } from "../../report/layouts.js";
@@ -29,11 +30,13 @@ export function resultLines(
   const afterVerdict = ({ verdict }: Answer, tables: VariantTables): Line[] =>
     variantOutputLines({ ...tables, verdict, verdicts, report }, width, showDetails);
   switch (details?.kind) {
-    case undefined:
+    case undefined: {
+      const shards = folderOfAllShards(execution.mainFolder);
       return [
         `${head.name}, shard ${head.shard}: ${counted(runs.completed, "run")} in ${folder}`,
-        `When all shards have finished, combine them with ${withProgram(commandLine(["merge"]), program)}.`,
+        `When all shards are in ${shards}, combine them: ${withProgram(commandLine(["merge", shards]), program)}`,
       ];
+    }
     case "Scenario":
       return reportLines({ ...details, verdicts, details: showDetails, folder, files, width, program });
     case "Study":

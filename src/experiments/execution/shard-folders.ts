@@ -3,7 +3,7 @@
  * time. The first one writes into the folder itself, and each of the others into a sub-folder.
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { refuseToOverwrite } from "../input/files.js";
 import { MANIFEST_FILE } from "../results/csv.js";
 import { makeFolder, type ResultsFolder } from "../results/results-folder.js";
@@ -18,6 +18,11 @@ const MARKER_FILE = ".shard";
 
 export function shardFolderName({ index, count }: Shard): string {
   return `shard-${index + 1}-of-${count}`;
+}
+
+/** Returns the folder that `seatrial merge` takes, given the folder of one shard. */
+export function folderOfAllShards(folder: string): string {
+  return /^shard-\d+-of-\d+$/.test(basename(folder)) ? dirname(folder) : folder;
 }
 
 /** Returns the folder that the shard may write to: `folder`, which must exist, or a sub-folder of it. */

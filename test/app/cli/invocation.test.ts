@@ -82,10 +82,14 @@ it("prints commands that work without seatrial on the PATH, and keeps them out o
   );
   const next = /next: (.*)/.exec(shell(`${init?.[1]} --out new`));
   expect(shell(`${next?.[1]} --help`)).toContain("main.js run study.yaml");
-  const merge = /them with (.*)\./.exec(
-    shell(`${start} run scenario.yaml --workers 0 --shard 1/1 --out shard`),
+  const [first, second] = ["1/2", "2/2"].map(
+    (shard) =>
+      /combine them: (.*)/.exec(
+        shell(`${start} run scenario.yaml --workers 0 --shard ${shard} --out 'my shards'`),
+      )?.[1],
   );
-  shell(`${merge?.[1]} shard --out merged`);
+  expect(first).toBe(second);
+  shell(`${first} --out merged`);
   expect(JSON.parse(workspace.read("merged/manifest.json")).inputs.command).toBe(
     "seatrial run scenario.yaml --policy default",
   );
