@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { publish } from "../../tools/build/publish.mjs";
 
@@ -60,6 +60,15 @@ describe("publishing a build", () => {
     const before = state();
     build("same");
     expect(state()).toEqual(before);
+  });
+
+  it("keeps the files of earlier builds out of the package", () => {
+    const manifest = { name: "example", version: "1.0.0", files: ["dist"] };
+    writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
+    const [old, current] = [basename(build("old")), basename(build("new"))];
+    const packed = execFileSync("npm", ["pack", "--dry-run", "--json"], { cwd: folder, encoding: "utf8" });
+    for (const name of ["new.d.ts", current]) expect(packed).toContain(name);
+    for (const name of ["old.d.ts", old]) expect(packed).not.toContain(name);
   });
 
   it("restores a file that is missing", () => {

@@ -30,14 +30,16 @@ export function publish({ code, files }, dist) {
   const pointer = join(dist, "current-build");
   const previous = existsSync(pointer) ? readFileSync(pointer, "utf8").trim() : id;
   writeEntryPoints(files, id);
-  const names = filesBelow(files);
+  const names = new Set([...filesBelow(files), ".npmignore"]);
+  const obsolete = existsSync(dist) ? filesBelow(dist, "builds").filter((name) => !names.has(name)) : [];
+  writeNpmIgnore(files, id, obsolete);
   moveChanged(code, join(dist, "builds", id));
   moveChanged(files, dist);
   // The modification time of a build's folder records when it was last the current build.
   const replaced = join(dist, "builds", previous);
   if (previous !== id && existsSync(replaced)) utimesSync(replaced, new Date(), new Date());
   removeOldBuilds(join(dist, "builds"), id);
-  removeOldFiles(dist, new Set(names));
+  removeOldFiles(dist, obsolete);
 }
 
 function writeEntryPoints(folder, id) {
@@ -47,13 +49,17 @@ function writeEntryPoints(folder, id) {
     "workers/task.js": `export * from "../builds/${id}/workers/task.js";\n`,
     // Modules that are not bundled, as in tests, find the build here (src/base/package-files.ts).
     "current-build": `${id}\n`,
-    // `npm pack` leaves out the replaced builds.
-    ".npmignore": `/builds/*\n!/builds/${id}\n`,
   };
   for (const [name, text] of Object.entries(texts)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text, { mode: text.startsWith("#!") ? 0o777 : 0o666 });
   }
+}
+
+/** Makes `npm pack` leave out the replaced builds, and the files that only they wrote. */
+function writeNpmIgnore(folder, id, obsolete) {
+  const lines = ["/builds/*", `!/builds/${id}`, ...obsolete.map((name) => `/${name.replaceAll(sep, "/")}`)];
+  writeFileSync(join(folder, ".npmignore"), `${lines.join("\n")}\n`);
 }
 
 function moveChanged(from, to) {
@@ -75,10 +81,8 @@ function removeOldBuilds(folder, current) {
 }
 
 /** Removes what only earlier builds wrote, such as the declarations of a deleted module. */
-function removeOldFiles(dist, current) {
-  for (const name of filesBelow(dist, "builds")) {
-    if (!current.has(name) && isOld(join(dist, name))) rmSync(join(dist, name), { force: true });
-  }
+function removeOldFiles(dist, obsolete) {
+  for (const path of obsolete.map((name) => join(dist, name)).filter(isOld)) rmSync(path, { force: true });
 }
 
 function isOld(path) {
