@@ -88,21 +88,29 @@ describe("the tasks of a job", () => {
 });
 
 describe("seatrial job", () => {
-  it.each([
-    ["out", true],
-    ["in", false],
-  ])("with the results on the claim %s, protects the inputs from fsGroup: %s", async (claim, readOnly) => {
-    const job = await workspace.inProcess(
-      "job",
-      "base/scenario.yaml",
-      "--parts=2",
-      `--claim=${claim}`,
-      "--files-claim=in",
-    );
-    expect(objectsOf(job.stdout).at(-1)?.spec?.template?.spec).toMatchObject({
+  const podWithClaims = async (files: string, results: string) => {
+    const claims = [`--files-claim=${files}`, `--claim=${results}`];
+    const job = await workspace.inProcess("job", "base/scenario.yaml", "--parts=2", ...claims);
+    return objectsOf(job.stdout).at(-1)?.spec?.template?.spec;
+  };
+
+  it("protects the claim of the inputs from fsGroup", async () => {
+    expect(await podWithClaims("in", "out")).toMatchObject({
       volumes: expect.arrayContaining([
-        { name: "study", persistentVolumeClaim: { claimName: "in", readOnly } },
+        { name: "study", persistentVolumeClaim: { claimName: "in", readOnly: true } },
       ]),
+    });
+  });
+
+  it("mounts one volume twice if the inputs and the results share a claim", async () => {
+    const volumeMounts = [
+      { name: "results", mountPath: "/study", readOnly: true },
+      { name: "results", mountPath: "/results" },
+      { name: "tmp" },
+    ];
+    expect(await podWithClaims("both", "both")).toMatchObject({
+      containers: [{ volumeMounts }],
+      volumes: [{ name: "results", persistentVolumeClaim: { claimName: "both" } }, { name: "tmp" }],
     });
   });
 

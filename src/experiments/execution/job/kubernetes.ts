@@ -10,6 +10,7 @@ import { jobName, taskScript } from "./task-script.js";
 /** The exit codes for invalid input (2) and for an error in a run (3). Retrying does not help after either. */
 const PERMANENT_EXIT_CODES = [2, 3];
 const [PACKED_FOLDER, INPUT_FOLDER, RESULTS_FOLDER] = ["/packed", "/study", "/results"];
+const RESULTS_VOLUME = "results";
 /** The user and group of the Dockerfile. Naming them lets the pods also start from an image whose default is root. */
 const USER_ID = 1000;
 
@@ -35,8 +36,8 @@ interface Mount {
   readonly name: string;
   readonly mountPath: string;
   readonly readOnly?: true;
-  /** The source of the volume, as a pod's `volumes` lists it. */
-  readonly source: object;
+  /** The source of the volume, as a pod's `volumes` lists it. A second mount of a volume has none. */
+  readonly source?: object;
 }
 
 /** How the input files reach the pods. */
@@ -70,7 +71,7 @@ export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions
     }),
   ];
   const results = {
-    name: "results",
+    name: RESULTS_VOLUME,
     mountPath: RESULTS_FOLDER,
     source: { persistentVolumeClaim: { claimName: claim } },
   };
@@ -114,18 +115,15 @@ function inConfigMaps(job: string, { source }: Experiment): Inputs {
 }
 
 function onClaim(claimName: string, resultsClaim: string, { source }: Experiment): Inputs {
+  const volume =
+    claimName === resultsClaim
+      ? // A pod with two volumes for one claim stays in ContainerCreating (https://github.com/kubernetes/kubernetes/issues/127004).
+        { name: RESULTS_VOLUME }
+      : // Without readOnly here, fsGroup would change the group and the permissions of the user's files.
+        { name: "study", source: { persistentVolumeClaim: { claimName, readOnly: true } } };
   return {
     objects: [],
-    mounts: [
-      {
-        name: "study",
-        mountPath: INPUT_FOLDER,
-        readOnly: true,
-        // Without readOnly here, fsGroup would change the group and the permissions of the user's files. A claim that
-        // also holds the results must stay writable.
-        source: { persistentVolumeClaim: { claimName, readOnly: claimName !== resultsClaim } },
-      },
-    ],
+    mounts: [{ ...volume, mountPath: INPUT_FOLDER, readOnly: true }],
     commands: [],
     entryFiles: source.entryFiles.map((file) => basename(file)),
   };
@@ -185,7 +183,7 @@ function indexedJob(
           automountServiceAccountToken: false,
           securityContext: POD_SECURITY,
           containers: [container],
-          volumes: mounts.map((mount) => ({ name: mount.name, ...mount.source })),
+          volumes: mounts.flatMap((mount) => (mount.source ? { name: mount.name, ...mount.source } : [])),
         },
       },
     },
