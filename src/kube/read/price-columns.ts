@@ -26,9 +26,9 @@ const ON_DEMAND_NAMES = [
 const SPOT_NAMES = ["spot", "spot price", "spot cost", "price spot"];
 const NAME_WORDS = new Set([...ON_DEMAND_NAMES, ...SPOT_NAMES].flatMap((name) => name.split(" ")));
 
-/** A billing cycle or frequency is not a unit, because hourly prices are also invoiced monthly. */
+/** A billing cycle, period or interval is not a unit, because hourly prices are also invoiced monthly. */
 const UNIT_NAME =
-  /^(?:(?:price|pricing|billing|billed|time|usage|cost|rate) ?)?(?:units?|period|per|interval|uom|unit ?of ?measure(?:ment)?|unit (?:description|name|type))$/;
+  /^(?!billing ?(?:period|interval))(?:(?:price|pricing|billing|billed|time|usage|cost|rate) ?)?(?:units?|period|per|interval|uom|unit ?of ?measure(?:ment)?|unit (?:description|name|type))$/;
 
 export function priceColumns(
   header: readonly string[],

@@ -59,7 +59,7 @@ describe("a price file", () => {
 
   it.each([
     "type,price,unit\nx,1460,month",
-    "type,price,Billing Period\nx,17520,Yearly",
+    "type,price,Billing Unit\nx,17520,Yearly",
     "Instance Type,PricePerUnit,Unit,LeaseContractLength\nx,2,Hrs,1yr",
     "sku,retailPrice,unitOfMeasure\nx,2,1 Hour",
     "sku,unitPrice,Unit of Measure\nx,200,100 Hours",
@@ -144,6 +144,7 @@ describe("a price file", () => {
     ["type,price,charged\na,70,monthly\n", 'the column "charged" says "monthly"'],
     ["Prices in EUR per month\ntype,price\na,70\n", 'the title says "per month"'],
     ["Prices (monthly)\ntype,price\na,70\n", 'the title says "monthly"'],
+    ["type,price,Billing Period\na,0.1,monthly\n", 'the column "Billing Period" says "monthly"'],
     ["type,price,billing_cycle\na,0.1,monthly\n", 'the column "billing_cycle" says "monthly"'],
     ["type,price,term\na,70,1 month\n", 'the column "term" says "1 month"'],
     ["type;price;unit\na;1.460;month\n", "expected a number that is unambiguous"],
