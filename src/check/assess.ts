@@ -138,7 +138,8 @@ async function simulateJobs(
           errors[index] = `the trials of ${job.original.name} failed: ${outcome.error}`;
         if (outcome.status === "done") results[part] = outcome.result;
         if (Object.keys(results).length === job.parts) known.set(job.key, results);
-        onProgress?.(++finished, parts.length);
+        finished++;
+        onProgress?.(finished, parts.length);
       },
     },
     runner,
