@@ -63,7 +63,8 @@ describe("docs/reference/output-files.md", () => {
     const { code, stderr } = await workspace.seatrial(...args, "--workers", "0", "--quiet", "--out", heading);
     expect([code, stderr]).toEqual([0, ""]);
     const chapter = sectionOf(page, `## ${heading}`);
-    for (const [file, text] of Object.entries(workspace.texts(heading))) {
+    for (const file of workspace.list(heading)) {
+      const text = workspace.read(`${heading}/${file}`);
       // The page does not repeat the columns of a file that it documents elsewhere. The Scenario chapter's
       // section on the file therefore counts too, and so does the section on objectives.csv.
       const shared = file === "objectives.csv" ? page : sectionOf(page, "## Files of a Scenario");
