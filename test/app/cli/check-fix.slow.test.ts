@@ -78,7 +78,8 @@ describe("seatrial check --fix", () => {
   });
 
   it("has changed nothing if the results cannot be written", async () => {
-    mkdirSync(pathOf("out/summary.md"), { recursive: true });
+    // The write fails only after the check has run, as on a full disk.
+    mkdirSync(pathOf("out/.seatrial-partial-summary.md"), { recursive: true });
     const { code, stdout, stderr } = await check("--fix");
     expect([code, workspace.read("k8s/web.yaml")]).toEqual([2, SERVER]);
     expect(stderr).toContain("--fix: no file was edited");

@@ -101,14 +101,12 @@ describe("seatrial check", () => {
       code: 1,
       stdout: expect.stringMatching(/^NOT CHECKED/),
     });
-    workspace.write("old/findings.json", "earlier");
-    mkdirSync(pathOf("old/summary.md"));
-    const { code, stderr } = await workspace.inProcess(...args.slice(0, -1), "old");
-    expect([code, workspace.list("old"), workspace.read("old/findings.json")]).toEqual([
-      2,
-      ["findings.json", "summary.md"],
-      "earlier",
-    ]);
+    const out = args.at(-1) ?? "";
+    const before = workspace.read(`${out}/findings.json`);
+    // The write fails only after the check has run, as on a full disk.
+    mkdirSync(pathOf(`${out}/.seatrial-partial-summary.md`));
+    const { code, stderr } = await workspace.inProcess(...args, "--fail-on", "never");
+    expect([code, workspace.read(`${out}/findings.json`)]).toEqual([2, before]);
     expect(stderr).toContain("could not be written");
   });
 

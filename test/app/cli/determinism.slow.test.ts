@@ -82,6 +82,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     expect(files.includes("recovery.csv")).toBe(inline?.["failures.csv"]?.trim().includes("\n"));
     const optional: readonly string[] = [...ISOLATION_FILES, "queues.csv", "recovery.csv"];
     expect(files.filter((file) => !optional.includes(file))).toEqual([
+      ".seatrial-files",
       "causes.csv",
       "comparison.csv",
       "conditions.csv",
@@ -123,6 +124,7 @@ describe("the last variant of each shipped EtcdStudy, with a shorter horizon", (
     }
     const [inline, ...others] = folders;
     expect(Object.keys(inline ?? {})).toEqual([
+      ".seatrial-files",
       "comparison.csv",
       "elections.csv",
       "manifest.json",

@@ -101,7 +101,10 @@ describe.each([
     while (!hasRuns() && child.exitCode === null) await new Promise((resolve) => setTimeout(resolve, 1));
     child.kill("SIGKILL");
     await ended;
-    expect(workspace.list(`out-${kind}/killed`)).toEqual(["unfinished"]);
+    expect(workspace.list(`out-${kind}/killed`)).toEqual([
+      expect.stringMatching(/^\.seatrial-lock-/),
+      "unfinished",
+    ]);
   }, 120_000);
 
   it("reports the objectives that a variant misses", () => {

@@ -201,7 +201,7 @@ describe.skipIf(!isOnPath("kustomize"))("kustomize", () => {
     const changes = new WrittenObjects(parse(text)).changes(own);
     const files = kustomizeFiles({ changes, summaries: [] }, { changes: [], summaries: [] }, "out");
     expect(files.filter((file) => file.text.includes("example-credential"))).toEqual([]);
-    writeFiles(folder, [...files, { path: "fixes/original.yaml", text }]);
+    writeFiles(folder, [...files, { path: "fixes/original.yaml", text }], true);
     return objectsOf(execFileSync("kustomize", ["build", join(folder, "fixes")], { encoding: "utf8" }));
   }
 
