@@ -1,5 +1,5 @@
 /**
- * The owner of a results folder. Every command writes its results through it.
+ * The owner of a results folder. Every command that has such a folder writes through it.
  *
  * It replaces or removes a file only if Seatrial wrote it, it is unchanged, and the command does not read it. A command
  * claims its files before it simulates, so that a collision costs no time. Each file is checked again when it is written.
