@@ -168,13 +168,13 @@ describe("the matrix of layouts in the terminal", () => {
   it("fits one screen with the best layouts, and counts the others", () => {
     const failures = (run: Run) =>
       Object.fromEntries([...Array(12).keys()].map((n) => [`failure-${n}`, [run]]));
-    const layouts = [...Array(30).keys()].map((n) =>
-      layout(`layout-${n}`, failures(n === 29 ? recovers() : NEVER)),
+    const layouts = [...Array(45).keys()].map((n) =>
+      layout(`layout-${n}`, failures(n === 44 ? recovers() : NEVER)),
     );
     const { lines } = compared(...layouts);
-    expect(lines()).toHaveLength(25);
+    expect(lines()).toHaveLength(40);
     expect(lines().filter((line) => line.length > 80)).toEqual([]);
-    expect(lines().join("\n")).toMatch(/^layout-29 .*^… and 14 more layouts and 8 more columns$/ms);
+    expect(lines().join("\n")).toMatch(/^layout-44 .*^… and 14 more layouts and 8 more columns$/ms);
     expect(lines(true).join("\n")).toMatch(/failure-11.*^layout-28 /ms);
   });
 });

@@ -290,7 +290,7 @@ describe("the summary of one policy", () => {
         names.map((name) => ({ ...RTO, of: `statefulset/shop/${name}` })),
       ),
     );
-    expect(screen.length).toBeLessThanOrEqual(25);
+    expect(screen.length).toBeLessThanOrEqual(40);
     expect(screen.filter((line) => line.length > 80)).toEqual([]);
     const shown = screen.filter((line) => line.endsWith("RTO missed")).length;
     expect(screen.join(" ")).toContain(`${300 - shown} more Services: ${61 - shown} missed`);

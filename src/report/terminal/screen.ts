@@ -1,7 +1,7 @@
 /** Fits an output into one screen. Each section has forms of growing length, and the most useful ones get the room. */
 import { joinedSections, type Line } from "./styles.js";
 
-export const SCREEN_LINES = 25;
+export const SCREEN_LINES = 40;
 
 export interface Form {
   /** Lower ranks get room first. Rank 0 is always shown. */

@@ -80,10 +80,10 @@ describe("a plan over months", () => {
     expect(text).toContain("because the price file has no price for apps");
   });
 
-  it("fits 25 lines of 80 columns, however often the nodes change", async () => {
+  it("fits 40 lines of 80 columns, however often the nodes change", async () => {
     const { stdout } = await plan("--growth 12% --months 13 --start 2027-01 --lead-time 4mo --no-simulate");
     const lines = stdout.trimEnd().split("\n");
-    expect(lines.length).toBeLessThanOrEqual(25);
+    expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => line.length > 80 && !line.startsWith("Report"))).toEqual([]);
     expect(stdout).toMatch(/^Mar 2027 .* overdue/m);
     expect(stdout).toMatch(/^\.\.\.\nJan 2028/m);

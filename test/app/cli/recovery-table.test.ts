@@ -75,11 +75,11 @@ async function answerOf(text: string, ...options: string[]) {
 }
 
 describe("the recovery table", () => {
-  it("has each failure's RTO, RPO and quorum, the worst first, within 25 lines and in recovery.csv", async () => {
+  it("has each failure's RTO, RPO and quorum, the worst first, within 40 lines and in recovery.csv", async () => {
     const { stdout, code } = await run(scenario([REPLICA, PRIMARY, SITE], objectives("2s")));
     const lines = stdout.trimEnd().split("\n");
     expect(code).toBe(1);
-    expect(lines.length).toBeLessThanOrEqual(25);
+    expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => /^\S+-lost {2}/.test(line)).map((line) => line.split(/ {2,}/))).toEqual([
       ["metro-lost", "> 4m", "3s", "60", "lost", "yes", "both missed"],
       ["a-lost", expect.stringMatching(/^\d+s$/), "3s", "60", "kept", "no", "RPO missed"],
