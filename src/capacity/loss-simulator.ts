@@ -3,7 +3,7 @@
  * centre or site. Each case that fails is saved as a scenario file, so that the user can repeat it.
  */
 
-import { dirname, isAbsolute, join, relative } from "node:path";
+import { join } from "node:path";
 import { commandLine } from "../base/command-line.js";
 import { CAUSES } from "../base/metrics/conditions.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
@@ -14,12 +14,9 @@ import type { Model } from "../cluster/model/model.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
-import { writeYaml } from "../kube/read/yaml.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Loss } from "../outages/survivals.js";
-import { withTopologyTerms } from "../scenario/aliases.js";
-import { mapPaths } from "../scenario/paths.js";
-import { type Scenario, scenarioSchema } from "../scenario/schema/scenario.js";
+import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import type { PendingPod } from "../snapshot/pools/plan-cluster.js";
 import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
@@ -27,6 +24,7 @@ import { blockingWebhook } from "./blocking-webhook.js";
 import { objectivesText, strandedText, webhookText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { scenarioText } from "./scenario-file.js";
 import type { Sizing } from "./sizing.js";
 import { strandedPods } from "./stranded.js";
 import { withCounts, withLoss, withScenario } from "./variant.js";
@@ -183,24 +181,11 @@ export class LossSimulator {
   /** Writes the scenario to the results folder, and returns the command that repeats the failing replication. */
   #save(scenario: Scenario, replication: number): string {
     const name = `counter-example-${this.#simulations}.yaml`;
-    const origin = dirname(this.#input.opened.parsed.file);
-    const rebased = (path: string): string =>
-      isAbsolute(path) ? path : relative(this.#input.folder.path, join(origin, path)).replaceAll("\\", "/");
-    const { seed, terms } = this.#input.model;
-    const { plan, ...spec } = mapPaths(scenarioSchema, scenario, rebased).spec;
-    const text = writeYaml(
-      withTopologyTerms(scenarioSchema, { ...scenario, spec: { ...spec, seed } }, terms),
-    );
-    this.#input.folder.writeTexts([{ path: name, text }]);
-    const policy = this.#input.opened.policies[0]?.argument ?? "default";
-    const words = [
-      "run",
-      join(this.#input.folder.path, name),
-      "--policy",
-      policy,
-      "--replication",
-      String(replication),
-    ];
+    const { opened, folder, model } = this.#input;
+    const text = scenarioText(withScenario(opened, scenario), folder.path, model.terms);
+    folder.writeTexts([{ path: name, text }]);
+    const policy = opened.policies[0]?.name ?? "default";
+    const words = ["run", join(folder.path, name), "--policy", policy, "--replication", String(replication)];
     return commandLine(words);
   }
 }

@@ -9,15 +9,17 @@ import { isReadByOperator, reducedManifest, reducedYaml, stubOf } from "../../ku
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { policyIn } from "../compile/descheduler-policy.js";
 
-/** An object that is not simulated keeps its kind and name, so that a run still warns about it. */
 export function reducedCopy(documents: readonly YamlDocument[]): string {
-  return reducedYaml(
-    documents.flatMap((document) => {
-      const { itemOf } = document;
-      const root = Field.root(document, new Problems());
-      return reducedObjects(itemOf === undefined ? root : asItem(root, itemOf.kind ?? "", itemOf.apiVersion));
-    }),
-  );
+  return reducedYaml(reducedManifests(documents));
+}
+
+/** An object that is not simulated keeps its kind and name, so that a run still warns about it. */
+export function reducedManifests(documents: readonly YamlDocument[]): Mapping[] {
+  return documents.flatMap((document) => {
+    const { itemOf } = document;
+    const root = Field.root(document, new Problems());
+    return reducedObjects(itemOf === undefined ? root : asItem(root, itemOf.kind ?? "", itemOf.apiVersion));
+  });
 }
 
 function reducedObjects(object: Field): Mapping[] {

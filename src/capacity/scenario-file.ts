@@ -1,0 +1,64 @@
+/** Turns a scenario that a plan simulated into a file of its results folder, which `seatrial run` accepts. */
+
+import { dirname, isAbsolute, join, relative } from "node:path";
+import type { TopologyTerms } from "../base/topology-terms.js";
+import { formatDuration } from "../base/units/time.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { writtenSnapshot } from "../experiments/input/written-manifests.js";
+import { Problems } from "../kube/read/problems.js";
+import { writeYaml } from "../kube/read/yaml.js";
+import { generatedDocument } from "../kube/read/yaml-document.js";
+import { withTopologyTerms } from "../scenario/aliases.js";
+import { DEFAULT_POLICY } from "../scenario/compile/policies.js";
+import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
+import { clusterFacts } from "../scenario/init/facts.js";
+import { reducedManifests } from "../scenario/init/piped.js";
+import { mapPaths } from "../scenario/paths.js";
+import { type ScenarioFields, scenarioSchema } from "../scenario/schema/scenario.js";
+
+/** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */
+export function scenarioText(
+  opened: OpenedScenario,
+  folder: string,
+  terms: TopologyTerms | undefined,
+): string {
+  const { file, scenario } = opened.parsed;
+  const { plan, ...spec } = { ...scenario.spec, ...fieldsOfOptions(opened), ...withoutCredentials(opened) };
+  const rebased = (path: string): string =>
+    isAbsolute(path) ? path : relative(folder, join(dirname(file), path)).replaceAll("\\", "/") || ".";
+  const moved = mapPaths(scenarioSchema, { ...scenario, spec }, rebased);
+  return writeYaml(withTopologyTerms(scenarioSchema, moved, terms));
+}
+
+function fieldsOfOptions({ parsed, options, policies: [chosen] }: OpenedScenario): ScenarioFields {
+  const { seed, replications, warmUp, kubernetesVersion } = options;
+  const own = parsed.scenario.spec.policies ?? [DEFAULT_POLICY];
+  const isChosen = (policy: (typeof own)[number]): boolean =>
+    (typeof policy === "string" ? policy : policy.name) === chosen?.name;
+  // `seatrial run` uses the first policy. The others stay, because an actor can name them.
+  const policies = [chosen?.written ?? own.filter(isChosen), own.filter((one) => !isChosen(one))].flat();
+  return {
+    ...(seed !== undefined && { seed }),
+    ...(replications !== undefined && { replications }),
+    ...(warmUp !== undefined && { warmUp: formatDuration(warmUp) }),
+    ...(kubernetesVersion !== undefined && { kubernetesVersion }),
+    ...(options.policy !== undefined && { policies }),
+  };
+}
+
+/** The file refers to the manifests, but it has to copy inline objects. They are reduced like every other copy. */
+function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
+  const { spec } = parsed.scenario;
+  const inline = spec.workload?.objects ?? [];
+  if (inline.length === 0) return {};
+  const snapshot = writtenSnapshot(parsed, from, new Problems());
+  const derived = rulesForReducedCopy(
+    clusterFacts(snapshot, { cluster: spec, document: parsed.document, from }),
+  );
+  const rules = [...(spec.applications?.rules ?? []), ...derived];
+  const objects = reducedManifests(inline.map((data) => generatedDocument(parsed.file, data)));
+  return {
+    workload: { ...spec.workload, objects },
+    ...(derived.length > 0 && { applications: { ...spec.applications, rules } }),
+  };
+}
