@@ -2,13 +2,16 @@
  * Derives the scenarios that a capacity plan simulates. They have different node counts, and a single power
  * failure replaces the original scenario's failures.
  */
-import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import { METRICS } from "../base/metrics/metric-table.js";
+import { formatDuration, MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { Loss } from "../outages/survivals.js";
+import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
+import { type Loss, SURVIVALS, type Survival } from "../outages/survivals.js";
+import type { ScopeInput } from "../scenario/schema/failures.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 
+type ObjectiveInput = NonNullable<ScenarioSpec["objectives"]>[number];
 type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 
 /**
@@ -95,6 +98,64 @@ function recoveryUs({ topology }: ScenarioSpec, { nodes }: Loss, nodesPerSecond:
     .map(({ nodePools = [] }) => nodePools.reduce((sum, { count }) => sum + count, 0));
   const inOneZone = Math.min(nodes.length, Math.max(0, ...zoneSizes));
   return AFTER_US + Math.max(0, Math.ceil(inOneZone / nodesPerSecond) * SECOND - TAINTING_US);
+}
+
+/** The losses happen this long after the warm-up. */
+const STEADY_US = 2 * MINUTE;
+
+/**
+ * Returns the scenario that confirms a plan. It has the planned counts, and the losses to survive replace its failures.
+ * Each loss has runs of its own, which last until the cluster has settled.
+ */
+export async function plannedScenario(
+  opened: OpenedScenario,
+  counts: Counts,
+  survive: readonly Survival[],
+): Promise<Scenario> {
+  const scenario = withCounts(opened.parsed.scenario, counts);
+  const { spec } = scenario;
+  const bare = { ...scenario, spec: { ...spec, failures: [], objectives: [] } };
+  const { model } = (await compileAndValidate(withScenario(opened, bare))).compiled;
+  const atUs = model.warmUpUs + STEADY_US;
+  const failures = scopesOf(model, survive).map((scope) => ({
+    kind: "power" as const,
+    scope,
+    at: formatDuration(atUs),
+    separateRuns: true,
+  }));
+  const horizonUs = Math.max(model.horizonUs, failures.length === 0 ? 0 : atUs + AFTER_US);
+  const objectives = objectivesOf(spec, failures.length > 0);
+  return {
+    ...scenario,
+    spec: {
+      ...spec,
+      horizon: formatDuration(horizonUs),
+      ...(opened.options.warmUp !== undefined && { warmUp: formatDuration(model.warmUpUs) }),
+      // With time to finish their jobs, any nodes would leave no pod Pending.
+      ...(objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false }),
+      failures,
+      objectives,
+    },
+  };
+}
+
+function scopesOf({ topology }: Model, survive: readonly Survival[]): ScopeInput[] {
+  const scopes: Record<Survival, ScopeInput[]> = {
+    anySite: topology.sites.map(({ name }) => ({ site: name })),
+    anyCentre: [{ eachCentre: true }],
+    anyRack: topology.racks.length === 0 ? [] : [{ eachRack: true }],
+    anyNode: topology.nodes.length === 0 ? [] : [{ eachNode: true }],
+  };
+  return SURVIVALS.toReversed().flatMap((kind) => (survive.includes(kind) ? scopes[kind] : []));
+}
+
+/** Without objectives, no pod may stay Pending. Without failures, there is no recovery to measure. */
+function objectivesOf({ objectives = [], plan }: ScenarioSpec, hasFailures: boolean): ObjectiveInput[] {
+  const own = objectives.filter(
+    ({ metric }) => hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true,
+  );
+  const mayWait = (plan?.allowPending ?? []).length > 0;
+  return own.length > 0 || mayWait ? own : [{ metric: "podsPendingAtEnd", atMost: 0 }];
 }
 
 /** Returns the opened scenario with its content replaced. */
