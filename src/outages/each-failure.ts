@@ -12,15 +12,15 @@ import type { OpenedScenario, ValidatedScenario } from "../experiments/input/ope
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { type ClusterState, stateOf } from "./equivalent-machines.js";
-import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
+import { settlingUs } from "./settling.js";
+import { isLossOf, type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
+import type { Survival } from "./survivals.js";
 
 /** With more failures, the table is too long to read, and the runs take hours on a cluster of that size. */
 const FAILURES_MAX = 200;
 const RUNS_PER_FAILURE = 3;
 /** The time from the end of the warm-up to the failures, unless the file's own failures show another. */
-const SETTLING_US = 2 * MINUTE;
-/** Kubernetes marks a node NotReady after 50 s, evicts its pods 5 min later, and detaches their volumes after 6 min more. */
-const RECOVERY_US = 15 * MINUTE;
+const BEFORE_FAILURE_US = 2 * MINUTE;
 
 /** `recompile` compiles the scenario again with another horizon. */
 export async function withEachFailure(
@@ -39,7 +39,11 @@ export async function withEachFailure(
   const ownTurns = Math.max(1, own.failures.filter(({ separateRuns }) => separateRuns).length);
   const ownRounds = parsed.scenario.spec.replications && valid.compiled.replications / ownTurns;
   const rounds = options.replications ?? ownRounds ?? RUNS_PER_FAILURE;
-  const standard = await failuresOf(compiled, atUs, rounds, options.publishedRates === true);
+  const standard = await failuresToTry(compiled, {
+    atUs,
+    rounds,
+    usesPublished: options.publishedRates === true,
+  });
   const tried = new Set(standard.map(keyOf));
   // Without these, the yearly availability would be too high.
   const further = own.failures.flatMap((one): FailureModel | [] => {
@@ -77,24 +81,37 @@ export async function withEachFailure(
 }
 
 /** The file's first failure shows when its author expects the cluster to be settled, and its manual actions follow it. */
-function injectionUs({ failures, warmUpUs, horizonUs }: Model): Micros {
+export function injectionUs({ failures, warmUpUs, horizonUs }: Model): Micros {
   const firstUs = failures
     .flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : []))
     .reduce((min, atUs) => (atUs > warmUpUs ? Math.min(min, atUs) : min), horizonUs);
-  return firstUs < horizonUs ? firstUs : warmUpUs + SETTLING_US;
+  return firstUs < horizonUs ? firstUs : warmUpUs + BEFORE_FAILURE_US;
 }
 
 /** A file with random failures has a long horizon in order to meet them, which is not needed here. */
-function fittingHorizonUs({ failures, horizonUs }: Model, atUs: Micros): Micros {
+function fittingHorizonUs(model: Model, atUs: Micros): Micros {
+  const { failures, horizonUs } = model;
   const hasRandom = failures.some(({ occurrence }) => occurrence.kind === "random");
-  return Math.max(atUs + RECOVERY_US, hasRandom ? Math.min(horizonUs, atUs + HOUR) : horizonUs);
+  return Math.max(atUs + settlingUs(model), hasRandom ? Math.min(horizonUs, atUs + HOUR) : horizonUs);
 }
 
-async function failuresOf(
-  { model, policies }: ScenarioModel,
-  atUs: Micros,
-  rounds: number,
-  usesPublished: boolean,
+export interface TrialOptions {
+  readonly atUs: Micros;
+  /** The number of runs of each failure. */
+  readonly rounds: number;
+  /** Whether a failure without rates in the scenario gets the published ones. */
+  readonly usesPublished?: boolean;
+  /** If set, only these losses are tried, and there is no limit on their number. */
+  readonly survive?: readonly Survival[];
+}
+
+/**
+ * Returns the standard failures, which take turns. Equivalent machines are merged, for which each round is simulated
+ * until `atUs`.
+ */
+export async function failuresToTry(
+  { model, policies }: Pick<ScenarioModel, "model" | "policies">,
+  { atUs, rounds, usesPublished = false, survive }: TrialOptions,
 ): Promise<FailureModel[]> {
   const lenders = groupedBy(model.failures, keyOf);
   const lentTo = (failure: Subject): Rates[] =>
@@ -102,13 +119,15 @@ async function failuresOf(
   const states: ClusterState[] = [];
   const list = (): StandardFailure[] => {
     const all = standardFailures(model, states, (target) => lentTo({ kind: "power", targets: [target] }));
+    if (survive !== undefined) return all.filter((one) => isLossOf(one, survive, model));
     const kept = all.filter((one) => one.isRedundant !== true || lentTo(one).length > 0);
     if (kept.length <= FAILURES_MAX) return kept;
     throw new BadInput([
       `--each-failure: expected at most ${FAILURES_MAX} different failures, got ${kept.length} or more; choose some in spec.failures, with separateRuns: true`,
     ]);
   };
-  for (const policy of policies) {
+  const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? true;
+  for (const policy of needsStates ? policies : []) {
     const registry = await registryFor(policy);
     for (let round = 0; round < rounds; round++) {
       states.push(stateOf(clusterAt({ ...model, failures: [] }, policy, round, atUs, registry)));

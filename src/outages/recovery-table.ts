@@ -5,8 +5,10 @@ import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
+import { capacityLeft, quorumOutcomes } from "./aftermath.js";
 import {
   endsWithoutQuorum,
+  failingFractionOf,
   isWithoutQuorum,
   manualActionFor,
   needsHelpForQuorum,
@@ -16,29 +18,24 @@ import {
   slowerFirst,
   wasDownBefore,
 } from "./recovery-time.js";
-import type {
-  FailureOutcome,
-  ManualAction,
-  Measured,
-  RecoveryResult,
-  RecoveryRow,
-  RecoveryTable,
+import type { TrialFacts } from "./trial-facts.js";
+import {
+  type FailureOutcome,
+  type ManualAction,
+  type Measured,
+  type RecoveryResult,
+  type RecoveryRow,
+  type RecoveryTable,
+  type StoreOutcome,
+  worstCourse,
 } from "./types.js";
 import { downtimePerYear, yearlyAvailability } from "./yearly.js";
 
 type RowVerdict = Omit<Verdict, "mean" | "detail">;
 
-export interface RecoverySources {
+export interface RecoverySources extends TrialFacts {
   readonly runs: readonly OutageRun[];
   readonly verdicts: readonly RowVerdict[];
-  readonly separateFailures?: readonly string[] | undefined;
-  readonly horizonUs: Micros;
-  /** False for a managed control plane, whose etcd is not simulated. */
-  readonly hasEtcd: boolean;
-  /** The longest node monitor grace period. */
-  readonly graceUs?: Micros;
-  /** Returns the data stores whose loss the simulation cannot tell under a failure. */
-  readonly untestedStores?: (failure: string) => readonly string[];
 }
 
 /** Returns null if none of the policy's runs had a failure. */
@@ -59,7 +56,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
       bounded,
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
       needsQuorum: own.some(needsHelpForQuorum),
-      untested: sources.untestedStores?.(failure) ?? [],
+      untested: sources.failures?.find(({ name }) => name === failure)?.untestedStores ?? [],
     }),
   );
   if (failures.length === 0) return null;
@@ -104,7 +101,9 @@ function outcomeOf(
   sources: FailureSources,
 ): FailureOutcome {
   const { runs, verdicts, bounded, horizonUs, hasEtcd, didOccur, needsQuorum } = sources;
-  const rows = rowsOf(sources).sort(worseRowFirst);
+  const stores = storesOf(sources);
+  const quorums = didOccur ? quorumOutcomes(runs, sources) : [];
+  const rows = rowsOf(sources, stores).sort(worseRowFirst);
   const first = present(rows[0], "a failure has a row");
   const [slowest = first] = rows.toSorted(slowerRowFirst);
   const [data = first] = rows.toSorted(moreLossFirst);
@@ -114,6 +113,7 @@ function outcomeOf(
     runs: runs.length,
     of: slowest.rto === null ? first.of : slowest.of,
     rto: slowest.rto,
+    failing: slowest.failing,
     wasDown: rows.some(({ wasDown }) => wasDown),
     ...(!didOccur && { didNotOccur: true }),
     store: data.store,
@@ -123,20 +123,30 @@ function outcomeOf(
     manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
     ...resultOf(verdicts, first.result === "warn", bounded.size > 0),
     ...(downtime && { downtimePerYear: downtime }),
+    course: worstCourse([
+      ...rows.flatMap(({ rto }) => rto?.course ?? []),
+      ...quorums.map(({ lostFor }) => lostFor.course),
+    ]),
+    quorums,
+    stores,
+    capacity: capacityLeft(runs, sources),
     rows,
   };
 }
 
-function rowsOf(sources: FailureSources): RecoveryRow[] {
-  const { runs, verdicts, didOccur, untested } = sources;
-  const backends = new Map<string, Set<string>>();
-  for (const [service, workloads] of runs.flatMap((run) => Object.entries(run.backends ?? {})))
-    backends.set(service, new Set([...(backends.get(service) ?? []), ...workloads]));
-  const losses = dataLosses(runs).map((loss) =>
+function storesOf({ runs, didOccur, untested }: FailureSources): StoreOutcome[] {
+  return dataLosses(runs).map((loss) =>
     didOccur && (hasLostData(loss) || !untested.includes(loss.store))
       ? loss
       : { ...NO_DATA, store: loss.store },
   );
+}
+
+function rowsOf(sources: FailureSources, losses: readonly StoreOutcome[]): RecoveryRow[] {
+  const { runs, verdicts } = sources;
+  const backends = new Map<string, Set<string>>();
+  for (const [service, workloads] of runs.flatMap((run) => Object.entries(run.backends ?? {})))
+    backends.set(service, new Set([...(backends.get(service) ?? []), ...workloads]));
   const served = new Set([...backends.values()].flatMap((workloads) => [...workloads]));
   const rows = [
     ...Array.from(backends, ([of, workloads]) => {
@@ -155,31 +165,32 @@ function rowsOf(sources: FailureSources): RecoveryRow[] {
 }
 
 const NO_DATA = { store: null, rpo: null, lostWrites: null } as const;
-const NO_TRAFFIC = { rto: null, wasDown: false, manualAction: "no" } as const;
+const NO_TRAFFIC = { rto: null, failing: null, wasDown: false, manualAction: "no" } as const;
 
 function serviceRecovery(
   of: string,
-  { runs, horizonUs, graceUs, didOccur, needsQuorum }: FailureSources,
-): Pick<RecoveryRow, "rto" | "wasDown" | "manualAction" | "downtimePerYear"> {
+  sources: FailureSources,
+): Pick<RecoveryRow, "rto" | "failing" | "wasDown" | "manualAction" | "downtimePerYear"> {
+  const { runs, didOccur, needsQuorum } = sources;
   if (!didOccur) return NO_TRAFFIC;
   if (runs.some((run) => wasDownBefore(run, of)))
-    return { rto: null, wasDown: true, manualAction: "unknown" };
-  const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, horizonUs) }));
+    return { rto: null, failing: null, wasDown: true, manualAction: "unknown" };
+  const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, sources) }));
+  const [slowest] = times.toSorted((a, b) => slowerFirst(a.rto, b.rto));
   const downtime = downtimePerYear(runs, of);
   return {
     ...(downtime && { downtimePerYear: downtime }),
-    rto: times.map(({ rto }) => rto).sort(slowerFirst)[0] ?? null,
+    rto: slowest?.rto ?? null,
+    failing: slowest === undefined ? null : failingFractionOf(slowest.run, of, slowest.rto),
     wasDown: false,
     manualAction: needsQuorum
       ? "yes"
-      : worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto, graceUs))),
+      : worstAction(times.map(({ run, rto }) => manualActionFor(run, of, rto, sources))),
   };
 }
 
 /** A store that never accepted a write has no values. */
-function dataLosses(
-  runs: readonly OutageRun[],
-): (Pick<RecoveryRow, "rpo" | "lostWrites"> & { store: string })[] {
+function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
   const values = runs.flatMap(({ replication, metrics }) =>
     metrics.filter(({ metric }) => DATA_METRICS.includes(metric)).map((one) => ({ ...one, replication })),
   );

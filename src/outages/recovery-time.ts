@@ -10,7 +10,16 @@ import {
   type ServiceRecovery,
 } from "../base/metrics/replication.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import type { ManualAction, OutageEnd, RecoveryTime } from "./types.js";
+import { failureNameOf } from "../experiments/statistics/failure-runs.js";
+import type { TrialFacts } from "./trial-facts.js";
+import {
+  COURSES,
+  type Course,
+  courseOfEnd,
+  type ManualAction,
+  type OutageEnd,
+  type RecoveryTime,
+} from "./types.js";
 
 export type OutageRun = Pick<
   Replication,
@@ -64,31 +73,67 @@ export function wasDownBefore(run: OutageRun, service: string): boolean {
 }
 
 /** Returns the Service's worst recovery in the run. */
-export function recoveryTimeOf(run: OutageRun, service: string, horizonUs: Micros): RecoveryTime {
-  const { replication } = run;
-  const times = rowsOf(run, service).map((row): RecoveryTime => {
+export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFacts): RecoveryTime {
+  const timeOf = (us: Micros, end: OutageEnd): RecoveryTime => ({
+    replication: run.replication,
+    value: us / SECOND,
+    censored: end === "none",
+    end,
+    course: courseOfEnd(end) ?? lastingCourse(run, service, facts),
+  });
+  const times = rowsOf(run, service).map((row) => {
     const { rtoUs, censored } = recoveryIn(row, service);
     // A harmless failure just before the end of the run is censored at 0.
-    const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs);
-    return { replication, value: rtoUs / SECOND, censored: end === "none", end };
+    return timeOf(rtoUs, rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs));
   });
   // A lasting outage can also follow from a failure that is not its main cause, and that the metric therefore leaves out.
   const last = lastOutage(run, service);
   const atUs = firstFailureUs(run);
   const isByFailure = run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
   if (last !== undefined && last.fromUs >= atUs && isByFailure && times.every(({ censored }) => !censored))
-    return {
-      replication,
-      value: ((run.endUs ?? horizonUs) - last.fromUs) / SECOND,
-      censored: true,
-      end: "none",
-    };
-  return times.sort(slowerFirst)[0] ?? { replication, value: 0, censored: false, end: "automatic" };
+    return timeOf((run.endUs ?? facts.horizonUs) - last.fromUs, "none");
+  return times.sort(slowerFirst)[0] ?? timeOf(0, "automatic");
+}
+
+/** See `RecoveryRow.failing`. */
+export function failingFractionOf(run: OutageRun, service: string, { end }: RecoveryTime): number {
+  const last = end === "none" ? lastOutage(run, service) : undefined;
+  if (last !== undefined) return last.amount;
+  return rowsOf(run, service)
+    .map((row) => recoveryIn(row, service))
+    .reduce((max, { preShare, minShare }) => (minShare < preShare ? Math.max(max, 1 - minShare) : max), 0);
 }
 
 /** An outage that the cluster did not end by itself is worse than any that it did. */
 export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
-  return OUTAGE_ENDS.indexOf(b.end) - OUTAGE_ENDS.indexOf(a.end) || b.value - a.value;
+  return (
+    OUTAGE_ENDS.indexOf(b.end) - OUTAGE_ENDS.indexOf(a.end) ||
+    COURSES.indexOf(b.course) - COURSES.indexOf(a.course) ||
+    b.value - a.value
+  );
+}
+
+/**
+ * Returns the course of a harm that lasts at the end of the run. It waits for the repair if the run has outlasted the
+ * time to settle. If `isStuck`, Kubernetes cannot end it, so that only a runbook or the provider is waited for.
+ */
+export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean): Course {
+  const injected = [...run.failures, ...(run.unfelt ?? [])];
+  const endUs = run.endUs ?? facts.horizonUs;
+  const isSettled = injected.every(({ failure, atUs, endedUs }) => {
+    const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
+    if (isStuck && own?.getsHelp !== true) return true;
+    return own !== undefined && endUs - (endedUs ?? atUs) >= own.settlingUs;
+  });
+  // After the repair, nothing is left to wait for, and the simulation cannot tell when the harm will end.
+  const awaitsRepair = isStuck || injected.some(({ endedUs }) => endedUs === null);
+  return isSettled && awaitsRepair ? "untilRepair" : "unknown";
+}
+
+function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Course {
+  const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
+  if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";
+  return courseAtEnd(run, facts, isStuckWithoutHelp(run, service, facts));
 }
 
 /** These states last until someone repairs the failure or intervenes, however long the run is. */
@@ -105,26 +150,36 @@ const NETWORK_CAUSES: readonly CauseKindName[] = ["partition", "packetLoss", "sl
 /** The time beyond the grace period in which the control plane elects its leaders and the proxies follow. */
 const REACTION_US = 2 * MINUTE;
 
-/** `graceUs` is the longest node monitor grace period, if it is known. */
+export function isLasting(row: ConditionRow): boolean {
+  return row.untilUs === null && (isWithoutQuorum(row) || LASTING_CONDITIONS.includes(row.cause));
+}
+
 export function manualActionFor(
   run: OutageRun,
   service: string,
-  { end }: RecoveryTime,
-  graceUs = Number.POSITIVE_INFINITY,
+  { end, course }: RecoveryTime,
+  facts: TrialFacts,
 ): ManualAction {
   if (end !== "none") return end === "automatic" ? "no" : "yes";
+  return course === "untilRepair" || isStuckWithoutHelp(run, service, facts) ? "yes" : "unknown";
+}
+
+/** Whether the Service's outage has a cause that Kubernetes does not remove, however long the run is. */
+function isStuckWithoutHelp(
+  run: OutageRun,
+  service: string,
+  { graceUs = Number.POSITIVE_INFINITY }: TrialFacts,
+): boolean {
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set(causes.map(({ object }) => object));
-  const isLasting =
+  return (
     endsWithoutQuorum(run) ||
     causes.some(({ kind }) => kind === "noCentreLeft") ||
     causes.some(
       (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + REACTION_US,
     ) ||
-    (run.conditions ?? []).some(
-      ({ of, cause, untilUs }) => untilUs === null && objects.has(of) && LASTING_CONDITIONS.includes(cause),
-    );
-  return isLasting ? "yes" : "unknown";
+    (run.conditions ?? []).some((row) => objects.has(row.of) && isLasting(row))
+  );
 }
 
 /** Whether etcd lost its quorum and did not get it back by itself. */
@@ -168,7 +223,8 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
   const isBystander =
     run.failures.some(({ failure }) => failure !== row.failure) &&
     targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
-  if (stages.includes("repaired") && !isBystander) return "repair";
+  if (stages.includes("repaired") && !isBystander)
+    return isProviderRepair(run, endedUs) ? "automatic" : "repair";
   // The stages miss the repair of a link if some other change of the endpoints followed it.
   if (
     !isBystander &&
@@ -198,11 +254,17 @@ function isCutOff({ causes = [] }: OutageRun, service: string, atUs: Micros): bo
   );
 }
 
-function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd {
+/** A provider's repair of a node needs no person. */
+function isProviderRepair({ conditions = [] }: OutageRun, atUs: Micros | null): boolean {
+  return conditions.some(({ condition, fromUs }) => condition === "nodeRepair" && fromUs === atUs);
+}
+
+export function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd {
   if (untilUs === null) return "none";
   if (hasIntervention(run, fromUs, untilUs)) return "operator";
   const isRepaired = [...run.failures, ...(run.unfelt ?? [])].some(
-    ({ endedUs }) => endedUs !== null && endedUs > fromUs && endedUs <= untilUs,
+    ({ endedUs }) =>
+      endedUs !== null && endedUs > fromUs && endedUs <= untilUs && !isProviderRepair(run, endedUs),
   );
   return isRepaired ? "repair" : "automatic";
 }

@@ -13,6 +13,7 @@ import {
   type Machine,
   nodeKinds,
 } from "./equivalent-machines.js";
+import type { Survival } from "./survivals.js";
 
 export type Rates = NonNullable<FailureModel["expected"]>;
 
@@ -31,7 +32,7 @@ export interface StandardFailure {
 /** The longest list of workloads in the name of a failure. */
 const WORKLOADS_NAMED_MAX = 2;
 
-/** Machines are merged only if `ratesOf` gives the same rates for their loss. */
+/** Machines are merged only if `ratesOf` gives the same rates for their loss. Without `states`, they are left out. */
 export function standardFailures(
   model: Model,
   states: readonly ClusterState[],
@@ -50,6 +51,7 @@ export function standardFailures(
   const ofMachines = (machines: readonly Machine[]): StandardFailure[] => {
     const keyOf = (one: Machine): string =>
       JSON.stringify([sortTexts(one.nodes.map((node) => kinds[node] ?? "")), ratesOf(one.target)]);
+    if (states.length === 0) return [];
     return [...groupedBy(machines, keyOf).values()].flatMap((alike) =>
       chooseMachines(alike, states).map((choice) => machineFailure(choice, model)),
     );
@@ -87,6 +89,21 @@ export function standardFailures(
     ...ofMachines(distinctRacks),
     ...ofMachines(nodes.map(({ id, name }) => ({ target: { kind: "node", node: id }, name, nodes: [id] }))),
   ];
+}
+
+/** Whether the failure is one of these losses. That of a rack with one node is listed as the loss of the node. */
+export function isLossOf(
+  { kind, targets: [target] }: Pick<FailureModel, "kind" | "targets">,
+  survive: readonly Survival[],
+  { topology: { nodes } }: Model,
+): boolean {
+  if (kind !== "power" || target === undefined) return false;
+  if (target.kind === "node") {
+    const isAlone = (): boolean => nodes.filter(({ rack }) => rack === nodes[target.node]?.rack).length === 1;
+    return survive.includes("anyNode") || (survive.includes("anyRack") && isAlone());
+  }
+  if (target.kind === "rack") return survive.includes("anyRack");
+  return survive.includes(target.kind === "site" ? "anySite" : "anyCentre");
 }
 
 function machineFailure({ machines, standsFor, workloads }: Choice, { topology }: Model): StandardFailure {

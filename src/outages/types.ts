@@ -1,4 +1,5 @@
 /** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+import type { CauseName } from "../base/metrics/conditions.js";
 import type { Certainty } from "../base/metrics/replication.js";
 
 /** A value of the worst run. */
@@ -18,8 +19,60 @@ export interface Measured {
  */
 export type OutageEnd = "automatic" | "operator" | "repair" | "none";
 
+/**
+ * How something comes through a failure, from the best to the worst:
+ * - `recovers`: it is not harmed, or it works again without the repair, by itself or through a runbook
+ * - `unknown`: the run ended first, before the time to settle
+ * - `untilRepair`: it does not work until someone repairs the failure or intervenes
+ */
+export const COURSES = ["recovers", "unknown", "untilRepair"] as const;
+export type Course = (typeof COURSES)[number];
+
+export function worstCourse(courses: readonly Course[]): Course {
+  return COURSES.findLast((course) => courses.includes(course)) ?? "recovers";
+}
+
+/** Returns undefined for an outage that has not ended. */
+export function courseOfEnd(end: OutageEnd): Course | undefined {
+  if (end === "none") return undefined;
+  return end === "repair" ? "untilRepair" : "recovers";
+}
+
 export interface RecoveryTime extends Measured {
   readonly end: OutageEnd;
+  readonly course: Course;
+}
+
+/** etcd or an application under one failure, in its worst run. */
+export interface QuorumOutcome {
+  /** `etcd`, or the application's first workload that can lead. */
+  readonly of: string;
+  /** The time without a quorum, or without a primary that accepts writes. It is 0 if that never happened. */
+  readonly lostFor: RecoveryTime;
+  readonly cause: CauseName | null;
+}
+
+/** The pods that one workload lacks at the end of a run. A Pending replacement is in both counts. */
+export interface Shortfall {
+  readonly of: string;
+  /** The pods that the failure took, and that are neither back nor replaced by a Ready one. */
+  readonly missingPods: number;
+  /** They include the pods that would be Pending without the failure. */
+  readonly pendingPods: number;
+  /** Why lost pods got no replacement, if any did not. */
+  readonly cause: CauseName | null;
+}
+
+/** The capacity at the end of the worst run. */
+export interface CapacityLeft extends Pick<Shortfall, "missingPods" | "pendingPods"> {
+  readonly replication: number;
+  readonly course: Course;
+  readonly workloads: readonly Shortfall[];
+}
+
+/** What one data store lost. The values are null if it accepted no write, or if the simulation cannot tell. */
+export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites"> {
+  readonly store: string;
 }
 
 /** It is `unknown` if an outage outlasted the run, and nothing shows that it could not end by itself. */
@@ -69,6 +122,11 @@ export interface RecoveryRow {
   readonly of: string;
   /** It is null without traffic, and if `wasDown` is set. */
   readonly rto: RecoveryTime | null;
+  /**
+   * The fraction of requests that fail in the worst run: at the worst moment of an outage that ended, and on average
+   * in one that did not. It is null if `rto` is.
+   */
+  readonly failing: number | null;
   /** Whether it was already down before the failure in some run, which therefore tested nothing. */
   readonly wasDown: boolean;
   /** Set if the failure occurred in none of its runs, or found no target. The row then has no values. */
@@ -93,6 +151,11 @@ export interface FailureOutcome extends RecoveryRow {
   readonly runs: number;
   /** The time without an etcd quorum. It is null if etcd is not simulated. */
   readonly noQuorum: Measured | null;
+  /** The worst course of the Services and the quorums. */
+  readonly course: Course;
+  readonly quorums: readonly QuorumOutcome[];
+  readonly stores: readonly StoreOutcome[];
+  readonly capacity: CapacityLeft;
   /** The worst comes first. */
   readonly rows: readonly RecoveryRow[];
 }

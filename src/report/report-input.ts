@@ -1,21 +1,20 @@
 /** The input of the text summary and the HTML report: an experiment's result tables as plain data. */
 
 import type { Assumption, OutageDefault } from "../base/assumption.js";
-import { hasTrait } from "../base/failures/failure-kinds.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import type { Unmodelled } from "../base/unmodelled.js";
-import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
 import { policyRankings } from "../experiments/results/rankings.js";
 import type { CompactResult } from "../experiments/runner/experiment.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { failureOfRun, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/statistics/summary.js";
 import { recoveryTable, worstTable } from "../outages/recovery-table.js";
+import { trialFactsOf } from "../outages/trial-facts.js";
 import type { RecoveryTable } from "../outages/types.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 
@@ -112,17 +111,7 @@ export function reportInputOf(
   const rankings = policyRankings(header.policies, summary, declaredMetrics, placeholders);
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = separateFailuresOf(model);
-  const hasEtcd = model.controlPlane.etcd.members.length > 0;
-  const graceUs = Math.max(...gracePeriodsOf(model));
-  const sources = {
-    runs: replications,
-    verdicts,
-    separateFailures,
-    horizonUs: header.horizonUs,
-    hasEtcd,
-    graceUs,
-    untestedStores: (failure: string) => storesOfLostMachines(model, failure),
-  };
+  const sources = { ...trialFactsOf(model), runs: replications, verdicts };
   const input = {
     ...header,
     question,
@@ -141,19 +130,6 @@ export function reportInputOf(
   if (worst === undefined || separateFailures.length < 2 || header.policies.length < 2) return input;
   const under = inputUnder(input, worst);
   return { ...input, rankedUnder: worst, rankings: under.rankings ?? [], comparison: under.comparison };
-}
-
-/** A primary in `spec.data` is tied to a centre, so the simulation cannot tell whether a node or rack there held it. */
-function storesOfLostMachines({ data = [], failures, topology }: Model, name: string): string[] {
-  const { kind, targets = [] } = failures.find((one) => one.name === name) ?? {};
-  if (kind === undefined || !hasTrait(kind, "stopsProcesses")) return [];
-  const centres = targets.flatMap((target) => {
-    if (target.kind === "node") return topology.nodes[target.node]?.centre ?? [];
-    return target.kind === "rack" ? (topology.racks[target.rack]?.centre ?? []) : [];
-  });
-  return data.flatMap(({ of, source }) =>
-    source !== undefined && centres.includes(source.centre) ? of : [],
-  );
 }
 
 /** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */

@@ -24,6 +24,7 @@ import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
 import { sketchOf } from "../../report/layout-sketch.js";
@@ -38,6 +39,8 @@ import { reportFile } from "./report-page.js";
 interface Layout {
   readonly header: ExperimentHeader;
   readonly question: string;
+  /** Shards of version 0.3.0 and earlier lack them. */
+  readonly facts?: TrialFacts;
   readonly sketch?: LayoutSketch;
   readonly objectives: readonly Objective[];
   readonly policyFile: string | undefined;
@@ -124,6 +127,7 @@ export async function openLayoutsExperiment(
       },
       question: layout.question,
       sketch: sketchOf(scenario.model),
+      facts: trialFactsOf(scenario.model),
       objectives: options.objectives === true ? objectives : [],
       policyFile: scenario.policies[0]?.file,
       unmodelled: scenario.unmodelled ?? [],
@@ -214,7 +218,7 @@ function evaluateLayout(
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
 ): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
-  const { header, question, sketch, objectives } = present(setup.layouts[layout], "the layout exists");
+  const { header, question, sketch, objectives, facts } = present(setup.layouts[layout], "the layout exists");
   const results = setup.variants.flatMap(({ layout: owner, failure }, variant) =>
     owner === layout
       ? [{ variant, failure, outputs: resultsOf(outcomes.filter((run) => run.variant === variant)) }]
@@ -239,7 +243,8 @@ function evaluateLayout(
         failure: failure.name,
       })),
     );
-    const sources = { runs, verdicts: evaluated, horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
+    const known = facts ?? { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
+    const sources = { ...known, separateFailures: [], runs, verdicts: evaluated };
     const recovery = header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []);
     const result = {
       ...header,

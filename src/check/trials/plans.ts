@@ -1,28 +1,25 @@
 /** Writes trials as the fields of a scenario. Several trials share a run by taking turns. */
 
 import type { Trial } from "../../base/check/result.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
 import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { longestBootUs, repairOf } from "../../cluster/failures/node-repairs.js";
+import { longestBootUs } from "../../cluster/failures/node-repairs.js";
 import type { PodTimings } from "../../cluster/model/kubelet.js";
-import { quantile } from "../../engine/variates.js";
 import { preStopSeconds } from "../../kube/api/pods.js";
 import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.js";
 import { spotNodesOf } from "../../kube/providers/detect.js";
 import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
 import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.js";
 import { isWorkload, managedBy, podSpecOf } from "../../kube/rules/workload-kinds.js";
+import { longestUs, readyAfterUs, settlingUs } from "../../outages/settling.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { Placement } from "./placement.js";
-import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
+import type { TrialSetup, TrialTarget } from "./setup.js";
 import { fastUpgradeSteps, providerWaitUs, upgradeSteps } from "./upgrades.js";
 
-/** The default toleration and the forced detach of a volume take 11 minutes together. */
-const OUTAGE_BASE_US = 15 * MINUTE;
-const DEFAULT_TOLERATION_US = 5 * MINUTE;
 /** The time between two trials of a run, in which the cluster returns to its former state. */
 const PAUSE_US = 10 * MINUTE;
 /** An upper bound on the time for one node of an upgrade, apart from its drain. */
@@ -189,7 +186,7 @@ export function trafficOf({ model }: TrialSetup, zones: readonly string[]) {
 /** Long enough for everything that Kubernetes does by itself. What is still missing then stays missing. */
 function lengthOf(setup: TrialSetup, placement: Placement, planned: PlannedTrial): Micros {
   const { trial, targets } = planned;
-  const { model, nodes, warmUpUs } = setup;
+  const { model } = setup;
   const involved = [...new Set(targets.flatMap((target) => target.involved))];
   if (trial.kind === "drain") {
     const isUpgrade = planned.nodes !== undefined || setup.managedPools.has(trial.target);
@@ -199,24 +196,18 @@ function lengthOf(setup: TrialSetup, placement: Placement, planned: PlannedTrial
     const pods = placement.pods.get(trial.target)?.length ?? 0;
     return PAUSE_US + pods * replacementUs(setup, trial.target);
   }
-  const lost =
-    trial.kind === "nodeFailure" ? 1 : nodes.filter((node) => zoneOf(model, node) === trial.target).length;
-  const evictionsUs = (lost / Math.max(0.01, model.controlPlane.controllerManager.nodeEvictionRate)) * SECOND;
-  // Pods that stay for more than a day count as never evicted.
-  const toleratedUs = involved
-    .map((name) => tolerationSeconds(setup, name) * SECOND)
-    .reduce((longest, us) => (us <= DAY ? Math.max(longest, us) : longest), 0);
-  const extraUs = Math.max(0, toleratedUs - DEFAULT_TOLERATION_US);
-  const totalUs = OUTAGE_BASE_US + warmUpUs + evictionsUs + extraUs + untilBackUs(setup, trial);
-  return Math.ceil(totalUs / MINUTE) * MINUTE;
+  const workloads = involved.flatMap((name) => setup.workloads.get(name) ?? []);
+  // New spot nodes boot first.
+  const bootUs = trial.kind === "spotInterruption" ? Math.ceil(longestBootUs(model) / MINUTE) * MINUTE : 0;
+  return bootUs + settlingUs(model, { targets: failedBy(setup, trial) }, workloads);
 }
 
-/** The time until a provider has brought the lost nodes back. It is 0 if none does. */
-function untilBackUs({ model, nodes }: TrialSetup, { kind, target }: Trial): Micros {
-  if (kind === "spotInterruption") return longestBootUs(model);
-  const node = kind === "nodeFailure" ? nodes.find(({ name }) => name === target) : undefined;
-  const repair = node && repairOf(model, node.id);
-  return repair === undefined ? 0 : repair.afterUs + longestBootUs(model);
+function failedBy({ model, nodes }: TrialSetup, { kind, target }: Trial): FailureTarget[] {
+  if (kind === "nodeFailure")
+    return nodes.flatMap(({ id, name }) => (name === target ? { kind: "node", node: id } : []));
+  return model.topology.centres.flatMap(({ id, name }) =>
+    name === target ? { kind: "centre", centre: id } : [],
+  );
 }
 
 /** An upper bound on the time of an upgrade. A provider may drain its surge nodes too, so their pods count twice. */
@@ -262,23 +253,12 @@ function replacementUs(setup: TrialSetup, name: string): Micros {
 /** An upper bound on the time from the creation of a pod until it is Ready. */
 export function startUs({ workloads, start, model }: TrialSetup, name: string): Micros {
   const object = workloads.get(name);
-  const timings: PodTimings = model.kubelet.timings?.get(name) ?? model.kubelet;
   const observedUs = (start.pods.get(name) ?? []).reduce(
     (longest, { createdUs, readyUs }) => Math.max(longest, (readyUs ?? 0) - createdUs),
     0,
   );
   // The pods of a snapshot did not start in the run, so their start is estimated too.
-  const probeSeconds = ((object && podSpecOf(object))?.containers ?? [])
-    .flatMap(({ startupProbe, readinessProbe }) => [startupProbe, readinessProbe])
-    .reduce((sum, probe) => sum + (probe ? probe.initialDelaySeconds + probe.periodSeconds : 0), 0);
-  const { sandboxUs, readinessUs } = timings.start;
-  const estimatedUs =
-    longestUs(sandboxUs) + longestUs(timings.readyUs ?? readinessUs) + probeSeconds * SECOND;
-  return Math.max(observedUs, estimatedUs);
-}
-
-function longestUs(variate: Variate | undefined): Micros {
-  return variate ? quantile(variate, 0.999) : 0;
+  return Math.max(observedUs, object === undefined ? 0 : readyAfterUs(model, object));
 }
 
 /** How long the pods stay on an unreachable node. It is Infinity if they are never evicted. */

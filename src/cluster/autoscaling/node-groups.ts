@@ -7,6 +7,7 @@ import { present } from "../../base/assert.js";
 import type { LaunchOutcome } from "../../base/metrics/conditions.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import { PROVISION_MAX_US } from "../model/fixed-timers.js";
 import { centreAt } from "../network/rules/locations.js";
 import type { Instances } from "../nodes/instances.js";
 import type { NodeAutoscalingModel, NodeGroupModel } from "./rules/model.js";
@@ -56,11 +57,6 @@ export class Group {
 const BACKOFF_FIRST_US = 300_000_000;
 const BACKOFF_MAX_US = 1_800_000_000;
 const BACKOFF_RESET_US = 10_800_000_000;
-/**
- * The time after which a request for a machine is cancelled if its Node has not registered
- * (--max-node-provision-time).
- */
-const PROVISION_MAX_US = 900_000_000;
 
 export class NodeGroups {
   readonly groups: readonly Group[];

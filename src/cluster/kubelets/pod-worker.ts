@@ -1,5 +1,7 @@
 /** The kubelet's state for one pod that it runs. */
+
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import { RESTART_MAX_US } from "../model/fixed-timers.js";
 import type { PodRecord } from "../store/records.js";
 import type { ProbeOutcome } from "./container-probes.js";
 import type { PodStatus } from "./status-manager.js";
@@ -9,7 +11,6 @@ import type { PodStatus } from "./status-manager.js";
  * (pkg/kubelet).
  */
 const RESTART_FIRST_US = 10 * SECOND;
-const RESTART_MAX_US = 5 * MINUTE;
 const RESTART_RESET_US = 10 * MINUTE;
 
 /**

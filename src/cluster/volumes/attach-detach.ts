@@ -9,17 +9,15 @@
 
 import { IndexedMap } from "../../base/units/indexed-map.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import { isTerminating } from "../controllers/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
+import { MAX_WAIT_FOR_UNMOUNT_US } from "../model/fixed-timers.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import { AttachableVolumes } from "./attachable.js";
-
-/** The controller's reconcilerMaxWaitForUnmountDuration. */
-const MAX_WAIT_FOR_UNMOUNT_US = 6 * MINUTE;
 
 interface Attachment {
   readonly id: number;

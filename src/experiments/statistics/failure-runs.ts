@@ -48,8 +48,12 @@ export function injectedIn(runs: readonly Pick<Replication, "failures" | "unfelt
     .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
     .filter(({ scope }) => scope !== "")
     .sort((a, b) => a.atUs - b.atUs);
-  // A further occurrence has a suffix such as `#2`, and the name of a standard failure can end with ` #2`.
-  return [...new Set(injected.map(({ failure }) => failure.replace(/(?<! )#\d+$/, "")))];
+  return [...new Set(injected.map(({ failure }) => failureNameOf(failure)))];
+}
+
+/** A further occurrence has a suffix such as `#2`, and the name of a standard failure can end with ` #2`. */
+export function failureNameOf(occurrence: string): string {
+  return occurrence.replace(/(?<! )#\d+$/, "");
 }
 
 /** Returns the row's statistics over the runs of each failure that has a value. The row must have kept its `runs`. */

@@ -1,0 +1,9 @@
+/** The long timers of Kubernetes that a scenario cannot change. The time to settle after a failure depends on them. */
+import { MINUTE } from "../../base/units/time.js";
+
+/** The attach-detach controller's reconcilerMaxWaitForUnmountDuration. */
+export const MAX_WAIT_FOR_UNMOUNT_US = 6 * MINUTE;
+/** The time after which a request for a machine is cancelled if its Node has not registered (--max-node-provision-time). */
+export const PROVISION_MAX_US = 15 * MINUTE;
+/** The kubelet's longest back-off before it restarts a container. */
+export const RESTART_MAX_US = 5 * MINUTE;

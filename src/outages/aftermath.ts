@@ -1,0 +1,81 @@
+/** Finds what a failure did besides failing requests: the quorums that it broke, and the pods that stay missing. */
+import type { ConditionRow } from "../base/metrics/conditions.js";
+import { SECOND } from "../base/units/time.js";
+import {
+  courseAtEnd,
+  firstFailureUs,
+  isLasting,
+  isWithoutQuorum,
+  type OutageRun,
+  quorumEnd,
+  slowerFirst,
+} from "./recovery-time.js";
+import type { TrialFacts } from "./trial-facts.js";
+import {
+  type CapacityLeft,
+  courseOfEnd,
+  type QuorumOutcome,
+  type RecoveryTime,
+  type Shortfall,
+} from "./types.js";
+
+/** Returns the worst run of etcd and of each application. */
+export function quorumOutcomes(runs: readonly OutageRun[], facts: TrialFacts): QuorumOutcome[] {
+  return [...(facts.hasEtcd ? ["etcd"] : []), ...(facts.applications ?? [])].flatMap((of) => {
+    const all = runs.map((run) => quorumIn(run, of, facts));
+    return all.sort((a, b) => slowerFirst(a.lostFor, b.lostFor))[0] ?? [];
+  });
+}
+
+function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome {
+  const { replication, endUs = facts.horizonUs, conditions = [] } = run;
+  const atUs = firstFailureUs(run);
+  const isOutage = (row: ConditionRow): boolean =>
+    isWithoutQuorum(row) || row.condition === "noQuorum" || row.condition === "noPrimary";
+  const rows = conditions.filter((row) => row.of === of && isOutage(row) && (row.untilUs ?? endUs) > atUs);
+  const value =
+    rows.reduce((sum, row) => sum + (row.untilUs ?? endUs) - Math.max(row.fromUs, atUs), 0) / SECOND;
+  const times = rows.map((row): RecoveryTime => {
+    const end = quorumEnd(run, row);
+    const course = courseOfEnd(end) ?? courseAtEnd(run, facts, isLasting(row));
+    return { replication, value, censored: end === "none", end, course };
+  });
+  const [lostFor = { replication, value, censored: false, end: "automatic", course: "recovers" }] =
+    times.sort(slowerFirst);
+  return { of, lostFor, cause: rows.at(-1)?.cause ?? null };
+}
+
+/** Returns the capacity at the end of the run that lacks the most pods. */
+export function capacityLeft(runs: readonly OutageRun[], facts: TrialFacts): CapacityLeft {
+  const all = runs.map((run): CapacityLeft => {
+    const workloads = shortfallsIn(run);
+    const sum = (count: (one: Shortfall) => number): number =>
+      workloads.reduce((total, one) => total + count(one), 0);
+    return {
+      replication: run.replication,
+      course: workloads.length === 0 ? "recovers" : courseAtEnd(run, facts, false),
+      missingPods: sum(({ missingPods }) => missingPods),
+      pendingPods: sum(({ pendingPods }) => pendingPods),
+      workloads,
+    };
+  });
+  return all.reduce((worst, one) =>
+    (one.pendingPods - worst.pendingPods || one.missingPods - worst.missingPods) > 0 ? one : worst,
+  );
+}
+
+function shortfallsIn({ failures, conditions = [] }: OutageRun): Shortfall[] {
+  const found = new Map<string, Shortfall>();
+  const change = (of: string, fields: (before: Shortfall) => Partial<Shortfall>): void => {
+    const before = found.get(of) ?? { of, missingPods: 0, pendingPods: 0, cause: null };
+    found.set(of, { ...before, ...fields(before) });
+  };
+  for (const { workload, capacity } of failures)
+    if (capacity !== undefined && capacity.missingPods > 0)
+      change(workload, ({ missingPods }) => ({ missingPods: missingPods + capacity.missingPods }));
+  for (const { of, condition, amount } of conditions)
+    if (condition === "unscheduled") change(of, ({ pendingPods }) => ({ pendingPods: pendingPods + amount }));
+  for (const { of, condition, cause, untilUs } of conditions)
+    if (condition === "notReplaced" && untilUs === null && found.has(of)) change(of, () => ({ cause }));
+  return [...found.values()];
+}

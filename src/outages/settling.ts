@@ -1,0 +1,182 @@
+/**
+ * Computes the time to settle: how long after a failure everything has happened that Kubernetes, the applications, the
+ * provider and the scenario's runbooks do about it. An outage that still lasts then waits for the repair, whereas a
+ * shorter run cannot tell. Every command that tries a failure waits this long.
+ *
+ * The result is an upper bound. It adds up the timers of the slowest chain of events, whether or not a run needs them.
+ */
+import type { FailureTarget } from "../base/failures/targets.js";
+import { groupedBy } from "../base/units/lists.js";
+import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import type { Variate } from "../base/units/variate.js";
+import type { ApplicationModel } from "../cluster/applications/rules/model.js";
+import type { EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
+import { nodesOf } from "../cluster/failures/failure-targets.js";
+import { longestBootUs, repairOf } from "../cluster/failures/node-repairs.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import { MAX_WAIT_FOR_UNMOUNT_US, PROVISION_MAX_US, RESTART_MAX_US } from "../cluster/model/fixed-timers.js";
+import type { PodTimings } from "../cluster/model/kubelet.js";
+import type { Model } from "../cluster/model/model.js";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import { quantile } from "../engine/variates.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import { unreachableToleratedUs } from "../kube/rules/taint-eviction.js";
+import { managedBy, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
+
+/** With the default timers, the chain takes 13m. The rest is a margin for the short timers that are not added up. */
+const SETTLING_MIN_US = 15 * MINUTE;
+/** The time for the control plane to elect its leaders, and for the proxies to follow. */
+const REACTION_US = MINUTE;
+
+/**
+ * Returns the time to settle in whole minutes. Without `failure`, it is enough for the loss of any node, rack, centre
+ * or site. Only the pods of `workloads` are waited for.
+ */
+export function settlingUs(
+  model: Model,
+  failure?: Pick<FailureModel, "targets">,
+  workloads: readonly KubernetesObject[] = model.objects,
+): Micros {
+  const detectionUs = Math.max(...gracePeriodsOf(model)) + taintingUs(model, failure?.targets);
+  const pods = workloads.filter((object) => podSpecOf(object) !== undefined);
+  const evictionUs = detectionUs + longest(pods.map(evictionAndDetachUs));
+  const replacementUs =
+    Math.max(evictionUs, providerRepairUs(model, failure?.targets)) +
+    newNodeUs(model) +
+    longest(pods.map((object) => restartUs(model, object))) +
+    longest((model.applications ?? []).map(failoverUs));
+  const totalUs =
+    runbookUs(model) + REACTION_US + Math.max(replacementUs, clientsUs(model)) + model.metrics.recoveryHoldUs;
+  return Math.max(SETTLING_MIN_US, Math.ceil(totalUs / MINUTE) * MINUTE);
+}
+
+/** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
+export function getsHelp(model: Model, { targets }: Pick<FailureModel, "targets">): boolean {
+  return model.actors.some(({ trigger }) => trigger.kind !== "at") || providerRepairUs(model, targets) > 0;
+}
+
+/** An upper bound on the time from the start of a pod's sandbox and containers until it is Ready. */
+export function readyAfterUs({ kubelet }: Model, object: KubernetesObject): Micros {
+  const { start, readyUs }: PodTimings = kubelet.timings?.get(subjectOf(object)) ?? kubelet;
+  const probeSeconds = (podSpecOf(object)?.containers ?? [])
+    .flatMap(({ startupProbe, readinessProbe }) => [startupProbe, readinessProbe])
+    .reduce((sum, probe) => sum + (probe ? probe.initialDelaySeconds + probe.periodSeconds : 0), 0);
+  return longestUs(start.sandboxUs) + longestUs(readyUs ?? start.readinessUs) + probeSeconds * SECOND;
+}
+
+/** A time that one sample in a thousand exceeds. */
+export function longestUs(variate: Variate | undefined): Micros {
+  return variate ? quantile(variate, 0.999) : 0;
+}
+
+/** A timer of more than a day counts as one that never runs out. */
+function longest(timesUs: readonly Micros[]): Micros {
+  return timesUs.reduce((max, us) => (us <= DAY ? Math.max(max, us) : max), 0);
+}
+
+/** The failed nodes of each zone are tainted one after the other, and only then do the tolerations start to run out. */
+function taintingUs(
+  { topology, controlPlane }: Model,
+  targets: readonly FailureTarget[] | undefined,
+): Micros {
+  const { nodeEvictionRate, secondaryNodeEvictionRate, unhealthyZoneThreshold, largeClusterSizeThreshold } =
+    controlPlane.controllerManager;
+  const failed = targets && new Set(targets.flatMap((target) => nodesOf(topology, target)));
+  const zones = [...groupedBy(topology.nodes, ({ centre }) => centre).values()];
+  return longest(
+    zones.flatMap((nodes) => {
+      const timeFor = (lost: number): Micros => {
+        const isSlowed =
+          nodes.length > largeClusterSizeThreshold &&
+          lost < nodes.length &&
+          lost >= unhealthyZoneThreshold * nodes.length;
+        return (lost / (isSlowed ? secondaryNodeEvictionRate : nodeEvictionRate)) * SECOND;
+      };
+      if (failed !== undefined) return timeFor(nodes.filter(({ id }) => failed.has(id)).length);
+      return [nodes, ...groupedBy(nodes, ({ rack }) => rack).values()].map(({ length }) => timeFor(length));
+    }),
+  );
+}
+
+function evictionAndDetachUs(object: KubernetesObject): Micros {
+  const { tolerations = [], volumes = [] } = podSpecOf(object) ?? {};
+  const hasClaim = volumes.some((one) => one.claimName ?? one.ephemeral ?? one.volumeClaimTemplate);
+  return unreachableToleratedUs(tolerations) + (hasClaim ? MAX_WAIT_FOR_UNMOUNT_US : 0);
+}
+
+/** Providers repair single nodes only. */
+function providerRepairUs(model: Model, targets: readonly FailureTarget[] | undefined): Micros {
+  if (model.provider === undefined) return 0;
+  const isAny = targets?.some(({ kind }) => kind === "nodeOf") ?? true;
+  const nodes = isAny
+    ? model.topology.nodes.map(({ id }) => id)
+    : (targets ?? []).flatMap((target) => (target.kind === "node" ? target.node : []));
+  const afterUs = longest(nodes.map((node) => repairOf(model, node)?.afterUs ?? 0));
+  return afterUs === 0 ? 0 : afterUs + longestBootUs(model);
+}
+
+/** An autoscaler may first try the failed zone, and gives that up only at its time limit. */
+function newNodeUs({ autoscaling }: Model): Micros {
+  const nodes = autoscaling?.nodes;
+  return nodes?.autoscaler === undefined ? 0 : PROVISION_MAX_US + longestUs(nodes.provisioningUs);
+}
+
+/** The time to start a workload's pods again. */
+function restartUs(model: Model, object: KubernetesObject): Micros {
+  const { kubelet, discovery } = model;
+  const name = subjectOf(object);
+  const { start } = kubelet.timings?.get(name) ?? kubelet;
+  const initUs = (podSpecOf(object)?.initContainers ?? []).reduce(
+    (sum, one) =>
+      sum + longestUs(kubelet.initContainers?.get(`${name}/${one.name}`) ?? start.initContainerUs),
+    0,
+  );
+  const podUs =
+    longestUs(start.imagePullUs) + initUs + longestUs(start.containerUs) + readyAfterUs(model, object);
+  const set = managedBy("StatefulSet", object);
+  const inTurn = set?.podManagementPolicy === "OrderedReady" ? set.replicas : 1;
+  // A probe that calls a failed Service sends the containers into CrashLoopBackOff.
+  const backsOff = discovery?.calls.some(
+    ({ from, probes = [] }) => from === name && probes.some((probe) => probe !== "readiness"),
+  );
+  return inTurn * podUs + (backsOff === true ? RESTART_MAX_US : 0);
+}
+
+function failoverUs({ replication, ...application }: ApplicationModel): Micros {
+  const { detectionUs, promotionUs, rediscoveryUs, removal } = application;
+  const stepsUs = [detectionUs, promotionUs, rediscoveryUs, removal?.detectionUs, removal?.afterElectionUs];
+  return (
+    stepsUs.reduce((sum, variate) => sum + longestUs(variate), 0) +
+    longest([replication.timeoutUs, replication.replacementUs ?? 0])
+  );
+}
+
+/** One runbook can be triggered by what another has left, so their times add up. */
+function runbookUs({ actors }: Model): Micros {
+  return actors.reduce((sum, { trigger, afterUs, steps }) => {
+    if (trigger.kind === "at" || trigger.kind === "rolloutFailed") return sum;
+    const waitsUs = steps.reduce((own, step) => own + (step.kind === "wait" ? step.forUs : 0), 0);
+    return sum + longest([trigger.forUs + longestUs(afterUs) + waitsUs]);
+  }, 0);
+}
+
+/** The time until users and callers have left what failed. */
+function clientsUs({ network, traffic, discovery }: Model): Micros {
+  const entryUs = (network.entryPoints ?? []).reduce((sum, one) => sum + longest([withdrawalUs(one)]), 0);
+  const connectionsUs = [
+    ...traffic.map(({ deadConnectionUs = 0 }) => deadConnectionUs),
+    ...(discovery?.calls ?? []).map(({ keepAlive }) => keepAlive?.deadAfterUs ?? 0),
+  ];
+  return Math.max(entryUs, longest([longestUs(network.entryFailoverUs), ...connectionsUs]));
+}
+
+function withdrawalUs(entry: EntryPointModel): Micros {
+  const checkUs = (check: HealthCheck | undefined): Micros =>
+    check === undefined ? 0 : check.failures * (check.everyUs + check.timeoutUs);
+  if (entry.kind === "dns") return checkUs(entry.check) + entry.ttlUs;
+  if (entry.kind === "bgp") return checkUs(entry.check) + entry.holdUs;
+  if (entry.kind !== "cloudLoadBalancer") return "check" in entry ? checkUs(entry.check) : 0;
+  return longest(
+    Object.values(entry.services).map((one) => checkUs(one.check) + one.registrationUs + (one.dnsTtlUs ?? 0)),
+  );
+}

@@ -1,0 +1,71 @@
+/** What the outcomes of a scenario's failures depend on, besides the runs. It is plain data, which a shard can store. */
+import { hasTrait } from "../base/failures/failure-kinds.js";
+import type { Micros } from "../base/units/time.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { Model } from "../cluster/model/model.js";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { getsHelp, settlingUs } from "./settling.js";
+
+export interface TrialFacts {
+  readonly horizonUs: Micros;
+  /** False for a managed control plane, whose etcd is not simulated. */
+  readonly hasEtcd: boolean;
+  readonly separateFailures?: readonly string[] | undefined;
+  /** The longest node monitor grace period. */
+  readonly graceUs?: Micros;
+  /** The applications that serve by a quorum or through a primary. */
+  readonly applications?: readonly string[];
+  /** Set if jobs arrive, whose end can free capacity for a Pending pod at any time. */
+  readonly hasArrivals?: boolean;
+  readonly failures?: readonly FailureFacts[];
+}
+
+export interface FailureFacts {
+  readonly name: string;
+  readonly settlingUs: Micros;
+  /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
+  readonly getsHelp: boolean;
+  /** The data stores whose loss the simulation cannot tell under this failure. */
+  readonly untestedStores: readonly string[];
+}
+
+export function trialFactsOf(model: Model): TrialFacts {
+  return {
+    horizonUs: model.horizonUs,
+    hasEtcd: model.controlPlane.etcd.members.length > 0,
+    separateFailures: separateFailuresOf(model),
+    graceUs: Math.max(...gracePeriodsOf(model)),
+    applications: (model.applications ?? []).map(({ name }) => name),
+    hasArrivals: model.arrivals.length > 0,
+    failures: failureFactsOf(model),
+  };
+}
+
+function failureFactsOf(model: Model): FailureFacts[] {
+  // A scenario can have a failure for each of thousands of nodes. The first of a pool stands for the others.
+  const known = new Map<string, Pick<FailureFacts, "settlingUs" | "getsHelp">>();
+  return model.failures.map((failure) => {
+    const key = JSON.stringify(
+      failure.targets.map((one) => (one.kind === "node" ? model.topology.nodes[one.node]?.pool : one)),
+    );
+    const times = known.get(key) ?? {
+      settlingUs: settlingUs(model, failure),
+      getsHelp: getsHelp(model, failure),
+    };
+    known.set(key, times);
+    return { name: failure.name, ...times, untestedStores: storesOfLostMachines(model, failure) };
+  });
+}
+
+/** A primary in `spec.data` is tied to a centre, so the simulation cannot tell whether a node or rack there held it. */
+function storesOfLostMachines({ data = [], topology }: Model, { kind, targets }: FailureModel): string[] {
+  if (!hasTrait(kind, "stopsProcesses")) return [];
+  const centres = targets.flatMap((target) => {
+    if (target.kind === "node") return topology.nodes[target.node]?.centre ?? [];
+    return target.kind === "rack" ? (topology.racks[target.rack]?.centre ?? []) : [];
+  });
+  return data.flatMap(({ of, source }) =>
+    source !== undefined && centres.includes(source.centre) ? of : [],
+  );
+}
