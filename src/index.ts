@@ -53,6 +53,7 @@ export type {
   Progress,
   ScenarioOutcome,
 } from "./experiments/runner/experiment.js";
+export { objectiveContext } from "./experiments/runner/objective-context.js";
 export type { Verdict } from "./experiments/runner/objectives.js";
 export { evaluateObjectives } from "./experiments/runner/objectives.js";
 export type { RunProgress } from "./experiments/runner/runner.js";

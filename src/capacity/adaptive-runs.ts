@@ -8,6 +8,7 @@ import {
   runExperiment,
   runScenario,
 } from "../experiments/runner/experiment.js";
+import { objectiveContext } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives, type Verdict } from "../experiments/runner/objectives.js";
 import { planRuns } from "../experiments/runner/runs.js";
 import { rowsByFailure, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
@@ -46,7 +47,12 @@ export async function runUntilDecided(
   let result = await runExperiment(compiled, options);
   for (;;) {
     const { policies, replications } = result.header;
-    const verdicts = evaluateObjectives(objectives, policies, result.summary, failures);
+    const verdicts = evaluateObjectives(
+      objectives,
+      policies,
+      result.summary,
+      objectiveContext(scenario.model, result.replications),
+    );
     const summary = result.summary
       .filter(({ metric }) => objectives.some((one) => one.metric === metric))
       .flatMap((row): FailureSummaryRow[] =>

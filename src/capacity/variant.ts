@@ -7,6 +7,7 @@ import { formatDuration, MINUTE, type Micros, SECOND } from "../base/units/time.
 import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { type Loss, SURVIVALS, type Survival } from "../outages/survivals.js";
+import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ScopeInput } from "../scenario/schema/failures.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
@@ -160,5 +161,5 @@ function objectivesOf({ objectives = [], plan }: ScenarioSpec, hasFailures: bool
 
 /** Returns the opened scenario with its content replaced. */
 export function withScenario<Opened extends OpenedScenario>(opened: Opened, scenario: Scenario): Opened {
-  return { ...opened, parsed: { ...opened.parsed, scenario } };
+  return { ...opened, parsed: withDerivedScenario(opened.parsed, scenario) };
 }

@@ -1,7 +1,7 @@
 /** Reads seatrial.yaml, the optional settings of `seatrial check`. */
-import type { Location, Severity } from "../base/check/result.js";
+
+import type { Location } from "../base/check/result.js";
 import type { Acceptance } from "../base/check/review.js";
-import type { Micros } from "../base/units/time.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import type { Problems } from "../kube/read/problems.js";
 import { CHECK_LIMITS } from "../kube/read/size-limits.js";
@@ -9,11 +9,11 @@ import { checkScenario } from "../scenario/checks.js";
 import { jsonSchemaOf } from "../scenario/json-schema.js";
 import { durationUs } from "../scenario/scalars.js";
 import { readOnlyDocument } from "../scenario/scenario.js";
-import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor } from "../scenario/schema/check.js";
+import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor, TRIAL_CLASSES } from "../scenario/schema/check.js";
 import { checkShape } from "../scenario/shape.js";
 import { type GivenSource, listedSources } from "./repository/given-sources.js";
 import { RULE_NAMES, type RuleName } from "./rules/list.js";
-import type { CheckSettings } from "./types.js";
+import type { CheckObjective, CheckSettings } from "./types.js";
 
 export const checkSchema = checkSchemaFor(RULE_NAMES);
 
@@ -32,11 +32,7 @@ export interface CheckConfig {
   readonly accepted: readonly AcceptedPattern[];
 }
 
-export interface ConfiguredObjective extends Location {
-  readonly of: string;
-  readonly atMostUs: Micros;
-  readonly severity: Severity;
-}
+export interface ConfiguredObjective extends Location, CheckObjective {}
 
 export interface AcceptedPattern extends Acceptance {
   readonly rule: RuleName;
@@ -104,9 +100,10 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
         timeoutUs: durationUs(deadConnectionTimeout),
         ...at("connections", index),
       })),
-      objectives: objectives.map(({ of, atMost, severity }, index) => ({
+      objectives: objectives.map(({ of, atMost, under, severity }, index) => ({
         of: of ?? CHECK_OBJECTIVE_DEFAULTS.of,
         atMostUs: durationUs(atMost),
+        ...(under && { under: [under].flat().map((name) => TRIAL_CLASSES[name]) }),
         severity: severity ?? CHECK_OBJECTIVE_DEFAULTS.severity,
         ...at("objectives", index),
       })),

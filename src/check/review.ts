@@ -1,5 +1,7 @@
 /** Decides whether a check passes, from its findings, the accepted ones, the baseline and `--fail-on`. */
+
 import type { CheckResult, Finding, Location } from "../base/check/result.js";
+import { TRIAL_NOUNS } from "../base/check/result.js";
 import {
   type AcceptedFinding,
   type CheckReview,
@@ -86,7 +88,8 @@ export function unusedEntries(
     services,
     workloads,
     unchecked,
-  }: Pick<CheckResult, "findings" | "services" | "workloads" | "unchecked">,
+    trials,
+  }: Pick<CheckResult, "findings" | "services" | "workloads" | "unchecked" | "trials">,
 ): string[] {
   // An annotation of a base or a chart has a copy in each environment, and one that needs it is enough.
   const originOf = ({ file, line, path, reason }: AcceptedPattern): string =>
@@ -108,8 +111,20 @@ export function unusedEntries(
   });
   const subjects = [...services, ...workloads, ...unchecked.map(({ subject }) => subject)];
   const { objectives, connections = [], importance = [] } = settings;
+  const untested = objectives.flatMap(({ file, line, under = [] }, index) =>
+    under
+      .filter((kind) => trials[kind] === 0)
+      .map((kind) => ({
+        file,
+        line,
+        path: `spec.objectives[${index}].under`,
+        message: `no ${TRIAL_NOUNS[kind]} was simulated, so this objective was not tested for it`,
+        meant: undefined,
+      })),
+  );
   return [
     ...unusedAccepted,
+    ...untested,
     ...unmatched(
       "objectives",
       objectives,

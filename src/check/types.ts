@@ -5,6 +5,7 @@ import type {
   ImportanceLevel,
   Location,
   Severity,
+  TrialKind,
   TrialOutcome,
   Unchecked,
 } from "../base/check/result.js";
@@ -54,6 +55,8 @@ export interface CheckObjective {
   readonly of: string;
   /** The longest time for which requests may fail in any trial. */
   readonly atMostUs: Micros;
+  /** The kinds of trial to which it applies, if not to all. */
+  readonly under?: readonly TrialKind[];
   readonly severity: Severity;
 }
 

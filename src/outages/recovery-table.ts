@@ -1,9 +1,11 @@
 /** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
+
 import { present } from "../base/assert.js";
 import { worseFirst } from "../base/metrics/run-values.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
+import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
 import { capacityLeft, quorumOutcomes } from "./aftermath.js";
 import {
@@ -18,7 +20,7 @@ import {
   slowerFirst,
   wasDownBefore,
 } from "./recovery-time.js";
-import type { TrialFacts } from "./trial-facts.js";
+import type { FailureFacts, TrialFacts } from "./trial-facts.js";
 import {
   type FailureOutcome,
   type ManualAction,
@@ -42,21 +44,27 @@ export interface RecoverySources extends TrialFacts {
 export function recoveryTable(sources: RecoverySources, policy: string): RecoveryTable | null {
   const runs = sources.runs.filter((run) => run.policy === policy);
   const { separateFailures = [] } = sources;
-  const verdicts = sources.verdicts.filter(
-    (one) => one.policy === policy && (one.runs > 0 || (!one.met && one.judged !== false)),
+  const all = sources.verdicts.filter(
+    (one) => one.policy === policy && one.judged !== false && !one.untested,
   );
-  const byFailure = groupedBy(verdicts, ({ failure }) => failure);
-  const bounded = new Set(verdicts.map(({ of }) => of));
+  const isTested = ({ runs, met }: RowVerdict): boolean => runs > 0 || !met;
+  const byFailure = groupedBy(all, ({ failure }) => failure);
+  const under = (failure: string) => [...(byFailure.get(failure) ?? []), ...(byFailure.get(undefined) ?? [])];
+  const general = groupedBy(
+    all.filter((one) => isTested(one) && !one.objective.under),
+    ({ of, objective }) => `${objective.metric} ${of}`,
+  );
+  const everywhere = [...general.values()].flatMap((alike) => alike.slice(0, 1));
   const yearly = yearlyAvailability(runs, separateFailures);
   const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) =>
     outcomeOf(failure, yearly?.services[0]?.of, {
       ...sources,
       runs: own,
-      verdicts: [...(byFailure.get(failure) ?? []), ...(byFailure.get(undefined) ?? [])],
-      bounded,
+      verdicts: under(failure).filter(isTested),
+      bounded: [...everywhere, ...under(failure).filter(({ objective }) => objective.under)],
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
       needsQuorum: own.some(needsHelpForQuorum),
-      untested: sources.failures?.find(({ name }) => name === failure)?.untestedStores ?? [],
+      facts: sources.failures?.find(({ name }) => name === failure),
     }),
   );
   if (failures.length === 0) return null;
@@ -77,21 +85,27 @@ export function worstTable(tables: readonly RecoveryTable[]): RecoveryTable | un
   return tables.toSorted((a, b) => worseOutcomeFirst(firstOf(a), firstOf(b)))[0];
 }
 
-/** Whether the row lost a whole write or, if their rate is unknown, any time of writes. */
-export function hasLostData({ rpo, lostWrites }: Pick<RecoveryRow, "rpo" | "lostWrites">): boolean {
-  return rpo !== null && (rpo.censored || (lostWrites === null ? rpo.value > 0 : lostWrites.value >= 0.5));
+/** Whether the row lost a whole write or, if their rate is unknown, any time of writes. A cache never has. */
+export function hasLostData({
+  rpo,
+  lostWrites,
+  isCache,
+}: Pick<RecoveryRow, "rpo" | "lostWrites" | "isCache">): boolean {
+  return (
+    !isCache &&
+    rpo !== null &&
+    (rpo.censored || (lostWrites === null ? rpo.value > 0 : lostWrites.value >= 0.5))
+  );
 }
-
-export const DATA_METRICS: readonly string[] = ["rpo", "writesLost"];
 
 /** The runs and the verdicts of one failure. */
 interface FailureSources extends RecoverySources {
-  /** The subjects of objectives. One that the failure did not affect has no verdict, and meets its objective. */
-  readonly bounded: ReadonlySet<string>;
+  /** The objectives that apply, with their subjects. One that the failure did not affect meets its objective. */
+  readonly bounded: readonly Pick<RowVerdict, "of" | "objective">[];
   readonly didOccur: boolean;
   /** Whether etcd lost its quorum and did not get it back by itself. */
   readonly needsQuorum: boolean;
-  readonly untested: readonly string[];
+  readonly facts: FailureFacts | undefined;
 }
 
 /** The downtime is that of `yearlyService` under every failure, so that it adds up to its total. */
@@ -100,16 +114,18 @@ function outcomeOf(
   yearlyService: string | undefined,
   sources: FailureSources,
 ): FailureOutcome {
-  const { runs, verdicts, bounded, horizonUs, hasEtcd, didOccur, needsQuorum } = sources;
+  const { runs, verdicts, bounded, horizonUs, hasEtcd, didOccur, needsQuorum, facts } = sources;
   const stores = storesOf(sources);
   const quorums = didOccur ? quorumOutcomes(runs, sources) : [];
   const rows = rowsOf(sources, stores).sort(worseRowFirst);
   const first = present(rows[0], "a failure has a row");
   const [slowest = first] = rows.toSorted(slowerRowFirst);
-  const [data = first] = rows.toSorted(moreLossFirst);
+  const [data = NO_DATA] = stores;
   const downtime = rows.find(({ of }) => of === yearlyService)?.downtimePerYear;
   return {
     failure,
+    ...(facts?.class && { class: facts.class }),
+    ...(facts?.standsFor && { standsFor: facts.standsFor }),
     runs: runs.length,
     of: slowest.rto === null ? first.of : slowest.of,
     rto: slowest.rto,
@@ -117,11 +133,12 @@ function outcomeOf(
     wasDown: rows.some(({ wasDown }) => wasDown),
     ...(!didOccur && { didNotOccur: true }),
     store: data.store,
+    ...(stores[0]?.isCache && { isCache: true }),
     rpo: data.rpo,
     lostWrites: data.lostWrites,
     noQuorum: hasEtcd && didOccur ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
     manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
-    ...resultOf(verdicts, first.result === "warn", bounded.size > 0),
+    ...resultOf(verdicts, first.result === "warn", bounded),
     ...(downtime && { downtimePerYear: downtime }),
     course: worstCourse([
       ...rows.flatMap(({ rto }) => rto?.course ?? []),
@@ -134,15 +151,30 @@ function outcomeOf(
   };
 }
 
-function storesOf({ runs, didOccur, untested }: FailureSources): StoreOutcome[] {
-  return dataLosses(runs).map((loss) =>
-    didOccur && (hasLostData(loss) || !untested.includes(loss.store))
-      ? loss
-      : { ...NO_DATA, store: loss.store },
-  );
+function storesOf({ runs, verdicts, bounded, didOccur, facts, caches }: FailureSources): StoreOutcome[] {
+  const stores = dataLosses(runs).map((loss): StoreOutcome => {
+    const { store } = loss;
+    const isTested = didOccur && (hasLostData(loss) || !facts?.untestedStores.includes(store));
+    const isOwn = ({ of, objective }: (typeof bounded)[number]): boolean =>
+      of === store && DATA_METRICS.includes(objective.metric);
+    const isMissed = verdicts.some((one) => isOwn(one) && !one.met);
+    return {
+      ...(isTested ? loss : { ...NO_DATA, store }),
+      ...(caches?.includes(store) && { isCache: true }),
+      ...(bounded.some(isOwn) && { objective: isMissed ? "missed" : "met" }),
+    };
+  });
+  return stores.sort(importantStoreFirst);
 }
 
-function rowsOf(sources: FailureSources, losses: readonly StoreOutcome[]): RecoveryRow[] {
+export function importantStoreFirst(a: StoreOutcome, b: StoreOutcome): number {
+  const rank = ({ objective, isCache }: StoreOutcome): number =>
+    ["missed", "met", "none", "cache"].indexOf(objective ?? (isCache ? "cache" : "none"));
+  return rank(a) - rank(b) || moreLossFirst(a, b);
+}
+
+function rowsOf(sources: FailureSources, stores: readonly StoreOutcome[]): RecoveryRow[] {
+  const losses = stores.map(({ objective: _, ...loss }) => loss);
   const { runs, verdicts } = sources;
   const backends = new Map<string, Set<string>>();
   for (const [service, workloads] of runs.flatMap((run) => Object.entries(run.backends ?? {})))
@@ -150,7 +182,7 @@ function rowsOf(sources: FailureSources, losses: readonly StoreOutcome[]): Recov
   const served = new Set([...backends.values()].flatMap((workloads) => [...workloads]));
   const rows = [
     ...Array.from(backends, ([of, workloads]) => {
-      const [loss] = losses.filter(({ store }) => workloads.has(store)).sort(moreLossFirst);
+      const loss = losses.find(({ store }) => workloads.has(store));
       return judged({ of, ...serviceRecovery(of, sources), ...(loss ?? NO_DATA) }, [...workloads], sources);
     }),
     ...losses
@@ -216,7 +248,7 @@ function timeWithoutQuorum({ conditions = [], replication, endUs }: OutageRun, h
 
 /** Adds the result of the objectives on the row's subject and on the workloads behind it. */
 function judged(
-  row: Omit<RecoveryRow, "result" | "missed">,
+  row: Omit<RecoveryRow, "result" | "missed" | "bounded">,
   workloads: readonly string[],
   { verdicts, bounded, didOccur, runs }: FailureSources,
 ): RecoveryRow {
@@ -226,21 +258,22 @@ function judged(
   );
   const hasNoQuorum = runs.some(endsWithoutQuorum);
   const isStuck = hasNoQuorum || row.rto?.end === "repair" || row.rto?.end === "none";
-  const isUntested = !didOccur || row.wasDown || (row.store !== null && row.rpo === null);
+  const isUntested = !didOccur || row.wasDown || (row.store !== null && row.rpo === null && !row.isCache);
   const warns = isUntested || isStuck || (hasLostData(row) && !isLossAccepted);
-  const hasObjective = [row.of, ...workloads].some((of) => bounded.has(of));
-  return { ...row, ...(!didOccur && { didNotOccur: true }), ...resultOf(own, warns, hasObjective) };
+  const applying = bounded.filter(({ of }) => of === row.of || workloads.includes(of));
+  return { ...row, ...(!didOccur && { didNotOccur: true }), ...resultOf(own, warns, applying) };
 }
 
 function resultOf(
   verdicts: readonly RowVerdict[],
   warns: boolean,
-  hasObjective: boolean,
-): Pick<RecoveryRow, "result" | "missed"> {
+  applying: FailureSources["bounded"],
+): Pick<RecoveryRow, "result" | "missed" | "bounded"> {
+  const bounded = [...new Set(applying.map(({ objective }) => objective.metric))];
   const missed = [...new Set(verdicts.filter(({ met }) => !met).map(({ objective }) => objective.metric))];
-  if (missed.length > 0) return { result: "missed", missed };
-  if (warns || verdicts.some(({ missedRuns }) => missedRuns > 0)) return { result: "warn", missed };
-  return { result: hasObjective ? "met" : "none", missed };
+  if (missed.length > 0) return { result: "missed", missed, bounded };
+  if (warns || verdicts.some(({ missedRuns }) => missedRuns > 0)) return { result: "warn", missed, bounded };
+  return { result: bounded.length > 0 ? "met" : "none", missed, bounded };
 }
 
 function worst(values: readonly Measured[]): Measured | null {

@@ -1,10 +1,14 @@
 /** What the outcomes of a scenario's failures depend on, besides the runs. It is plain data, which a shard can store. */
+
 import { hasTrait } from "../base/failures/failure-kinds.js";
+import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { Micros } from "../base/units/time.js";
+import { cachesOf } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { classifyFailure } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs } from "./settling.js";
 
 export interface TrialFacts {
@@ -16,6 +20,8 @@ export interface TrialFacts {
   readonly graceUs?: Micros;
   /** The applications that serve by a quorum or through a primary. */
   readonly applications?: readonly string[];
+  /** The data stores that may lose writes. */
+  readonly caches?: readonly string[];
   /** Set if jobs arrive, whose end can free capacity for a Pending pod at any time. */
   readonly hasArrivals?: boolean;
   readonly failures?: readonly FailureFacts[];
@@ -23,6 +29,8 @@ export interface TrialFacts {
 
 export interface FailureFacts {
   readonly name: string;
+  readonly class?: FailureClass | undefined;
+  readonly standsFor?: number | undefined;
   readonly settlingUs: Micros;
   /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
   readonly getsHelp: boolean;
@@ -37,6 +45,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     separateFailures: separateFailuresOf(model),
     graceUs: Math.max(...gracePeriodsOf(model)),
     applications: (model.applications ?? []).map(({ name }) => name),
+    caches: cachesOf(model),
     hasArrivals: model.arrivals.length > 0,
     failures: failureFactsOf(model),
   };
@@ -54,7 +63,14 @@ function failureFactsOf(model: Model): FailureFacts[] {
       getsHelp: getsHelp(model, failure),
     };
     known.set(key, times);
-    return { name: failure.name, ...times, untestedStores: storesOfLostMachines(model, failure) };
+    const { name, classes } = classifyFailure(failure, model.topology);
+    return {
+      name,
+      class: classes[0],
+      standsFor: failure.standsFor,
+      ...times,
+      untestedStores: storesOfLostMachines(model, failure),
+    };
   });
 }
 

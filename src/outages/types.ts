@@ -1,4 +1,5 @@
 /** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
 import type { Certainty } from "../base/metrics/replication.js";
 
@@ -71,8 +72,10 @@ export interface CapacityLeft extends Pick<Shortfall, "missingPods" | "pendingPo
 }
 
 /** What one data store lost. The values are null if it accepted no write, or if the simulation cannot tell. */
-export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites"> {
+export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites" | "isCache"> {
   readonly store: string;
+  /** The result of the objectives on its data under this failure. It is absent if none applies. */
+  readonly objective?: "met" | "missed";
 }
 
 /** It is `unknown` if an outage outlasted the run, and nothing shows that it could not end by itself. */
@@ -133,6 +136,8 @@ export interface RecoveryRow {
   readonly didNotOccur?: true;
   /** The data store that `rpo` and `lostWrites` describe. It is null if the scenario describes no data here. */
   readonly store: string | null;
+  /** Set if the store is declared as a cache. Its lost writes are shown, but count as no harm. */
+  readonly isCache?: true;
   readonly rpo: Measured | null;
   /** It is null if the rate of writes is unknown. */
   readonly lostWrites: Measured | null;
@@ -140,20 +145,27 @@ export interface RecoveryRow {
   readonly result: RecoveryResult;
   /** The metrics whose objectives were missed. */
   readonly missed: readonly string[];
+  /** The metrics that have an objective under this failure. */
+  readonly bounded: readonly string[];
   /** It is undefined without traffic, and for a failure without rates. */
   readonly downtimePerYear?: YearlyDowntime;
 }
 
-/** One failure. Its values are the worst of its rows, and its result also covers objectives that belong to no row. */
+/** One failure. Its RTO is the worst of its rows, its RPO is that of the first store, and its result also covers objectives that belong to no row. */
 export interface FailureOutcome extends RecoveryRow {
   /** The name of the failure. Failures that share their runs share one outcome, with their names joined. */
   readonly failure: string;
+  /** What fails, if the outcome is that of one failure of such a class. */
+  readonly class?: FailureClass;
+  /** The number of equivalent nodes or racks for which the failure stands, if there are several. */
+  readonly standsFor?: number;
   readonly runs: number;
   /** The time without an etcd quorum. It is null if etcd is not simulated. */
   readonly noQuorum: Measured | null;
   /** The worst course of the Services and the quorums. */
   readonly course: Course;
   readonly quorums: readonly QuorumOutcome[];
+  /** One that misses an objective comes first, then those that have one, and caches last. */
   readonly stores: readonly StoreOutcome[];
   readonly capacity: CapacityLeft;
   /** The worst comes first. */

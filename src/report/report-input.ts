@@ -148,7 +148,7 @@ export function inputUnder(input: ReportInput, failure: string): ReportInput {
     runs,
     summary: rows,
     comparison: withConstantsSignificant(comparison),
-    objectives: input.objectives.filter((one) => (one.failure ?? failure) === failure),
+    objectives: input.objectives.filter((one) => (one.failure ?? failure) === failure && !one.untested),
     rankings: policyRankings(policies, rows, declaredMetrics, input.placeholders),
   };
 }

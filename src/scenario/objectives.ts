@@ -3,6 +3,7 @@
  * metrics.
  */
 
+import { FAILURE_CLASSES, type FailureSelector } from "../base/failures/failure-selectors.js";
 import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricTable } from "../base/metrics/metric-table.js";
 import { parseSubject } from "../base/metrics/subject.js";
@@ -27,6 +28,8 @@ export interface Objective {
    * the bound applies to the mean.
    */
   readonly runsFraction?: number;
+  /** The failures to which the objective applies. If it is absent, it applies to every run. */
+  readonly under?: readonly FailureSelector[];
 }
 
 /** Records a validation error at a path below `spec`. */
@@ -44,14 +47,26 @@ export function compileObjectives(
   input: readonly ObjectiveInput[],
   metrics: MetricTable = METRICS.Scenario,
 ): Objective[] {
-  return input.flatMap(({ metric, of = "cluster", atLeast, atMost, over = "mean" }) => {
+  return input.flatMap((objective) => {
+    const { metric, of = "cluster", atLeast, atMost, over = "mean" } = objective;
     const unit = metrics.find(metric)?.unit;
     const bound = atLeast ?? atMost;
     const value = unit === undefined || bound === undefined ? undefined : BOUND_FORMATS[unit].parse(bound);
     if (value === undefined) return [];
     const runs = over === "mean" ? {} : { runsFraction: over === "worst" ? 1 : fractionOf(over) };
-    return [{ metric, of, ...(atLeast === undefined ? { atMost: value } : { atLeast: value }), ...runs }];
+    const limit = atLeast === undefined ? { atMost: value } : { atLeast: value };
+    const under = selectorsOf(objective);
+    return [{ metric, of, ...limit, ...runs, ...(under && { under }) }];
   });
+}
+
+export function selectorsOf({ under }: ObjectiveInput): FailureSelector[] | undefined {
+  if (under === undefined) return undefined;
+  return [under]
+    .flat()
+    .map((one) =>
+      typeof one === "string" ? (FAILURE_CLASSES.find((name) => name === one) ?? { name: one }) : one,
+    );
 }
 
 /**

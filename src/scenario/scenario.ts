@@ -16,6 +16,13 @@ export interface ScenarioFile {
   readonly file: string;
   readonly document: YamlDocument;
   readonly scenario: Scenario;
+  /** The failures of the file, if a command or a study may have replaced them. Objectives can still name them. */
+  readonly replacedFailures?: Scenario["spec"]["failures"];
+}
+
+/** Returns the file with a scenario that was derived from its own, and which can have other failures. */
+export function withDerivedScenario(parsed: ScenarioFile, scenario: Scenario): ScenarioFile {
+  return { ...parsed, scenario, replacedFailures: parsed.replacedFailures ?? parsed.scenario.spec.failures };
 }
 
 export interface ParsedScenario {

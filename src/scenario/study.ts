@@ -3,6 +3,7 @@
  * validation errors are reported together. Each points to where the author wrote the value, either in the
  * study file or in the scenario file.
  */
+
 import { quoted } from "../base/shell-word.js";
 import { formatPath } from "../kube/read/field.js";
 import type { FileSource } from "../kube/read/files.js";
@@ -12,7 +13,7 @@ import { readYaml } from "../kube/read/yaml-reader.js";
 import { checkScenario } from "./checks.js";
 import { checkObjectiveFields } from "./objectives.js";
 import { pathBeside } from "./paths.js";
-import { parseScenario, type ScenarioFile } from "./scenario.js";
+import { parseScenario, type ScenarioFile, withDerivedScenario } from "./scenario.js";
 import { scenarioSchema } from "./schema/scenario.js";
 import { type StudyInput, studySchema } from "./schema/study.js";
 import { parsePath, type Setting, withSettings } from "./settings.js";
@@ -151,7 +152,8 @@ export function variantScenario(
     positionOf: (path) => base.document.positionOf(path),
   };
   const scenario = checkShape(scenarioSchema, data, { document: varied, at: [] }, localProblems);
-  const parsed = scenario === undefined ? undefined : { file: base.file, document: varied, scenario };
+  const parsed =
+    scenario === undefined ? undefined : { ...withDerivedScenario(base, scenario), document: varied };
   if (parsed !== undefined) checkScenario(parsed, localProblems);
   for (const problem of localProblems.list()) problems.add(relocateToStudy(study, settings, problem));
   return localProblems.hasErrors || problems.hasErrors ? undefined : parsed;

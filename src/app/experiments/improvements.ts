@@ -5,10 +5,10 @@ import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
 import { resultOf, scenarioOutcome, scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
+import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import type { Trial } from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
@@ -28,7 +28,12 @@ export function tryFixes(
     const { model } = compiled;
     const result = resultOf(compiled, ended.map(scenarioOutcome));
     const { policies } = result.header;
-    const verdicts = evaluateObjectives(objectives, policies, result.summary, separateFailuresOf(model));
+    const verdicts = evaluateObjectives(
+      objectives,
+      policies,
+      result.summary,
+      objectiveContext(model, result.replications),
+    );
     // A random failure may occur in no run.
     const [table = { policy: policies[0] ?? "", failures: [] }] =
       reportInputOf(result, verdicts, "", compiled).recovery ?? [];

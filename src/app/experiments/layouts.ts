@@ -17,10 +17,17 @@ import type { ExperimentInputOptions } from "../../experiments/input/options.js"
 import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
 import { type ExperimentHeader, policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
-import { evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
+import {
+  NO_CONTEXT,
+  narrowedTo,
+  type ObjectiveContext,
+  objectiveContext,
+} from "../../experiments/runner/objective-context.js";
+import { evaluateObjectives, isUntested, untestedVerdicts } from "../../experiments/runner/objectives.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
 import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
 import type { SimulationOutputs } from "../../experiments/runner/task.js";
+import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
@@ -43,6 +50,8 @@ interface Layout {
   readonly facts?: TrialFacts;
   readonly sketch?: LayoutSketch;
   readonly objectives: readonly Objective[];
+  /** Older shards lack it. */
+  readonly context?: ObjectiveContext;
   readonly policyFile: string | undefined;
   /** Older shards lack it. */
   readonly unmodelled?: readonly Unmodelled[];
@@ -129,6 +138,7 @@ export async function openLayoutsExperiment(
       sketch: sketchOf(scenario.model),
       facts: trialFactsOf(scenario.model),
       objectives: options.objectives === true ? objectives : [],
+      context: { ...objectiveContext(scenario.model), separateFailures: [] },
       policyFile: scenario.policies[0]?.file,
       unmodelled: scenario.unmodelled ?? [],
     });
@@ -218,7 +228,14 @@ function evaluateLayout(
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
 ): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
-  const { header, question, sketch, objectives, facts } = present(setup.layouts[layout], "the layout exists");
+  const {
+    header,
+    question,
+    sketch,
+    objectives,
+    facts,
+    context = NO_CONTEXT,
+  } = present(setup.layouts[layout], "the layout exists");
   const results = setup.variants.flatMap(({ layout: owner, failure }, variant) =>
     owner === layout
       ? [{ variant, failure, outputs: resultsOf(outcomes.filter((run) => run.variant === variant)) }]
@@ -235,7 +252,12 @@ function evaluateLayout(
     const summary = summarise(header.policies, runs).rows;
     // A recovery objective does not apply to a failure that did not affect the workload.
     const applicable = objectives.filter((objective) => !isUntested(objective, summary));
-    const evaluated = evaluateObjectives(applicable, header.policies, summary);
+    const evaluated = evaluateObjectives(
+      applicable,
+      header.policies,
+      summary,
+      narrowedTo(context, injectedIn(runs)),
+    ).filter(({ untested }) => untested === undefined);
     verdicts.push(
       ...evaluated.map((verdict) => ({
         variant: variantName(setup, variant),
@@ -257,6 +279,11 @@ function evaluateLayout(
     };
     return [{ failure: failure.name, result, hasStandby }];
   });
+  const [policy = ""] = header.policies;
+  for (const objective of objectives)
+    verdicts.push(
+      ...untestedVerdicts(objective, policy, context).map((one) => ({ variant: header.name, ...one })),
+    );
   return { view: { name: header.name, latencies, question, sketch, cells: byFailure }, verdicts };
 }
 

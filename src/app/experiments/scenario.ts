@@ -33,10 +33,10 @@ import {
   scenarioOutcome,
   scenarioPlan,
 } from "../../experiments/runner/experiment.js";
+import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns } from "../../experiments/runner/runs.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { constantWarnings } from "../../experiments/statistics/summary.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
@@ -112,7 +112,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       objectives,
       result.header.policies,
       result.summary,
-      separateFailuresOf(scenario.model),
+      objectiveContext(scenario.model, result.replications),
     );
     const report = { ...reportInputOf(result, verdicts, question, scenario), settingLines };
     const summary = summaryOf(report, (run) =>

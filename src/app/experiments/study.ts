@@ -26,10 +26,12 @@ import {
   writeStudyResults,
 } from "../../experiments/results/study-tables.js";
 import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
+import { narrowedTo } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
+import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf, StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
@@ -200,12 +202,20 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
       for (const [variant, us] of await findWarmUps(opened, plan.mser5, unknown, options))
         warmUpsUs.set(variant, us);
     },
-    keep({ metrics, steps, digest, warnings }, { variant }) {
+    keep(run, { variant }) {
+      const { metrics, steps, digest, warnings } = run;
       if (variant === 0 && !metrics.some((row) => isOf(plan.primary, row))) {
         const nameOf = ({ metric, of }: StudyPlan["primary"]): string => `${metric} of ${of}`;
         throw unknownName(opened, ["primary"], nameOf(plan.primary), metrics.map(nameOf));
       }
-      return { metrics, steps, digest, warnings, warmUpUs: warmUpUs(variant) };
+      return {
+        metrics,
+        steps,
+        digest,
+        warnings,
+        warmUpUs: warmUpUs(variant),
+        ...(plan.contexts && { injected: injectedIn([run]) }),
+      };
     },
   };
 }
@@ -226,7 +236,7 @@ function summariseStudy(
   const warnings = new Set<string>();
   const runs: RunRow[] = [];
   const evaluated = new Map<number, Verdict[]>();
-  let ofVariant: VariantRun[] = [];
+  let ofVariant: (VariantRun & Pick<StudyRun, "injected">)[] = [];
   for (const [index, run] of ended.entries()) {
     const { variant, policyIndex, replication } = run;
     if (run.status === "failed") runs.push(runRowOf(run, run));
@@ -234,7 +244,7 @@ function summariseStudy(
       const result = run.read();
       runs.push(runRowOf(run, result));
       for (const warning of result.warnings) warnings.add(warning);
-      ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, metrics: result.metrics });
+      ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, ...result });
     }
     if (ended[index + 1]?.variant === variant) continue;
     summariser.add(variant, ofVariant);
@@ -251,14 +261,25 @@ function summariseStudy(
   return { summary: summariser.finish(), runs, verdicts, warnings: [...warnings] };
 }
 
-function variantVerdicts(plan: StudyHead, variant: number, runs: readonly VariantRun[]): Verdict[] {
+function variantVerdicts(
+  plan: StudyHead,
+  variant: number,
+  runs: readonly (VariantRun & Pick<StudyRun, "injected">)[],
+): Verdict[] {
   const { objectives, policies, shard, separateFailures } = plan;
   // A shard has only some of the replications, so objectives are evaluated after the merge.
   if (objectives === undefined || shard !== undefined) return [];
+  const all = plan.contexts?.[variant];
+  const context =
+    all &&
+    narrowedTo(
+      all,
+      runs.flatMap(({ injected }) => injected ?? all.failures.map(({ name }) => name)),
+    );
   return evaluateObjectives(
     objectives,
     policies,
     summarise(policies, runs).rows,
-    separateFailures?.[variant],
+    context ?? separateFailures?.[variant],
   );
 }

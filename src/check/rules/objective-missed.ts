@@ -40,11 +40,12 @@ function missedObjectives({
   withDependents,
 }: AllOutcomes): Detected<Symptom>[] {
   const known = groupedBy(symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
-  return objectives.flatMap(({ of, atMostUs, severity }) => {
+  return objectives.flatMap(({ of, atMostUs, under, severity }) => {
     const pattern = namePattern(of);
     return observations.flatMap((one): Detected<Symptom>[] => {
       // The outage of an unlucky placement is already a warning, and must not become critical here.
       if (one.isAvoidable) return [];
+      if (under?.some((kind) => kind === one.trial.kind) === false) return [];
       if (one.service === undefined || one.figures.degradedSeconds * SECOND <= atMostUs) return [];
       const isExplained = known
         .get(`${one.service} ${one.trial.kind}`)

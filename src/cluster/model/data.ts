@@ -1,16 +1,25 @@
 /** The replicated data whose loss a run measures. */
 import type { Micros } from "../../base/units/time.js";
+import type { Model } from "./model.js";
 
 /** Replicated data whose acknowledged writes can be lost. */
 export interface DataModel {
   /** The owner of the data: `etcd` or a workload. */
   readonly of: string;
   readonly writesPerSecond: number;
+  /** Set if the data may be lost. The simulation does not read it. */
+  readonly isCache?: true;
   /** The primary and its replicas; undefined for etcd, whose members are the replicas. */
   readonly source?: {
     readonly centre: number;
     readonly copies: readonly DataCopyModel[];
   };
+}
+
+/** Returns the data stores that are declared as caches. */
+export function cachesOf({ data = [], applications = [] }: Pick<Model, "data" | "applications">): string[] {
+  const stores = [...data, ...applications.map(({ name, isCache }) => ({ of: name, isCache }))];
+  return stores.flatMap(({ of, isCache }) => (isCache ? of : []));
 }
 
 export interface DataCopyModel {

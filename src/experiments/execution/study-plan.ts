@@ -1,7 +1,9 @@
 /** The design of a study: its variants, and how many replications each one gets. */
+
 import type { Objective } from "../../scenario/objectives.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { type StudyDesign, valueIndices } from "../../scenario/variants.js";
+import type { ObjectiveContext } from "../runner/objective-context.js";
 import { meanInterval, type Observation } from "../statistics/statistics.js";
 
 export interface MetricName {
@@ -30,6 +32,8 @@ export interface StudyPlan {
    */
   readonly mser5?: string;
   readonly objectives?: readonly Objective[];
+  /** One for each variant. It is set only if an objective names failures or a store is a cache. */
+  readonly contexts?: readonly ObjectiveContext[];
   /** For each variant, the failures that take turns. It is set only if some variant has several. */
   readonly separateFailures?: readonly (readonly string[])[];
 }

@@ -17,7 +17,7 @@ import { addProblem } from "../../scenario/shape.js";
 import { parseStudy, relocateToStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
 import { UniqueProblems } from "../../scenario/unique-problems.js";
 import type { StoppingRule, StudyPlan } from "../execution/study-plan.js";
-import { separateFailuresOf } from "../statistics/failure-runs.js";
+import { NO_CONTEXT, type ObjectiveContext, objectiveContext } from "../runner/objective-context.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";
 import { recorded, userFiles } from "./files.js";
 import { compileOpened, type OpenedScenario } from "./open-scenario.js";
@@ -46,7 +46,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     study,
     policies,
     first,
-    separateFailures = [],
+    contexts = [],
   } = await checkStudy(scenarioFile(written, from), options, from);
   stopOnErrors(problems);
   if (study === undefined || first === undefined) {
@@ -56,7 +56,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   let last = { variant: 0, model: first };
   return {
     study,
-    plan: planOf(study, first, separateFailures, options, questionOf(from.readFile(study.file) ?? "")),
+    plan: planOf(study, first, contexts, options, questionOf(from.readFile(study.file) ?? "")),
     compiledVariant: (variant) => {
       if (last.variant === variant) return last.model;
       const found = new Problems();
@@ -83,24 +83,25 @@ export async function checkStudy(
   file: string,
   options: ScenarioOptions,
   from: FileSource,
-): Promise<ReadStudy & Pick<StudyPlan, "separateFailures"> & { readonly first?: ScenarioModel }> {
+): Promise<ReadStudy & Pick<StudyPlan, "contexts"> & { readonly first?: ScenarioModel }> {
   const read = await readStudy(file, from);
   const { study, policies, problems } = read;
   if (study === undefined) return read;
   const own = optionsOf(study, options);
   const once = new UniqueProblems(problems);
   let first: ScenarioModel | undefined;
-  const separateFailures: string[][] = [];
+  const contexts: ObjectiveContext[] = [];
+  const namesFailures = study.written.spec.objectives?.some(({ under }) => under !== undefined) === true;
   for (const variant of study.variants.keys()) {
     const found = new Problems();
     const compiled = compileVariant(study, variant, policies, own, from, found);
     if (variant === 0) first = compiled;
-    separateFailures.push(compiled === undefined ? [] : separateFailuresOf(compiled.model));
+    contexts.push(compiled ? objectiveContext(compiled.model, namesFailures ? undefined : []) : NO_CONTEXT);
     for (const problem of found.list()) once.add(problem);
   }
   if (first === undefined) return read;
   await checkPolicyFiles(first, problems);
-  return { ...read, first, separateFailures };
+  return { ...read, first, contexts };
 }
 
 /** Opens one variant as a scenario of its own. */
@@ -211,7 +212,7 @@ function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOp
 function planOf(
   { written, axes }: StudyFile,
   { model, policies }: ScenarioModel,
-  separateFailures: readonly (readonly string[])[],
+  contexts: readonly ObjectiveContext[],
   options: ScenarioOptions,
   question: string,
 ): StudyPlan {
@@ -227,6 +228,7 @@ function planOf(
   const configured = until === undefined ? replications : until.replications;
   const fallback =
     until === undefined ? STUDY_FILE_DEFAULTS.replications : STUDY_FILE_DEFAULTS.replicationsMax;
+  const separateFailures = contexts.map((context) => context.separateFailures);
   const turns = separateFailures.reduce((most, { length }) => Math.max(most, length), 1);
   const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
   return {
@@ -244,6 +246,7 @@ function planOf(
     ...(until === undefined ? {} : { until: parseStoppingRule(until.halfWidth) }),
     ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
     ...(objectives.length === 0 ? {} : { objectives: compileObjectives(objectives) }),
+    ...(contexts.some(({ failures, caches }) => failures.length + caches.length > 0) && { contexts }),
     ...(turns > 1 && { separateFailures }),
   };
 }

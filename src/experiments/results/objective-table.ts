@@ -2,6 +2,7 @@
  * Builds objectives.csv, which says for each variant of an experiment whether its objectives were met. It is
  * written only if there are objectives.
  */
+import { selectorWord } from "../../base/failures/failure-selectors.js";
 import type { VariantVerdict } from "../execution/kind.js";
 import { derived, type Table } from "./columns.js";
 
@@ -24,9 +25,23 @@ export function objectiveTables(verdicts: readonly VariantVerdict[]): Table[] {
     "runs",
     "missedRuns",
     "failure",
+    "under",
   ];
   const rows = verdicts.map(
-    ({ variant = "", policy, objective, of, unit, mean, met, judged, runs, missedRuns, failure }) => [
+    ({
+      variant = "",
+      policy,
+      objective,
+      of,
+      unit,
+      mean,
+      met,
+      judged,
+      runs,
+      missedRuns,
+      failure,
+      untested,
+    }) => [
       variant,
       policy,
       objective.metric,
@@ -35,11 +50,12 @@ export function objectiveTables(verdicts: readonly VariantVerdict[]): Table[] {
       objective.atLeast ?? null,
       objective.atMost ?? null,
       derived(mean),
-      judged === false ? null : met,
+      judged === false || untested !== undefined ? null : met,
       objective.runsFraction ?? null,
       runs,
       missedRuns,
       failure ?? null,
+      (untested ?? objective.under)?.map(selectorWord).join(" ") ?? null,
     ],
   );
   return [{ file: OBJECTIVES_FILE, header, rows }];

@@ -31,6 +31,8 @@ const RUN_COLUMNS = [
 /** What a study keeps of a completed run. */
 export interface StudyRun extends Pick<Replication, "metrics" | "digest" | "steps" | "warnings"> {
   readonly warmUpUs: number;
+  /** The failures that occurred, if an objective may name some. The tables of a shard do not have them. */
+  readonly injected?: readonly string[];
 }
 
 /** A row of cells.csv. */

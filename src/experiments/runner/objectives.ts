@@ -5,6 +5,7 @@
  */
 
 import { assert } from "../../base/assert.js";
+import { type FailureSelector, selectorsText, selects } from "../../base/failures/failure-selectors.js";
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
@@ -12,9 +13,11 @@ import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { namePattern } from "../../base/name-pattern.js";
+import { listText } from "../../base/words.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../statistics/failure-runs.js";
 import type { SummaryRow } from "../statistics/summary.js";
+import { coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.js";
 
 /** The result of one objective for one row of the summary. */
 export interface Verdict {
@@ -24,8 +27,12 @@ export interface Verdict {
   /** If the failures have `separateRuns`: the one whose runs were evaluated. */
   readonly failure?: string;
   readonly met: boolean;
-  /** False if no run of the policy finished. `met` is then false as well. */
+  /** False if no run of the policy finished, or if `sharedWith` is set. `met` is then false as well. */
   readonly judged?: false;
+  /** The items of the objective's `under` for which no failure occurred. The verdict then has no runs. */
+  readonly untested?: readonly FailureSelector[];
+  /** Set if runs exceeded the bound, but also had these failures, to which the objective does not apply. */
+  readonly sharedWith?: readonly string[];
   /**
    * The value that was compared with the bound: the mean, or the value of the run that decides an objective
    * with `runsFraction`. It is null if a run ended before the value could be measured (a censored value), if
@@ -51,15 +58,17 @@ export interface Verdict {
  * missed if a run ended before the metric could be measured, because there is then no mean. A policy without
  * a finished run gets a verdict with `judged: false`.
  *
- * If `separateFailures` take turns, an objective must hold under each of them. There is then one verdict for each
- * failure that affected the subject.
+ * If failures take turns, an objective must hold under each of them, or under those that it names. There is then one
+ * verdict for each failure that affected the subject. `scenario` can be just the names of those failures, if no
+ * objective names failures and no store is a cache.
  */
 export function evaluateObjectives(
   objectives: readonly Objective[],
   policies: readonly string[],
   summary: readonly SummaryRow[],
-  separateFailures: readonly string[] = [],
+  scenario: ObjectiveContext | readonly string[] = [],
 ): Verdict[] {
+  const context = "failures" in scenario ? scenario : { ...NO_CONTEXT, separateFailures: scenario };
   // Some metrics exist in every run, so the largest count is the number of finished runs.
   const finished = new Map<string, number>();
   for (const { policy, n, censored } of summary)
@@ -70,16 +79,24 @@ export function evaluateObjectives(
     const rows = summary
       .filter((row) => row.metric === objective.metric && pattern.test(row.of))
       .filter((row) => objective.of !== "*" || !isWaitOfGroup(row));
+    const isExempt = ({ of }: SummaryRow): boolean =>
+      DATA_METRICS.includes(objective.metric) && objective.of !== of && context.caches.includes(of);
     return policies.flatMap((policy) => {
       const runs = finished.get(policy);
       if (runs === undefined) return [unevaluated(objective, policy)];
       const own = rows.filter((row) => row.policy === policy);
+      const bounded = own.filter((row) => !isExempt(row));
+      if (own.length > 0 && bounded.length === 0)
+        return [notTested(objective, policy, "it matches only caches")];
+      if (objective.under !== undefined) return verdictsUnder(objective, policy, bounded, runs, context);
       return own.length > 0
-        ? own.flatMap((row) => verdictsOf(objective, row, runs, separateFailures))
+        ? bounded.flatMap((row) => verdictsOf(objective, row, runs, context.separateFailures))
         : [missing(objective, policy)];
     });
   });
 }
+
+export const DATA_METRICS: readonly string[] = ["rpo", "writesLost"];
 
 /**
  * Whether the objective could not be tested. That is the case if its metric exists only after a failure, like
@@ -92,6 +109,49 @@ export function isUntested({ metric, of }: Objective, summary: readonly SummaryR
 }
 
 const NO_VALUE = { value: null, mean: null, worst: null, runs: 0, missedRuns: 0 } as const;
+
+/** Evaluates an objective that names its failures. Each of them has a verdict, even if it affected nothing. */
+function verdictsUnder(
+  objective: Objective,
+  policy: string,
+  rows: readonly SummaryRow[],
+  finishedRuns: number,
+  context: ObjectiveContext,
+): Verdict[] {
+  const groups = coveredRuns(objective.under ?? [], context);
+  const all = rows.flatMap((row) => verdictsOf(objective, row, finishedRuns, context.separateFailures));
+  const verdicts = groups.flatMap(({ failure, others }) => {
+    if (rows.length === 0) return [missing(objective, policy)];
+    return rows.map(({ of }): Verdict => {
+      const verdict = all.find((one) => one.of === of && (one.failure ?? failure) === failure) ?? {
+        ...notTested({ ...objective, of }, policy, `${failure} did not affect it`),
+        objective,
+      };
+      const own = { ...verdict, ...(failure !== undefined && { failure }) };
+      // A run's value is that of its worst failure, so a bound that holds for the run holds for each of them.
+      if (own.met || others.length === 0) return own;
+      const detail = `${objective.metric} of ${of}: not decided, the runs that exceed the bound also have ${listText(others)}`;
+      return { ...own, ...NO_VALUE, judged: false, sharedWith: others, detail };
+    });
+  });
+  return [...verdicts, ...untestedVerdicts(objective, policy, context)];
+}
+
+/** Returns a verdict if some of the failures that the objective names did not occur. */
+export function untestedVerdicts(
+  objective: Objective,
+  policy: string,
+  { failures }: ObjectiveContext,
+): Verdict[] {
+  const untested = objective.under?.filter((one) => !failures.some((failure) => selects(one, failure))) ?? [];
+  if (untested.length === 0) return [];
+  return [
+    {
+      ...notTested(objective, policy, `no failure that occurred matches ${selectorsText(untested)}`),
+      untested,
+    },
+  ];
+}
 
 function verdictsOf(
   objective: Objective,
@@ -157,17 +217,18 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
 /** Keeps a product such as 0.07 × 100 from being rounded up to the next whole run. */
 const ROUNDING = 1e-9;
 
+function notTested(objective: Objective, policy: string, reason: string): Verdict {
+  const { metric, of } = objective;
+  const detail = `${metric}${of === "*" ? "" : ` of ${of}`}: not tested, ${reason}`;
+  return { objective, policy, of, met: true, ...NO_VALUE, unit: "", detail };
+}
+
 function missing(objective: Objective, policy: string): Verdict {
   // A bound on everything does not say that anything exists, as a bound on a named subject does.
-  if (objective.of === "*") {
-    const detail = `${objective.metric}: not tested, no run produced this metric`;
-    return { objective, policy, of: objective.of, met: true, ...NO_VALUE, unit: "", detail };
-  }
+  if (objective.of === "*") return notTested(objective, policy, "no run produced this metric");
   // etcd loses objects only if it is restored, so these metrics are absent from runs that lost none.
-  if (objective.of === SUBJECT_FORMS.etcdObjects) {
-    const detail = `${objective.metric} of ${objective.of}: not tested, etcd was not restored in any run`;
-    return { objective, policy, of: objective.of, met: true, ...NO_VALUE, unit: "", detail };
-  }
+  if (objective.of === SUBJECT_FORMS.etcdObjects)
+    return notTested(objective, policy, "etcd was not restored in any run");
   const detail = `${objective.metric} of ${objective.of}: no run produced this metric`;
   return { objective, policy, of: objective.of, met: false, ...NO_VALUE, unit: "", detail };
 }

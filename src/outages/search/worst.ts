@@ -13,6 +13,7 @@ import { compileOpened, type OpenedScenario, openScenario } from "../../experime
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
+import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { runPlan } from "../../experiments/runner/runner.js";
@@ -20,6 +21,7 @@ import { planRuns } from "../../experiments/runner/runs.js";
 import { type SummaryRow, summarise } from "../../experiments/statistics/summary.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { withDerivedScenario } from "../../scenario/scenario.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { compileWithFailures } from "../compile-failures.js";
 import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
@@ -47,7 +49,7 @@ export type WorstCase =
       readonly detail: string;
       readonly tried: number;
     }
-  /** `untested` lists the objectives whose metric no run produced. */
+  /** `untested` lists the objectives whose metric no run produced, or whose failures no schedule had. */
   | { readonly kind: "notFound"; readonly tried: number; readonly untested: readonly Objective[] };
 
 type Schedule = readonly ScheduledFailure[];
@@ -85,10 +87,11 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const untested = new Set(objectives);
   /** Returns the first missed objective of each schedule, or undefined if the schedule meets all of them. */
   const missedBy = async (schedules: readonly Schedule[]): Promise<(string | undefined)[]> =>
-    (await runSchedules(opened, schedules, options)).map((rows) => {
+    (await runSchedules(opened, schedules, options)).map(({ rows, context }) => {
       const applicable = objectives.filter((objective) => !isUntested(objective, rows));
-      for (const objective of applicable) untested.delete(objective);
-      const verdicts = evaluateObjectives(applicable, [scenario.policies[0]?.name ?? ""], rows);
+      const verdicts = evaluateObjectives(applicable, [scenario.policies[0]?.name ?? ""], rows, context);
+      for (const { objective, runs } of verdicts)
+        if (objective.under === undefined || runs > 0) untested.delete(objective);
       return verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;
     });
   const [withoutFailure] = await missedBy([[]]);
@@ -124,21 +127,24 @@ async function runSchedules(
   opened: OpenedScenario,
   schedules: readonly Schedule[],
   options: PoolOptions,
-): Promise<(readonly SummaryRow[])[]> {
+): Promise<{ readonly rows: readonly SummaryRow[]; readonly context: ObjectiveContext }[]> {
+  const contexts: ObjectiveContext[] = [];
   const outcomes = await runPlan<"clusterSummary", readonly SummaryRow[]>(
     {
       variantCount: schedules.length,
-      simulation: (variant) => ({
-        kind: "clusterSummary",
-        ...withFailures(opened, present(schedules[variant], "every variant is a schedule")),
-      }),
+      simulation: (variant) => {
+        const scenario = withFailures(opened, present(schedules[variant], "every variant is a schedule"));
+        contexts[variant] = objectiveContext(scenario.model);
+        return { kind: "clusterSummary", ...scenario };
+      },
       runs: () => planRuns(1, 1),
       keep: (run) => summarise([run.policy], [run]).rows,
     },
     options,
   );
   return outcomes.map((run) => {
-    if (run.status === "done") return run.read();
+    if (run.status === "done")
+      return { rows: run.read(), context: present(contexts[run.variant], "the schedule was compiled") };
     throw run.status === "failed" ? new Error(run.error) : options.signal?.reason;
   });
 }
@@ -146,7 +152,7 @@ async function runSchedules(
 function withFailures(opened: OpenedScenario, failures: Schedule): ScenarioModel {
   const { scenario } = opened.parsed;
   const spec = { ...scenario.spec, failures: parseFailures(failures) };
-  const parsed = { ...opened.parsed, scenario: { ...scenario, spec } };
+  const parsed = withDerivedScenario(opened.parsed, { ...scenario, spec });
   const problems = new Problems();
   const compiled = compileOpened({ ...opened, parsed }, [], problems)?.compiled;
   if (compiled === undefined) throw new BadInput(problems.list().map(({ message }) => message));

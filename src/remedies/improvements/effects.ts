@@ -126,7 +126,7 @@ function readingsOf(trial: Trial): Map<string, Reading> {
   for (const { failure, rows, noQuorum, manualAction } of trial.table.failures) {
     for (const row of rows) {
       add("rto", failure, row.of, rtoOf(row));
-      add("rpo", failure, row.store ?? row.of, row.rpo && levelOf(row.rpo));
+      if (!row.isCache) add("rpo", failure, row.store ?? row.of, row.rpo && levelOf(row.rpo));
     }
     add("noQuorum", failure, "etcd", noQuorum && levelOf(noQuorum));
     const isUnknown = manualAction === "unknown";

@@ -3,7 +3,7 @@
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import { DATA_METRICS } from "../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import {
   effectText,

@@ -1,7 +1,8 @@
 /** The recovery table that opens a report, with every value formatted. */
 
 import { nameText, rangeText } from "../../base/words.js";
-import { DATA_METRICS, hasLostData } from "../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { hasLostData } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import {
   availabilityText,

@@ -1,9 +1,11 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
 
+import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, percentText, preciseValueText } from "../../base/metrics/metric-text.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
-import { DATA_METRICS } from "../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { EvaluatedObjective } from "../report-input.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
@@ -18,12 +20,13 @@ export interface ObjectiveVerdicts {
   /** The number of failures that take turns. */
   readonly failureCount: number;
   readonly unit: string;
+  readonly terms: TopologyTerms | undefined;
 }
 
 /** For example `8s for db under zone-a, in 1 of 3 runs; also under zone-b`. */
 export function measuredText(verdicts: ObjectiveVerdicts): string {
   const { worst, group } = verdicts;
-  if (worst.runs === 0) return untestedText(worst);
+  if (worst.runs === 0) return untestedText(verdicts);
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
   return `${valueText(worst)}${subject}${whereText(verdicts)}${runsText(worst)}${others && `; also ${others}`}`;
@@ -40,7 +43,9 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
       ? metricPhrase(metric, worst.of)
       : metricTitle(short ?? objective.metric, worst.of);
   if (worst.runs === 0)
-    return `The objective on the ${title} ${met ? "was" : "is missed:"} ${untestedText(worst)}.`;
+    return `The objective on the ${title} ${met || worst.sharedWith ? "was" : "is missed:"} ${untestedText(verdicts)}.`;
+  const untested = verdicts.group.find((one) => one.untested);
+  if (met && untested) return objectiveSentence({ ...verdicts, worst: untested });
   const measured = `The ${title} is ${valueText(worst)}${whereText(verdicts)}`;
   const limit = preciseValueText(objective.atLeast ?? objective.atMost ?? 0, unit);
   if (met) {
@@ -57,7 +62,10 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
 
 const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };
 
-function untestedText({ met }: EvaluatedObjective): string {
+function untestedText({ worst: { met, untested, sharedWith }, terms }: ObjectiveVerdicts): string {
+  if (untested) return `not tested for ${selectorsText(untested, terms)}, because no such failure occurred`;
+  if (sharedWith)
+    return `not decided, because ${listText(sharedWith, 2)} may have broken it in the same run; give the failures separateRuns`;
   return met ? "not tested, because no failure affected it" : "no run produced this metric";
 }
 

@@ -1,6 +1,8 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
+import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
@@ -19,11 +21,12 @@ export function objectiveResults(
   verdicts: readonly EvaluatedObjective[],
   areAssumed = false,
   failureCount = 0,
+  terms?: TopologyTerms,
 ): ObjectiveResult[] {
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
-    .flatMap((group) => resultOf(group, hasPolicies, failureCount))
+    .flatMap((group) => resultOf(group, hasPolicies, failureCount, terms))
     .map(
       (result): ObjectiveResult =>
         areAssumed && result.status === "pass" ? { ...result, status: "none" } : result,
@@ -79,7 +82,8 @@ export function worstVerdict(verdicts: readonly EvaluatedObjective[]): Evaluated
     if (value === null) return missedRuns > 0 ? Number.MAX_VALUE : -Number.MAX_VALUE;
     return atLeast === undefined ? value - atMost : atLeast - value;
   };
-  const rank = (one: EvaluatedObjective): number => (isMissed(one) ? 2 : Number(one.missedRuns > 0));
+  const rank = (one: EvaluatedObjective): number =>
+    isMissed(one) ? 3 : one.sharedWith ? 2 : Number(one.missedRuns > 0);
   return verdicts.toSorted(
     (a, b) => rank(b) - rank(a) || excess(b) - excess(a) || b.missedRuns - a.missedRuns,
   )[0];
@@ -93,28 +97,38 @@ function resultOf(
   group: readonly EvaluatedObjective[],
   hasPolicies: boolean,
   failureCount: number,
+  terms: TopologyTerms | undefined,
 ): ObjectiveResult[] {
   const worst = worstVerdict(group);
   if (worst === undefined) return [];
-  const { metric, of } = worst.objective;
+  const { metric, of, under } = worst.objective;
   const definition = METRICS.Scenario.find(metric) ?? METRICS.EtcdStudy.find(metric);
   const unit = group.find((one) => one.unit !== "")?.unit ?? definition?.unit ?? "";
   const bound = boundText(worst.objective, unit);
   const missed = group.filter(isMissed);
-  const unevaluated = [...new Set(group.flatMap(({ judged, policy }) => (judged === false ? policy : [])))];
-  const words = { worst, group, missed, hasPolicies, failureCount, unit };
-  const notes =
-    unevaluated.length === 0 ? [] : [`not evaluated with ${listText(unevaluated)}, because no run finished`];
+  const unevaluated = [
+    ...new Set(
+      group.flatMap(({ judged, sharedWith, policy }) => (judged === false && !sharedWith ? policy : [])),
+    ),
+  ];
+  const words = { worst, group, missed, hasPolicies, failureCount, unit, terms };
+  const untested = worst.untested ? undefined : group.find((one) => one.untested)?.untested;
+  const notes = [
+    ...(unevaluated.length === 0
+      ? []
+      : [`not evaluated with ${listText(unevaluated)}, because no run finished`]),
+    ...(untested ? [`not tested for ${selectorsText(untested, terms)}`] : []),
+  ];
   const measured = [measuredText(words), ...notes].join("; ");
   const outcome = worst.runs === 0 ? measured : `${missed.length > 0 ? "missed" : "met"} (${measured})`;
-  const isDoubtful = worst.missedRuns > 0 || worst.runs === 0 || unevaluated.length > 0;
-  const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}`;
+  const isDoubtful = worst.missedRuns > 0 || worst.runs === 0 || notes.length > 0;
+  const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
   return [
     {
       metric,
       of,
       bound,
-      status: missed.length > 0 ? "fail" : isDoubtful ? "warn" : "pass",
+      status: missed.length > 0 || worst.sharedWith ? "fail" : isDoubtful ? "warn" : "pass",
       title,
       measured,
       outcome,

@@ -2,7 +2,8 @@
 
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
-import { DATA_METRICS, worstTable } from "../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { worstTable } from "../../outages/recovery-table.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import { type EvaluatedObjective, inputUnder, type ReportInput } from "../report-input.js";
@@ -34,7 +35,12 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
   const places = new Map([...inputs.keys()].map((failure, index) => [failure, index]));
   const placeOf = ({ failure = "" }: EvaluatedObjective): number => places.get(failure) ?? 0;
   const verdicts = input.objectives.toSorted((a, b) => placeOf(a) - placeOf(b));
-  const objectives = objectiveResults(verdicts, areObjectivesAssumed(input), input.separateFailures?.length);
+  const objectives = objectiveResults(
+    verdicts,
+    areObjectivesAssumed(input),
+    input.separateFailures?.length,
+    input.terms,
+  );
   const outcomeOf = (policy: string) => {
     const sources = sourcesOf(input, policy, inputs);
     return { ...sources, facts: sources.results.runs.length === 0 ? [] : rankedFacts(sources) };

@@ -1,7 +1,7 @@
 /** Removes from a summary's input what would pass for the result of a failure although nothing was tested. */
 
 import type { Micros } from "../../base/units/time.js";
-import { DATA_METRICS } from "../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { firstFailureUs, wasDownBefore } from "../../outages/recovery-time.js";
 import { incidentsOf } from "../incidents.js";
 import type { ReportInput } from "../report-input.js";

@@ -13,12 +13,17 @@ export function variantVerdictLines(
 ): Line[] {
   if (verdicts.length === 0) return [];
   const missed = verdicts.filter(({ met }) => !met);
+  const untested = verdicts.filter((one) => one.untested !== undefined);
+  const tested = verdicts.length - untested.length;
   const doubtful = verdicts.filter(({ met, missedRuns }) => met && missedRuns > 0).length;
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
-  const shown = missed.slice(0, showAll ? MISSED_SHOWN_MAX.withDetails : MISSED_SHOWN_MAX.byDefault);
-  const more = missed.length - shown.length;
+  const shown = [...missed, ...untested].slice(
+    0,
+    showAll ? MISSED_SHOWN_MAX.withDetails : MISSED_SHOWN_MAX.byDefault,
+  );
+  const more = missed.length + untested.length - shown.length;
   return [
-    `Objectives: ${verdicts.length - missed.length} of ${verdicts.length} met${doubtful === 0 ? "" : `, ${doubtful} of them although some runs missed the bound`}`,
+    `Objectives: ${tested - missed.length} of ${tested} met${doubtful === 0 ? "" : `, ${doubtful} of them although some runs missed the bound`}${untested.length === 0 ? "" : `, ${untested.length} not tested`}`,
     ...shown.flatMap((one) =>
       verdictDetailLines(one, `${one.variant}${hasPolicies ? `, ${one.policy}` : ""}`, width),
     ),
@@ -28,11 +33,11 @@ export function variantVerdictLines(
 
 /** `owner` is the policy or variant that the verdict is about, or "". */
 export function verdictDetailLines(
-  { met, judged, detail }: VariantVerdict,
+  { met, judged, untested, detail }: VariantVerdict,
   owner: string,
   width: number,
 ): Line[] {
-  const missed: Span = judged === false ? { text: "  –       " } : { text: "  MISSED  ", style: "bad" };
-  const label: Span = met ? { text: "  met     ", style: "good" } : missed;
+  const result: Span = met ? { text: "  met     ", style: "good" } : { text: "  MISSED  ", style: "bad" };
+  const label = judged === false || untested !== undefined ? { text: "  –       " } : result;
   return labelledLines(label, { text: owner === "" ? detail : `${owner}: ${detail}` }, width);
 }

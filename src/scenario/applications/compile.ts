@@ -92,6 +92,7 @@ export function compileApplications(
       ...(firstPrimary === undefined ? {} : { firstPrimary }),
       replication: replicationOf(shards ? { serves: "primary" } : settings, derived),
       reportsData: serves === "primary" || shards !== undefined,
+      ...(settings.cache === true && { isCache: true }),
       services: services.get(application) ?? [],
     };
     if (profile !== undefined || settings.detection === undefined)

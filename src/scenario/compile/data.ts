@@ -24,16 +24,19 @@ export function compileData(
 ): Pick<Model, "data" | "applications"> {
   const rates = new Map<ApplicationModel, number>();
   const listed = new Set<ApplicationModel>();
-  for (const [index, { of, copies, writes }] of (input ?? []).entries()) {
+  const caches = new Set<ApplicationModel>();
+  for (const [index, { of, copies, writes, cache }] of (input ?? []).entries()) {
     if (of === "etcd") continue;
     const owner = applications.find(({ members }) =>
       members.some(({ workload }) => workload === fullReference(of)),
     );
+    if (owner !== undefined && cache === true) caches.add(owner);
     if (copies !== undefined) {
       // The copies that the user lists take the place of the application's own in the results.
       if (owner !== undefined) listed.add(owner);
-    } else if (owner !== undefined && owner.serves !== "quorum") rates.set(owner, ratePerSecond(writes));
-    else if (loaded.complete) {
+    } else if (owner !== undefined && owner.serves !== "quorum") {
+      if (writes !== undefined) rates.set(owner, ratePerSecond(writes));
+    } else if (loaded.complete) {
       const message =
         "expected copies for a workload, unless it is an application with a primary or a leader";
       addProblem(place, [index], { message }, problems);
@@ -43,7 +46,12 @@ export function compileData(
     const writesPerSecond = rates.get(application);
     const reportsData =
       writesPerSecond !== undefined || (application.reportsData && !listed.has(application));
-    return { ...application, reportsData, ...(writesPerSecond === undefined ? {} : { writesPerSecond }) };
+    return {
+      ...application,
+      reportsData,
+      ...(writesPerSecond === undefined ? {} : { writesPerSecond }),
+      ...(caches.has(application) && { isCache: true as const }),
+    };
   });
   return {
     ...(input === undefined ? {} : { data: compileCopies(input, topology, loaded, place, problems) }),
@@ -59,7 +67,8 @@ function compileCopies(
   problems: Problems,
 ): DataModel[] {
   const known = objects.map(subjectOf);
-  return input.flatMap(({ of: name, copies, writes }, index): DataModel[] => {
+  return input.flatMap(({ of: name, copies, writes, cache }, index): DataModel[] => {
+    if (writes === undefined) return [];
     const at = placeBelow(place, index);
     const writesPerSecond = ratePerSecond(writes);
     if (copies === undefined) return name === "etcd" ? [{ of: name, writesPerSecond }] : [];
@@ -92,6 +101,7 @@ function compileCopies(
       {
         of,
         writesPerSecond,
+        ...(cache === true && { isCache: true }),
         source: {
           centre: from,
           copies: all.map(({ copy, place }) => ({

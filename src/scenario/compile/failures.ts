@@ -42,7 +42,7 @@ interface TargetGroup {
 export interface ScopeContext {
   readonly topology: Topology;
   readonly controlPlane: ControlPlaneModel;
-  readonly loaded: ScenarioObjects;
+  readonly loaded: Pick<ScenarioObjects, "objects" | "complete">;
   readonly entryPointHosts: readonly EntryPointHost[];
 }
 
@@ -353,7 +353,7 @@ export function resolveScope(
  */
 function checkWorkloadExists(
   workload: string,
-  { objects, complete }: ScenarioObjects,
+  { objects, complete }: ScopeContext["loaded"],
   place: Place,
   problems: Problems,
 ) {

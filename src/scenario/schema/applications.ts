@@ -1,8 +1,10 @@
 /** The schemas of `spec.applications`, of the annotation `seatrial.dev/application` and of a profile file. */
+
 import { z } from "zod";
 import { APPLICATION_DEFAULTS } from "../defaults.js";
 import { flag, oneOf, optional } from "../fields.js";
 import { distribution, duration, name, path, positiveNumber, wholeNumber } from "../scalars.js";
+import { cache } from "./data.js";
 
 const pattern = z.string().min(1).refine(isRegularExpression, { error: "expected a regular expression" });
 const patterns = z.array(pattern);
@@ -110,6 +112,7 @@ const settings = z.strictObject({
     "The centres in which the leader is preferred, best first. The leader moves there during the warm-up. Default: a random member leads.",
   ),
   replication: optional(replication, "For `primary`: how writes reach the replicas. Default: `async`."),
+  cache,
   configuration: optional(
     z.record(
       z.string(),

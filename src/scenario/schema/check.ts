@@ -1,6 +1,6 @@
 /** The schema of seatrial.yaml, the optional settings of `seatrial check`. */
 import { z } from "zod";
-import { IMPORTANCE_LEVELS, SEVERITIES } from "../../base/check/result.js";
+import { IMPORTANCE_LEVELS, SEVERITIES, type TrialKind } from "../../base/check/result.js";
 import { oneOf, optional, withExactlyOneOf } from "../fields.js";
 import { duration, name, positiveDuration } from "../scalars.js";
 import { nodeAutoscaler } from "./autoscaling.js";
@@ -16,6 +16,18 @@ const SUBJECT_EXPECTED =
   'expected a Service or workload such as "deployment/namespace/name", in which * matches any characters';
 const REASON_EXPECTED = "expected the reason why the finding is accepted";
 
+/** The names that an objective has for the kinds of trial. */
+export const TRIAL_CLASSES = {
+  anyNode: "nodeFailure",
+  anyCentre: "zoneOutage",
+  anyIsolation: "zonePartition",
+  anyDrain: "drain",
+  anyRollout: "rollout",
+  anySpotInterruption: "spotInterruption",
+} as const satisfies Record<string, TrialKind>;
+
+const trialClass = oneOf(Object.keys(TRIAL_CLASSES) as [keyof typeof TRIAL_CLASSES]);
+
 const objective = z.strictObject({
   metric: z
     .literal("rto", { error: "expected rto, the only metric that a check evaluates" })
@@ -30,6 +42,12 @@ const objective = z.strictObject({
     z.literal("worst", { error: "expected worst, because every trial must meet the objective" }),
     "Every trial must stay within the bound.",
     "worst",
+  ),
+  under: optional(
+    z.union([trialClass, z.array(trialClass).min(1)], {
+      error: `expected ${Object.keys(TRIAL_CLASSES).join(", ")}, or a list of them`,
+    }),
+    "The trials to which the objective applies, as one item or a list. Default: all trials.",
   ),
   severity: optional(
     oneOf(SEVERITIES),

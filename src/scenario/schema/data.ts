@@ -1,6 +1,6 @@
 /** The schema of `spec.data`: data that must survive a failure, and how it is replicated. */
 import { z } from "zod";
-import { oneOf, optional } from "../fields.js";
+import { flag, oneOf, optional } from "../fields.js";
 import { duration, locationName, positiveDuration, positiveRate } from "../scalars.js";
 
 const copies = z.strictObject({
@@ -17,6 +17,12 @@ const copies = z.strictObject({
   ),
 });
 
+export const cache = optional(
+  flag,
+  "Whether the data is a cache, which may lose writes. Its loss is still shown, but it raises no warning, does not count in comparisons, and misses only an objective that names it without `*`.",
+  false,
+);
+
 export const dataItem = z
   .strictObject({
     of: z.string().min(1).describe("The owner of the data: `etcd`, or a workload as `kind/namespace/name`."),
@@ -24,7 +30,20 @@ export const dataItem = z
       z.union([copies, z.array(copies).min(1)], { error: "expected {from, to, mode}, or a list of them" }),
       "One or more replicas, all with the same primary. Omit this field for etcd, whose members are its replicas, and for an application in `spec.applications`, whose pods are.",
     ),
-    writes: positiveRate.describe("The rate of acknowledged writes."),
+    writes: optional(
+      positiveRate,
+      "The rate of acknowledged writes. Only a cache without `copies` may omit it.",
+    ),
+    cache,
+  })
+  .refine(
+    ({ writes, copies: input, cache }) => writes !== undefined || (cache === true && input === undefined),
+    {
+      error: 'expected writes, the rate of acknowledged writes, such as "50/s"',
+    },
+  )
+  .refine(({ of, cache }) => of !== "etcd" || cache !== true, {
+    error: "expected a workload, because etcd is no cache",
   })
   .refine(({ of, copies: input }) => of !== "etcd" || input === undefined, {
     error: "expected copies for a workload, and none for etcd",

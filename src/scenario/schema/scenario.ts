@@ -2,7 +2,9 @@
  * The schema of a Scenario file. Rules that involve several parts of the file are in checks.ts. The
  * descriptions and defaults here are published in the JSON Schema and in the generated field reference.
  */
+
 import { z } from "zod";
+import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.js";
 import {
   DEFAULT_KUBERNETES_VERSION,
   KUBERNETES_VERSION_EXPECTED,
@@ -16,6 +18,7 @@ import { flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
 import {
   duration,
   fraction,
+  locationName,
   name,
   path,
   policyName,
@@ -108,6 +111,16 @@ const assumption = z.strictObject({
   ),
 });
 
+const SELECTOR_EXPECTED =
+  "expected a class such as anyNode or anyCentre, { centre: NAME }, { site: NAME } or the name of a failure";
+
+const failureSelectors = [
+  z.enum(FAILURE_CLASSES),
+  z.string().min(1),
+  z.strictObject({ centre: locationName.describe("The loss of this centre.") }),
+  z.strictObject({ site: locationName.describe("The loss of this site.") }),
+] as const;
+
 export const objective = withExactlyOneOf(
   z.strictObject({
     metric: z
@@ -124,6 +137,15 @@ export const objective = withExactlyOneOf(
     atLeast: optional(bound, "The objective is missed if the metric is below this value."),
     atMost: optional(bound, "The objective is missed if the metric is above this value."),
     over: objectiveOver,
+    under: optional(
+      z.union(
+        [...failureSelectors, z.array(z.union(failureSelectors, { error: SELECTOR_EXPECTED })).min(1)],
+        {
+          error: `${SELECTOR_EXPECTED}, or a list of them`,
+        },
+      ),
+      "The failures to which the objective applies, as one item or a list. `anyNode`, `anyRack`, `anyCentre` and `anySite` are the loss of one of them. `anyLink` is a link that is down, `anyIsolation` a failure of kind `isolate`, and `anyDrain` one of kind `drain`. Any other text is the name of a failure in `failures`, in which `*` matches any characters. Default: all failures.",
+    ),
   }),
   ["atLeast", "atMost"],
 );

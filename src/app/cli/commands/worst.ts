@@ -58,8 +58,11 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
       terminal.out(`An objective is missed even without a failure: ${result.detail}.`);
       return EXIT.missed;
     case "notFound":
-      for (const { metric, of } of result.untested) {
-        terminal.err(`warning: ${metric} of ${of}: not evaluated, because no run produced this metric`);
+      for (const { metric, of, under } of result.untested) {
+        const reason = under
+          ? "no schedule had only its failures and affected it"
+          : "no run produced this metric";
+        terminal.err(`warning: ${metric} of ${of}: not evaluated, because ${reason}`);
       }
       terminal.out(
         `None of ${result.tried} schedules of up to ${options.maxFailures} failures breaks an objective.`,

@@ -72,6 +72,8 @@ export interface ApplicationModel {
   readonly replication: ReplicationModel;
   /** Whether the results include the data that failovers lose. */
   readonly reportsData: boolean;
+  /** Set if its data may be lost. The simulation does not read it. */
+  readonly isCache?: true;
   /** The rate of writes from `spec.data`, if it has an item for the application. */
   readonly writesPerSecond?: number;
   readonly services: readonly ApplicationService[];

@@ -4,19 +4,24 @@ import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { nameText } from "../../../base/words.js";
-import { DATA_METRICS, hasLostData } from "../../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
+import { hasLostData } from "../../../outages/recovery-table.js";
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
 export function dataFacts(sources: FactSources): Fact[] {
-  const { input, results } = sources;
-  const subjects = results.subjects("rpo");
+  const { input, results, recovery } = sources;
+  const stores =
+    recovery?.failures.find(({ failure }) => failure === (input.failure ?? failure))?.stores ?? [];
+  const caches = stores.flatMap(({ store, isCache, objective }) => (isCache && !objective ? store : []));
+  const subjects = results.subjects("rpo").filter((of) => !caches.includes(of));
   const tested = subjects.filter((of) => results.values({ metric: "rpo", of }).length > 0);
   const lost = tested.filter((of) => lossClauses(results, of).length > 0);
   const isBounded = (of: string): boolean =>
     input.objectives.some((one) => one.of === of && DATA_METRICS.includes(one.objective.metric));
   // An application's data matters more than that of etcd, which comes first.
-  const of = lost.findLast((one) => !isBounded(one)) ?? lost.at(-1);
+  const missed = stores.find(({ store, objective }) => objective === "missed" && lost.includes(store))?.store;
+  const of = missed ?? lost.findLast((one) => !isBounded(one)) ?? lost.at(-1);
   if (of !== undefined) {
     const sentence = `${lossClauses(results, of).join(". ")}.`;
     const fact = {
@@ -36,7 +41,8 @@ export function dataFacts(sources: FactSources): Fact[] {
     return [{ severity: "problem", of: untested, sentences: [sentence], isEssential: true, warns: true }];
   }
   if (tested.length === 0) return [];
-  return [{ severity: "result", sentences: ["No acknowledged write was lost."], isEssential: true }];
+  const sentence = `No acknowledged write was lost${caches.length > 0 ? " outside the caches" : ""}.`;
+  return [{ severity: "result", sentences: [sentence], isEssential: true }];
 }
 
 /** Says why the writes were lost, and what prevents that. */

@@ -6,7 +6,8 @@ import type { MetricRef } from "../../../base/metrics/ranking.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
-import { DATA_METRICS, moreLossFirst } from "../../../outages/recovery-table.js";
+import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
+import { importantStoreFirst } from "../../../outages/recovery-table.js";
 import { type EvaluatedObjective, measuredText } from "../../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed, REQUEST_METRICS } from "../services.js";
@@ -110,10 +111,10 @@ function usualMetrics({ results, services: [service] }: FactSources): MetricRef[
   ];
 }
 
-/** The store with the largest RPO. */
+/** The store whose RPO matters most. */
 function dataMetrics({ recovery }: FactSources): MetricRef[] {
-  const [worst] = (recovery?.failures ?? []).toSorted(moreLossFirst);
-  return worst?.store == null ? [] : [{ metric: "rpo", of: worst.store }];
+  const [first] = (recovery?.failures ?? []).flatMap(({ stores }) => stores).sort(importantStoreFirst);
+  return first === undefined ? [] : [{ metric: "rpo", of: first.store }];
 }
 
 function generalMetrics({ results }: FactSources): MetricRef[] {

@@ -1,0 +1,69 @@
+/** The ways in which an objective can name the failures that it applies to. */
+import { namePattern } from "../name-pattern.js";
+import { type TopologyTerms, termFor } from "../topology-terms.js";
+
+/** The first four are the losses that `--survive` takes. */
+export const FAILURE_CLASSES = [
+  "anyNode",
+  "anyRack",
+  "anyCentre",
+  "anySite",
+  "anyLink",
+  "anyIsolation",
+  "anyDrain",
+] as const;
+export type FailureClass = (typeof FAILURE_CLASSES)[number];
+
+/** A class of failures, the loss of one centre or site, or the failures whose names match a pattern. */
+export type FailureSelector =
+  | FailureClass
+  | { readonly centre: string }
+  | { readonly site: string }
+  | NamedFailures;
+
+interface NamedFailures {
+  readonly name: string;
+  /** The keys of these failures. They find them again after a command has replaced the file's failures by its own. */
+  readonly keys?: readonly string[];
+}
+
+export interface ClassifiedFailure {
+  readonly name: string;
+  /** Failures of the same kind with the same targets have the same key. A failure with a fixed duration has none. */
+  readonly key?: string;
+  /** There can be several. For example, the loss of the only centre of a site is also the loss of that site. */
+  readonly classes: readonly FailureClass[];
+  /** Set if the failure is the loss of exactly this centre. */
+  readonly centre?: string;
+  /** Set if the failure is the loss of exactly this site. */
+  readonly site?: string;
+}
+
+export function selects(selector: FailureSelector, failure: ClassifiedFailure): boolean {
+  if (typeof selector === "string") return failure.classes.includes(selector);
+  if ("centre" in selector) return failure.centre === selector.centre;
+  if ("site" in selector) return failure.site === selector.site;
+  // An entry with a scope such as `eachNode` becomes the failures `<name>/<target>`.
+  const isNamed = [selector.name, `${selector.name}/*`].some((name) => namePattern(name).test(failure.name));
+  return isNamed || selector.keys?.some((key) => key === failure.key) === true;
+}
+
+/** The selector as one word, such as `anyNode` or `site=city`. */
+export function selectorWord(selector: FailureSelector): string {
+  if (typeof selector === "string") return selector;
+  if ("centre" in selector) return `centre=${selector.centre}`;
+  return "site" in selector ? `site=${selector.site}` : selector.name;
+}
+
+/** For example `any node, any link or site city`. */
+export function selectorsText(selectors: readonly FailureSelector[], terms?: TopologyTerms): string {
+  const [centre, site] = [termFor("centre", terms), termFor("site", terms)];
+  const texts = selectors.map((selector) => {
+    if (selector === "anyCentre") return `any ${centre}`;
+    if (selector === "anySite") return `any ${site}`;
+    if (typeof selector === "string") return selector.replace("any", "any ").toLowerCase();
+    if ("centre" in selector) return `${centre} ${selector.centre}`;
+    return "site" in selector ? `${site} ${selector.site}` : selector.name;
+  });
+  return [texts.slice(0, -1).join(", "), texts.at(-1)].filter(Boolean).join(" or ");
+}

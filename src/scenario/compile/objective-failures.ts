@@ -1,0 +1,84 @@
+/** Resolves the centres, sites and failures that objectives name in `under`. */
+import { FAILURE_CLASSES, type FailureSelector, selects } from "../../base/failures/failure-selectors.js";
+import { termFor } from "../../base/topology-terms.js";
+import { hostsOf } from "../../cluster/entry-points/rules/model.js";
+import type { Model } from "../../cluster/model/model.js";
+import { closestOf, Problems } from "../../kube/read/problems.js";
+import { classifyFailure } from "../failure-classes.js";
+import { compileObjectives, type Objective, selectorsOf } from "../objectives.js";
+import type { ScenarioFile } from "../scenario.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { currentSpellings } from "../spellings.js";
+import { compileFailures } from "./failures.js";
+
+/** Compiles the objectives, and reports the names in `under` that the scenario does not have. */
+export function resolveObjectives(
+  { scenario, replacedFailures = [] }: ScenarioFile,
+  model: Model | undefined,
+  place: Place,
+  problems: Problems,
+): Objective[] {
+  const { objectives = [] } = scenario.spec;
+  if (model === undefined || objectives.every(({ under }) => under === undefined))
+    return compileObjectives(objectives);
+  const { topology, controlPlane, objects, network, terms } = model;
+  const cluster = {
+    topology,
+    controlPlane,
+    loaded: { objects, complete: false },
+    entryPointHosts: hostsOf(network.entryPoints),
+  };
+  const classified = (failures: Model["failures"]) => failures.map((one) => classifyFailure(one, topology));
+  const written = classified(compileFailures(replacedFailures, cluster, place, new Problems()));
+  const failures = [...written, ...classified(model.failures)];
+  const resolve = (selector: FailureSelector, at: Place): FailureSelector => {
+    if (typeof selector === "string") return selector;
+    if (!("name" in selector)) {
+      const [key, value, places] =
+        "centre" in selector
+          ? (["centre", selector.centre, topology.centres] as const)
+          : (["site", selector.site, topology.sites] as const);
+      const known = places.map(({ name }) => name);
+      if (!known.includes(value))
+        addUnknown(at, [key], { what: `a ${termFor(key, terms)}`, value, known }, problems);
+      return selector;
+    }
+    if (!failures.some((failure) => selects(selector, failure)))
+      reportUnknownName(
+        selector.name,
+        failures.map(({ name }) => name),
+        model,
+        at,
+        problems,
+      );
+    const own = written.length > 0 ? written : failures;
+    // A key that another failure of the file has as well would select that one too.
+    const others = new Set(own.flatMap((failure) => (selects(selector, failure) ? [] : [failure.key])));
+    return { ...selector, keys: own.flatMap(({ key }) => (key === undefined || others.has(key) ? [] : key)) };
+  };
+  return objectives.flatMap((input, index) => {
+    const at = placeBelow(place, "objectives", index, "under");
+    const under = selectorsOf(input)?.map((selector, nth) =>
+      resolve(selector, Array.isArray(input.under) ? placeBelow(at, nth) : at),
+    );
+    return compileObjectives([input]).map((objective) => ({ ...objective, ...(under && { under }) }));
+  });
+}
+
+function reportUnknownName(
+  value: string,
+  names: readonly string[],
+  model: Model,
+  at: Place,
+  problems: Problems,
+): void {
+  const { topology, terms } = model;
+  const [centre, site] = [termFor("centre", terms), termFor("site", terms)];
+  const places = [
+    ...topology.centres.flatMap(({ name }) => (name === value ? `{ ${centre}: ${name} }` : [])),
+    ...topology.sites.flatMap(({ name }) => (name === value ? `{ ${site}: ${name} }` : [])),
+  ];
+  const message = `expected ${FAILURE_CLASSES.join(", ")}, { ${centre}: NAME }, { ${site}: NAME } or the name of a failure in spec.failures`;
+  const suggestion = places[0] ?? closestOf(value, [...FAILURE_CLASSES.flatMap(currentSpellings), ...names]);
+  addProblem(at, [], { message, value, suggestion }, problems);
+}
