@@ -81,7 +81,15 @@ export function withCandidates(
       added.push({
         zone,
         input,
-        pool: { name, group: input.name, type: type.name, price, priced: "hourly", ...limits },
+        pool: {
+          name,
+          group: input.name,
+          type: type.name,
+          price,
+          priced: "hourly",
+          isCandidate: true,
+          ...limits,
+        },
       });
     }
     return pool.priced === "none" && added.length > before ? { ...pool, min: 0, max: 0 } : pool;

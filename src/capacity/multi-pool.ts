@@ -8,6 +8,7 @@ import { counted } from "../base/text-table.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
+import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
@@ -26,6 +27,7 @@ import { Timeline } from "./months/timeline.js";
 import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { type PlannedFile, plannedPools, unlessInvalid } from "./planned.js";
 import type { PlanPool } from "./pools.js";
 import { prove } from "./proof.js";
 import { answerQuestions, type PlanAnswers } from "./questions.js";
@@ -96,6 +98,7 @@ export interface MultiPoolPlan {
   /** They are drawn in the report, and are not part of plan.json. */
   readonly trials: readonly Trial[];
   readonly terms: TopologyTerms | undefined;
+  readonly planned: PlannedFile | undefined;
 }
 
 /**
@@ -176,7 +179,28 @@ export async function planMultiPool(
     report,
     trials: planner.trials(),
     terms: setup.model.terms,
+    planned: await unlessInvalid(plannedOf(report, setup, timeline, folder.path), execution),
   };
+}
+
+/** A plan by month is tested in the month with the dearest nodes, and of those in the one with the highest load. */
+async function plannedOf(
+  { plan, byMonth, stopped, unreachable = [] }: MultiPoolReport,
+  setup: PlanSetup,
+  timeline: Timeline | undefined,
+  folder: string,
+): Promise<PlannedFile | undefined> {
+  const { applyTo } = setup.sizing;
+  const { counts } = plan.search;
+  if (stopped === true || byMonth?.obstacle !== undefined) return undefined;
+  const peak = byMonth?.months
+    .slice(1)
+    .sort((a, b) => a.cost - b.cost || a.requested - b.requested)
+    .at(-1);
+  if (byMonth === undefined || timeline === undefined || peak === undefined)
+    return counts === null ? undefined : plannedPools(setup, { counts, unreachable }, folder, applyTo);
+  const grown = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
+  return { ...(await plannedPools(setup, { ...byMonth, ...peak }, folder, grown)), month: peak.month };
 }
 
 /** Jobs may wait, so placement needs no node for them. Their nodes depend on how long they may wait. */

@@ -7,7 +7,7 @@ import { versionOf } from "../scenario/compile/version.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
 import { PlanFolder } from "./plan-folder.js";
-import type { PlanExecution, PlanOptions } from "./plan-options.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
 import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
 
@@ -29,6 +29,9 @@ export async function findPlan(
     const plan = await planIn(folder, file, options, execution);
     save?.(plan, folder.claim(plan.report.name));
     return plan;
+  } catch (error) {
+    if (error instanceof PlanStopped) folder.removePlanned();
+    throw error;
   } finally {
     folder.release();
   }

@@ -5,6 +5,7 @@
 
 import { resultsFolder } from "../experiments/input/open-scenario.js";
 import { makeFolder, ResultsFolder } from "../experiments/results/results-folder.js";
+import { unlessSystemError } from "../experiments/results/system-errors.js";
 import { COUNTER_EXAMPLE } from "../experiments/results/unrecorded-results.js";
 import { fileSource } from "../kube/read/files.js";
 import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.js";
@@ -12,7 +13,12 @@ import type { TextFile } from "../kube/read/texts.js";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
 import type { PlanOptions } from "./plan-options.js";
 
-export const PLAN_FILES = { json: "plan.json", report: "report.html", months: "plan.csv" } as const;
+export const PLAN_FILES = {
+  json: "plan.json",
+  report: "report.html",
+  months: "plan.csv",
+  planned: "planned.yaml",
+} as const;
 /** The sub-folder for the scenario and the manifests that are made from a running cluster. */
 export const CONVERTED_FOLDER = "snapshot";
 
@@ -39,6 +45,7 @@ export class PlanFolder {
       files: [
         PLAN_FILES.json,
         PLAN_FILES.report,
+        PLAN_FILES.planned,
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.
         ...(simulate === false ? [] : existing.filter((file) => COUNTER_EXAMPLE.test(file))),
@@ -63,6 +70,11 @@ export class PlanFolder {
         !texts.some(({ path }) => path === file) && from.readFile(file)?.includes(REDUCED_NOTICE);
       if (isEarlier) folder.removeEarlier(file);
     }
+  }
+
+  /** The recommendation of an earlier plan must not pass for that of one which was stopped. */
+  removePlanned(): void {
+    unlessSystemError(() => this.#held?.removeEarlier(PLAN_FILES.planned));
   }
 
   release(): void {

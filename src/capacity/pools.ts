@@ -24,6 +24,8 @@ export interface PlanPool extends SearchPool {
   readonly priced: "hourly" | "relative" | "none";
   /** True for control-plane nodes, whose number the plan keeps. */
   readonly isControlPlane?: boolean;
+  /** True for a pool that `--types` added. */
+  readonly isCandidate?: boolean;
 }
 
 export interface LocatedPool {

@@ -29,6 +29,7 @@ import { objectivesText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { type PlannedFile, plannedPool } from "./planned.js";
 
 /** The result of simulating one node count. */
 interface CountVerdict extends CountCheck {
@@ -68,6 +69,7 @@ export interface SinglePoolPlan {
   /** By node count. */
   readonly results: ReadonlyMap<number, CountResults>;
   readonly scenario: OpenedScenario;
+  readonly planned: PlannedFile | undefined;
   /** The command that repeats all replications of one evaluation. */
   readonly replayCommand: (evaluation: CountEvaluation) => string;
 }
@@ -115,8 +117,11 @@ export async function planSinglePool(
     evaluate: (count) => evaluateCount({ opened, pool, folder, claim, execution, results }, count),
     onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
   });
+  const { count, replications = opened.options.replications } = found.enough ?? {};
+  const asRun = { ...opened, options: { ...opened.options, ...(replications && { replications }) } };
   return {
     kind: "singlePool",
+    planned: count === undefined ? undefined : await plannedPool(asRun, { pool, count }, folder),
     isFeasible: found.count !== null,
     folder,
     report: { name, ...range, policy: opened.policies[0]?.name, ...found },

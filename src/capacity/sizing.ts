@@ -6,10 +6,9 @@
 import { counted } from "../base/text-table.js";
 import type { Model } from "../cluster/model/model.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
-import type { PodSpec } from "../kube/api/pods.js";
 import type { PodUsage } from "../kube/read/usage.js";
 import { keyOf } from "../kube/rules/snapshot/controllers.js";
-import { isScalable, isWorkload, podSpecOf } from "../kube/rules/workload-kinds.js";
+import { isScalable, podSpecOf, withPodSpec } from "../kube/rules/workload-kinds.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import { measuredSpecs } from "./measured-use.js";
 import { SYSTEM_NAMESPACE, scaleWorkloads } from "./scaling.js";
@@ -53,7 +52,10 @@ export function sizingOf(
     const own = podSpecOf(object);
     if (own === undefined) return object;
     const sized = measured?.specs.get(keyOf(object)) ?? own;
-    const changed = withSpec(object, foreign.has(sized.schedulerName) ? { ...sized, schedulerName } : sized);
+    const changed = withPodSpec(
+      object,
+      foreign.has(sized.schedulerName) ? { ...sized, schedulerName } : sized,
+    );
     const replicas = autoscaled.get(keyOf(object))?.replicas;
     return replicas !== undefined && isScalable(changed) ? { ...changed, replicas } : changed;
   };
@@ -113,9 +115,4 @@ function autoscaledOf(
     found.set(key, { workload, replicas: Math.min(maxReplicas, Math.max(minReplicas, wanted)), maxReplicas });
   }
   return found;
-}
-
-function withSpec(object: KubernetesObject, spec: PodSpec): KubernetesObject {
-  if (object.kind === "Pod") return { ...object, spec };
-  return isWorkload(object) ? { ...object, template: { ...object.template, spec } } : object;
 }

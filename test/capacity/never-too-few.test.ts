@@ -79,7 +79,7 @@ describe("a drain in a plan", () => {
       drained: 1,
     });
     expect(Object.values(plan.plan.search.counts ?? {})).toEqual([2, 2]);
-    expect(oneLine(multiPoolText(plan, undefined))).toContain("run all pods with 1 node drained");
+    expect(oneLine(plan.text)).toContain("run all pods with 1 node drained");
   });
 
   it("gets a node for pods that may wait, if their budget waits for them", async () => {
@@ -114,7 +114,7 @@ async function textOf(spec: object, options: object = {}): Promise<string> {
     { simulate: false, survive: [], out: `${file}-plan`, ...options },
     { workers: 0 },
   );
-  return plan.kind === "multiPool" ? oneLine(multiPoolText(plan.report, undefined)) : "";
+  return plan.kind === "multiPool" ? oneLine(multiPoolText(plan)) : "";
 }
 
 describe("a plan of a snapshot", () => {

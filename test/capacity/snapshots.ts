@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { MultiPoolReport } from "../../src/capacity/multi-pool.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { multiPoolText } from "../../src/report/terminal/plan.js";
 import type { Workspace } from "../app/cli/harness.js";
 
 export function node(name: string, zone = "a", allocatable: object = {}, labels: object = {}) {
@@ -61,10 +62,10 @@ export async function planOf(
   workspace: Workspace,
   items: readonly object[],
   options: PlanOptions = {},
-): Promise<MultiPoolReport & { readonly nodes: number }> {
+): Promise<MultiPoolReport & { readonly nodes: number; readonly text: string }> {
   const file = join(workspace.folder, workspace.write(`cluster-${++plans}.json`, listOf(items)));
   const plan = await findPlan(file, { simulate: false, out: `${file}-plan`, ...options }, { workers: 0 });
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const counts = Object.values(plan.report.plan.search.counts ?? {});
-  return { ...plan.report, nodes: counts.reduce((sum, count) => sum + count, 0) };
+  return { ...plan.report, nodes: counts.reduce((sum, count) => sum + count, 0), text: multiPoolText(plan) };
 }

@@ -1,4 +1,4 @@
-/** Plans a cluster's capacity, and writes `plan.json`, the report and, for several months, `plan.csv`. */
+/** Plans a cluster's capacity, and writes `plan.json`, `planned.yaml`, the report and, for several months, `plan.csv`. */
 
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
@@ -9,6 +9,7 @@ import type { ResultsFolder } from "../../experiments/results/results-folder.js"
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
 import { monthsCsv } from "../../report/data/plan-months.js";
+import { plannedComment } from "../../report/plan/planned.js";
 import { reportFile } from "./report-page.js";
 
 /** Calls {@link findPlan}, and writes the result into the plan's folder. */
@@ -22,12 +23,15 @@ export function planCapacity(
 
 function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
   const months = plan.kind === "multiPool" && plan.report.byMonth && monthsCsv(plan, plan.report.byMonth);
-  folder.writeTexts([
-    { path: PLAN_FILES.json, text: `${planJson(plan)}\n` },
-    { path: PLAN_FILES.report, text: [...reportFile(planReport(plan)).chunks].join("") },
-    ...(months ? [{ path: PLAN_FILES.months, text: months }] : []),
-  ]);
-  if (!months) unlessSystemError(() => folder.removeEarlier(PLAN_FILES.months));
+  const texts = {
+    [PLAN_FILES.json]: `${planJson(plan)}\n`,
+    [PLAN_FILES.report]: [...reportFile(planReport(plan)).chunks].join(""),
+    [PLAN_FILES.months]: months,
+    [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
+  };
+  folder.writeTexts(Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])));
+  for (const [path, text] of Object.entries(texts))
+    if (!text) unlessSystemError(() => folder.removeEarlier(path));
 }
 
 /** The content of `plan.json`. */

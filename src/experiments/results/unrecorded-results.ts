@@ -98,6 +98,7 @@ function planFiles({ seatrial }: Index, folder: string): string[] {
     .filter((name) => hasNoNotice || startOf(folder, name).includes(REDUCED_NOTICE));
   return [
     ...matching(REPORT, "report.html"),
+    ...matching(/^# .*\r?\n#\r?\n# Written by seatrial plan\./, "planned.yaml"),
     ...matching(/^month,date,pods,nodes,cost,currency,/, "plan.csv"),
     ...matching(
       SCENARIO,

@@ -218,6 +218,11 @@ export function podSpecOf(object: KubernetesObject): PodSpec | undefined {
   return isWorkload(object) ? object.template.spec : undefined;
 }
 
+export function withPodSpec(object: KubernetesObject, spec: PodSpec): KubernetesObject {
+  if (object.kind === "Pod") return { ...object, spec };
+  return isWorkload(object) ? { ...object, template: { ...object.template, spec } } : object;
+}
+
 /** Returns the workload that a HorizontalPodAutoscaler scales, or undefined for any other object. */
 export function scaleTargetOf(object: KubernetesObject): string | undefined {
   if (object.kind !== "HorizontalPodAutoscaler") return undefined;

@@ -4,7 +4,7 @@ import { withProgram } from "../../base/command-line.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import type { Evaluation } from "../../capacity/bisection.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool.js";
 import type { SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
@@ -13,6 +13,7 @@ import { assumptionsOf } from "../plan/growth.js";
 import { moneyOf } from "../plan/money.js";
 import { monthsAnswer } from "../plan/months.js";
 import { multiPoolAnswer } from "../plan/multi-pool.js";
+import { plannedNotes } from "../plan/planned.js";
 import { questionBlocks } from "../plan/questions.js";
 import { singlePoolAnswer } from "../plan/single-pool.js";
 import type { Terms } from "../plan/words.js";
@@ -20,7 +21,8 @@ import { headedBlocks, wrapped } from "./wrap.js";
 
 const WIDTH = 80;
 
-export function multiPoolText(report: MultiPoolReport, terms: Terms, program?: string): string {
+export function multiPoolText(plan: MultiPoolPlan, program?: string): string {
+  const { report, terms } = plan;
   const assumptions = assumptionsOf(report);
   return blocksText(
     [
@@ -28,6 +30,7 @@ export function multiPoolText(report: MultiPoolReport, terms: Terms, program?: s
         ? todayBlocks(report, terms)
         : monthsBlocks(report, report.byMonth, terms)),
       ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
+      plannedNotes(plan),
       notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
     ],
     program,
@@ -72,7 +75,15 @@ function monthsBlocks(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms):
 export function singlePoolText(plan: SinglePoolPlan, hint: string | undefined, program?: string): string {
   const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
   return blocksText(
-    [notesOf([headline]), counts, limits, doubts, commands, notesOf(hint === undefined ? [] : [hint])],
+    [
+      notesOf([headline]),
+      counts,
+      limits,
+      doubts,
+      commands,
+      plannedNotes(plan),
+      notesOf(hint === undefined ? [] : [hint]),
+    ],
     program,
   );
 }

@@ -70,6 +70,7 @@ import { compileNodeGroups } from "./node-groups.js";
 import { resolveObjectives } from "./objective-failures.js";
 import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
 import { outageDefaults } from "./outage-defaults.js";
+import { withOverrides } from "./overrides.js";
 import { compilePlacement } from "./placement.js";
 import {
   compilePolicies,
@@ -367,6 +368,7 @@ function compileModel(
     ...(spec.finishJobs === true && { finishJobs: true }),
     ...compileProvider(spec),
     ...isolated,
+    objects: withOverrides(workload.overrides ?? [], { ...loaded, objects: isolated.objects }, context),
     ...compilePlacement(workload.placement ?? [], loaded, topology, context),
     ...compileDownNodes(nodes, topology, controlPlane.mode, context),
     controlPlane,

@@ -14,6 +14,7 @@ import {
   positiveDuration,
   positiveNumber,
   positiveRate,
+  quantity,
   rate,
   urlPath,
   wholeNumber,
@@ -229,6 +230,27 @@ const placement = z.strictObject({
   nodes: z.array(z.string().min(1)).min(1).describe("The node of each pod, in the order of their creation."),
 });
 
+const resources = z.strictObject({
+  requests: optional(z.record(z.string(), quantity), "The resource requests, which replace all others.", {}),
+  limits: optional(z.record(z.string(), quantity), "The resource limits, which replace all others.", {}),
+});
+
+const override = z.strictObject({
+  of: z.string().min(1).describe("The object, as `kind/namespace/name`, such as `deployment/shop/web`."),
+  replicas: optional(
+    wholeNumber(0, SIMULATION_LIMITS.podsPerWorkload),
+    "The number of replicas, or the parallelism of a Job.",
+  ),
+  completions: optional(wholeNumber(0), "The completions of a Job."),
+  containers: optional(
+    z.record(z.string(), resources),
+    "The resources of containers and init containers, by name.",
+  ),
+  resources: optional(resources, "The pod-level resources."),
+  schedulerName: optional(z.string().min(1), "The scheduler of the pods."),
+  remove: optional(flag, "For a ResourceQuota: if `true`, it is not enforced.", false),
+});
+
 export const workload = z.strictObject({
   manifests: optional(
     z.array(path),
@@ -238,6 +260,11 @@ export const workload = z.strictObject({
   objects: optional(
     z.array(z.record(z.string(), z.unknown())),
     "Kubernetes objects that are written inline in the scenario.",
+    [],
+  ),
+  overrides: optional(
+    z.array(override),
+    "Changes to the size of workloads, which apply after admission and leave the manifests as they are. `seatrial plan` writes the load that it planned for here.",
     [],
   ),
   placement: optional(
@@ -294,3 +321,4 @@ export const workload = z.strictObject({
 
 export type WorkloadInput = z.infer<typeof workload>;
 export type ArrivalInput = z.infer<typeof arrival>;
+export type OverrideInput = z.infer<typeof override>;

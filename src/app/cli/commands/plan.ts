@@ -260,7 +260,7 @@ function searchOutput(terminal: Terminal): Partial<PlanExecution> {
 }
 
 async function planText(found: CapacityPlan, { program }: Terminal): Promise<string> {
-  if (found.kind === "multiPool") return multiPoolText(found.report, found.terms, program);
+  if (found.kind === "multiPool") return multiPoolText(found, program);
   const estimate = await estimateAllPools(found.scenario);
   return singlePoolText(
     found,

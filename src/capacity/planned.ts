@@ -1,0 +1,125 @@
+/** Makes `planned.yaml`: the scenario with the planned nodes, with which `seatrial run` tests a plan. */
+
+import { join } from "node:path";
+import { commandLine } from "../base/command-line.js";
+import { formatDuration } from "../base/units/time.js";
+import type { Model } from "../cluster/model/model.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { NodePoolCount } from "../scenario/compile/topology.js";
+import type { Scenario } from "../scenario/schema/scenario.js";
+import type { NodePoolInput } from "../scenario/schema/topology.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { overridesBetween } from "./overrides.js";
+import { PLAN_FILES } from "./plan-folder.js";
+import type { PlanExecution } from "./plan-options.js";
+import { scenarioText } from "./scenario-file.js";
+import type { PlanSetup } from "./setup.js";
+import { plannedScenario, withScenario } from "./variant.js";
+
+export interface PlannedFile {
+  readonly text: string;
+  readonly command: string;
+  /** True if `workload.overrides` changes the workloads to the load of the plan. */
+  readonly isResized: boolean;
+  /** For a plan by month: the month whose nodes and load the file has. */
+  readonly month?: number;
+}
+
+/** Tests the counts against the losses to survive, without the objectives that no number of nodes meets. */
+export async function plannedPools(
+  { opened, cluster, pools, task }: PlanSetup,
+  { counts, unreachable }: { readonly counts: Counts; readonly unreachable: readonly string[] },
+  folder: string,
+  resize: (model: Model) => Model,
+): Promise<PlannedFile> {
+  const { scenario } = opened.parsed;
+  const objectives = scenario.spec.objectives?.filter(
+    ({ metric, of = "cluster" }) => !unreachable.includes(of === "cluster" ? metric : `${metric} of ${of}`),
+  );
+  const reachable = withScenario(opened, { ...scenario, spec: { ...scenario.spec, objectives } });
+  const planned = await plannedScenario(reachable, { ...task.now, ...counts }, cluster.survive);
+  const unused = new Set(
+    pools.flatMap(({ name, isCandidate }) => (isCandidate && !counts[name] ? name : [])),
+  );
+  const { horizon, ...options } = opened.options;
+  const withoutUnused = withPools(planned, (name, pool) => (unused.has(name) ? [] : pool));
+  return plannedFile({ ...withScenario(opened, withoutUnused), options }, folder, resize);
+}
+
+/** Changes only the size of the pool, as `seatrial run --nodes` does. */
+export function plannedPool(
+  opened: OpenedScenario,
+  nodes: NodePoolCount,
+  folder: string,
+): Promise<PlannedFile> {
+  const { count } = nodes;
+  const { spec, ...head } = withPools(opened.parsed.scenario, (name, pool) => {
+    if (name !== nodes.pool) return pool;
+    const { min, max = 0 } = pool;
+    return {
+      ...pool,
+      count,
+      min: min && Math.min(min, count),
+      max: max > pool.count ? Math.max(max, count) : undefined,
+    };
+  });
+  const { horizon } = opened.options;
+  const length = horizon !== undefined && { horizon: formatDuration(horizon), endWithTraces: undefined };
+  return plannedFile(withScenario(opened, { ...head, spec: { ...spec, ...length } }), folder);
+}
+
+/** A plan by placement has not compiled its counts, and the scenario may name a node that they lack. */
+export async function unlessInvalid(
+  planned: Promise<PlannedFile | undefined>,
+  { onWarning }: PlanExecution,
+): Promise<PlannedFile | undefined> {
+  try {
+    return await planned;
+  } catch (error) {
+    if (!(error instanceof BadInput)) throw error;
+    onWarning?.(
+      `warning: ${PLAN_FILES.planned} is not written, because with the planned nodes: ${error.message}`,
+    );
+    return undefined;
+  }
+}
+
+function withPools(
+  scenario: Scenario,
+  change: (name: string, pool: NodePoolInput) => NodePoolInput | [],
+): Scenario {
+  const { spec } = scenario;
+  const sites = spec.topology?.sites?.map((site) => ({
+    ...site,
+    centres: site.centres.map((centre) => ({
+      ...centre,
+      nodePools: centre.nodePools?.flatMap((pool) => change(`${centre.name}/${pool.name}`, pool)),
+    })),
+  }));
+  return { ...scenario, spec: { ...spec, topology: { ...spec.topology, sites } } };
+}
+
+/** The scenario of `opened` has the planned nodes. `resize` changes its workloads to those that the plan is for. */
+async function plannedFile(
+  opened: OpenedScenario,
+  folder: string,
+  resize: (model: Model) => Model = (model) => model,
+): Promise<PlannedFile> {
+  const { metadata, spec } = opened.parsed.scenario;
+  const { model } = (await compileAndValidate(opened)).compiled;
+  const added = overridesBetween(model.objects, resize(model).objects);
+  const overrides = [...(spec.workload?.overrides ?? []), ...added];
+  const scenario = {
+    ...opened.parsed.scenario,
+    // With the old name, its run would replace the results of today's nodes.
+    metadata: { name: `${metadata.name.replace(/-planned$/, "")}-planned` },
+    spec: { ...spec, ...(added.length > 0 && { workload: { ...spec.workload, overrides } }) },
+  };
+  const { traces } = opened.options;
+  return {
+    text: scenarioText(withScenario(opened, scenario), folder, model.terms),
+    command: commandLine(["run", join(folder, PLAN_FILES.planned), ...(traces ? ["--traces", traces] : [])]),
+    isResized: added.length > 0,
+  };
+}

@@ -1,0 +1,95 @@
+/** `planned.yaml` must hold what the plan was made for, so that a run of it tests the plan. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { fileSource } from "../../src/kube/read/files.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
+import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { deployment, PLACEMENT, ROOT, Workspace } from "../app/cli/harness.js";
+
+/** 48 pods of 1 CPU on 12 nodes of 8 CPUs in three zones. It ends with a list of inline objects. */
+const BUDGET = readFileSync(join(ROOT, "docs/examples/budget.yaml"), "utf8");
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+function plan(flags: string, scenario = BUDGET) {
+  const file = workspace.write("in/scenario.yaml", scenario);
+  return workspace.inProcess("plan", file, ...`--workers 0 --out out ${flags}`.trim().split(" "));
+}
+
+function planned() {
+  const { compiled, problems } = loadScenario(join(workspace.folder, "out/planned.yaml"), fileSource());
+  const { model, policies } = present(compiled, problems.list().map(formatProblem).join("\n"));
+  const sizes = model.objects.filter(isWorkload).map(workloadSize);
+  return { model, policies, sizes, nodes: model.topology.nodes.length };
+}
+
+describe("planned.yaml", () => {
+  it("passes the printed command, and fails it with fewer nodes", async () => {
+    const { stdout } = await plan("--survive anyZone --load 50% --scale-fixed --no-simulate");
+    const command = `${/^ +seatrial run .*planned\.yaml$/m.exec(stdout)?.[0]} --workers 0 --quiet`;
+    expect(planned()).toMatchObject({ nodes: 5, sizes: [24] });
+    expect(planned().model.failures).toHaveLength(3);
+    expect((await workspace.runPrinted(command)).code).toBe(0);
+    expect((await workspace.runPrinted(`${command} --nodes a/apps=1`)).code).toBe(1);
+  });
+
+  it("has the month that needs most, without the quota that would hide its pods", async () => {
+    const quota = `      - { apiVersion: v1, kind: ResourceQuota, metadata: { name: team, namespace: shop }, spec: { hard: { pods: "50" } } }\n`;
+    const forecast = workspace.write("peak.csv", "month,shop\n0,48\n1,50\n2,80\n3,20\n");
+    const { stdout } = await plan(`--survive anyZone --forecast ${forecast} --no-simulate`, BUDGET + quota);
+    expect(stdout).toContain("month 2, the month that needs most");
+    expect(planned()).toMatchObject({ nodes: 15, sizes: [80] });
+    expect(planned().model.objects.map(({ kind }) => kind)).not.toContain("ResourceQuota");
+  });
+
+  it("has the measured use, and only the machine types that were chosen", async () => {
+    workspace.write("top.txt", "NAMESPACE NAME CPU(cores) MEMORY(bytes)\nshop web-1 250m 100Mi\n");
+    workspace.write("prices.csv", "type,price\nm6i.xlarge,0.01\nm6i.2xlarge,9\n");
+    await plan("--usage top.txt --types m6i.* --prices prices.csv --no-simulate");
+    const [container] = planned().model.objects.flatMap((object) => podSpecOf(object)?.containers ?? []);
+    expect(container?.resources.requests.cpu).toBe(250_000_000n);
+    expect(workspace.read("out/planned.yaml")).toContain("m6i.xlarge");
+    expect(workspace.read("out/planned.yaml")).not.toContain("m6i.2xlarge");
+  });
+
+  it("has the count, the policy and the seed of a plan for one pool", async () => {
+    workspace.write("in/pods.yaml", deployment(13));
+    await plan("--policy BestFit --seed mine --replications 1", PLACEMENT);
+    const { nodes, model, policies } = planned();
+    expect([nodes, model.seed, policies[0]?.name]).toEqual([4, "mine", "BestFit"]);
+  });
+
+  it("has no credential of an inline object", async () => {
+    const objects = `      - { apiVersion: v1, kind: Secret, metadata: { name: db }, stringData: { password: hunter2 } }
+      - { apiVersion: v1, kind: Pod, metadata: { name: lone }, spec: { containers: [{ name: a, image: a, env: [{ name: P, value: hunter2 }] }] } }\n`;
+    await plan("--no-simulate", BUDGET + objects);
+    expect(planned().model.objects).toHaveLength(2);
+    expect(workspace.read("out/planned.yaml")).not.toContain("hunter2");
+  });
+
+  it("is kept if it is the input, and removed by a plan that finds no nodes", async () => {
+    await plan("--no-simulate");
+    const text = workspace.read("out/planned.yaml");
+    const again = await workspace.inProcess("plan", "out/planned.yaml", "--no-simulate", "--out", "out");
+    expect([again.code, workspace.read("out/planned.yaml")]).toEqual([2, text]);
+    expect((await plan("--survive anyZone --max 1 --no-simulate")).code).toBe(1);
+    expect(workspace.has("out/planned.yaml")).toBe(false);
+  });
+});
+
+describe("workload.overrides", () => {
+  it.each([
+    ["{ of: deployment/shop/wep, replicas: 1 }", 'did you mean "deployment/shop/web"?'],
+    ["{ of: deployment/shop/web, containers: { app: {} } }", "expected a container of deployment/shop/web"],
+    ["{ of: deployment/shop/web, completions: 2 }", "expected a Job"],
+    ["{ of: deployment/shop/web, remove: true }", "expected a ResourceQuota"],
+  ])("rejects %s", async (override, message) => {
+    const file = workspace.write("wrong.yaml", `${BUDGET}    overrides: [${override}]\n`);
+    const result = await workspace.inProcess("validate", file);
+    expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+  });
+});
