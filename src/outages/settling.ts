@@ -30,20 +30,15 @@ const REACTION_US = MINUTE;
 
 /**
  * Returns the time to settle in whole minutes. Without `failure`, it is enough for the loss of any node, rack, centre
- * or site. Only the pods of `workloads` are waited for.
+ * or site.
  */
-export function settlingUs(
-  model: Model,
-  failure?: Pick<FailureModel, "targets">,
-  workloads: readonly KubernetesObject[] = model.objects,
-): Micros {
+export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">): Micros {
   const detectionUs = Math.max(...gracePeriodsOf(model)) + taintingUs(model, failure?.targets);
-  const pods = workloads.filter((object) => podSpecOf(object) !== undefined);
-  const evictionUs = detectionUs + longest(pods.map(evictionAndDetachUs));
+  const { evictionUs, startUs } = podTimesOf(model);
   const replacementUs =
-    Math.max(evictionUs, providerRepairUs(model, failure?.targets)) +
+    Math.max(detectionUs + evictionUs, providerRepairUs(model, failure?.targets)) +
     newNodeUs(model) +
-    longest(pods.map((object) => restartUs(model, object))) +
+    startUs +
     longest((model.applications ?? []).map(failoverUs));
   const totalUs =
     runbookUs(model) + REACTION_US + Math.max(replacementUs, clientsUs(model)) + model.metrics.recoveryHoldUs;
@@ -96,6 +91,21 @@ function taintingUs(
       return [nodes, ...groupedBy(nodes, ({ rack }) => rack).values()].map(({ length }) => timeFor(length));
     }),
   );
+}
+
+/** A snapshot has thousands of pods, and a failure for each node. */
+const POD_TIMES = new WeakMap<Model, { readonly evictionUs: Micros; readonly startUs: Micros }>();
+
+function podTimesOf(model: Model) {
+  const known = POD_TIMES.get(model);
+  if (known !== undefined) return known;
+  const pods = model.objects.filter((object) => podSpecOf(object) !== undefined);
+  const times = {
+    evictionUs: longest(pods.map(evictionAndDetachUs)),
+    startUs: longest(pods.map((object) => restartUs(model, object))),
+  };
+  POD_TIMES.set(model, times);
+  return times;
 }
 
 function evictionAndDetachUs(object: KubernetesObject): Micros {

@@ -185,9 +185,8 @@ export function trafficOf({ model }: TrialSetup, zones: readonly string[]) {
 
 /** Long enough for everything that Kubernetes does by itself. What is still missing then stays missing. */
 function lengthOf(setup: TrialSetup, placement: Placement, planned: PlannedTrial): Micros {
-  const { trial, targets } = planned;
+  const { trial } = planned;
   const { model } = setup;
-  const involved = [...new Set(targets.flatMap((target) => target.involved))];
   if (trial.kind === "drain") {
     const isUpgrade = planned.nodes !== undefined || setup.managedPools.has(trial.target);
     return (isUpgrade ? upgradeUs : upgradeWaitUs)(setup, placement, planned.nodes ?? [trial.target]);
@@ -196,10 +195,9 @@ function lengthOf(setup: TrialSetup, placement: Placement, planned: PlannedTrial
     const pods = placement.pods.get(trial.target)?.length ?? 0;
     return PAUSE_US + pods * replacementUs(setup, trial.target);
   }
-  const workloads = involved.flatMap((name) => setup.workloads.get(name) ?? []);
   // New spot nodes boot first.
   const bootUs = trial.kind === "spotInterruption" ? Math.ceil(longestBootUs(model) / MINUTE) * MINUTE : 0;
-  return bootUs + settlingUs(model, { targets: failedBy(setup, trial) }, workloads);
+  return bootUs + settlingUs(model, { targets: failedBy(setup, trial) });
 }
 
 function failedBy({ model, nodes }: TrialSetup, { kind, target }: Trial): FailureTarget[] {

@@ -1,0 +1,72 @@
+/** SEATRIAL_CHECK_SEEDS sets the number of generated clusters, and SEATRIAL_SEED the first seed. */
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { runTrials } from "../../src/check/trials/run-trials.js";
+import { Simulator } from "../../src/check/trials/simulator.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import { compileWithFailures } from "../../src/outages/compile-failures.js";
+import type { FailureOutcome } from "../../src/outages/types.js";
+import { defaultProfile } from "../../src/policies/profiles.js";
+import { generateOutageScenario } from "../../tools/generators/outage-scenarios.js";
+import { Workspace } from "../app/cli/harness.js";
+import { jobsFor, seeds } from "../check/harness.js";
+import { outcomesOf } from "./trial-support.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+async function compiled(file: string, options: object = {}) {
+  return (await compileWithFailures(await openScenario(file, options, "first"))).compiled;
+}
+
+function coursesOf(outcomes: readonly FailureOutcome[]): string[] {
+  return outcomes
+    .flatMap(({ failure, rows, quorums, capacity }) => [
+      ...rows.map(({ of, rto }) => `${failure}: ${of} ${rto?.course}`),
+      ...quorums.map(({ of, lostFor }) => `${failure}: quorum of ${of} ${lostFor.course}`),
+      `${failure}: ${capacity.missingPods} missing, ${capacity.course}`,
+    ])
+    .sort();
+}
+
+describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
+  const { scenario, manifests } = generateOutageScenario(seed);
+  const file = join(workspace.folder, workspace.write(`${seed}/scenario.yaml`, JSON.stringify(scenario)));
+
+  it("has settled when the standard failures end, so that longer runs change no outcome", async () => {
+    const usual = await compiled(file, { eachFailure: true });
+    const longer = { ...usual, model: { ...usual.model, horizonUs: 3 * usual.model.horizonUs } };
+    const courses = coursesOf(outcomesOf(usual));
+    expect(courses.filter((one) => one.endsWith("unknown"))).toEqual([]);
+    expect(coursesOf(outcomesOf(longer))).toEqual(courses);
+  });
+
+  it("has the same outcomes in `check` and in `run`, on the same placement", () => {
+    const policies = [{ name: "default", profiles: [defaultProfile()] }];
+    let compared = 0;
+    for (const job of jobsFor(manifests).map((pending) => pending.job())) {
+      const simulator = new Simulator(job);
+      const { observations } = runTrials({ ...job, parts: 1 }, 0);
+      const known = new Map<string, FailureOutcome | undefined>();
+      for (const { trial, service, figures, replay } of observations) {
+        if (service === undefined || !["zoneOutage", "zonePartition", "nodeFailure"].includes(trial.kind))
+          continue;
+        const key = JSON.stringify(replay);
+        if (!known.has(key))
+          known.set(key, outcomesOf({ model: simulator.compile(replay), policies, replications: 1 })[0]);
+        const row = known.get(key)?.rows.find(({ of }) => of === service);
+        const { course, value } = present(row?.rto ?? undefined, `an RTO of ${service}`);
+        const context = `${service} under ${trial.kind} of ${trial.target}`;
+        expect(course, context).not.toBe("unknown");
+        // `check` says "until repair" only of a total outage.
+        expect(course === "untilRepair" && row?.failing === 1, context).toBe(figures.untilRepair);
+        // A trial that shares its run with others meets the heartbeats at another phase.
+        if (course === "recovers")
+          expect(Math.abs(value - figures.degradedSeconds), context).toBeLessThan(30);
+        compared++;
+      }
+    }
+    expect(compared).toBeGreaterThan(0);
+  });
+});
