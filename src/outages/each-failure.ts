@@ -12,8 +12,9 @@ import type { OpenedScenario, ValidatedScenario } from "../experiments/input/ope
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { type ClusterState, stateOf } from "./equivalent-machines.js";
+import { classifyFailure } from "../scenario/failure-classes.js";
 import { settlingUs } from "./settling.js";
-import { isLossOf, type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
+import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
 
 /** With more failures, the table is too long to read, and the runs take hours on a cluster of that size. */
@@ -154,6 +155,13 @@ export async function failuresToTry(
       };
     });
   });
+}
+
+function isLossOf({ name, kind, targets }: StandardFailure, survive: readonly Survival[], { topology }: Model): boolean {
+  const { classes } = classifyFailure({ name, kind, targets, occurrence: { kind: "at", timesUs: [] } }, topology);
+  // The loss of a site with one centre is listed twice.
+  const isRepeated = targets[0]?.kind === (survive.includes("anyCentre") ? "site" : "centre") && classes.length > 1;
+  return !isRepeated && survive.some((one) => classes.includes(one));
 }
 
 type Subject = Pick<FailureModel, "kind" | "targets">;

@@ -91,21 +91,6 @@ export function standardFailures(
   ];
 }
 
-/** Whether the failure is one of these losses. That of a rack with one node is listed as the loss of the node. */
-export function isLossOf(
-  { kind, targets: [target] }: Pick<FailureModel, "kind" | "targets">,
-  survive: readonly Survival[],
-  { topology: { nodes } }: Model,
-): boolean {
-  if (kind !== "power" || target === undefined) return false;
-  if (target.kind === "node") {
-    const isAlone = (): boolean => nodes.filter(({ rack }) => rack === nodes[target.node]?.rack).length === 1;
-    return survive.includes("anyNode") || (survive.includes("anyRack") && isAlone());
-  }
-  if (target.kind === "rack") return survive.includes("anyRack");
-  return survive.includes(target.kind === "site" ? "anySite" : "anyCentre");
-}
-
 function machineFailure({ machines, standsFor, workloads }: Choice, { topology }: Model): StandardFailure {
   const { target, name, nodes } = present(machines[0], "there is at least one state");
   const failure = { kind: "power", targets: [target] } as const;

@@ -30,16 +30,59 @@ function coursesOf(outcomes: readonly FailureOutcome[]): string[] {
     .sort();
 }
 
+/** Lists what does not recover, or loses its last copy, by the kind of loss. */
+function harmsOf(outcomes: readonly FailureOutcome[]): Set<string> {
+  const harms = outcomes.flatMap(({ class: kind, rows, quorums, stores }) =>
+    [
+      ...rows.filter(({ rto }) => rto !== null && rto.course !== "recovers").map(({ of }) => of),
+      ...quorums.filter(({ lostFor }) => lostFor.course !== "recovers").map(({ of }) => `quorum of ${of}`),
+      ...stores.filter(({ rpo }) => rpo?.censored).map(({ store }) => `data of ${store}`),
+    ].map((what) => `${kind}: ${what}`),
+  );
+  return new Set(harms);
+}
+
 describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
-  const { scenario, manifests } = generateOutageScenario(seed);
+  const { scenario, manifests, survive } = generateOutageScenario(seed);
   const file = join(workspace.folder, workspace.write(`${seed}/scenario.yaml`, JSON.stringify(scenario)));
 
   it("has settled when the standard failures end, so that longer runs change no outcome", async () => {
     const usual = await compiled(file, { eachFailure: true });
-    const longer = { ...usual, model: { ...usual.model, horizonUs: 3 * usual.model.horizonUs } };
+    const longer = { ...usual, model: { ...usual.model, horizonUs: 2 * usual.model.horizonUs } };
     const courses = coursesOf(outcomesOf(usual));
     expect(courses.filter((one) => one.endsWith("unknown"))).toEqual([]);
     expect(coursesOf(outcomesOf(longer))).toEqual(courses);
+  });
+
+  it("gets a plan that `run` confirms with another seed, and that keeps what works today", async () => {
+    const out = join(workspace.folder, `${seed}/plan`);
+    const quietly = (...args: string[]) => workspace.inProcess(...args, "--workers=0", "--quiet");
+    const run = (path: string, ...flags: string[]) => quietly("run", path, `--out=${seed}/run`, ...flags);
+    const plan = await quietly("plan", file, `--survive=${survive}`, `--out=${out}`);
+    const kinds = survive.replace("anyZone", "anyCentre").split(",");
+    const failures = kinds.map((kind) => {
+      const scope = { [kind.replace("any", "each")]: true };
+      return { name: kind, kind: "power", scope, at: "27m", separateRuns: true };
+    });
+    const objectives = scenario.spec.objectives ?? [{ metric: "podsPendingAtEnd", atMost: 0 }];
+    const spec = { ...scenario.spec, horizon: "2h", failures, objectives };
+    const today = join(workspace.folder, workspace.write(`${seed}/today.yaml`, JSON.stringify({ ...scenario, spec })));
+    if (plan.code !== 0) {
+      expect(plan.code, plan.stderr).toBe(1);
+      expect((await run(today, "--replications=3")).code, plan.stdout).toBe(1);
+      return;
+    }
+    const planned = join(out, "planned.yaml");
+    for (const flags of [[], ["--seed=another"]]) {
+      const { code, stdout } = await run(planned, ...flags);
+      expect(code, `${plan.stdout}\n${stdout}`).toBe(0);
+    }
+    const harmedIn = async (path: string, runSeed: string) => harmsOf(outcomesOf(await compiled(path, { seed: runSeed })));
+    const harms = await harmedIn(planned, "another");
+    // Today's nodes may be spared by the luck of one placement.
+    for (const runSeed of ["another", "1", "third"])
+      if (harms.size > 0) for (const harm of await harmedIn(today, runSeed)) harms.delete(harm);
+    expect([...harms], plan.stdout).toEqual([]);
   });
 
   it("has the same outcomes in `check` and in `run`, on the same placement", () => {

@@ -6,7 +6,10 @@
 import { dirname, relative, resolve } from "node:path";
 import { present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import { formatDuration, type Micros } from "../../base/units/time.js";
+import type { FailureModel } from "../../cluster/model/failures.js";
+import { longestUs, settlingUs } from "../settling.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { externalLocation } from "../../cluster/network/rules/locations.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileOpened, type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
@@ -14,7 +17,7 @@ import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
+import { DATA_METRICS, type Verdict, evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { planRuns } from "../../experiments/runner/runs.js";
@@ -54,6 +57,12 @@ export type WorstCase =
 
 type Schedule = readonly ScheduledFailure[];
 
+interface Candidate {
+  readonly failures: Schedule;
+  /** Set if the run must be longer than the scenario's. */
+  readonly horizonUs?: Micros | undefined;
+}
+
 /**
  * The number of random failure schedules that are simulated as one batch. It is fixed, so that the result
  * does not depend on the number of workers.
@@ -85,17 +94,18 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const { out } = options;
   if (out !== undefined) checkSingleResult(out, UNSEALED_STUDY);
   const untested = new Set(objectives);
-  /** Returns the first missed objective of each schedule, or undefined if the schedule meets all of them. */
-  const missedBy = async (schedules: readonly Schedule[]): Promise<(string | undefined)[]> =>
-    (await runSchedules(opened, schedules, options)).map(({ rows, context }) => {
+  const policy = scenario.policies[0]?.name ?? "";
+  const missesIn = async (candidates: readonly Candidate[]): Promise<Verdict[][]> =>
+    (await runCandidates(opened, candidates, options)).map(({ rows, context }) => {
       const applicable = objectives.filter((objective) => !isUntested(objective, rows));
-      const verdicts = evaluateObjectives(applicable, [scenario.policies[0]?.name ?? ""], rows, context);
+      const verdicts = evaluateObjectives(applicable, [policy], rows, context);
       for (const { objective, runs } of verdicts)
         if (objective.under === undefined || runs > 0) untested.delete(objective);
-      return verdicts.find(({ met, judged }) => !met && judged !== false)?.detail;
+      return verdicts.filter(({ met, judged }) => !met && judged !== false);
     });
+  const missedBy = (schedules: readonly Schedule[]) => firstMisses(opened, schedules, missesIn);
   const [withoutFailure] = await missedBy([[]]);
-  if (withoutFailure !== undefined) return { kind: "missedWithoutFailure", detail: withoutFailure };
+  if (withoutFailure !== undefined) return { kind: "missedWithoutFailure", detail: withoutFailure.detail };
   const { warmUpUs, horizonUs, seed } = scenario.model;
   const { worst, tried } = await findWorst(
     targetsOf(scenario.model),
@@ -109,31 +119,68 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
     },
     async (schedules) => {
       options.onBatch?.(schedules[0]?.length ?? 0);
-      return (await missedBy(schedules)).map((detail) => detail !== undefined);
+      return (await missedBy(schedules)).map((miss) => miss !== undefined);
     },
   );
   if (worst === undefined) return { kind: "notFound", tried, untested: [...untested] };
   const { failures } = worst;
-  const [detail = ""] = await missedBy([failures]);
+  const [miss] = await missedBy([failures]);
   if (out !== undefined) {
-    const text = studyText(failures, opened.parsed.file, out, firstObjective.metric);
+    const text = studyText({ failures, horizonUs: miss?.horizonUs }, opened.parsed.file, out, firstObjective.metric);
     writeSingleResult(out, text, UNSEALED_STUDY);
   }
-  return { kind: "found", failures, detail, tried };
+  return { kind: "found", failures, detail: miss?.detail ?? "", tried };
+}
+
+/**
+ * Returns the first missed objective of each schedule, or undefined if it meets all of them. If a run ended before a
+ * recovery that could still have come in time, a run that lasts until the cluster has settled decides.
+ */
+async function firstMisses(
+  opened: OpenedScenario,
+  schedules: readonly Schedule[],
+  missesIn: (candidates: readonly Candidate[]) => Promise<Verdict[][]>,
+): Promise<({ readonly detail: string; readonly horizonUs?: Micros } | undefined)[]> {
+  const first = await missesIn(schedules.map((failures) => ({ failures })));
+  const longer = schedules.flatMap((failures, index) => {
+    const misses = first[index] ?? [];
+    if (misses.length === 0 || !misses.every(isEndedFirst)) return [];
+    const { model } = compiledWith(opened, { failures });
+    const horizonUs = Math.max(...model.failures.map((failure) => settledAtUs(model, failure)));
+    return horizonUs > model.horizonUs ? { index, failures, horizonUs } : [];
+  });
+  const second = longer.length === 0 ? [] : await missesIn(longer);
+  return first.map((misses, index) => {
+    const place = longer.findIndex((one) => one.index === index);
+    const rerun = longer[place];
+    if (rerun === undefined) return misses.find((one) => !isEndedFirst(one)) ?? misses[0];
+    // Other objectives, such as the availability, are about a run of the scenario's length.
+    const miss = second[place]?.find(({ objective }) => misses.some((one) => one.objective === objective));
+    return miss && { detail: miss.detail, horizonUs: rerun.horizonUs };
+  });
+}
+
+function isEndedFirst({ objective: { metric, atMost = 0 }, worst }: Verdict): boolean {
+  return worst?.censored === true && worst.value <= atMost && !DATA_METRICS.includes(metric);
+}
+
+function settledAtUs(model: Model, failure: FailureModel): Micros {
+  const atUs = failure.occurrence.kind === "at" ? Math.max(...failure.occurrence.timesUs) : 0;
+  return atUs + longestUs(failure.repairUs) + settlingUs(model, failure);
 }
 
 /** Simulates one replication for each failure schedule, and returns each run's metrics as summary rows. */
-async function runSchedules(
+async function runCandidates(
   opened: OpenedScenario,
-  schedules: readonly Schedule[],
+  candidates: readonly Candidate[],
   options: PoolOptions,
 ): Promise<{ readonly rows: readonly SummaryRow[]; readonly context: ObjectiveContext }[]> {
   const contexts: ObjectiveContext[] = [];
   const outcomes = await runPlan<"clusterSummary", readonly SummaryRow[]>(
     {
-      variantCount: schedules.length,
+      variantCount: candidates.length,
       simulation: (variant) => {
-        const scenario = withFailures(opened, present(schedules[variant], "every variant is a schedule"));
+        const scenario = compiledWith(opened, present(candidates[variant], "every variant is a schedule"));
         contexts[variant] = objectiveContext(scenario.model);
         return { kind: "clusterSummary", ...scenario };
       },
@@ -149,12 +196,13 @@ async function runSchedules(
   });
 }
 
-function withFailures(opened: OpenedScenario, failures: Schedule): ScenarioModel {
+function compiledWith(opened: OpenedScenario, { failures, horizonUs }: Candidate): ScenarioModel {
   const { scenario } = opened.parsed;
   const spec = { ...scenario.spec, failures: parseFailures(failures) };
   const parsed = withDerivedScenario(opened.parsed, { ...scenario, spec });
   const problems = new Problems();
-  const compiled = compileOpened({ ...opened, parsed }, [], problems)?.compiled;
+  const options = { ...opened.options, ...(horizonUs !== undefined && { horizon: horizonUs }) };
+  const compiled = compileOpened({ ...opened, parsed, options }, [], problems)?.compiled;
   if (compiled === undefined) throw new BadInput(problems.list().map(({ message }) => message));
   return compiled;
 }
@@ -184,12 +232,13 @@ const UNSEALED_STUDY =
 
 /** A Study with one variant, in which these failures replace those of the scenario. */
 function studyText(
-  failures: readonly ScheduledFailure[],
+  { failures, horizonUs }: Candidate,
   scenario: string,
   out: string,
   metric: string,
 ): string {
   const base = relative(dirname(resolve(out)), resolve(scenario)).replaceAll("\\", "/");
+  const horizon = horizonUs === undefined ? "" : `    spec.horizon: [${formatDuration(horizonUs)}]\n`;
   return `# Question: what happens under the shortest schedule of failures that was found to break an objective?
 apiVersion: seatrial.dev/v1alpha1
 kind: Study
@@ -199,6 +248,6 @@ spec:
   vary:
     spec.failures:
       - ${JSON.stringify(failures)}
-  primary: { metric: ${primaryMetricFor(metric)} }
+${horizon}  primary: { metric: ${primaryMetricFor(metric)} }
 `;
 }

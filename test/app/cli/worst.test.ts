@@ -29,6 +29,20 @@ describe("seatrial worst", () => {
     expect(await workspace.seatrial("run", "results/worst.yaml", "--workers=0")).toMatchObject({ code: 0 });
   });
 
+  it("does not take a run that ended before the eviction for a missed objective", async () => {
+    workspace.write("pods.yaml", deployment(4));
+    const search = (atMost: string) => {
+      const file = scenarioWithObjective(atMost);
+      const second = '          - { name: two, nodePools: [{ name: web, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }\n';
+      const text = workspace.read(file).replace("mode: full", "managed: true").replace("horizon: 1m", "horizon: 4m");
+      workspace.write(file, text.replace("  workload:", `${second}  workload:`));
+      return workspace.inProcess("worst", file, "--out=early.yaml", "--tries=8", "--most=1", "--workers=0");
+    };
+    expect(await search("1h")).toMatchObject({ code: 0 });
+    expect(await search("5m")).toMatchObject({ code: 1 });
+    expect(workspace.read("early.yaml")).toMatch(/spec\.horizon: \[\d+m/);
+  });
+
   it("warns about an objective that no schedule tested", async () => {
     workspace.write("pods.yaml", deployment(0));
     const args = ["worst", scenarioWithObjective("2h"), "--tries=4", "--most=1", "--workers=0"];
