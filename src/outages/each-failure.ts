@@ -11,8 +11,8 @@ import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
-import { type ClusterState, stateOf } from "./equivalent-machines.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
+import { type ClusterState, stateOf } from "./equivalent-machines.js";
 import { settlingUs } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
@@ -157,10 +157,18 @@ export async function failuresToTry(
   });
 }
 
-function isLossOf({ name, kind, targets }: StandardFailure, survive: readonly Survival[], { topology }: Model): boolean {
-  const { classes } = classifyFailure({ name, kind, targets, occurrence: { kind: "at", timesUs: [] } }, topology);
+function isLossOf(
+  { name, kind, targets }: StandardFailure,
+  survive: readonly Survival[],
+  { topology }: Model,
+): boolean {
+  const { classes } = classifyFailure(
+    { name, kind, targets, occurrence: { kind: "at", timesUs: [] } },
+    topology,
+  );
   // The loss of a site with one centre is listed twice.
-  const isRepeated = targets[0]?.kind === (survive.includes("anyCentre") ? "site" : "centre") && classes.length > 1;
+  const isRepeated =
+    targets[0]?.kind === (survive.includes("anyCentre") ? "site" : "centre") && classes.length > 1;
   return !isRepeated && survive.some((one) => classes.includes(one));
 }
 

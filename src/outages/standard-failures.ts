@@ -13,7 +13,6 @@ import {
   type Machine,
   nodeKinds,
 } from "./equivalent-machines.js";
-import type { Survival } from "./survivals.js";
 
 export type Rates = NonNullable<FailureModel["expected"]>;
 

@@ -57,7 +57,7 @@ describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
   it("gets a plan that `run` confirms with another seed, and that keeps what works today", async () => {
     const out = join(workspace.folder, `${seed}/plan`);
     const quietly = (...args: string[]) => workspace.inProcess(...args, "--workers=0", "--quiet");
-    const run = (path: string, ...flags: string[]) => quietly("run", path, `--out=${seed}/run`, ...flags);
+    const run = (path: string, ...flags: string[]) => quietly("run", path, "--out", `${seed}/run`, ...flags);
     const plan = await quietly("plan", file, `--survive=${survive}`, `--out=${out}`);
     const kinds = survive.replace("anyZone", "anyCentre").split(",");
     const failures = kinds.map((kind) => {
@@ -66,7 +66,10 @@ describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
     });
     const objectives = scenario.spec.objectives ?? [{ metric: "podsPendingAtEnd", atMost: 0 }];
     const spec = { ...scenario.spec, horizon: "2h", failures, objectives };
-    const today = join(workspace.folder, workspace.write(`${seed}/today.yaml`, JSON.stringify({ ...scenario, spec })));
+    const today = join(
+      workspace.folder,
+      workspace.write(`${seed}/today.yaml`, JSON.stringify({ ...scenario, spec })),
+    );
     if (plan.code !== 0) {
       expect(plan.code, plan.stderr).toBe(1);
       expect((await run(today, "--replications=3")).code, plan.stdout).toBe(1);
@@ -77,7 +80,8 @@ describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
       const { code, stdout } = await run(planned, ...flags);
       expect(code, `${plan.stdout}\n${stdout}`).toBe(0);
     }
-    const harmedIn = async (path: string, runSeed: string) => harmsOf(outcomesOf(await compiled(path, { seed: runSeed })));
+    const harmedIn = async (path: string, runSeed: string) =>
+      harmsOf(outcomesOf(await compiled(path, { seed: runSeed })));
     const harms = await harmedIn(planned, "another");
     // Today's nodes may be spared by the luck of one placement.
     for (const runSeed of ["another", "1", "third"])

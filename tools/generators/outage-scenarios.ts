@@ -32,7 +32,11 @@ const CONTROL_PLANE = {
   managed: true,
   controllerManager: { leaderElection },
   scheduler: {
-    configuration: { apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration", leaderElection },
+    configuration: {
+      apiVersion: "kubescheduler.config.k8s.io/v1",
+      kind: "KubeSchedulerConfiguration",
+      leaderElection,
+    },
   },
 };
 

@@ -4,6 +4,7 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, MINUTE } from "../../base/units/time.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { settlingUs } from "../../outages/settling.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { LongLivedClients } from "../long-lived-clients.js";
 import type { Placement } from "./placement.js";
@@ -42,8 +43,9 @@ export function longLivedTrials(
     const trial: Trial = { kind: own[0]?.level === "zone" ? "zoneOutage" : "nodeFailure", target: place };
     const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
     const fields = mergedFields(placement.fields, { workload: { traffic } });
-    const longestUs = Math.max(...own.map(({ clients }) => clients.timeoutUs ?? 0));
-    const minLengthUs = Math.min(longestUs, TIMEOUT_MAX_US) + MINUTE;
+    // The model of the setup has no such connections, so its time to settle does not cover their timeout.
+    const horizon = formatDuration(setup.model.horizonUs);
+    const minLengthUs = settlingUs(simulator.compile({ ...fields, horizon }), { targets: [] });
     const plan = inTurn(setup, { ...placement, fields }, [
       { trial, targets: own.map(({ target }) => target), minLengthUs },
     ]);

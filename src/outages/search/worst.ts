@@ -8,7 +8,6 @@ import { present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
-import { longestUs, settlingUs } from "../settling.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { externalLocation } from "../../cluster/network/rules/locations.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -17,7 +16,12 @@ import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.js";
-import { DATA_METRICS, type Verdict, evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
+import {
+  DATA_METRICS,
+  evaluateObjectives,
+  isUntested,
+  type Verdict,
+} from "../../experiments/runner/objectives.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { planRuns } from "../../experiments/runner/runs.js";
@@ -27,6 +31,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { compileWithFailures } from "../compile-failures.js";
+import { longestUs, settlingUs } from "../settling.js";
 import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
 
 export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
@@ -126,7 +131,12 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const { failures } = worst;
   const [miss] = await missedBy([failures]);
   if (out !== undefined) {
-    const text = studyText({ failures, horizonUs: miss?.horizonUs }, opened.parsed.file, out, firstObjective.metric);
+    const text = studyText(
+      { failures, horizonUs: miss?.horizonUs },
+      opened.parsed.file,
+      out,
+      firstObjective.metric,
+    );
     writeSingleResult(out, text, UNSEALED_STUDY);
   }
   return { kind: "found", failures, detail: miss?.detail ?? "", tried };

@@ -33,8 +33,12 @@ describe("seatrial worst", () => {
     workspace.write("pods.yaml", deployment(4));
     const search = (atMost: string) => {
       const file = scenarioWithObjective(atMost);
-      const second = '          - { name: two, nodePools: [{ name: web, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }\n';
-      const text = workspace.read(file).replace("mode: full", "managed: true").replace("horizon: 1m", "horizon: 4m");
+      const second =
+        '          - { name: two, nodePools: [{ name: web, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }\n';
+      const text = workspace
+        .read(file)
+        .replace("mode: full", "managed: true")
+        .replace("horizon: 1m", "horizon: 4m");
       workspace.write(file, text.replace("  workload:", `${second}  workload:`));
       return workspace.inProcess("worst", file, "--out=early.yaml", "--tries=8", "--most=1", "--workers=0");
     };
