@@ -1,7 +1,12 @@
 /** Says why a simulation met or missed the objectives, in a text whose length does not grow with the cluster. */
 
+import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
+import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
+import type { Outage } from "../outages/survivals.js";
+import type { Gathering } from "../snapshot/pools/gathering.js";
+import type { Kept } from "../snapshot/pools/replica-rules.js";
 import type { BlockingWebhook } from "./blocking-webhook.js";
 
 const DETAILS_MAX = 3;
@@ -18,6 +23,37 @@ export function strandedText(stranded: readonly (readonly [workload: string, pod
   const total = stranded.reduce((sum, [, pods]) => sum + pods, 0);
   const workloads = stranded.toSorted((a, b) => b[1] - a[1]).map(([workload]) => workload);
   return `${counted(total, "lost pod")} of ${listText(workloads)} never replaced`;
+}
+
+const LOSES: Readonly<Record<Exclude<Kept, "spread">, string>> = {
+  quorum: "its quorum",
+  copy: "every copy of its data",
+  candidate: "every member that could be promoted",
+  confirmations: "the replicas that its writes wait for",
+  syncCopy: "its primary together with its synchronous replica",
+};
+
+/** For example `shop/pg can lose its quorum in the loss of centre a`. */
+export function gatheringText({ of, keeps, scope, lost, isDrained }: Gathering): string {
+  const name = qualifiedName(of);
+  const when = isDrained ? " during a drain" : "";
+  return keeps === "spread"
+    ? `the replicas of ${name} are in fewer ${scope}s than today${when}`
+    : `${name} can lose ${LOSES[keeps]} in the loss of ${lost ?? `a ${scope}`}${when}`;
+}
+
+const OUTAGES: Readonly<Record<Outage["kind"], (names: string) => string>> = {
+  data: (names) => `no copy of ${names} is left`,
+  quorum: (names) => `there is no quorum or primary of ${names} until the repair`,
+  service: (names) => `requests to ${names} fail until the repair`,
+};
+
+/** An application without a copy has no quorum either, so each name appears once. */
+export function outagesText(outages: readonly Outage[]): string {
+  const first = outages.filter((one) => outages.find(({ of }) => of === one.of) === one);
+  return [...groupedBy(first, ({ kind }) => kind)]
+    .map(([kind, own]) => OUTAGES[kind](listText(own.map(({ of }) => qualifiedName(of)))))
+    .join(", and ");
 }
 
 export function webhookText({ name, singleReplica }: BlockingWebhook): string {

@@ -4,6 +4,7 @@ import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Survival } from "../outages/survivals.js";
 import { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import { replicaRules } from "../snapshot/pools/replica-rules.js";
 import { pricesOf } from "./machine-choice.js";
 import { Planner } from "./plan.js";
 import { currentCounts, keepsZones, searchPools } from "./pools.js";
@@ -44,7 +45,7 @@ export async function estimateAllPools(
     profiles: policy.profiles,
     seed: model.seed,
     survive: [survive],
-  });
+  }).keepingToday(replicaRules(model), now, model.objects);
   const planner = new Planner(planCluster, {
     pools,
     ratios: [],

@@ -1,227 +1,215 @@
 /**
- * Simulates a scenario with given node counts and at most one loss, which is a power failure of a node, rack,
- * centre or site. Each case that fails is saved as a scenario file, so that the user can repeat it.
+ * Tries node counts in the common failure trial: without a loss, and with each standard failure that is one of the
+ * losses to survive. A case that fails can be saved as a scenario file, so that the user can repeat it.
  */
 
 import { join } from "node:path";
+import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
-import { CAUSES } from "../base/metrics/conditions.js";
-import type { PodRow, Replication } from "../base/metrics/replication.js";
-import { qualifiedName } from "../base/metrics/subject.js";
-import { namePattern } from "../base/name-pattern.js";
-import { counted } from "../base/text-table.js";
+import type { FailureTarget } from "../base/failures/targets.js";
+import { groupedBy } from "../base/units/lists.js";
+import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import type { Loss } from "../outages/survivals.js";
+import type { Loss, Survival } from "../outages/survivals.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
-import type { PendingPod } from "../snapshot/pools/plan-cluster.js";
-import { batchOptions, type EvaluatedRuns, runUntilDecided } from "./adaptive-runs.js";
-import { blockingWebhook } from "./blocking-webhook.js";
-import { objectivesText, strandedText, webhookText } from "./detail-text.js";
-import { bindingOfRuns } from "./pending.js";
+import type { Topology } from "../topology/topology.js";
+import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
+import { type Findings, findingsOf } from "./findings.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 import { scenarioText } from "./scenario-file.js";
-import type { Sizing } from "./sizing.js";
-import { strandedPods } from "./stranded.js";
-import { withCounts, withLoss, withScenario } from "./variant.js";
+import { type Sizing, sizingOf } from "./sizing.js";
+import { lossUs, plannedScenario, withScenario } from "./variant.js";
 
-/** The result of simulating one set of node counts, with one power failure or with none. */
-export interface Proof {
-  readonly counts: Counts;
-  readonly lost: string | undefined;
-  readonly met: boolean;
-  /**
-   * The value of `met` that the plan expects: true for the recommended node counts, and false for a check
-   * with one node fewer.
-   */
-  readonly expected: boolean;
-  readonly replications: number;
-  readonly detail: string;
-  readonly left: readonly PendingPod[];
-  /** The scheduling constraint that keeps the most pods Pending in the failing runs, as text. */
-  readonly binding?: string;
-  /** The command that repeats a failing replication. */
-  readonly replay?: string;
-  /**
-   * Set for a check with one node fewer than the recommended counts. It names the pool from which the node
-   * was removed.
-   */
-  readonly pool?: string;
-  /** The cause of the failure, if no number of nodes would fix it. */
-  readonly hopeless?: string;
-  /** The objectives that were missed although every pod was running at the end, as `metric` or `metric of subject`. */
-  readonly missed?: readonly string[];
-}
-
-export interface SimulatorInput {
+export interface SimulatorSetup {
   readonly opened: OpenedScenario<PlanOptions>;
   readonly model: Model;
   readonly sizing: Sizing;
-  /** The `namespace/name` of the workloads whose pods must not stay Pending. */
-  readonly mustRun: ReadonlySet<string>;
   readonly folder: ResultsFolder;
   readonly execution: PlanExecution;
 }
 
+interface SimulatorInput extends SimulatorSetup {
+  /** The `namespace/name` of the workloads whose pods must not stay Pending. */
+  readonly mustRun: ReadonlySet<string>;
+  readonly podCount: number;
+  readonly survive: readonly Survival[];
+}
+
+export interface Candidate {
+  readonly counts: Counts;
+  /** 0 is the scenario's own seed, and each other number stands for another. */
+  readonly seed: number;
+  /** If true, the workloads are today's, and not those that the plan is for. */
+  readonly isToday?: boolean;
+}
+
+export interface TrialLoss extends Pick<Loss, "name" | "scope"> {
+  readonly failure: FailureModel;
+  readonly rounds: number;
+}
+
+/** One candidate under one loss, or under none. */
+export interface Case extends Candidate {
+  readonly loss: TrialLoss | undefined;
+}
+
+interface Compiled extends ValidatedScenario {
+  readonly opened: OpenedScenario<PlanOptions>;
+}
+
+/** The losses of nodes and racks share the runs of this many losses of centres. Each gets at least one. */
+const MACHINE_SHARES = 3;
+/** The losses of different nodes and racks that are simulated, times pods, and at least. Placement checks all. */
+const [MACHINE_PODS_MAX, MACHINES_MIN] = [5_000, 3];
+
 export class LossSimulator {
   readonly #input: SimulatorInput;
-  readonly #proofs = new Map<string, Proof>();
-  readonly #waived = new Set<string>();
+  readonly #losses = new Map<string, Promise<TrialLoss[]>>();
+  readonly #scenarios = new Map<string, Promise<Scenario>>();
+  readonly #findings = new Map<string, Promise<Findings>>();
+  /** Only the last one is kept, because a model can be large. */
+  #compiled: { readonly key: string; readonly value: Promise<Compiled> } | undefined;
   #simulations = 0;
+  #saved = 0;
 
   constructor(input: SimulatorInput) {
     this.#input = input;
   }
 
+  /** The number of cases that were simulated with the plan's workloads and the scenario's seed. */
   get simulations(): number {
     return this.#simulations;
   }
 
-  /** The objectives that are no longer checked. */
-  get waived(): readonly string[] {
-    return [...this.#waived];
-  }
-
-  waive(objectives: readonly string[]): void {
-    for (const objective of objectives) this.#waived.add(objective);
-    for (const [key, { met }] of this.#proofs) if (!met) this.#proofs.delete(key);
-  }
-
-  async simulate(counts: Counts, loss: Loss | undefined): Promise<Proof> {
-    const key = JSON.stringify([counts, loss?.name]);
-    const proof = this.#proofs.get(key) ?? (await this.#prove(counts, loss));
-    this.#proofs.set(key, proof);
-    return proof;
-  }
-
-  async #prove(counts: Counts, loss: Loss | undefined): Promise<Proof> {
-    const variant = withLoss(withCounts(this.#input.opened.parsed.scenario, counts), loss, this.#input.model);
-    this.#simulations++;
-    const { result, verdicts: all } = await this.#run(
-      variant,
-      loss === undefined ? "no loss" : `loss of ${loss.name}`,
-    );
-    const verdicts = all.filter((verdict) => !this.#waived.has(objectiveName(verdict)));
-    const missed = verdicts.filter(({ met }) => !met);
-    const runs = result.replications;
-    // If a lost pod is never replaced, there is no Pending pod for it, so the objectives may be met although
-    // the workload is short of pods. Such pods are therefore checked separately.
-    const allowPending = waiting(variant.spec.plan?.allowPending ?? []);
-    const strandingRun = runs.find((run) => strandedPods(run, allowPending).size > 0);
-    const stranded = strandingRun === undefined ? [] : [...strandedPods(strandingRun, allowPending)];
-    const isLeft = ({ outcome, workload }: PodRow): boolean =>
-      outcome === "Pending" && this.#input.mustRun.has(qualifiedName(workload));
-    const failing = runs.find(({ pods }) => pods.some(isLeft)) ?? strandingRun;
-    const left = (failing?.pods ?? [])
-      .filter(isLeft)
-      .map(({ pod, message, reasons }) => ({ pod, message, reasons }));
-    const unreplaced = stranded.map(([workload]) => workload);
-    const webhook = strandingRun && blockingWebhook(strandingRun, unreplaced, this.#input.model.objects);
-    const rejection = webhook && webhookText(webhook);
-    const hopeless =
-      loss && (hopelessText(runs) ?? (webhook?.singleReplica === undefined ? undefined : rejection));
-    const cause = hopeless ?? rejection;
-    const failures = [
-      ...(missed.length > 0 ? [objectivesText(missed)] : []),
-      ...(left.length > 0 && missed.length === 0
-        ? [`${counted(left.length, "pod")} still Pending at the end`]
-        : []),
-      ...(cause === undefined ? [] : [cause]),
-      ...(stranded.length > 0 ? [strandedText(stranded)] : []),
-    ];
-    const proof: Proof = {
-      counts,
-      lost: loss?.name,
-      met: failures.length === 0 && result.complete,
-      expected: true,
-      replications: result.header.replications,
-      detail: failures.length > 0 ? failures.join("; ") : objectivesText(verdicts),
-      left,
-    };
-    if (proof.met) return proof;
-    const [binding] = bindingOfRuns(runs);
-    const counterExample = withCapacityObjectives(variant, unreplaced);
-    return {
-      ...proof,
-      ...(binding === undefined ? {} : { binding: binding.text }),
-      ...(hopeless === undefined ? {} : { hopeless: `with ${loss?.name} lost, ${hopeless}` }),
-      ...(failing === undefined ? { missed: [...new Set(missed.map(objectiveName))] } : {}),
-      // A scenario file cannot express the changed workloads, so it would not repeat the run.
-      ...(this.#input.sizing.isChanged
-        ? {}
-        : { replay: this.#save(counterExample, failing?.replication ?? 0) }),
-    };
-  }
-
-  async #run(variant: Scenario, label: string): Promise<EvaluatedRuns> {
-    // Ignore the `horizon` option here. The derived scenario sets its own run length, which is long enough
-    // for the pods of the failed nodes to be replaced.
-    const { horizon, ...options } = this.#input.opened.options;
-    const { compiled, objectives } = await compileWithFailures({
-      ...withScenario(this.#input.opened, variant),
-      options,
+  /** Lists the losses to try. One node or rack stands for those that are equivalent to it. */
+  losses(candidate: Candidate): Promise<TrialLoss[]> {
+    return cached(this.#losses, keyOf(candidate), async () => {
+      const { survive, podCount } = this.#input;
+      if (survive.length === 0) return [];
+      const { compiled } = await this.#compile(candidate, true);
+      const { model, policies, wantedReplications = compiled.replications } = compiled;
+      const isMachine = ({ scope }: TrialLoss): boolean => scope === "node" || scope === "rack";
+      const machineCount = Math.max(MACHINE_SHARES, model.failures.length);
+      const machineRounds = Math.ceil((wantedReplications * MACHINE_SHARES) / machineCount);
+      // This module loads the simulator, which the main thread otherwise does not need.
+      const { failuresToTry } = await import("../outages/each-failure.js");
+      const options = { atUs: lossUs(model), rounds: machineRounds, survive };
+      const all = (await failuresToTry({ model, policies }, options)).map((failure): TrialLoss => {
+        const { scope, of } = placeOf(model.topology, failure.targets[0]);
+        const loss = { name: `${scope} ${of}`, scope, failure, rounds: wantedReplications };
+        return isMachine(loss) ? { ...loss, rounds: machineRounds } : loss;
+      });
+      const most = Math.max(MACHINES_MIN, Math.floor(MACHINE_PODS_MAX / Math.max(1, podCount)));
+      return [...groupedBy(all, ({ scope }) => scope).values()].flatMap((own) =>
+        own.filter((loss, index) => !isMachine(loss) || index % Math.ceil(own.length / most) === 0),
+      );
     });
-    const runs = await runUntilDecided(
-      { ...compiled, model: this.#input.sizing.applyTo(compiled.model) },
-      objectives,
-      options.until,
-      batchOptions(this.#input.execution, label),
-    );
-    if (this.#input.execution.signal?.aborted === true) throw new PlanStopped(this.#input.folder.path);
-    this.#input.execution.onFailedRuns?.(runs.result.failed);
-    // A run that ended in an error says nothing about the node counts.
-    if (runs.result.failed.length > 0) throw new PlanStopped(this.#input.folder.path);
-    return runs;
   }
 
-  /** Writes the scenario to the results folder, and returns the command that repeats the failing replication. */
-  #save(scenario: Scenario, replication: number): string {
-    const name = `counter-example-${this.#simulations}.yaml`;
-    const { opened, folder, model } = this.#input;
-    const text = scenarioText(withScenario(opened, scenario), folder.path, model.terms);
-    folder.writeTexts([{ path: name, text }]);
+  findings(one: Case): Promise<Findings> {
+    return cached(this.#findings, `${keyOf(one)} ${one.loss?.failure.name}`, async () => {
+      const { loss, seed, isToday } = one;
+      const { execution, folder, mustRun } = this.#input;
+      const { compiled, objectives, opened } = await this.#compile(one, loss !== undefined);
+      const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
+      if (seed === 0 && isToday !== true) this.#simulations++;
+      const label = `${loss ? `loss of ${loss.name}` : "no loss"}${isToday ? " today" : ""}`;
+      const runs = await runUntilDecided(
+        { ...compiled, model, replications: loss?.rounds ?? compiled.replications },
+        objectives,
+        loss?.failure.targetByRound ? undefined : opened.options.until,
+        batchOptions(execution, label),
+      );
+      if (execution.signal?.aborted === true) throw new PlanStopped(folder.path);
+      execution.onFailedRuns?.(runs.result.failed);
+      // A run that ended in an error says nothing about the node counts.
+      if (runs.result.failed.length > 0) throw new PlanStopped(folder.path);
+      const allowPending = opened.parsed.scenario.spec.plan?.allowPending ?? [];
+      return findingsOf(runs, model, { mustRun, allowPending });
+    });
+  }
+
+  /**
+   * Writes the case to the results folder, and returns the command that repeats one of its runs. The `stranded`
+   * workloads get an objective, so that the run reports their missing pods. It returns undefined if the plan changes the
+   * workloads, because the file would not repeat the run.
+   */
+  async save(one: Case, replication: number, stranded: readonly string[]): Promise<string | undefined> {
+    const { folder, sizing } = this.#input;
+    if (sizing.isChanged) return undefined;
+    const { opened, compiled } = await this.#compile(one, one.loss !== undefined);
+    const { scenario } = opened.parsed;
+    const { spec } = scenario;
     const policy = opened.policies[0]?.name ?? "default";
-    const words = ["run", join(folder.path, name), "--policy", policy, "--replication", String(replication)];
-    return commandLine(words);
+    const failures = (spec.failures ?? []).slice(0, 1).map(({ kind, at }) => {
+      const { targets, targetByRound } = present(one.loss, "only a loss has failures").failure;
+      const target = targetByRound?.get(policy)?.[replication] ?? targets[0];
+      const { scope, of } = placeOf(compiled.model.topology, target);
+      return { name: "loss", kind, scope: { [scope]: of }, at };
+    });
+    const added = stranded.map((of) => ({ metric: "fullCapacity", of, atMost: spec.horizon }));
+    const objectives = [...(spec.objectives ?? []), ...added];
+    const single = withScenario(opened, { ...scenario, spec: { ...spec, failures, objectives } });
+    const name = `counter-example-${++this.#saved}.yaml`;
+    folder.writeTexts([{ path: name, text: scenarioText(single, folder.path, compiled.model.terms) }]);
+    return commandLine([
+      "run",
+      join(folder.path, name),
+      "--policy",
+      policy,
+      "--replication",
+      `${replication}`,
+    ]);
+  }
+
+  #compile(candidate: Candidate, hasLosses: boolean): Promise<Compiled> {
+    const key = `${keyOf(candidate)} ${hasLosses}`;
+    if (this.#compiled?.key !== key) this.#compiled = { key, value: this.#compileAnew(candidate, hasLosses) };
+    return this.#compiled.value;
+  }
+
+  async #compileAnew({ counts, seed, isToday }: Candidate, hasLosses: boolean): Promise<Compiled> {
+    const { opened: given, model, survive } = this.#input;
+    const scenario = await cached(this.#scenarios, JSON.stringify([counts, hasLosses]), () =>
+      plannedScenario(given, counts, hasLosses ? survive : []),
+    );
+    // The planned scenario has its own horizon. With `--each-failure`, the runs without a loss have those failures.
+    const { horizon, ...own } = given.options;
+    const options = {
+      ...own,
+      ...(seed > 0 && { seed: `${model.seed}-${seed}` }),
+      ...(hasLosses && { eachFailure: false, publishedRates: false }),
+    };
+    const opened = { ...withScenario(given, scenario), options };
+    const { compiled, ...rest } = await compileWithFailures(opened);
+    const sizing = isToday
+      ? sizingOf(model.objects, compiled.policies[0]?.profiles ?? [], {})
+      : this.#input.sizing;
+    return { ...rest, opened, compiled: { ...compiled, model: sizing.applyTo(compiled.model) } };
   }
 }
 
-function objectiveName({ objective: { metric, of } }: Verdict): string {
-  return of === "cluster" ? metric : `${metric} of ${of}`;
+function keyOf({ counts, seed, isToday = false }: Candidate): string {
+  return JSON.stringify([counts, seed, isToday]);
 }
 
-/**
- * Returns a function that tells whether a workload's pods may stay Pending. The `allowPending` patterns match pod
- * names, so they are tested against the workload's name with `-0` appended.
- */
-function waiting(allowPending: readonly string[]): (workload: string) => boolean {
-  const patterns = allowPending.map(namePattern);
-  return (workload) => patterns.some((pattern) => pattern.test(`${qualifiedName(workload)}-0`));
+function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Value): Value {
+  const value = cache.get(key) ?? compute();
+  cache.set(key, value);
+  return value;
 }
 
-/** Why lost pods are not replaced, if the cause has nothing to do with the number of nodes. */
-function hopelessText(runs: readonly Replication[]): string | undefined {
-  const rows = runs.flatMap(({ conditions = [] }) => conditions);
-  const leaderless = rows.find(({ condition, untilUs }) => condition === "noLeader" && untilUs === null);
-  if (leaderless !== undefined) {
-    const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
-    return `${leaderless.of} has no leader${why}, so no lost pod is replaced`;
-  }
-  const tolerated = rows.find(({ condition, cause }) => condition === "notReplaced" && cause === "tolerated");
-  if (tolerated === undefined) return undefined;
-  return `${counted(tolerated.amount, "pod")} of ${tolerated.of} not replaced: ${CAUSES.tolerated}`;
-}
-
-/**
- * Adds a `fullCapacity` objective for each of these workloads, whose lost pods were never replaced. Running
- * the saved scenario then reports a missed objective.
- */
-function withCapacityObjectives(scenario: Scenario, workloads: readonly string[]): Scenario {
-  const { spec } = scenario;
-  const added = workloads.map((of) => ({ metric: "fullCapacity", of, atMost: spec.horizon }));
-  return { ...scenario, spec: { ...spec, objectives: [...(spec.objectives ?? []), ...added] } };
+function placeOf(topology: Topology, target: FailureTarget | undefined): Pick<Loss, "scope" | "of"> {
+  const named = (scope: Loss["scope"], place: { readonly name: string } | undefined) => ({
+    scope,
+    of: present(place, "a loss is that of a node, rack, centre or site").name,
+  });
+  if (target?.kind === "node") return named("node", topology.nodes[target.node]);
+  if (target?.kind === "rack") return named("rack", topology.racks[target.rack]);
+  if (target?.kind === "centre") return named("centre", topology.centres[target.centre]);
+  return named("site", target?.kind === "site" ? topology.sites[target.site] : undefined);
 }

@@ -20,7 +20,7 @@ import type { Survival } from "../outages/survivals.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
-import { LossSimulator, type Proof, type SimulatorInput } from "./loss-simulator.js";
+import type { SimulatorSetup } from "./loss-simulator.js";
 import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
@@ -36,6 +36,7 @@ import { costOf, countsOf, pointOf } from "./search/space.js";
 import { type PlanSetup, setUpPlan } from "./setup.js";
 import { type SizeAnswer, sizesOf } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
+import { type KnownOutage, type Proof, Verifier } from "./verifier.js";
 
 /** The cheapest nodes for a variation of the question, by placement only. */
 export interface Alternative {
@@ -52,8 +53,12 @@ interface Verification {
   readonly hopeless?: string;
   /** The number of losses that placement checked for the chosen counts. */
   readonly losses?: number;
-  /** The objectives that are missed even with twice the nodes. */
+  /** The objectives that today's nodes miss, and twice the planned nodes too. */
   readonly unreachable?: readonly string[];
+  /** What does not survive a loss on the planned nodes, and does not today either. */
+  readonly outagesAsToday?: readonly KnownOutage[];
+  /** The number of other seeds with which the simulations were repeated. */
+  readonly otherSeeds?: number;
   /** The result of placement alone, if simulation needed more nodes. */
   readonly byPlacement?: Alternative;
 }
@@ -211,8 +216,6 @@ function rejectOnlyJobs({ opened, model, pools }: PlanSetup): void {
   ]);
 }
 
-type SimulatorSetup = Omit<SimulatorInput, "mustRun">;
-
 /** Returns undefined if the plan is not simulated. An ideal control plane does not notice a loss. */
 function simulatorInput(
   { opened, model, sizing, cluster }: PlanSetup,
@@ -251,9 +254,13 @@ async function verified(
   const { execution } = input;
   if (search.counts === null || planner.cluster.nodes(search.counts).length === 0 || isAborted(execution))
     return unverified;
-  const simulator = new LossSimulator({ ...input, mustRun: planner.workloads });
   try {
-    const { counts, ...proof } = await prove(search.counts, search, planner, simulator);
+    const { counts, unreachable, outagesAsToday, ...proof } = await prove(
+      search.counts,
+      search,
+      planner,
+      new Verifier(planner, input),
+    );
     if (proof.hopeless !== undefined)
       return { ...proof, simulated: true, search: { ...search, counts: null, cost: 0 } };
     const point = pointOf(planner.space, counts);
@@ -264,7 +271,8 @@ async function verified(
       simulated: true,
       search: { ...search, counts: countsOf(planner.space, point), cost, proven: search.proven && !isRaised },
       losses: planner.cluster.losses(counts).length,
-      ...(simulator.waived.length === 0 ? {} : { unreachable: simulator.waived }),
+      ...(unreachable.length > 0 && { unreachable }),
+      ...(outagesAsToday.length > 0 && { outagesAsToday }),
       ...(isRaised ? { byPlacement: { nodes: workersIn(pools, search.counts), cost: search.cost } } : {}),
     };
   } catch (error) {

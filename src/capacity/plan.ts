@@ -85,7 +85,7 @@ export class Planner {
     const demand = cluster.demand();
     this.podCount = demand.classes.reduce((sum, { pods }) => sum + pods.length, 0);
     this.workloads = new Set(demand.classes.map(({ workload }) => workload));
-    this.#bounds = { ...task, demand, survive: cluster.survive, racks: cluster.racks };
+    this.#bounds = { ...task, demand, survive: cluster.survive, racks: cluster.racks, today: cluster.today };
     const requirements = [...requirementsOf(this.#bounds), ...zoneRules(task)];
     const pools = task.pools.map((pool, index) =>
       Number.isFinite(pool.max) ? pool : { ...pool, max: this.#ampleCount(index, requirements) },
@@ -192,12 +192,12 @@ export class Planner {
   }
 
   /**
-   * Returns 1 for each pool that can take one of these pods, and 0 for the others. Pods are matched with workloads
-   * by name, so that the pods of a simulation can be given. If none matches, every pool that takes pods counts.
+   * Returns 1 for each pool that can take a pod of these workloads (`namespace/name`), and 0 for the others. If none of
+   * them is known, every pool that takes pods counts.
    */
-  poolsFor(pods: readonly string[]): number[] {
+  poolsFor(workloads: readonly string[]): number[] {
     const { suppliers, classes } = this.#bounds.demand;
-    const own = classes.filter(({ workload }) => pods.some((pod) => pod.startsWith(workload)));
+    const own = classes.filter(({ workload }) => workloads.includes(workload));
     return this.space.pools.map((pool) => {
       const index = suppliers.findIndex(({ name }) => name === pool.name);
       return Number((own.length > 0 ? own : classes).some(({ slots }) => slots[index] !== 0));

@@ -6,10 +6,12 @@
  * for the remainder of each node that is too small for another pod. After each loss, the capacity of the remaining
  * nodes must cover the weight of the pods.
  */
+import { qualifiedName } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Survival } from "../outages/survivals.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { copiesIn, type Demand, type PodClass, type Supplier } from "../snapshot/pools/demand.js";
+import { domainsNeeded, type Exposure } from "../snapshot/pools/gathering.js";
 import type { FitResult } from "../snapshot/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
 import { pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
@@ -20,6 +22,8 @@ export interface BoundInput {
   /** The counts of the pools that are not searched. */
   readonly now: Counts;
   readonly survive: readonly Survival[];
+  /** How today's nodes spread the replicas. */
+  readonly today?: readonly Exposure[];
   /** The number of racks of each zone. */
   readonly racks: ReadonlyMap<string, number>;
   /** The largest fraction of the allocatable CPU and memory that pods may request. */
@@ -52,24 +56,67 @@ const SIZES_MAX = 6;
 
 export function requirementsOf(input: BoundInput): Requirement[] {
   const measures = measuresOf(input);
-  return outagesOf(input).flatMap((outage) =>
+  const capacities = outagesOf(input).flatMap((outage) =>
     withoutImplied(measures.map((measure) => requirementOf(input, measure, outage))),
   );
+  return [...capacities, ...withoutImplied((input.today ?? []).flatMap((one) => spreadOf(input, one)))];
+}
+
+/** With more sets of domains than this, only the number of nodes is required. */
+const DOMAIN_SETS_MAX = 40;
+
+/**
+ * Replicas that need N failure domains need N nodes that they may use, and one such node outside any N - 1 centres or
+ * sites.
+ */
+function spreadOf(input: BoundInput, exposure: Exposure): Requirement[] {
+  const { suppliers, classes } = input.demand;
+  const { rule, scope, isDrained } = exposure;
+  const own = classes.filter(({ workload }) => rule.workloads.map(qualifiedName).includes(workload));
+  const count = isDrained || own.length === 0 ? 0 : domainsNeeded(exposure);
+  if (count < 2) return [];
+  const capacities = suppliers.map((_, index) => Number(own.some(({ slots }) => slots[index] !== 0)));
+  const text = `nodes for ${qualifiedName(rule.of)} in as many ${scope}s as it needs today`;
+  const atLeast = (replaced: number, remaining: number[]): Requirement =>
+    requirementOf(
+      input,
+      { text, capacities, replaced, notReplaced: 0 },
+      { text: "", remaining, losesNode: false, keeps: 0 },
+    );
+  const label = scope === "site" ? LABEL_REGION : LABEL_ZONE;
+  const domains = suppliers.map(({ node }) => node.metadata.labels[label]);
+  let sets: number[][] = scope === "centre" || scope === "site" ? [[]] : [];
+  const distinct = [...new Set(domains)];
+  for (let size = 1; size < count; size++) {
+    sets = sets.flatMap((set) =>
+      [...distinct.keys()].slice((set.at(-1) ?? -1) + 1).map((one) => [...set, one]),
+    );
+    if (sets.length > DOMAIN_SETS_MAX) sets = [];
+  }
+  const outside = (set: readonly number[]): number[] =>
+    domains.map((domain) => Number(!set.includes(distinct.indexOf(domain))));
+  return [atLeast(count, outside([])), ...sets.map((set) => atLeast(1, outside(set)))];
 }
 
 /**
  * Suggests requirements that make room for the pods that stayed Pending with these counts: `factor` times as many
  * slots as there are such pods, on top of the slots that the counts have. Zones are alike, so the suggestion covers
- * every loss and not only the one that failed.
+ * every loss and not only the one that failed. Replicas that were gathered count as one Pending pod.
  */
 export function repairsOf(
   input: BoundInput,
   counts: Counts,
-  { left, lost }: FitResult,
+  { left, lost, gathering }: FitResult,
   factor: number,
 ): Requirement[] {
   const { suppliers, classes } = input.demand;
-  const pending = new Set(left.map(({ pod }) => pod));
+  const gathered = classes.filter(({ workload }) =>
+    gathering?.workloads.map(qualifiedName).includes(workload),
+  );
+  const pending = new Set([
+    ...left.map(({ pod }) => pod),
+    ...gathered.flatMap(({ pods }) => pods.slice(0, 1)),
+  ]);
   const point = pointOf(input, counts);
   const blocked = classes.filter(({ pods }) => pods.some((pod) => pending.has(pod)));
   const outages = lost === undefined ? outagesOf(input).slice(0, 1) : outagesOf(input);

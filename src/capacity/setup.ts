@@ -7,6 +7,7 @@ import { loadPolicy } from "../policies/load.js";
 import { registryWith } from "../policies/registry.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import { replicaRules } from "../snapshot/pools/replica-rules.js";
 import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
 import { loadUsage } from "./measured-use.js";
 import type { PlanTask } from "./plan.js";
@@ -81,7 +82,11 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     survive,
     allowPending,
     drained: options.drained ?? 0,
-  });
+  }).keepingToday(
+    replicaRules(model),
+    now,
+    sizingOf(model.objects, policy.profiles, {}).applyTo(model).objects,
+  );
   const isKeepingZones = options.pool === undefined && keepsZones(scenario, survive);
   return {
     opened,

@@ -1,12 +1,13 @@
 /**
- * Derives the scenarios that a capacity plan simulates. They have different node counts, and a single power
- * failure replaces the original scenario's failures.
+ * Derives the scenarios that a capacity plan simulates. They have different node counts, and the losses to survive
+ * replace the original scenario's failures.
  */
 import { METRICS } from "../base/metrics/metric-table.js";
-import { formatDuration, MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import { formatDuration, MINUTE, type Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import { type Loss, SURVIVALS, type Survival } from "../outages/survivals.js";
+import { settlingUs } from "../outages/settling.js";
+import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ScopeInput } from "../scenario/schema/failures.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
@@ -50,59 +51,10 @@ export function machineOf(plan: PlanInput | undefined, pool: string) {
   return plan?.machines?.[plan.pools?.[pool]?.machine ?? ""];
 }
 
-/**
- * The minimum simulated time after the power failure. It covers the 50 s until the node is marked
- * unreachable, the 300 s until its pods are evicted, and the startup of the replacement pods.
- */
-const AFTER_US = 12 * MINUTE;
-/** The part of `AFTER_US` that is left for the controller manager to taint one node after the other. */
-const TAINTING_US = 2 * MINUTE;
-
-/**
- * Replaces the scenario's failures with one power failure that starts two minutes after the warm-up. If
- * `loss` is undefined, the returned scenario has no failures.
- */
-export function withLoss(
-  scenario: Scenario,
-  loss: Loss | undefined,
-  { warmUpUs, horizonUs, controlPlane }: Pick<Model, "warmUpUs" | "horizonUs" | "controlPlane">,
-): Scenario {
-  const { spec } = scenario;
-  const atUs = warmUpUs + 120_000_000;
-  const { nodeEvictionRate } = controlPlane.controllerManager;
-  const horizon =
-    loss === undefined ? horizonUs : Math.max(horizonUs, atUs + recoveryUs(spec, loss, nodeEvictionRate));
-  const scope = loss === undefined ? {} : { [loss.scope]: loss.of };
-  const failures =
-    loss === undefined ? [] : [{ name: "loss", kind: "power" as const, scope, at: `${atUs / 1_000_000}s` }];
-  const noPending =
-    (spec.plan?.allowPending ?? []).length > 0 ? [] : [{ metric: "podsPendingAtEnd", atMost: 0 }];
-  const objectives = spec.objectives?.length ? spec.objectives : noPending;
-  // With time to finish their jobs, any nodes would leave no pod Pending.
-  const end = objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false };
-  // The other nodes must hold the pods by themselves, so no provider repairs the lost one.
-  const unrepaired = loss?.scope === "node" && { provider: undefined, nodeUpgrades: undefined };
-  return {
-    ...scenario,
-    spec: { ...spec, horizon: `${horizon / 1_000_000}s`, ...end, ...unrepaired, failures, objectives },
-  };
+/** The time at which the losses happen. */
+export function lossUs({ warmUpUs }: Pick<Model, "warmUpUs">): Micros {
+  return warmUpUs + 2 * MINUTE;
 }
-
-/**
- * Returns the time to simulate after the loss. Each zone's failed nodes are tainted at `--node-eviction-rate`, so
- * by default the last of 300 nodes is tainted after 50 minutes, and only then do its pods' tolerations start to run out.
- */
-function recoveryUs({ topology }: ScenarioSpec, { nodes }: Loss, nodesPerSecond: number): Micros {
-  if (nodesPerSecond === 0) return AFTER_US;
-  const zoneSizes = (topology?.sites ?? [])
-    .flatMap(({ centres }) => centres)
-    .map(({ nodePools = [] }) => nodePools.reduce((sum, { count }) => sum + count, 0));
-  const inOneZone = Math.min(nodes.length, Math.max(0, ...zoneSizes));
-  return AFTER_US + Math.max(0, Math.ceil(inOneZone / nodesPerSecond) * SECOND - TAINTING_US);
-}
-
-/** The losses happen this long after the warm-up. */
-const STEADY_US = 2 * MINUTE;
 
 /**
  * Returns the scenario that confirms a plan. It has the planned counts, and the losses to survive replace its failures.
@@ -117,15 +69,15 @@ export async function plannedScenario(
   const { spec } = scenario;
   const bare = { ...scenario, spec: { ...spec, failures: [], objectives: [] } };
   const { model } = (await compileAndValidate(withScenario(opened, bare))).compiled;
-  const atUs = model.warmUpUs + STEADY_US;
+  const atUs = lossUs(model);
   const failures = scopesOf(model, survive).map((scope) => ({
     kind: "power" as const,
     scope,
     at: formatDuration(atUs),
     separateRuns: true,
   }));
-  const horizonUs = Math.max(model.horizonUs, failures.length === 0 ? 0 : atUs + AFTER_US);
-  const objectives = objectivesOf(spec, failures.length > 0);
+  const horizonUs = Math.max(model.horizonUs, failures.length === 0 ? 0 : atUs + settlingUs(model));
+  const objectives = objectivesOf(spec, failures.length > 0 || opened.options.eachFailure === true);
   return {
     ...scenario,
     spec: {

@@ -19,6 +19,12 @@ export interface Loss {
   readonly nodes: readonly string[];
 }
 
+/** What does not work again before a loss is repaired: a Service, an application's quorum or primary, or its data. */
+export interface Outage {
+  readonly kind: "service" | "quorum" | "data";
+  readonly of: string;
+}
+
 const LABELS = { anyRack: LABEL_RACK, anyCentre: LABEL_ZONE, anySite: LABEL_REGION } as const;
 const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
 

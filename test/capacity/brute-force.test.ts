@@ -5,9 +5,7 @@
  */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { strandedPods } from "../../src/capacity/stranded.js";
-import { withCounts, withLoss } from "../../src/capacity/variant.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
+import { withCounts } from "../../src/capacity/variant.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { runExperiment } from "../../src/experiments/runner/experiment.js";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
@@ -88,24 +86,25 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): P
   for (const counts of all) {
     if (costOf(counts) === 0) continue;
     const scenario = withCounts(parsed.scenario, named(counts));
-    if (await survivesAll({ ...parsed, scenario }, [undefined, ...planCluster.losses(named(counts))], base))
+    if (await survivesAll({ ...parsed, scenario }, [undefined, ...planCluster.losses(named(counts))]))
       return costOf(counts);
   }
   return null;
 }
 
-async function survivesAll(
-  parsed: ScenarioFile,
-  losses: readonly (Loss | undefined)[],
-  { model }: ScenarioModel,
-): Promise<boolean> {
+async function survivesAll(parsed: ScenarioFile, losses: readonly (Loss | undefined)[]): Promise<boolean> {
   for (const loss of losses) {
-    const scenario = withLoss(parsed.scenario, loss, model);
+    const failures = loss ? [{ kind: "power" as const, scope: { [loss.scope]: loss.of }, at: "3m" }] : [];
+    const noPending = [{ metric: "podsPendingAtEnd", atMost: 0 }];
+    const scenario = {
+      ...parsed.scenario,
+      spec: { ...parsed.scenario.spec, horizon: "20m", failures, objectives: noPending },
+    };
     const { compiled, objectives } = compiledOf({ ...parsed, scenario });
     const { replications, summary } = await runExperiment(compiled, { workers: 0 });
     const isSound = replications.every(
       (run) =>
-        strandedPods(run).size === 0 &&
+        run.failures.every(({ capacity }) => (capacity?.missingPods ?? 0) === 0) &&
         !run.conditions?.some(({ condition, untilUs }) => condition === "noLeader" && untilUs === null),
     );
     const verdicts = evaluateObjectives(objectives, [compiled.policies[0]?.name ?? ""], summary);

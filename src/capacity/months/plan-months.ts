@@ -3,13 +3,15 @@
  * too long, so only the first and the last month are simulated, unless one of those needs more nodes.
  */
 import type { CalendarMonth } from "../../base/units/calendar.js";
+import type { Model } from "../../cluster/model/model.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
-import { LossSimulator, type SimulatorInput } from "../loss-simulator.js";
+import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
-import { prove } from "../proof.js";
+import { prove, shortfallOf } from "../proof.js";
 import { costOf, pointOf } from "../search/space.js";
 import type { PlanSetup } from "../setup.js";
+import { type KnownOutage, Verifier } from "../verifier.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
 import { type ResourceUse, scarcestResource, useOf } from "./resources.js";
 import { cheapestSchedule, follow, poolsFrom, type Schedule, type Step } from "./schedule.js";
@@ -61,8 +63,10 @@ interface Simulation {
   readonly schedule: Schedule;
   /** The months that passed the simulation. */
   readonly simulated: readonly number[];
-  /** The objectives that are missed even with twice the nodes. */
+  /** The objectives that today's nodes miss, and twice the planned nodes too. */
   readonly unreachable: readonly string[];
+  /** What does not survive a loss on the planned nodes, and does not today either. */
+  readonly outagesAsToday?: readonly KnownOutage[];
   readonly failure?: string | FitResult | undefined;
 }
 
@@ -86,7 +90,7 @@ export async function planMonths(
   timeline: Timeline,
   length: number,
   { model, opened }: PlanSetup,
-  simulator: Omit<SimulatorInput, "mustRun"> | undefined,
+  simulator: SimulatorSetup | undefined,
 ): Promise<MonthlyPlan> {
   const { today, projection } = timeline;
   const { chosen, kept } = await cheapestSchedule(timeline, length);
@@ -133,39 +137,38 @@ export async function planMonths(
   };
 }
 
-async function simulate(
-  timeline: Timeline,
-  placed: Schedule,
-  input: Omit<SimulatorInput, "mustRun">,
-): Promise<Simulation> {
+async function simulate(timeline: Timeline, placed: Schedule, input: SimulatorSetup): Promise<Simulation> {
   const unreachable = new Set<string>();
+  const outages = new Map<string, KnownOutage>();
+  const accepted = new Set<string>();
+  const harms = () => ({
+    unreachable: [...unreachable],
+    ...(outages.size > 0 && { outagesAsToday: [...outages.values()] }),
+  });
   let failure: Simulation["failure"];
   const confirm = async (month: number, step: Step): Promise<Step | undefined> => {
     const own = timeline.plannerIn(month);
     const planner = new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, step.counts) });
-    const simulator = new LossSimulator({
-      ...input,
-      mustRun: planner.workloads,
-      sizing: {
-        ...input.sizing,
-        isChanged: true,
-        applyTo: (model) => timeline.modelIn(month, input.sizing.applyTo(model)),
-      },
-    });
-    simulator.waive([...unreachable]);
-    const { counts, settled, hopeless, proofs } = await prove(
+    const sizing = {
+      ...input.sizing,
+      isChanged: true,
+      applyTo: (model: Model) => timeline.modelIn(month, input.sizing.applyTo(model)),
+    };
+    const verifier = new Verifier(planner, { ...input, sizing }, accepted);
+    const { counts, settled, hopeless, ...result } = await prove(
       step.counts,
       { proven: false },
       planner,
-      simulator,
+      verifier,
     );
-    for (const objective of simulator.waived) unreachable.add(objective);
-    const { lost, left = [] } = proofs.find(({ met }) => !met) ?? {};
-    failure = hopeless ?? (settled ? undefined : { fits: false, lost, left });
+    for (const objective of result.unreachable) unreachable.add(objective);
+    for (const outage of result.outagesAsToday) outages.set(`${outage.kind} ${outage.of}`, outage);
+    const broken = result.proofs.find(({ met }) => !met);
+    failure = hopeless ?? (settled ? undefined : shortfallOf(broken));
     if (failure === undefined && !own.fits(counts)) failure = own.answer(counts);
     if (failure !== undefined) return undefined;
     const isRaised = Object.entries(counts).some(([name, count]) => count !== step.counts[name]);
-    return isRaised ? { limit: { fits: false, lost, left: [] }, ...step, counts } : step;
+    return isRaised ? { limit: { ...shortfallOf(broken), left: [] }, ...step, counts } : step;
   };
   const { length } = placed.steps;
   const ends = [...placed.steps.entries()].filter(([index]) => index === 0 || index === length - 1);
@@ -174,7 +177,7 @@ async function simulate(
     failure = undefined;
     const schedule = await follow(timeline, length, placed.route, confirm);
     const simulated = schedule.steps.map((_, at) => at + 1);
-    return { schedule, simulated, unreachable: [...unreachable], failure };
+    return { schedule, simulated, ...harms(), failure };
   }
-  return { schedule: placed, simulated: ends.map(([index]) => index + 1), unreachable: [...unreachable] };
+  return { schedule: placed, simulated: ends.map(([index]) => index + 1), ...harms() };
 }

@@ -1,5 +1,6 @@
 /** Puts a plan over several months into words, for the terminal and the report. */
 
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { hasYear, monthText } from "../../base/units/calendar.js";
@@ -74,7 +75,11 @@ export function orderMonth(plan: MonthlyPlan, { month, counts }: PlannedMonth): 
 }
 
 /** For example `cpu, zone a lost`. */
-export function limitText({ lost, duringDrain, drain, left, rule }: FitResult, terms: Terms): string {
+export function limitText(
+  { lost, duringDrain, drain, left, rule, gathering }: FitResult,
+  terms: Terms,
+): string {
+  if (gathering !== undefined) return `replicas of ${qualifiedName(gathering.of)}`;
   if (rule !== undefined) return inTerms(rule, terms);
   const reason = left.length === 0 ? "simulation" : (constraintsOf(left)[0]?.reason ?? "Pending pods");
   const when =

@@ -4,12 +4,12 @@ import { counted, type TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import type { Proof } from "../../capacity/loss-simulator.js";
 import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool.js";
 import type { BestSoFar } from "../../capacity/plan-options.js";
 import type { PlanPool } from "../../capacity/pools.js";
 import type { SearchResult } from "../../capacity/search/search.js";
 import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
+import type { Proof } from "../../capacity/verifier.js";
 import type { Survival } from "../../outages/survivals.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
@@ -306,11 +306,14 @@ function proofNotes(report: MultiPoolReport, terms: Terms): Note[] {
             health: "degraded",
           },
         ];
-  const passed = proofs.filter(({ met, lost }) => met && lost !== undefined).length;
+  const passed = proofs.reduce(
+    (sum, { met, lost, standsFor = 1 }) => sum + (met && lost !== undefined ? standsFor : 0),
+    0,
+  );
   const scope =
     losses === 0
       ? ""
-      : passed === losses
+      : passed >= losses
         ? ` with ${losses === 1 ? "the loss" : `each of the ${losses} losses`}`
         : ` with ${passed} of the ${losses} losses; the others were checked by placement only`;
   const head = `Confirmed in ${counted(proofs[0]?.replications ?? 0, "simulated run")} without a failure${scope === "" ? "" : `, and${scope}`}.`;

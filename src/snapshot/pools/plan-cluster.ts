@@ -1,7 +1,7 @@
 /**
  * A static model of a scenario's cluster for any node counts. It schedules all pods at once, and finds the
- * pods that would stay Pending after the loss of a node, rack, centre or site. It uses the real scheduler
- * logic, but no time passes.
+ * pods that would stay Pending after the loss of a node, rack, centre or site, and the replicas that would be
+ * lost together. It uses the real scheduler logic, but no time passes.
  */
 
 import { present } from "../../base/assert.js";
@@ -14,8 +14,9 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { type Loss, lossesOf, type Survival } from "../../outages/survivals.js";
+import { topControllers } from "../../kube/rules/snapshot/workloads.js";
+import { isWorkload, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { type Loss, lossesOf, type Outage, type Survival } from "../../outages/survivals.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { withObstacles } from "../../policies/framework/obstacles.js";
 import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
@@ -27,6 +28,15 @@ import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
 import { drainOf, drainSets, permanentRefusals } from "./drains.js";
+import {
+  type Exposure,
+  exposuresOf,
+  type Gathering,
+  gatheringOf,
+  type Layout,
+  type Sample,
+} from "./gathering.js";
+import type { ReplicaRule } from "./replica-rules.js";
 import { withVolumeLimits } from "./volume-limits.js";
 
 /** A pod that stays Pending. */
@@ -57,6 +67,10 @@ export interface FitResult {
   readonly left: readonly PendingPod[];
   /** Set if all pods fit, but the counts break a rule of the plan, such as the target utilisation. */
   readonly rule?: string;
+  /** Set if all pods fit, but a loss would take more replicas of an application than it does today. */
+  readonly gathering?: Gathering;
+  /** Set if a simulation showed outages that today's nodes do not have. */
+  readonly outages?: readonly Outage[];
 }
 
 export interface PlanClusterOptions extends ClusterOptions {
@@ -72,7 +86,26 @@ export interface PlanClusterOptions extends ClusterOptions {
   readonly drained?: number;
   /** The number of further placements that must fit too, in each of which ties between nodes fall differently. */
   readonly reshuffles?: number;
+  /** How today's nodes spread the replicas. `keepingToday` sets it. */
+  readonly today?: Today;
 }
+
+interface Today {
+  readonly rules: readonly ReplicaRule[];
+  readonly exposures: readonly Exposure[];
+  /** The number of placements of other node counts that are compared with today's. */
+  readonly samples: number;
+}
+
+interface Placed {
+  readonly placed: PlacementCluster;
+  readonly objects: readonly KubernetesObject[];
+}
+
+/** The replicas are placed several times, within a budget of placements times pods. */
+const [SAMPLES_MAX, SAMPLED_PODS_MAX] = [4, 1_000];
+/** Today's nodes are placed only once in a plan, so they can afford this many times the samples. */
+const TODAY_FACTOR = 4;
 
 /** The annotation that gives the run time of a Job's pods. */
 const DURATION = "seatrial.dev/duration";
@@ -129,6 +162,40 @@ export class PlanCluster {
     return new PlanCluster({ topology: this.#topology, objects }, { ...this.#options, ...options });
   }
 
+  /** How well today's nodes keep the rules for replicas, under the losses to survive. */
+  get today(): readonly Exposure[] {
+    return this.survive.length === 0 ? [] : (this.#options.today?.exposures ?? []);
+  }
+
+  /** Returns a copy on which counts fit only if they keep the rules as well as `now` does with today's `objects`. */
+  keepingToday(
+    rules: readonly ReplicaRule[],
+    now: Counts,
+    objects: readonly KubernetesObject[],
+  ): PlanCluster {
+    if (rules.length === 0 || this.survive.length === 0) return this;
+    let today = this.with({ objects });
+    const { placed } = today.#place(now);
+    const members = new Set(rules.flatMap(({ workloads }) => workloads));
+    // On nodes that are too full, the replicas that run today would compete with the pods that do not.
+    if (today.left(placed).length > 0)
+      today = this.with({
+        objects: objects.filter((one) => !isWorkload(one) || members.has(subjectOf(one))),
+      });
+    const samples = Math.max(1, Math.min(SAMPLES_MAX, Math.floor(SAMPLED_PODS_MAX / placed.podCount)));
+    const placements = Array.from({ length: TODAY_FACTOR * samples }, (_, index) =>
+      today.#sampleOf(today.#reshuffled(index).#place(now)),
+    );
+    return this.with({
+      today: { rules, exposures: exposuresOf(rules, this.losses(now), placements), samples },
+    });
+  }
+
+  /** Says how well the placements keep the rules for replicas. */
+  exposures(counts: Counts, samples: readonly Sample[]): Exposure[] {
+    return exposuresOf(this.#options.today?.rules ?? [], this.losses(counts), samples);
+  }
+
   get objects(): readonly KubernetesObject[] {
     return this.#objects;
   }
@@ -177,7 +244,7 @@ export class PlanCluster {
     return this.#place(counts).placed;
   }
 
-  #place(counts: Counts): { placed: PlacementCluster; objects: readonly KubernetesObject[] } {
+  #place(counts: Counts): Placed {
     const changed = this.expand(counts);
     const cluster = PlacementCluster.of(changed.objects, { ...this.#options, volumes: changed.volumes });
     keepingBarePods(cluster, () => scheduleAfterChanges(cluster, changed));
@@ -242,16 +309,46 @@ export class PlanCluster {
    * Pending.
    */
   answer(counts: Counts, first?: string): FitResult {
-    const { reshuffles = 0, seed } = this.#options;
-    const profiles = this.#options.profiles.map((profile) => ({ ...profile, tieBreak: "random" as const }));
-    let answer = this.#answerOnce(counts, first);
-    for (let index = 0; index < reshuffles && answer.fits; index++)
-      answer = this.with({ profiles, seed: `${seed}/${index}` }).#answerOnce(counts, first);
-    return answer;
+    const { reshuffles = 0, today } = this.#options;
+    const wanted = this.today.length === 0 ? 0 : (today?.samples ?? 0);
+    const samples: Sample[] = [];
+    for (let index = 0; index <= reshuffles || index < wanted; index++) {
+      const placement = this.#reshuffled(index).#place(counts);
+      const shortfall = index <= reshuffles && this.#shortfall(counts, placement, first);
+      if (shortfall) return shortfall;
+      if (wanted > 0 && this.left(placement.placed).length === 0) samples.push(this.#sampleOf(placement));
+    }
+    const gathering = wanted > 0 && gatheringOf(this.today, this.exposures(counts, samples));
+    if (gathering) return { fits: false, lost: gathering.lost, left: [], gathering };
+    return { fits: true, lost: undefined, left: [] };
   }
 
-  #answerOnce(counts: Counts, first: string | undefined): FitResult {
-    const { placed, objects } = this.#place(counts);
+  /** From the index 1, ties between nodes fall at random. */
+  #reshuffled(index: number): PlanCluster {
+    if (index === 0) return this;
+    const profiles = this.#options.profiles.map((profile) => ({ ...profile, tieBreak: "random" as const }));
+    return this.with({ profiles, seed: `${this.#options.seed}/${index - 1}` });
+  }
+
+  #sampleOf({ placed, objects }: Placed): Sample {
+    const controllerAbove = topControllers(objects);
+    const layoutOf = ({ pods }: PlacementCluster): Layout =>
+      [...pods].flatMap(({ object, node }) => {
+        const owner = controllerAbove(object);
+        return owner && node !== undefined
+          ? { pod: object.metadata.name, workload: subjectOf(owner), node }
+          : [];
+      });
+    const { drained: count = 0 } = this.#options;
+    const drains = count === 0 ? [] : drainSets(placed, count);
+    return {
+      layout: layoutOf(placed),
+      drained: drains.map((nodes) => layoutOf(this.lose(placed, [], nodes))),
+    };
+  }
+
+  /** Returns the first state in which pods stay Pending. */
+  #shortfall(counts: Counts, { placed, objects }: Placed, first: string | undefined): FitResult | undefined {
     const now = this.left(placed);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };
     const { drained: count = 0 } = this.#options;
@@ -274,7 +371,7 @@ export class PlanCluster {
         return { fits: false, lost, left, duringDrain: { lost: loss.name, drained } };
       }
     }
-    return { fits: true, lost: undefined, left: [] };
+    return undefined;
   }
 
   /**

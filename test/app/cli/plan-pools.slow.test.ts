@@ -53,7 +53,8 @@ describe("a plan for several pools", () => {
     workspace.write("large.yaml", SCENARIO.replace("pods.yaml", "many.yaml").replace(/pools: .*/, pools));
     const { code, stdout } = await workspace.inFolder("plan", "large.yaml", "--json", "--workers", "0");
     const { proofs } = JSON.parse(stdout) as Printed;
-    expect(proofs.map(({ met }) => met)).toEqual([true, true, true]);
+    // A centre without nodes is lost too, because users and the control plane can be there.
+    expect(proofs.map(({ met }) => met)).toEqual([true, true, true, true]);
     expect(code).toBe(0);
   });
 

@@ -1,0 +1,101 @@
+/**
+ * Decides which harms a plan may have. It may have an outage that today's nodes have too, and it may miss an objective
+ * that today's nodes miss if more nodes do not meet it either. It must keep everything else.
+ *
+ * Which loss does the harm can depend on where a single pod or a primary happens to run. A harm that has only moved to
+ * another loss of the same scope is therefore not a new one.
+ */
+import type { Counts } from "../snapshot/pools/counts.js";
+import type { Harm } from "./findings.js";
+import type { Candidate, Case, LossSimulator, TrialLoss } from "./loss-simulator.js";
+import type { PlanTask } from "./plan.js";
+
+export class Baseline {
+  readonly #simulator: Pick<LossSimulator, "losses" | "findings">;
+  readonly #task: Pick<PlanTask, "now" | "pools">;
+  readonly #accepted: Set<string>;
+
+  /** The months of a plan share `accepted`, so that each harm is examined once. */
+  constructor(
+    simulator: Pick<LossSimulator, "losses" | "findings">,
+    task: Pick<PlanTask, "now" | "pools">,
+    accepted = new Set<string>(),
+  ) {
+    this.#simulator = simulator;
+    this.#task = task;
+    this.#accepted = accepted;
+  }
+
+  /** `seeds` is the number of other seeds that can be afforded. */
+  async accepts(harm: Harm, one: Case, seeds: number): Promise<boolean> {
+    const { loss, seed } = one;
+    // What is accepted for the scenario's own seed, or without a loss, needs no second examination.
+    const keys = [false, seed > 0].map((isOther) => `${harm.key} ${isOther}`);
+    const place = loss === undefined ? "" : isNamed(loss) ? loss.name : loss.scope;
+    if (keys.some((key) => this.#accepted.has(`${key} `) || this.#accepted.has(`${key} ${place}`)))
+      return true;
+    if (!(await this.#isAsToday(harm, one, seeds))) return false;
+    if (harm.kind === "objective" && (await this.#doMoreNodesHelp(harm, one, seeds))) return false;
+    this.#accepted.add(`${keys[1]} ${place}`);
+    return true;
+  }
+
+  async #isAsToday(harm: Harm, one: Case, seeds: number): Promise<boolean> {
+    const { loss } = one;
+    const today = { counts: this.#task.now, seed: 0, isToday: true };
+    if (await this.#has(harm, today, loss)) return true;
+    const elsewhere = await this.#lossesWith(harm, today, loss);
+    if (elsewhere === 0 && one.seed === 0) return false;
+    if (elsewhere > 0 && harm.kind !== "objective") return true;
+    if (elsewhere > 0 && (await this.#lossesWith(harm, one, loss)) <= elsewhere) return true;
+    for (let seed = 1; seed <= seeds; seed++)
+      if (await this.#has(harm, { ...today, seed }, loss)) return true;
+    return false;
+  }
+
+  /** It tries twice the nodes, and at least today's. */
+  async #doMoreNodesHelp(harm: Harm, { counts, seed: own, loss }: Case, seeds: number): Promise<boolean> {
+    const { now, pools } = this.#task;
+    const doubled = pools.map(({ name, min, max }) => [
+      name,
+      min === max ? max : Math.max(2 * (counts[name] ?? 0), now[name] ?? 0),
+    ]);
+    const ample: Counts = { ...counts, ...Object.fromEntries(doubled) };
+    for (let seed = 0; seed <= (own === 0 ? 0 : seeds); seed++) {
+      const candidate = { counts: ample, seed };
+      if (await this.#has(harm, candidate, loss)) return false;
+      if ((await this.#lossesWith(harm, candidate, loss)) > 0) return false;
+    }
+    return true;
+  }
+
+  /** Whether the candidate has the harm under the same loss. For a node or a rack, any one counts. */
+  async #has(harm: Harm, candidate: Candidate, like: TrialLoss | undefined): Promise<boolean> {
+    const same =
+      like === undefined
+        ? [undefined]
+        : (await this.#simulator.losses(candidate)).filter(({ name, scope }) =>
+            isNamed(like) ? name === like.name : !isNamed({ scope }),
+          );
+    for (const loss of same) if (await this.#shows(harm, { ...candidate, loss })) return true;
+    return false;
+  }
+
+  /** Counts the centres or sites whose loss does the harm. */
+  async #lossesWith(harm: Harm, candidate: Candidate, like: TrialLoss | undefined): Promise<number> {
+    if (like === undefined || !isNamed(like)) return 0;
+    let count = 0;
+    for (const loss of await this.#simulator.losses(candidate))
+      if (loss.scope === like.scope && (await this.#shows(harm, { ...candidate, loss }))) count++;
+    return count;
+  }
+
+  async #shows({ key }: Harm, one: Case): Promise<boolean> {
+    return (await this.#simulator.findings(one)).harms.some((harm) => harm.key === key);
+  }
+}
+
+/** Centres and sites keep their identity in a plan, whereas nodes and racks are interchangeable. */
+function isNamed({ scope }: Pick<TrialLoss, "scope">): boolean {
+  return scope === "centre" || scope === "site";
+}

@@ -1,0 +1,163 @@
+/** Reads what matters to a capacity plan from the outcome of one loss, or of the runs without a loss. */
+import { CAUSES } from "../base/metrics/conditions.js";
+import { METRICS } from "../base/metrics/metric-table.js";
+import type { PodRow, Replication } from "../base/metrics/replication.js";
+import { parseNamespacedName, qualifiedName } from "../base/metrics/subject.js";
+import { namePattern } from "../base/name-pattern.js";
+import { counted } from "../base/text-table.js";
+import { groupedBy, sortTexts } from "../base/units/lists.js";
+import type { Model } from "../cluster/model/model.js";
+import type { Verdict } from "../experiments/runner/objectives.js";
+import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
+import { recoveryTable } from "../outages/recovery-table.js";
+import type { Outage } from "../outages/survivals.js";
+import { trialFactsOf } from "../outages/trial-facts.js";
+import type { FailureOutcome, Shortfall } from "../outages/types.js";
+import type { Layout } from "../snapshot/pools/gathering.js";
+import type { EvaluatedRuns } from "./adaptive-runs.js";
+import { blockingWebhook } from "./blocking-webhook.js";
+import { objectivesText, webhookText } from "./detail-text.js";
+import { bindingOfRuns } from "./pending.js";
+
+/** A harm that today's nodes may have too. `key` identifies it in the runs of other nodes. */
+export type Harm = { readonly key: string; readonly replication: number } & (
+  | Outage
+  | { readonly kind: "objective"; readonly name: string; readonly detail: string }
+);
+
+export interface Findings {
+  readonly replications: number;
+  /** The number of simulation events, as a measure of the time that the runs took. */
+  readonly steps: number;
+  /** The pods that must run and are Pending at the end, in the first run that has any. */
+  readonly left: readonly PodRow[];
+  /** The Deployments and ReplicaSets with lost pods for which no replacement was created. */
+  readonly stranded: readonly (readonly [workload: string, pods: number])[];
+  /** The run that has the Pending or the stranded pods. */
+  readonly replication: number | undefined;
+  readonly harms: readonly Harm[];
+  /** The results of the objectives that were met. */
+  readonly detail: string;
+  readonly binding: string | undefined;
+  /** Why lost pods are not replaced. */
+  readonly cause: string | undefined;
+  /** True if no number of nodes would remove `cause`. */
+  readonly isHopeless: boolean;
+  /** Where the pods are at the end of each run without a loss. */
+  readonly layouts: readonly Layout[];
+  /** The same for layouts that differ only in the names of pods and of the nodes of one pool and rack. */
+  readonly arrangement: string;
+}
+
+export interface PodRules {
+  /** The `namespace/name` of the workloads whose pods must not stay Pending. */
+  readonly mustRun: ReadonlySet<string>;
+  readonly allowPending: readonly string[];
+}
+
+export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, rules: PodRules): Findings {
+  const runs = result.replications;
+  const [policy = ""] = result.header.policies;
+  const outcome = recoveryTable({ ...trialFactsOf(model), runs, verdicts }, policy)?.failures[0];
+  const isLeft = ({ outcome, workload }: PodRow): boolean =>
+    outcome === "Pending" && rules.mustRun.has(qualifiedName(workload));
+  const shortfalls = strandedIn(outcome, rules.allowPending);
+  const stranded = shortfalls.map(
+    ({ of, missingPods, pendingPods }) => [of, missingPods - pendingPods] as const,
+  );
+  const stranding = runs.find(({ replication }) => replication === outcome?.capacity.replication);
+  const failing = runs.find(({ pods }) => pods.some(isLeft)) ?? (stranded.length > 0 ? stranding : undefined);
+  const unreplaced = shortfalls.map(({ of }) => of);
+  const webhook = stranding && blockingWebhook(stranding, unreplaced, model.objects);
+  const lasting = outcome && lastingCause(runs, outcome, shortfalls);
+  const layouts = outcome === undefined ? runs.map(layoutOf) : [];
+  return {
+    replications: result.header.replications,
+    steps: runs.reduce((sum, { steps }) => sum + steps, 0),
+    left: failing?.pods.filter(isLeft) ?? [],
+    stranded,
+    replication: failing?.replication,
+    harms: [...verdicts.filter(isMissed).map(harmOf), ...(outcome ? outagesIn(outcome) : [])],
+    detail: objectivesText(verdicts.filter(({ met }) => met)),
+    binding: bindingOfRuns(runs)[0]?.text,
+    cause: lasting ?? (webhook && webhookText(webhook)),
+    isHopeless: (lasting ?? webhook?.singleReplica) !== undefined,
+    layouts,
+    arrangement: layouts.map((layout) => arrangementOf(layout, model)).join(),
+  };
+}
+
+/** A loss that does not affect the subject of an objective such as a recovery time gives it no value. */
+function isMissed({ met, runs, objective }: Verdict): boolean {
+  return !met && (runs > 0 || METRICS.Scenario.find(objective.metric)?.onlyAfterFailure !== true);
+}
+
+function harmOf({ objective: { metric, of: pattern, atLeast, atMost }, of, detail }: Verdict): Harm {
+  const name = pattern === "cluster" ? metric : `${metric} of ${pattern}`;
+  return { kind: "objective", key: [name, of, atLeast, atMost].join(), replication: 0, name, detail };
+}
+
+function outagesIn({ quorums, stores, rows }: FailureOutcome): Harm[] {
+  const harm = (kind: Outage["kind"], of: string, { replication }: { replication: number }): Harm => ({
+    kind,
+    of,
+    key: `${kind} ${of}`,
+    replication,
+  });
+  return [
+    ...stores.flatMap(({ store, rpo }) => (rpo?.censored ? harm("data", store, rpo) : [])),
+    ...quorums.flatMap(({ of, lostFor }) =>
+      lostFor.course === "recovers" ? [] : harm("quorum", of, lostFor),
+    ),
+    ...rows.flatMap(({ of, rto }) =>
+      rto === null || rto.course === "recovers" ? [] : harm("service", of, rto),
+    ),
+  ];
+}
+
+/**
+ * A lost pod that gets no replacement leaves no Pending pod. That is normal for a StatefulSet, which waits for the node.
+ * The `allowPending` patterns match pod names, so they are tested against the workload's name with `-0` appended.
+ */
+function strandedIn(outcome: FailureOutcome | undefined, allowPending: readonly string[]): Shortfall[] {
+  const patterns = allowPending.map(namePattern);
+  return (outcome?.capacity.workloads ?? []).filter(({ of, missingPods, pendingPods }) => {
+    const controller = workloadKindOfSubject(of)?.controller;
+    const mayWait = patterns.some((pattern) => pattern.test(`${qualifiedName(of)}-0`));
+    return (
+      (controller === "Deployment" || controller === "ReplicaSet") && missingPods > pendingPods && !mayWait
+    );
+  });
+}
+
+/** Says why lost pods are not replaced, if that has nothing to do with the number of nodes or the length of the run. */
+function lastingCause(
+  runs: readonly Replication[],
+  { capacity }: FailureOutcome,
+  stranded: readonly Shortfall[],
+): string | undefined {
+  const leaderless = runs
+    .flatMap(({ conditions = [] }) => conditions)
+    .find(({ condition, untilUs }) => condition === "noLeader" && untilUs === null);
+  if (leaderless !== undefined) {
+    const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
+    return `${leaderless.of} has no leader${why}, so no lost pod is replaced`;
+  }
+  const tolerated = stranded.find(({ cause }) => cause === "tolerated");
+  if (tolerated === undefined || capacity.course !== "untilRepair") return undefined;
+  return `${counted(tolerated.missingPods, "pod")} of ${tolerated.of} not replaced: ${CAUSES.tolerated}`;
+}
+
+function layoutOf({ pods }: Replication): Layout {
+  return pods.flatMap(({ pod, workload, node, endedUs }) =>
+    node === "" || endedUs !== null ? [] : { pod: parseNamespacedName(pod).name, workload, node },
+  );
+}
+
+function arrangementOf(layout: Layout, { topology }: Model): string {
+  const podsOn = groupedBy(layout, ({ node }) => node);
+  const nodes = topology.nodes.map(({ name, centre, rack, pool }) =>
+    [centre, rack, pool, ...sortTexts((podsOn.get(name) ?? []).map(({ workload }) => workload))].join(" "),
+  );
+  return sortTexts(nodes).join();
+}

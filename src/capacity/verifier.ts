@@ -1,0 +1,218 @@
+/** Decides by simulation whether one set of node counts is enough. */
+import { qualifiedName } from "../base/metrics/subject.js";
+import { counted } from "../base/text-table.js";
+import type { Outage } from "../outages/survivals.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
+import type { PendingPod } from "../snapshot/pools/plan-cluster.js";
+import { Baseline } from "./baseline.js";
+import { gatheringText, objectivesText, outagesText, strandedText } from "./detail-text.js";
+import type { Findings, Harm } from "./findings.js";
+import { type Candidate, type Case, LossSimulator, type SimulatorSetup } from "./loss-simulator.js";
+import type { Planner } from "./plan.js";
+
+/** The result of simulating one set of node counts, with one power failure or with none. */
+export interface Proof {
+  readonly counts: Counts;
+  readonly lost: string | undefined;
+  /** The number of equivalent nodes or racks for which `lost` stands, if there are several. */
+  readonly standsFor?: number;
+  readonly met: boolean;
+  /**
+   * The value of `met` that the plan expects: true for the recommended node counts, and false for a check
+   * with one node fewer.
+   */
+  readonly expected: boolean;
+  readonly replications: number;
+  readonly detail: string;
+  readonly left: readonly PendingPod[];
+  /** The scheduling constraint that keeps the most pods Pending in the failing runs, as text. */
+  readonly binding?: string;
+  /** The command that repeats a failing replication. */
+  readonly replay?: string;
+  /**
+   * Set for a check with one node fewer than the recommended counts. It names the pool from which the node
+   * was removed.
+   */
+  readonly pool?: string;
+  /** The cause of the failure, if no number of nodes would fix it. */
+  readonly hopeless?: string;
+  /** The objectives that were missed although every pod was running at the end, as `metric` or `metric of subject`. */
+  readonly missed?: readonly string[];
+  /** What does not recover, although it does on today's nodes. */
+  readonly outages?: readonly Outage[];
+  readonly gathering?: Gathering;
+  /** The `namespace/name` of the workloads that lack nodes, as far as they are known. */
+  readonly workloads?: readonly string[];
+}
+
+/** An outage that the planned nodes have, and today's nodes too. */
+export interface KnownOutage extends Outage {
+  readonly lost: string | undefined;
+}
+
+export interface Verification {
+  /** Those of the scenario's own seed. If the counts are not enough, the last one says why. */
+  readonly proofs: readonly Proof[];
+  /** The number of other seeds with which everything was simulated again. */
+  readonly otherSeeds: number;
+  /** The objectives that today's nodes miss, and twice these nodes too. */
+  readonly unreachable: readonly string[];
+  readonly outagesAsToday: readonly KnownOutage[];
+}
+
+/**
+ * Counts that only just suffice can pass by a lucky placement, so they are tried again with other seeds. That goes on
+ * for `ROUNDS_MAX` runs, within a budget of simulation events. The losses are repeated for each new placement.
+ */
+const [ROUNDS_MAX, OTHER_STEPS_MAX] = [24, 750_000];
+
+export class Verifier {
+  readonly simulator: LossSimulator;
+  readonly #planner: Planner;
+  readonly #baseline: Baseline;
+
+  /** `accepted` is the memory of {@link Baseline}. */
+  constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>) {
+    this.#planner = planner;
+    const { workloads: mustRun, podCount, cluster } = planner;
+    this.simulator = new LossSimulator({ ...input, mustRun, podCount, survive: cluster.survive });
+    this.#baseline = new Baseline(this.simulator, planner.task, accepted);
+  }
+
+  /**
+   * It stops at the first case that fails. The loss named `first` is tried before the others. With `isQuick`, only the
+   * scenario's own seed is used.
+   */
+  async verify(counts: Counts, first?: string, isQuick = false): Promise<Verification> {
+    const proofs: Proof[] = [];
+    const unreachable = new Set<string>();
+    const outages = new Map<string, KnownOutage>();
+    const result = (otherSeeds: number, failed?: Proof): Verification => ({
+      proofs: failed ? [...proofs, failed] : proofs,
+      otherSeeds,
+      unreachable: [...unreachable],
+      outagesAsToday: [...outages.values()],
+    });
+    const arrangements = new Set<string>();
+    const seeds = await this.#affordableSeeds(counts);
+    for (let seed = 0; seed <= (isQuick ? 0 : seeds); seed++) {
+      const alive = { counts, seed, loss: undefined };
+      const { arrangement } = await this.simulator.findings(alive);
+      const cases = arrangements.has(arrangement) ? [alive] : await this.#cases(alive, first);
+      arrangements.add(arrangement);
+      for (const one of cases) {
+        const findings = await this.simulator.findings(one);
+        const fresh: Harm[] = [];
+        for (const harm of findings.harms) {
+          if (lacksPods(findings) || !(await this.#baseline.accepts(harm, one, seeds))) fresh.push(harm);
+          else if (harm.kind === "objective") unreachable.add(harm.name);
+          else if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: one.loss?.name });
+        }
+        if (lacksPods(findings) || fresh.length > 0)
+          return result(seed, await this.#failure(one, findings, fresh));
+        if (seed === 0) proofs.push(passed(one, findings));
+      }
+    }
+    return isQuick ? result(0) : result(seeds, await this.#gathered(counts, seeds));
+  }
+
+  async #cases(candidate: Candidate, first: string | undefined): Promise<Case[]> {
+    const losses = await this.simulator.losses(candidate);
+    const ordered = [
+      ...losses.filter(({ name }) => name === first),
+      undefined,
+      ...losses.filter(({ name }) => name !== first),
+    ];
+    return ordered.map((loss) => ({ ...candidate, loss }));
+  }
+
+  async #affordableSeeds(counts: Counts): Promise<number> {
+    const { steps, replications } = await this.simulator.findings({ counts, seed: 0, loss: undefined });
+    const losses = await this.simulator.losses({ counts, seed: 0 });
+    const runs = losses.reduce((sum, { rounds }) => sum + rounds, replications);
+    const affordable = (OTHER_STEPS_MAX * replications) / (Math.max(1, steps) * runs);
+    return Math.floor(Math.max(0, Math.min(ROUNDS_MAX / replications - 1, affordable)));
+  }
+
+  /** In a run, the pods start in another order than in a placement, which can leave the last replicas little choice. */
+  async #gathered(counts: Counts, seeds: number): Promise<Proof | undefined> {
+    const { cluster, task } = this.#planner;
+    if (cluster.today.length === 0) return undefined;
+    const exposuresOf = async (candidate: Omit<Candidate, "seed">) => {
+      const samples = [];
+      for (let seed = 0; seed <= seeds; seed++) {
+        const { layouts } = await this.simulator.findings({ ...candidate, seed, loss: undefined });
+        samples.push(...layouts.map((layout) => ({ layout })));
+      }
+      return cluster.exposures(candidate.counts, samples);
+    };
+    const planned = await exposuresOf({ counts });
+    const gathering =
+      gatheringOf(cluster.today, planned) &&
+      gatheringOf(await exposuresOf({ counts: task.now, isToday: true }), planned);
+    if (gathering === undefined) return undefined;
+    const one = { counts, seed: 0, loss: undefined };
+    return {
+      ...passed(one, await this.simulator.findings(one)),
+      met: false,
+      detail: gatheringText(gathering),
+      gathering,
+      workloads: gathering.workloads.map(qualifiedName),
+    };
+  }
+
+  async #failure(one: Case, findings: Findings, harms: readonly Harm[]): Promise<Proof> {
+    const { left, stranded, cause, binding, isHopeless } = findings;
+    const missed = harms.filter((harm) => harm.kind === "objective");
+    const outages = lacksPods(findings)
+      ? []
+      : harms.flatMap((harm) => (harm.kind === "objective" ? [] : outageOf(harm)));
+    const details = [
+      missed.length > 0 && objectivesText(missed),
+      missed.length === 0 && left.length > 0 && `${counted(left.length, "pod")} still Pending at the end`,
+      outages.length > 0 && outagesText(outages),
+      cause,
+      stranded.length > 0 && strandedText(stranded),
+    ];
+    const replication = findings.replication ?? harms.at(-1)?.replication ?? 0;
+    const unreplaced = stranded.map(([workload]) => workload);
+    const replay = await this.simulator.save(one, replication, unreplaced);
+    const subjects = [...left.map(({ workload }) => workload), ...outages.map(({ of }) => of)];
+    return {
+      ...passed(one, findings),
+      met: false,
+      detail: details.filter(Boolean).join("; "),
+      left: left.map(({ pod, message, reasons }) => ({ pod, message, reasons })),
+      workloads: [...new Set(subjects.map(qualifiedName))],
+      ...(binding !== undefined && { binding }),
+      ...(isHopeless && one.loss && { hopeless: `with ${one.loss.name} lost, ${cause}` }),
+      ...(findings.replication === undefined && { missed: [...new Set(missed.map(({ name }) => name))] }),
+      ...(outages.length > 0 && { outages }),
+      ...(replay !== undefined && { replay }),
+    };
+  }
+}
+
+function lacksPods({ left, stranded, cause }: Findings): boolean {
+  return left.length + stranded.length > 0 || cause !== undefined;
+}
+
+function outageOf({ kind, of }: Outage): Outage {
+  return { kind, of };
+}
+
+function passed({ counts, loss }: Case, { replications, detail }: Findings): Proof {
+  const standsFor = loss?.failure.standsFor;
+  const lost = loss?.name;
+  return {
+    counts,
+    lost,
+    ...(standsFor && { standsFor }),
+    met: true,
+    expected: true,
+    replications,
+    detail,
+    left: [],
+  };
+}

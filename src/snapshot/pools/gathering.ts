@@ -1,0 +1,123 @@
+/**
+ * Decides whether planned nodes gather the replicas of an application more than today's nodes do.
+ *
+ * Where a pod lands depends on chance, unless a required constraint decides it. Both sides are therefore samples of
+ * placements. If today's placements all keep a rule, the planned ones must all keep it. If today's differ from each
+ * other, the planned ones may be worse by as much as chance explains, so that a plan buys no nodes for luck.
+ */
+import { groupedBy } from "../../base/units/lists.js";
+import type { Loss } from "../../outages/survivals.js";
+import type { ReplicaRule } from "./replica-rules.js";
+
+/** The pods that have a node. `pod` is the name without the namespace. */
+export type Layout = readonly { readonly pod: string; readonly workload: string; readonly node: string }[];
+
+/** One placement, and what it becomes in each drain that is checked. */
+export interface Sample {
+  readonly layout: Layout;
+  readonly drained?: readonly Layout[];
+}
+
+/** How well the placements of some nodes keep one rule under the losses of one scope. */
+export interface Exposure {
+  readonly rule: ReplicaRule;
+  readonly scope: Loss["scope"];
+  readonly isDrained: boolean;
+  readonly samples: readonly Risk[];
+}
+
+interface Risk {
+  /** Higher is worse. It counts the `fatal` losses, or for `spread` the replicas without a domain of their own. */
+  readonly severity: number;
+  /** The names of the losses that break the rule. For `spread`, they are those of the domains with several replicas. */
+  readonly fatal: readonly string[];
+}
+
+/** A rule that today's nodes keep, and the planned ones do not. */
+export interface Gathering extends Pick<ReplicaRule, "of" | "keeps" | "workloads"> {
+  readonly scope: Loss["scope"];
+  /** The name of a loss that shows it. */
+  readonly lost: string | undefined;
+  readonly isDrained: boolean;
+}
+
+export function exposuresOf(
+  rules: readonly ReplicaRule[],
+  losses: readonly Loss[],
+  samples: readonly Sample[],
+): Exposure[] {
+  return [...groupedBy(losses, ({ scope }) => scope)].flatMap(([scope, own]) => {
+    const lossOf = new Map(own.flatMap(({ name, nodes }) => nodes.map((node) => [node, name])));
+    return rules.flatMap((rule) => {
+      const exposure = (isDrained: boolean, layoutsOf: (sample: Sample) => readonly Layout[]): Exposure[] => {
+        const risks = samples.flatMap((sample) =>
+          layoutsOf(sample)
+            .map((layout) => riskOf(rule, layout, lossOf))
+            .sort((a, b) => b.severity - a.severity)
+            .slice(0, 1),
+        );
+        return risks.length === 0 ? [] : [{ rule, scope, isDrained, samples: risks }];
+      };
+      return [...exposure(false, ({ layout }) => [layout]), ...exposure(true, ({ drained = [] }) => drained)];
+    });
+  });
+}
+
+function riskOf(rule: ReplicaRule, layout: Layout, lossOf: ReadonlyMap<string, string>): Risk {
+  const { keeps, workloads, pods, size, needed } = rule;
+  const own = layout.filter(
+    ({ workload, pod }) => workloads.includes(workload) && (pods?.includes(pod) ?? true),
+  );
+  const domains = [...groupedBy(own, ({ node }) => lossOf.get(node))];
+  const taking = (most: number): string[] =>
+    domains.flatMap(([loss, inside]) => (inside.length > most ? (loss ?? []) : []));
+  if (own.length < needed) return { severity: size + 1, fatal: [] };
+  if (keeps === "spread") return { severity: Math.max(0, size - domains.length), fatal: taking(1) };
+  const fatal = taking(own.length - needed);
+  return { severity: fatal.length, fatal };
+}
+
+/** Returns the first rule that the planned placements keep less well than today's. */
+export function gatheringOf(today: readonly Exposure[], planned: readonly Exposure[]): Gathering | undefined {
+  const byRule = groupedBy(today, ({ rule }) => rule);
+  for (const { rule, scope, isDrained, samples } of planned) {
+    const before = byRule
+      .get(rule)
+      ?.find((one) => one.scope === scope && one.isDrained === isDrained)?.samples;
+    if (before === undefined) continue;
+    const fatal = samples.toSorted((a, b) => b.severity - a.severity)[0]?.fatal ?? [];
+    const fresh = fatal.filter((loss) => before.every((one) => !one.fatal.includes(loss)));
+    // Nodes and racks are interchangeable, but a plan must not trade the survival of one centre for that of another.
+    const isTraded =
+      (scope === "centre" || scope === "site") &&
+      rule.keeps !== "spread" &&
+      samples.length >= SAMPLES_FOR_ALWAYS &&
+      before.every(({ severity }) => severity <= rule.size) &&
+      fresh.some((loss) => samples.every((one) => one.fatal.includes(loss)));
+    if (!isTraded && !isWorse(samples, before)) continue;
+    const { of, keeps, workloads } = rule;
+    return { of, keeps, workloads, scope, lost: fresh[0] ?? fatal[0], isDrained };
+  }
+  return undefined;
+}
+
+/** With fewer samples, a loss can be fatal in all of them by chance. */
+const SAMPLES_FOR_ALWAYS = 4;
+/** The difference of two means that chance explains, in standard errors. */
+const ERRORS_MAX = 3;
+
+function isWorse(planned: readonly Risk[], today: readonly Risk[]): boolean {
+  const mean = (values: readonly number[]): number =>
+    values.reduce((sum, one) => sum + one, 0) / values.length;
+  const [after = [], before = []] = [planned, today].map((risks) => risks.map(({ severity }) => severity));
+  const variance = mean(before.map((value) => (value - mean(before)) * (value - mean(before))));
+  const error = Math.sqrt(variance * (1 / after.length + 1 / before.length));
+  return Math.min(...after) > Math.max(...before) || mean(after) - mean(before) > ERRORS_MAX * error;
+}
+
+/** Returns the fewest failure domains in which the pods can keep the rule as well as in today's worst placement. */
+export function domainsNeeded({ rule: { keeps, size, needed }, samples }: Exposure): number {
+  const worst = Math.max(...samples.map(({ severity }) => severity));
+  if (keeps === "spread") return size - worst;
+  return worst > 0 ? 0 : Math.ceil(size / (size - needed));
+}
