@@ -41,10 +41,13 @@ export function withLaterOutages(
       lostRequests += later.lostRequests;
       const measured = { ...later, preShare: first.preShare, outageAfterUs: dropUs - atUs };
       const longestUs = longest.rtoUs ?? 0;
-      if (later.rtoUs === null)
-        return { ...measured, censoredAtUs: Math.max(longestUs, later.censoredAtUs ?? 0), lostRequests };
-      if (later.rtoUs > longestUs) longest = measured;
-      recoveredUs = dropUs + later.rtoUs;
+      const lengthUs = later.rtoUs ?? later.censoredAtUs ?? 0;
+      // A shorter drop that is over does not undo a recovery only because the run ends before the hold time.
+      const isOver = dropUs + lengthUs < horizonUs && lengthUs < longestUs;
+      if (later.rtoUs === null && !isOver)
+        return { ...measured, censoredAtUs: Math.max(longestUs, lengthUs), lostRequests };
+      if (lengthUs > longestUs) longest = measured;
+      recoveredUs = dropUs + lengthUs;
     }
   }
   return { ...longest, lostRequests };

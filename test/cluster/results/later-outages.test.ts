@@ -97,6 +97,18 @@ describe("an outage that a failure causes after a recovery", () => {
     expect(summaryOfRun(result, model).verdict.text).toContain("into an outage that began after the link");
   });
 
+  it("does not undo the recovery from a longer one if it is over when the run ends", () => {
+    // The replacements have no readiness probe, so they fail a few requests when they start.
+    const pod = { nodeSelector: {}, containers: [{ name: "main", image: "web:1" }] };
+    const lost = { name: "lost", kind: "power", scope: { zone: "edge" }, at: "2m" };
+    const workload = { traffic: [{ service: "default/web", from: { cloud: "30/s" }, inCluster: true }] };
+    const whole = run([lost], { pod, workload });
+    const lastUs = Math.max(...(whole.result.causes ?? []).map(({ untilUs }) => untilUs));
+    expect(lastUs).toBeGreaterThan(7 * MINUTE);
+    const { rowOf } = run([lost], { pod, workload, horizon: `${Math.ceil(lastUs / SECOND) + 5}s` });
+    expect(rowOf("lost")).toMatchObject({ rtoUs: whole.rowOf("lost").rtoUs, censored: false });
+  });
+
   it("belongs to its own failure, and not to one that began in between", () => {
     const { rowOf } = run([LINK, { ...IDLE_NODE, at: "5m" }]);
     expect(rowOf("link").rtoUs).toBeGreaterThan(0);
