@@ -1,65 +1,65 @@
-/**
- * Ranks layouts on the failures that all of them have, so that none gains or loses by what its file leaves out. Each
- * criterion in turn removes the layouts that are clearly worse than the best of those that remain.
- */
+/** Chooses among layouts. They are compared on the failures that all of them have, so that none gains by what its file leaves out. */
 
 import { SECOND, YEAR } from "../base/units/time.js";
-import { hasLostData } from "../outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow, ServiceYear } from "../outages/types.js";
+import {
+  type Choice,
+  type Criterion,
+  choose,
+  measured,
+  meetingObjectives,
+} from "../experiments/statistics/choice.js";
+import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
+import { commonCurrency } from "../kube/machines/currencies.js";
+import type { FailureOutcome, ServiceYear } from "../outages/types.js";
 import { yearlyAvailability } from "../outages/yearly.js";
-import { cellOf, failuresOf, outcomeOf, shortfallOf } from "./layouts.js";
-import type { LayoutsView, LayoutView } from "./layouts-view.js";
+import {
+  cellOf,
+  failuresOf,
+  isReplicatedDifferently,
+  lossesOf,
+  OUTAGES,
+  outcomeOf,
+  SHORTFALLS,
+  type Shortfall,
+  shortfallOf,
+} from "./layouts.js";
+import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 export interface RatedLayout extends LayoutView {
   /** Whether each shared failure has a finished run. Other layouts are not ranked. */
   readonly isFinished: boolean;
   /** Those of the shared failures. */
   readonly outcomes: readonly FailureOutcome[];
-  readonly survived: number;
+  /** The number of shared failures from which it recovers by itself, with its quorums. */
+  readonly recovered: number;
   /** The worst Service under the rated failures, and under all of the layout's own failures that have rates. */
   readonly year: ServiceYear | undefined;
   readonly ownYear: ServiceYear | undefined;
 }
 
-export type Merit = "survival" | "availability" | "data" | "writes" | "recovery";
+export type Merit =
+  | "placement"
+  | "objectives"
+  | "capacity"
+  | "price"
+  | "survival"
+  | "availability"
+  | "data"
+  | "writes"
+  | "recovery";
 
-export interface LayoutRanking {
+/** `chosen` is empty if no layout is ranked. `ranked` ends with those that are not. */
+export interface LayoutRanking extends Choice<RatedLayout, Merit> {
   /** The failures that every layout has, and the others. */
   readonly shared: readonly string[];
   readonly unshared: readonly string[];
   /** The failures that the availability covers. No layout lacks their rates, or lacks them by omission. */
   readonly rated: readonly string[];
-  /** The best comes first. */
-  readonly layouts: readonly RatedLayout[];
-  /** The recommended layouts. There are none if all are alike, or if the best survives nothing and is no more available. */
-  readonly chosen: readonly RatedLayout[];
-  /** The criteria that separated the layouts, in their order. */
-  readonly merits: readonly Merit[];
-  /** The layouts that survive as many failures as the chosen ones, are as available, and write faster but lose more data. */
-  readonly faster: readonly RatedLayout[];
+  /** Whether every ranked layout has objectives that were evaluated. */
+  readonly hasObjectives: boolean;
 }
 
-interface Criterion {
-  readonly merit: Merit;
-  /** Lower is better. */
-  readonly cost: (layout: RatedLayout) => number;
-  /** If it is set, costs count as equal if they differ by at most this much, or by {@link RELATIVE_TOLERANCE}. */
-  readonly tolerance?: number;
-}
-
-const RELATIVE_TOLERANCE = 0.15;
-
-const SURVIVAL: Criterion = { merit: "survival", cost: ({ survived }) => -survived };
-const AVAILABILITY: Criterion = { merit: "availability", cost: downtimeSeconds, tolerance: 5 };
-const WRITE_LATENCY: Criterion = { merit: "writes", cost: writeLatencyMs, tolerance: 1 };
-
-const TIE_BREAKERS: readonly Criterion[] = [
-  { merit: "data", cost: (layout) => losses(layout).filter(({ rpo }) => rpo?.censored).length },
-  { merit: "data", cost: (layout) => Number(losses(layout).length > 0) },
-  { merit: "data", cost: (layout) => sum(losses(layout).map(({ rpo }) => rpo?.value ?? 0)), tolerance: 0.1 },
-  WRITE_LATENCY,
-  { merit: "recovery", cost: recoverySeconds, tolerance: 5 },
-];
+type LayoutCriterion = Criterion<RatedLayout, Merit>;
 
 export function rankLayouts(view: LayoutsView): LayoutRanking {
   const failures = failuresOf(view);
@@ -70,35 +70,138 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
     ),
   );
   const all = view.layouts.map((layout) => rate(layout, shared, rated));
-  // A failure without rates has no weight in the availability, so a layout must not gain by omitting them.
-  const unrated: Criterion = {
-    merit: "survival",
-    cost: ({ outcomes }) => outcomes.filter((one) => !rated.includes(one.failure) && shortfallOf(one)).length,
-  };
-  const main = [unrated, AVAILABILITY, SURVIVAL];
-  const finished = all
-    .filter(({ isFinished }) => isFinished)
-    .sort((a, b) => main.map(({ cost }) => cost(a) - cost(b)).find(Boolean) ?? 0);
-  const merits = new Set<Merit>();
-  const narrowed = (layouts: readonly RatedLayout[], criterion: Criterion): readonly RatedLayout[] => {
-    const best = bestBy(criterion, layouts);
-    if (best.length < layouts.length) merits.add(criterion.merit);
-    return best;
-  };
-  const leaders = main.reduce(narrowed, finished);
-  const best = TIE_BREAKERS.reduce(narrowed, leaders);
-  const isBetter =
-    merits.has("availability") || (merits.size > 0 && best.some(({ survived }) => survived > 0));
-  const fastest = bestBy(WRITE_LATENCY, leaders);
+  const finished = all.filter(({ isFinished }) => isFinished && shared.length + rated.length > 0);
+  const hasObjectives = finished.every(({ cells }) => cells.some(hasVerdicts));
+  const required = requirements(finished, shared);
+  const price = priceCriteria(finished);
+  // Of the layouts that do what the user asked for, the cheapest is the best. Otherwise the price only breaks ties.
+  const isPriceFirst = hasObjectives && choose(finished, required, []).passes;
+  const choice = choose(finished, required, [
+    ...(isPriceFirst ? [capacity(finished), ...price] : []),
+    // A failure without rates has no weight in the availability, so a layout must not gain by omitting them.
+    fewest(OUTAGES, (failure) => !rated.includes(failure)),
+    measured("availability", downtimeSeconds, 5),
+    fewest(OUTAGES),
+    fewest(["noQuorum"]),
+    fewest(["manual"]),
+    capacity(finished),
+    // Which failure hits a primary is chance, so only the worst loss and the slowest recovery count.
+    measured("data", lostSeconds),
+    ...writeCriteria(finished),
+    measured("recovery", recoverySeconds, 5),
+    ...price,
+  ]);
   return {
+    ...choice,
+    ranked: [...new Set([...choice.ranked, ...all])],
     shared,
     unshared: failures.filter((failure) => !shared.includes(failure)),
     rated,
-    layouts: [...new Set([...(isBetter ? best : []), ...finished, ...all])],
-    chosen: isBetter ? best : [],
-    merits: [...merits],
-    faster: isBetter && !fastest.some((layout) => best.includes(layout)) ? fastest : [],
+    hasObjectives,
   };
+}
+
+/** The failures under which the layouts fare differently come first, and then those that harm them all. */
+export function failuresByInterest({ ranked, shared, unshared }: LayoutRanking): string[] {
+  const interestOf = (failure: string): number => {
+    const cells = ranked.flatMap((layout) => cellOf(layout, failure) ?? []);
+    const ranks = cells.map((cell) => severityOf(cell) + (isMissedIn(cell) ? 0.5 : 0));
+    return SHORTFALLS.length * (Math.max(...ranks) - Math.min(...ranks)) + Math.min(...ranks);
+  };
+  return [...shared.toSorted((a, b) => interestOf(b) - interestOf(a)), ...unshared];
+}
+
+/** It is 0 for a failure that the layout survives unharmed. */
+export function severityOf(cell: LayoutCell): number {
+  const shortfall = shortfallOf(outcomeOf(cell));
+  return shortfall === null ? 0 : SHORTFALLS.length - SHORTFALLS.indexOf(shortfall);
+}
+
+export function writeCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
+  return [
+    measured("writes", (layout) => replicationMs(layout, layouts), 1),
+    measured("writes", ({ latencies }) => Math.max(0, ...latencies.map(({ medianUs }) => medianUs)), 1_000),
+  ];
+}
+
+/** Whether an objective applies to the failure, and is missed or not shown to hold. */
+export function isMissedIn(cell: LayoutCell): boolean {
+  const shortfall = shortfallOf(outcomeOf(cell));
+  const isOpen = shortfall === "unknown" || shortfall === "notRun" || shortfall === "wasDown";
+  return cell.result.objectives.some(({ met }) => !met || isOpen);
+}
+
+function hasVerdicts({ result }: LayoutCell): boolean {
+  return result.objectives.length > 0;
+}
+
+/** A miss under any of its failures rules a layout out, but only the shared ones tell which layout comes nearest. */
+function requirements(layouts: readonly RatedLayout[], shared: readonly string[]): LayoutCriterion[] {
+  const leastPending = Math.min(...layouts.map(pendingAnyway));
+  return [
+    { merit: "placement", cost: (layout) => pendingAnyway(layout) - leastPending },
+    ...meetingObjectives(({ cells }: RatedLayout) =>
+      cells.flatMap(({ failure, result }) => (shared.includes(failure) ? result.objectives : [])),
+    ),
+    { merit: "objectives", cost: ({ cells }) => Number(cells.some(isMissedIn)) },
+  ];
+}
+
+/** The pods that found no node in any run, even before its failure. */
+function pendingAnyway({ cells }: LayoutView): number {
+  const counts = cells
+    .flatMap(({ result }) => result.runs)
+    .map(({ conditions = [], failures: [first] }) =>
+      conditions
+        .filter(({ condition, fromUs }) => condition === "unscheduled" && fromUs < (first?.atUs ?? Infinity))
+        .reduce((sum, { amount }) => sum + amount, 0),
+    );
+  return counts.length === 0 ? 0 : Math.min(...counts);
+}
+
+/** Compares the fraction of the pods that have a node, after the worst of the failures that no layout is down under. */
+function capacity(layouts: readonly RatedLayout[]): LayoutCriterion {
+  const isServed = ({ failure }: LayoutCell): boolean =>
+    layouts.every((layout) => {
+      const cell = cellOf(layout, failure);
+      return cell !== undefined && !OUTAGES.some((one) => one === shortfallOf(outcomeOf(cell)));
+    });
+  const costs = new Map(
+    layouts.map((layout) => [layout, Math.max(0, ...layout.cells.filter(isServed).map(pendingFraction))]),
+  );
+  const cost = (layout: RatedLayout): number => costs.get(layout) ?? 0;
+  return { merit: "capacity", cost, isBehind: (one, best) => isClearlyLower(1 - cost(one), 1 - cost(best)) };
+}
+
+function pendingFraction(cell: LayoutCell): number {
+  const pods = cell.result.summary
+    .filter(({ metric, of }) => of === "cluster" && (metric === "podsReady" || metric === "podsPending"))
+    .reduce((sum, { mean }) => sum + (mean ?? 0), 0);
+  return pods === 0 ? 0 : Math.min(1, (outcomeOf(cell)?.capacity.pendingPods ?? 0) / pods);
+}
+
+/** Prices compare only in one currency. That of a layout with a standby cluster lacks the standby's nodes. */
+function priceCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
+  const isComparable = ({ sketch, cells }: RatedLayout): boolean =>
+    sketch?.pricePerHour !== undefined &&
+    !cells.some(({ hasStandby }) => hasStandby) &&
+    layouts.every(
+      (other) => commonCurrency(sketch.currency ?? "", other.sketch?.currency ?? "") !== undefined,
+    );
+  // Equal sums can differ in their last bit.
+  const cost = ({ sketch }: RatedLayout): number => Number(sketch?.pricePerHour?.toPrecision(12));
+  return layouts.every(isComparable) ? [{ merit: "price", cost }] : [];
+}
+
+function fewest(shortfalls: readonly Shortfall[], counts = (_failure: string) => true): LayoutCriterion {
+  return {
+    merit: "survival",
+    cost: ({ outcomes }) => outcomes.filter((one) => counts(one.failure) && isOneOf(shortfalls, one)).length,
+  };
+}
+
+function isOneOf(shortfalls: readonly Shortfall[], outcome: FailureOutcome): boolean {
+  return shortfalls.some((one) => one === shortfallOf(outcome));
 }
 
 function rate(layout: LayoutView, shared: readonly string[], rated: readonly string[]): RatedLayout {
@@ -108,7 +211,8 @@ function rate(layout: LayoutView, shared: readonly string[], rated: readonly str
     ...layout,
     isFinished: outcomes.length === cells.length,
     outcomes,
-    survived: outcomes.filter((outcome) => shortfallOf(outcome) === null).length,
+    recovered: outcomes.filter((one) => one.rto !== null && !isOneOf([...OUTAGES, "noQuorum", "manual"], one))
+      .length,
     year: worstYear(layout, rated),
     ownYear: worstYear(layout),
   };
@@ -130,35 +234,25 @@ function downtimeSeconds({ year }: RatedLayout): number {
     : downtime.seconds + (failingAnyway * YEAR) / SECOND;
 }
 
-function bestBy({ cost, tolerance }: Criterion, layouts: readonly RatedLayout[]): RatedLayout[] {
-  const least = Math.min(...layouts.map(cost));
-  const margin = tolerance === undefined ? 0 : Math.max(tolerance, RELATIVE_TOLERANCE * least);
-  return layouts.filter((layout) => cost(layout) <= least + margin);
-}
-
-function losses({ outcomes }: RatedLayout): RecoveryRow[] {
-  return outcomes.flatMap(({ rows }) => rows.filter(hasLostData));
+/** The loss of every copy counts as a year of writes, once for each failure. */
+function lostSeconds({ outcomes }: RatedLayout): number {
+  const rpos = outcomes.flatMap(lossesOf).flatMap(({ rpo }) => rpo ?? []);
+  const lost = rpos.filter(({ censored }) => censored).length;
+  return Math.max((lost * YEAR) / SECOND, ...rpos.map(({ value }) => value));
 }
 
 /** The length of an outage that the repair or the end of the run cut short says nothing about the layout. */
 function recoverySeconds({ outcomes }: RatedLayout): number {
-  return sum(
-    outcomes.map(({ rto }) => (rto?.end === "automatic" || rto?.end === "operator" ? rto.value : 0)),
-  );
+  return Math.max(0, ...outcomes.map(({ rto }) => (rto?.course === "recovers" ? rto.value : 0)));
 }
 
-/** That of the slowest application if one reports it, and otherwise that of etcd from its farthest member. */
-function writeLatencyMs({ cells, latencies }: RatedLayout): number {
+/** The write latency of the slowest application that the layouts replicate differently. */
+function replicationMs({ cells }: RatedLayout, layouts: readonly RatedLayout[]): number {
   const rows = cells.flatMap(({ result }) =>
     result.summary.filter(({ metric }) => metric === "writeLatency"),
   );
-  const applications = rows.flatMap(({ mean }) => mean ?? []);
   return Math.max(
     0,
-    ...(applications.length > 0 ? applications : latencies.map(({ medianUs }) => medianUs / 1_000)),
+    ...rows.flatMap(({ of, mean }) => (isReplicatedDifferently(of, layouts) ? (mean ?? []) : [])),
   );
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

@@ -16,6 +16,7 @@ export interface LayoutSketch {
   readonly replication?: readonly { readonly of: string; readonly pods: number; readonly mode: string }[];
   /** The price of the initial nodes. It is undefined unless all of them have one. */
   readonly pricePerHour?: number;
+  readonly currency?: string | undefined;
 }
 
 export interface SketchCentre {
@@ -36,6 +37,8 @@ export interface LayoutView {
   readonly sketch?: LayoutSketch | undefined;
   readonly latencies: readonly CommitLatency[];
   readonly cells: readonly LayoutCell[];
+  /** Whether an objective names a failure that the layout does not have. */
+  readonly hasUntested?: boolean;
 }
 
 export interface LayoutCell {

@@ -3,12 +3,14 @@
  * the table that compares layouts and for its details.
  */
 
+import { amountText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
-import { SECOND } from "../base/units/time.js";
+import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
 import { boundsText, countText } from "../base/words.js";
+import { currencyPrefix } from "../kube/machines/currencies.js";
 import { hasLostData } from "../outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
+import { type FailureOutcome, type StoreOutcome, worstCourse } from "../outages/types.js";
 import type { RatedLayout } from "./layout-ranking.js";
 import type { CommitLatency, LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
@@ -17,56 +19,83 @@ import type { ReportInput } from "./report-input.js";
 
 export const LATENCY_HEADER = "etcd write latency";
 
-/** Why a layout does not survive a failure. */
-export type Shortfall =
-  | "notRun"
-  | "wasDown"
-  | "none"
-  | "repair"
-  | "manual"
-  | "noQuorum"
-  | "dataLoss"
-  | "noTraffic";
+/** What can be wrong with a layout after a failure, from the worst to the least. */
+export const SHORTFALLS = [
+  "notRun",
+  "wasDown",
+  "untilRepair",
+  "unknown",
+  "noQuorum",
+  "manual",
+  "dataLoss",
+  "pending",
+  "noTraffic",
+] as const;
+export type Shortfall = (typeof SHORTFALLS)[number];
+
+/** With these, the Services are not shown to work again. */
+export const OUTAGES: readonly Shortfall[] = ["notRun", "wasDown", "untilRepair", "unknown"];
 
 /** It is undefined if no run finished, or if the runs ended before the failure. */
 export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | undefined {
   const outcome = result.recovery?.[0]?.failures[0];
-  // A standby cluster has its own etcd, so it does not need the quorum of the simulated one.
-  return outcome !== undefined && hasStandby ? { ...outcome, noQuorum: null } : outcome;
+  if (outcome === undefined || !hasStandby) return outcome;
+  // A standby cluster has its own etcd and its own nodes, so it needs neither of the simulated one.
+  const capacity = { ...outcome.capacity, pendingPods: 0 };
+  return { ...outcome, quorums: outcome.quorums.filter(({ of }) => of !== "etcd"), capacity };
 }
 
-/** Returns null if every Service recovered by itself in every run, etcd has a quorum, and no data was lost. */
+/** Returns the worst that applies, or null if everything recovered by itself in every run, and nothing was lost. */
 export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | null {
   if (outcome === undefined || outcome.didNotOccur) return "notRun";
-  const { rto, wasDown, noQuorum, rows } = outcome;
+  const { rto, wasDown, quorums, rows, capacity } = outcome;
   if (wasDown) return "wasDown";
-  if (rto?.end === "none" || rto?.end === "repair") return rto.end;
+  const course = worstCourse(rows.flatMap((row) => row.rto?.course ?? []));
+  if (course !== "recovers") return course;
+  const quorum = worstCourse(quorums.map(({ lostFor }) => lostFor.course));
+  if (quorum !== "recovers") return quorum === "unknown" ? quorum : "noQuorum";
   if (rto?.end === "operator") return "manual";
-  if (noQuorum?.censored) return "noQuorum";
-  if (rows.some(hasLostData)) return "dataLoss";
+  if (lossesOf(outcome).length > 0) return "dataLoss";
+  if (capacity.pendingPods > 0) return "pending";
   return rto === null ? "noTraffic" : null;
 }
 
-/** The recovery time of the worst run, such as `48s`, `never` or `8m (manual)`. */
+export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {
+  return stores.filter(hasLostData);
+}
+
+export function storeName({ store }: Pick<StoreOutcome, "store">): string {
+  return store === "etcd" ? store : parseSubject(store).name;
+}
+
+/** The recovery time of the worst run, such as `48s`, `until repair` or `8m (manual)`. */
 export function timeText(outcome: FailureOutcome | undefined): string {
   if (outcome === undefined || outcome.didNotOccur) return "not run";
   const shortfall = shortfallOf(outcome);
   if (shortfall === "wasDown") return "was down";
-  if (shortfall === "none") return "never";
+  if (shortfall === "untilRepair") return "until repair";
   const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
-  if (shortfall === "noQuorum") return `${time} (no quorum)`;
+  if (outcome.rto?.course === "unknown") return time;
+  if (shortfall === "noQuorum" || shortfall === "unknown") return `${time} (no quorum)`;
   return shortfall === "manual" ? `${time} (manual)` : time;
 }
 
 /** Describes what each data store lost in its worst run, such as `db lost 240 writes (RPO 2s)`. */
 export function lossTexts(outcome: FailureOutcome | undefined): string[] {
-  const textOf = (row: RecoveryRow): string => {
-    const owner = row.store === "etcd" ? "etcd" : parseSubject(row.store ?? "").name;
-    if (row.rpo?.censored) return `${owner} data lost`;
-    const writes = row.lostWrites === null ? "writes" : countText(Math.round(row.lostWrites.value), "write");
-    return `${owner} lost ${writes} (RPO ${rpoCell(row)})`;
-  };
-  return [...new Set(outcome?.rows.filter(hasLostData).map(textOf))];
+  return (outcome ? lossesOf(outcome) : []).map((loss) => {
+    const owner = storeName(loss);
+    if (loss.rpo?.censored) return `${owner} data lost`;
+    const writes =
+      loss.lostWrites === null ? "writes" : countText(Math.round(loss.lostWrites.value), "write");
+    return `${owner} lost ${writes} (RPO ${rpoCell(loss)})`;
+  });
+}
+
+/** The price of a month, such as `€22,302`, or "". */
+export function priceText({ sketch }: LayoutView): string {
+  if (sketch?.pricePerHour === undefined) return "";
+  const amount = amountText(Math.round(sketch.pricePerHour * HOURS_PER_MONTH), "times");
+  return currencyPrefix(sketch.currency ?? "") + amount;
 }
 
 export function cellOf({ cells }: LayoutView, failure: string): LayoutCell | undefined {
@@ -96,20 +125,25 @@ export function layoutsTable(
       ...applications.map(({ texts }) => texts[index] ?? ""),
       ...failures.map((failure) => {
         const cell = cellOf(layout, failure);
-        return cell === undefined
-          ? "–"
-          : [timeText(outcomeOf(cell)), ...lossTexts(outcomeOf(cell))].join("; ");
+        if (cell === undefined) return "–";
+        const outcome = outcomeOf(cell);
+        // This word is part of the released JSON output.
+        const isNever = outcome?.rto?.end === "none" && shortfallOf(outcome) === "untilRepair";
+        return [isNever ? "never" : timeText(outcome), ...lossTexts(outcome)].join("; ");
       }),
     ]),
   };
 }
 
 /** Returns a column for each application that reports its write latency, with one text for each layout. */
-export function applicationLatencies(layouts: readonly LayoutView[]): { header: string; texts: string[] }[] {
+export function applicationLatencies(
+  layouts: readonly LayoutView[],
+): { of: string; header: string; texts: string[] }[] {
   const rows = layouts.map(({ cells }) =>
     cells.flatMap(({ result }) => result.summary.filter(({ metric }) => metric === "writeLatency")),
   );
   return [...new Set(rows.flat().map(({ of }) => of))].map((application) => ({
+    of: application,
     header: `${parseSubject(application).name} write latency`,
     texts: rows.map((own) => {
       const ms = own.find(({ of }) => of === application)?.mean ?? undefined;
@@ -118,13 +152,22 @@ export function applicationLatencies(layouts: readonly LayoutView[]): { header: 
   }));
 }
 
+/**
+ * Whether the layouts replicate the application differently. If not, its write latency differs only by where its primary
+ * happens to run, or by the distances, which etcd's latency shows without such noise.
+ */
+export function isReplicatedDifferently(application: string, layouts: readonly LayoutView[]): boolean {
+  const modes = layouts.map(({ sketch }) => sketch?.replication?.find(({ of }) => of === application)?.mode);
+  return new Set(modes).size > 1;
+}
+
 /** Returns the columns of the layouts' expected downtime and of their cost, as far as any layout has a value. */
 export function valueColumns(layouts: readonly RatedLayout[]): { header: string; texts: string[] }[] {
   const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
     "downtime per year": ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
     nodes: ({ sketch }) =>
       sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, { nodes }) => sum + nodes, 0),
-    "price per hour": ({ sketch }) => sketch?.pricePerHour?.toFixed(2),
+    "price a month": (layout) => priceText(layout) || undefined,
   };
   return Object.entries(columns)
     .map(([header, valueFor]) => ({

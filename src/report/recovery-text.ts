@@ -46,7 +46,7 @@ export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {
   return `${rto.censored ? "> " : ""}${amountText(rto.value, "s")}`;
 }
 
-export function rpoCell({ store, rpo }: RecoveryRow): string {
+export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): string {
   if (rpo === null) return store === null ? NOT_MEASURED : "not tested";
   return rpo.censored ? "no copy" : amountText(rpo.value, "s");
 }

@@ -65,9 +65,12 @@ describe("the texts of values", () => {
   });
 
   it("give the difference of two fractions in percentage points", () => {
-    expect(differenceText({ mean: -0.07581, halfWidth: 0.01234, significant: true }, { unit: "share" })).toBe(
-      "−7.6 pp ± 1.2",
-    );
+    expect(
+      differenceText(
+        { mean: -0.07581, halfWidth: 0.01, margin: 0.01234, significant: true },
+        { unit: "share" },
+      ),
+    ).toBe("−7.6 pp ± 1.2");
   });
 });
 
@@ -92,7 +95,7 @@ describe("a what-if", () => {
   it("claims nothing that the runs do not support", () => {
     expect(recovery(side("a", [100, 300]), side("b", [200, 290]))).toMatchObject({
       outcome: "unclear",
-      outcomeText: "not significant",
+      outcomeText: "no clear difference",
     });
     expect(recovery(side("a", [100, 300]), side("b", [100, 300]))?.outcome).toBe("same");
     expect(recovery(side("a", [100]), side("b", [400]))?.outcomeText).toBe("worse in this run");

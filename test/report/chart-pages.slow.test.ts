@@ -159,7 +159,7 @@ describe("the numbers in a report", () => {
   });
 
   it("of the distribution of waits are those of pods.csv", () => {
-    const { groups } = chartOf(reportOf("batch", "compare").leading?.overview ?? [], "distribution");
+    const { groups } = chartOf(reportOf("batch", "compare").overview, "distribution");
     const large = groups.find(({ name }) => name === "Jobs of arrival stream large");
     expect(large?.curves.map(({ name }) => name)).toEqual(["default", "BestFit"]);
     for (const { name, count, censored, steps } of large?.curves ?? []) {

@@ -7,8 +7,8 @@ import { policyRankings } from "../../src/experiments/results/rankings.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { compareReportOf } from "../../src/report/data/compare.js";
 import { jobMatrix } from "../../src/report/data/compare-jobs.js";
-import { splitText } from "../../src/report/data/compare-screen.js";
 import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
+import { splitText } from "../../src/report/data/split-text.js";
 import { withPolicy } from "../../src/report/summary/prose.js";
 import { rankingSentences } from "../../src/report/summary/ranking-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
@@ -27,30 +27,28 @@ function verdictWith(recoveries: Readonly<Record<string, readonly number[]>>) {
 const USUAL = [60, 64, 58, 62, 61, 59];
 
 describe("a comparison in which requests failed", () => {
-  it("leads with the ranking if a policy differs from the baseline", () => {
-    expect(verdictWith({ default: USUAL, fast: [20, 25, 19, 21, 22, 18] }).headline).toMatch(
-      /^fast has the lowest recovery time/,
+  it("chooses the policy that recovers clearly sooner", () => {
+    expect(verdictWith({ default: USUAL, fast: [20, 25, 19, 21, 22, 18] }).headline).toBe(
+      "Choose fast: it recovers within 25s.",
     );
   });
 
-  it("leads with the harm if only two other policies differ from each other", () => {
+  it("names the baseline as a tie if only two other policies differ from each other", () => {
     const verdict = verdictWith({
       default: [50, 74, 48, 72, 51, 69],
       early: USUAL.map((seconds) => seconds - 1),
       late: USUAL.map((seconds) => seconds + 1),
     });
-    expect(verdict.headline).toMatch(
-      /^With default, up to 50 % of the requests to shop\/cart failed for 1m 14s/,
-    );
-    expect(verdict.detail).toContain("No policy differs significantly from default in recovery time");
+    expect(verdict.sentences).toEqual([
+      "Choose early: it has a 3.2 % shorter recovery time (RTO) of shop/cart than late.",
+      "default is not clearly behind.",
+    ]);
   });
 
   it("names an outage in one run of one policy, which no mean shows", () => {
     const verdict = verdictWith({ default: USUAL, packed: [60, 64, 58, 395, 61, 59] });
-    expect(verdict.detail).toMatch(/With packed, some or all requests to shop\/cart failed for 6m 35s/);
-    expect(verdictWith({ default: USUAL, packed: [60, 64, 58, 80, 61, 59] }).text).not.toContain(
-      "With packed",
-    );
+    expect(verdict.detail).toBe("Avoid packed, under which shop/cart took 6m 35s to recover.");
+    expect(verdictWith({ default: USUAL, packed: [60, 64, 58, 80, 61, 59] }).text).not.toContain("Avoid");
   });
 });
 
@@ -65,8 +63,7 @@ describe("a comparison in which a policy has no finished run", () => {
       policies: ["lost", "slow", "fast"],
     });
     const { text } = summaryOf(input).verdict;
-    expect(text).toContain("fast has the lowest recovery time");
-    expect(text).not.toContain("No policy differs");
+    expect(text).toMatch(/^Choose fast: .* No run finished with lost\./);
   });
 
   it("does not say that no Job failed with it", () => {
@@ -83,7 +80,7 @@ describe("a comparison in which a policy has no finished run", () => {
     const input = inputOf([...runsOf("a", 40), ...runsOf("b", 0)], [objective], {
       policies: ["a", "b", "lost"],
     });
-    expect(summaryOf(input).verdict.headline).toMatch(/^a meets every objective, although b has the lowest/);
+    expect(summaryOf(input).verdict.headline).toBe("Choose a: it meets every objective.");
   });
 
   it("does not count it among the policies that miss an objective", () => {
@@ -157,7 +154,7 @@ describe("the sentences of a ranking", () => {
   it("do not call the candidate with the worst mean a close second", () => {
     expect(
       sentencesOf(row("a", 10), row("b", 11), row("c", 20, { isBehindBest: true }), row("d", 50)).slice(1),
-    ).toEqual(["b is not significantly behind.", "The runs of d vary too much to confirm a difference."]);
+    ).toEqual(["b is not clearly behind.", "The runs of d vary too much to confirm a difference."]);
   });
 
   it("give the slowest run, and not the mean, as the time within which every run recovers", () => {
@@ -235,22 +232,25 @@ describe("a comparison without a primary metric", () => {
     measurement("jobWaitMax", "cluster", 2 * seconds, pending > 0),
   ];
 
-  it("ranks jobs by their wait, and says if that of a few is incomplete", () => {
-    expect(verdictOf({ default: jobs(42), eager: jobs(32, 1) }).sentences.slice(0, 2)).toEqual([
-      "eager has the shortest mean Job waiting time: 32s, 24 % less than default (42s).",
+  it("does not choose a policy that shortens the wait by starving a job", () => {
+    expect(verdictOf({ default: jobs(42), eager: jobs(32, 1) }).sentences.slice(0, 3)).toEqual([
+      "Choose default: it places the most of the workload.",
+      "Avoid eager, which places less of the workload: 1 Pending at the end, against 0 with default.",
       "With eager, some jobs still waited at the end, and count only with their wait so far (spec.finishJobs).",
     ]);
   });
 
-  it("says in the headline that the policy with the shortest wait drops jobs", () => {
+  it("does not choose the policy with the shortest wait if it drops jobs", () => {
     const done = (seconds: number, count: number) => [
       ...jobs(seconds),
       measurement("jobsCompleted", "cluster", count),
     ];
-    expect(verdictOf({ default: done(42, 60), eager: done(32, 45) }).headline).toMatch(
-      /^eager has the shortest .*, but eager completes fewer jobs: 45, against 60 with default\.$/,
-    );
-    expect(verdictOf({ default: done(42, 45), eager: done(32, 60) }).headline).not.toContain("fewer");
+    expect(verdictOf({ default: done(42, 60), eager: done(32, 45) })).toMatchObject({
+      status: "warn",
+      headline: "Choose default: it completes the most jobs.",
+      detail: "Avoid eager, which completes fewer jobs: 45, against 60 with default.",
+    });
+    expect(verdictOf({ default: done(42, 45), eager: done(32, 60) }).headline).toMatch(/^Choose eager/);
   });
 
   it("does not rank by the wait of placeholder pods that every policy has", () => {
@@ -260,18 +260,18 @@ describe("a comparison without a primary metric", () => {
       measurement("nodesUsed", "cluster", nodes),
     ];
     expect(verdictOf({ large: using(100, 6), small: using(120, 5) }, [pause]).headline).toMatch(
-      /^small has the fewest nodes/,
+      /^Choose small: it has 17 % fewer nodes/,
     );
   });
 
   it("gives a mean of days to the minute", () => {
-    expect(verdictOf({ a: jobs(90_024), b: jobs(180_000) }).headline).toContain(": 1d 01h, 50 % less");
+    expect(verdictOf({ a: jobs(90_024), b: jobs(1_800_000) }).headline).toContain(", 1d 01h, against");
   });
 
   it("says why it ranks jobs by something else", () => {
     const using = (nodes: number) => [...jobs(0.01), measurement("nodesUsed", "cluster", nodes)];
     expect(verdictOf({ default: using(4), packed: using(3) }).sentences).toEqual([
-      "packed has the fewest nodes in use: 3, 25 % less than default (4).",
+      "Choose packed: it has 25 % fewer nodes in use than default.",
       "Jobs waited less than 1s on average with every policy.",
     ]);
   });
@@ -284,7 +284,7 @@ describe("a comparison without a primary metric", () => {
       none: [wait("cluster", 120), wait(web, 120)],
     });
     expect(headline).toBe(
-      "headroom has the shortest mean scheduling wait of shop/web: 2s, against 2m with none.",
+      "Choose headroom: it has the best mean scheduling wait of shop/web, 2s, against 2m with none.",
     );
   });
 });

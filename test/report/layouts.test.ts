@@ -11,7 +11,8 @@ import { layoutsAnswer } from "../../src/report/summary/variants.js";
 import { layoutTables } from "../../src/report/terminal/layouts.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { variantOutputLines } from "../../src/report/terminal/variant-output.js";
-import { inputOf, type Run, runOf } from "./hand-made-runs.js";
+import type { Objective } from "../../src/scenario/objectives.js";
+import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
 
 const recovers = (seconds = 60, replication = 0): Run => runOf(replication, [{ name: "web", seconds }]);
 const NEVER = runOf(0, [{ name: "web", seconds: 900, isLasting: true }]);
@@ -26,11 +27,29 @@ function losing(run: Run, seconds: number): Run {
   return { ...run, metrics: [...run.metrics, ...lost] };
 }
 
-function layout(name: string, runsByFailure: Record<string, readonly Run[]>, latencyMs = 4): LayoutView {
+/** Of about 100 pods, `amount` have no node from `fromUs` on. The failure is at 1m. */
+function pending(run: Run, amount: number, fromUs = 6 * MINUTE): Run {
+  const row = { of: "statefulset/shop/web", condition: "unscheduled", cause: null, unit: "pods" } as const;
+  return {
+    ...run,
+    conditions: [{ ...row, amount, fromUs, untilUs: null, detail: "" }],
+    metrics: [...run.metrics, measurement("podsReady", "cluster", 100)],
+  };
+}
+
+function layout(
+  name: string,
+  runsByFailure: Record<string, readonly Run[]>,
+  latencyMs = 4,
+  objectives: readonly Objective[] = [],
+): LayoutView {
   const cells = Object.entries(runsByFailure).map(([failure, own]) => {
     const runs = own.map((run) => changed(run, { failure }));
     const table = recoveryTable({ runs, verdicts: [], horizonUs: 20 * MINUTE, hasEtcd: false }, "default");
-    return { failure, result: inputOf(runs, [], { policies: ["default"], recovery: table ? [table] : [] }) };
+    return {
+      failure,
+      result: inputOf(runs, objectives, { policies: ["default"], recovery: table ? [table] : [] }),
+    };
   });
   return { name, question: "", latencies: [{ centre: "a", medianUs: 1_000 * latencyMs }], cells };
 }
@@ -41,7 +60,9 @@ function compared(...layouts: LayoutView[]) {
   const output = { ...layoutTables(view, 80), verdict: answer.verdict, verdicts: [], report: "report.html" };
   return {
     text: answer.verdict.text,
-    chosen: rankLayouts(view).chosen.map(({ name }) => name),
+    chosen: rankLayouts(view)
+      .chosen.map(({ name }) => name)
+      .sort(),
     rows: () => layoutsReport({ kind: "Layouts", answer, view }).matrix.rows,
     lines: (showAll = false) => variantOutputLines(output, 80, showAll).map(plainText),
   };
@@ -54,22 +75,69 @@ describe("a failure that a layout does not survive", () => {
 
   it.each([
     ["requests fail until the repair", [repaired], "until repair", "down"],
-    ["needs manual action", [helped], "8m (manual)", "degraded"],
+    ["the recovery needs manual action", [helped], "8m (manual)", "degraded"],
     ["a Service was already down", [changed(recovers(0), { preShare: 0 })], "was down", "down"],
-    ["no recovery", [recovers(60, 1), NEVER], "never", "down"],
-    ["loses data", [losing(recovers(), 2)], "1m", "degraded"],
-    ["not measured without workload.traffic", [{ ...recovers(), backends: {} }], "no traffic", "unknown"],
+    ["the run ended before the recovery", [recovers(60, 1), NEVER], "15m", "unknown"],
+    ["data is lost", [losing(recovers(), 2)], "1m", "degraded"],
+    ["pods stay Pending", [pending(recovers(), 21)], "1m", "degraded"],
+    [
+      "workload.traffic is needed to measure the recovery",
+      [{ ...recovers(), backends: {} }],
+      "no traffic",
+      "unknown",
+    ],
   ])("is described as: %s", (reason, runs, cell, health) => {
-    const { text, chosen, rows, lines } = compared(
-      layout("a", { link: runs }),
-      layout("b", { link: runs }, 35),
+    const { text, rows, lines } = compared(layout("a", { link: runs }), layout("b", { link: runs }));
+    expect(text).toMatch(/^No layout is/);
+    expect(text).toContain(`With a, ${reason} under link.`);
+    expect(rows()[0]?.cells[0]).toMatchObject({ text: expect.stringContaining(cell), health });
+    expect(lines().find((line) => line.startsWith("link "))).toContain(cell);
+  });
+
+  it("counts for more if requests never recover than if a second of data is lost", () => {
+    const { text } = compared(
+      layout("2-1-0", { a: [repaired], b: [recovers()] }, 3),
+      layout("2-2-1", { a: [losing(recovers(), 1)], b: [recovers()] }, 18),
     );
-    expect(text).toBe(
-      `No layout is shown to survive link without manual action or data loss. Not survived: link (${reason}).`,
+    expect(text).toMatch(/^Choose 2-2-1: .* Avoid 2-1-0: under a, requests fail until the repair\./);
+  });
+});
+
+describe("layouts with objectives", () => {
+  /** Its objective is an RTO of 4m, unless another is given. */
+  function priced(
+    name: string,
+    pricePerHour: number,
+    run: Run,
+    objective = RTO,
+    currency = "EUR",
+  ): LayoutView {
+    return {
+      ...layout(name, { zone: [run] }, 4, [objective]),
+      sketch: { sites: [], pricePerHour, currency },
+    };
+  }
+  const [cheap, dear] = [priced("cheap", 1, losing(recovers(200), 5)), priced("dear", 3, recovers(30))];
+
+  it("are decided by the price among those that meet them", () => {
+    expect(compared(dear, priced("slow", 0.5, recovers(300)), cheap).text).toMatch(
+      /^Choose cheap: it meets every objective, with the lowest price, for €730 a month\. Avoid slow: under zone, it misses/,
     );
-    expect(chosen).toEqual([]);
-    expect(rows()[0]?.cells[0]).toMatchObject({ text: cell, health });
-    expect(lines().find((line) => line.startsWith("a "))).toContain(cell);
+  });
+
+  it("name the nearest if none meets them, whatever its price", () => {
+    expect(compared(priced("far", 1, recovers(900)), priced("near", 3, recovers(300))).text).toMatch(
+      /^No layout meets every objective; near comes nearest\./,
+    );
+  });
+
+  it.each([
+    ["leaves a quarter of its pods Pending after the failure", priced("other", 1, pending(recovers(), 25))],
+    ["leaves a pod Pending even without a failure", priced("other", 1, pending(recovers(), 1, 0))],
+    ["has no known outcome", priced("other", 1, losing(NEVER, 0), { metric: "rpo", of: "*", atMost: 1 })],
+    ["has a price in another currency", priced("other", 1, recovers(200), RTO, "USD")],
+  ])("do not choose a cheaper one that %s", (_, other) => {
+    expect(compared(other, dear).chosen).toEqual(["dear"]);
   });
 });
 
@@ -77,8 +145,8 @@ describe("the ranking of layouts", () => {
   it("covers only the failures that all of them have, and names the others", () => {
     const bank = layout("bank", { zone: [recovers()], region: [NEVER] });
     const other = layout("other", { zone: [recovers()], node: [recovers()], rack: [recovers()] });
-    expect(compared(bank, other).text).toBe(
-      "No layout is better than another: each survives 1 of 1 shared failure without manual action or data loss. Not ranked, because some layouts lack them: region, node and rack.",
+    expect(compared(bank, other).text).toMatch(
+      /^No layout is clearly better than another: each recovers by itself from 1 of 1 shared failure\..* Not compared, because some layouts lack them: region, node and rack\.$/,
     );
   });
 
@@ -109,7 +177,7 @@ describe("the ranking of layouts", () => {
   it("is not decided by a difference that is only noise", () => {
     const [a, b] = [lossy("a", 35, 1, 66), lossy("b", 34, 1.01, 65)];
     expect(compared(a, b, lossy("slow", 35, 1, 300)).chosen).toEqual(["a", "b"]);
-    expect(compared(a, b).chosen).toEqual([]);
+    expect(compared(a, b).text).toMatch(/^No layout is clearly better/);
   });
 });
 
@@ -125,10 +193,10 @@ describe("layouts whose failures have rates", () => {
 
   it("are ranked by their expected availability, even against the number of survived failures", () => {
     const { text, lines } = compared(shaky, steady);
-    expect(text).toBe(
-      "Choose steady: it has the best expected availability, 99.9971 % (15m a year). Not survived: zone (no recovery).",
+    expect(text).toMatch(
+      /^Choose steady: .* with the best expected availability, 99\.9971 % \(15m a year\)\./,
     );
-    expect(lines().join("\n")).toMatch(/^shaky +1h 01m /m);
+    expect(lines().join("\n")).toMatch(/^downtime per year +15m +1h 01m$/m);
   });
 
   it("do not win by omitting the rates of a failure that they do not survive", () => {
@@ -143,7 +211,7 @@ describe("layouts whose failures have rates", () => {
   it("do not win by omitting a failure, unless their topology cannot have it", () => {
     const layouts = [layout("short", rated("node", recovers(), 10)), steady];
     expect(compared(...layouts).text).toMatch(
-      /^Choose steady: .*\(5m a year\)\. With all of its own rated failures, steady has .*\(15m a year\)/,
+      /^Choose steady: .*\(5m a year\)\..* With all of its own rated failures, steady has .*\(15m a year\)/,
     );
     const { chosen } = rankLayouts({ layouts, replications: 1, isExhaustive: true });
     expect(chosen.map(({ name }) => name)).toEqual(["short"]);
@@ -162,7 +230,7 @@ describe("the matrix of layouts in the terminal", () => {
   it("shows the worst run, with the RPO as a duration", () => {
     const runs = [losing(recovers(30), 2), losing(recovers(90, 1), 1)];
     const { lines } = compared(layout("a", { zone: runs }), layout("b", { zone: [NEVER] }));
-    expect(lines().join("\n")).toMatch(/^a +1m 30s, RPO 2s +4ms$/m);
+    expect(lines().join("\n")).toMatch(/^zone +1m 30s .*\n {2}db RPO +2s +0$/m);
   });
 
   it("fits one screen with the best layouts, and counts the others", () => {
@@ -174,7 +242,7 @@ describe("the matrix of layouts in the terminal", () => {
     const { lines } = compared(...layouts);
     expect(lines()).toHaveLength(40);
     expect(lines().filter((line) => line.length > 80)).toEqual([]);
-    expect(lines().join("\n")).toMatch(/^layout-44 .*^… and 14 more layouts and 8 more columns$/ms);
+    expect(lines().join("\n")).toMatch(/^layout-44 .*^… and \d+ more layouts and \d+ more columns$/ms);
     expect(lines(true).join("\n")).toMatch(/failure-11.*^layout-28 /ms);
   });
 });

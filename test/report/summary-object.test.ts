@@ -313,11 +313,11 @@ describe("the summary of a comparison", () => {
 
   it("ranks by a metric in which the policies differ", () => {
     const { verdict, rankings } = compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] });
-    expect(verdict.text).toBe("packing has the lowest node cost: 8.05, 30 % less than default (11.5).");
+    expect(verdict.text).toBe("Choose packing: it has a 30 % lower node cost than default.");
     expect(rankings.map(({ metric }) => metric)).toEqual(["cost", "availability"]);
   });
 
-  it("says in the headline that the best policy misses an objective", () => {
+  it("does not choose the best policy if it misses an objective", () => {
     const objective = { metric: "availability", of: "cluster", atLeast: 0.9999 };
     const missed = {
       policy: "packing",
@@ -330,19 +330,20 @@ describe("the summary of a comparison", () => {
       missedRuns: 4,
       objective,
     };
-    expect(
-      compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives: [missed] }).verdict.headline,
-    ).toMatch(/^packing has the lowest node cost: .*, but misses an objective\.$/);
-    const objectives = [missed, { ...missed, policy: "default", met: true, missedRuns: 0 }];
-    expect(compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives }).verdict.headline).toMatch(
-      /^Only default meets every objective, although packing has the lowest node cost: /,
+    const opening = (ofDefault: object): string => {
+      const objectives = [missed, { ...missed, policy: "default", ...ofDefault }];
+      return compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives }).verdict.text;
+    };
+    expect(opening({ met: true, missedRuns: 0 })).toMatch(
+      /^Choose default: it meets every objective\. Avoid packing, which misses an objective\./,
     );
+    expect(opening({ value: 0.9998 })).toMatch(/^No policy meets every objective; default comes nearest\./);
   });
 
   it("gives the number of runs if a few runs cannot separate means that are far apart", () => {
     const declaredMetrics = [{ metric: "cost", of: "cluster" }];
     expect(compared({ default: [10, 30], packing: [2, 3] }, { declaredMetrics }).verdict.text).toContain(
-      "With only 2 runs, the 2 policies show no significant difference in node cost (2.5 to 20). packing has the best mean",
+      "With only 2 runs, the 2 policies show no clear difference in node cost (2.5 to 20). packing has the best mean",
     );
   });
 
@@ -356,10 +357,10 @@ describe("the summary of a comparison", () => {
       return summaryOf(inputOf(runs, [])).verdict.text;
     };
     expect(textOf({ default: [6, 6], packing: [2, 3] })).toMatch(
-      /^packing has the fewest nodes in use: 2\.5, .* each of 2 runs/,
+      /^Choose packing: it has 58 % fewer nodes in use than default\. That held in each of 2 runs/,
     );
-    expect(textOf({ default: [6, 3], packing: [2, 4] })).not.toContain("fewest");
-    expect(textOf({ default: [5.999, 5.999], packing: [5.998, 5.998] })).not.toContain("fewest");
+    expect(textOf({ default: [6, 3], packing: [2, 4] })).not.toContain("Choose");
+    expect(textOf({ default: [5.999, 5.999], packing: [5.998, 5.998] })).not.toContain("Choose");
   });
 
   it("ranks by the declared metric, even if the policies differ only in another", () => {
@@ -382,15 +383,16 @@ describe("the summary of a comparison", () => {
 
   it("names a policy that may be as good as the best", () => {
     const { verdict } = compared({ default: BASE, a: [5, 7.1, 6, 8], b: [5.3, 7, 6.2, 7.9] });
-    expect(verdict.text).toContain(". b is not significantly behind.");
+    expect(verdict.text).toContain(". b is not clearly behind.");
   });
 
-  it("counts a difference that is identical in every run, but nothing from a single run", () => {
+  it("counts a difference that is identical in every run, and only a large one from a single run", () => {
     expect(
       compared({ default: BASE, less: BASE.map((cost) => cost - 1) }).rankings[0]?.rows[0]?.difference
         ?.significant,
     ).toBe(true);
-    expect(compared({ default: [10], less: [5] }).verdict.text).toContain("One run cannot show");
+    expect(compared({ default: [10], less: [9] }).verdict.text).toContain("One run cannot show");
+    expect(compared({ default: [10], less: [5] }).verdict.text).toMatch(/^Choose less: .* in the only run/);
   });
 });
 

@@ -119,7 +119,7 @@ export function jsonDocument({
       };
     }
     case "Layouts": {
-      const yearly = rankLayouts(details.view).layouts.flatMap(({ name, year }) =>
+      const yearly = rankLayouts(details.view).ranked.flatMap(({ name, year }) =>
         year ? { layout: name, ...year } : [],
       );
       // The JSON output keeps the header "a write takes" for the write latency column, because users' scripts

@@ -14,7 +14,12 @@ import { type EtcdStudyOptions, openEtcdStudy } from "../../experiments/input/op
 import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.js";
 import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../experiments/results/rankings.js";
+import {
+  etcdChoice,
+  etcdRankings,
+  etcdRival,
+  unmeasuredWarnings,
+} from "../../experiments/results/rankings.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
@@ -54,7 +59,13 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
       })),
     );
     const rankings = etcdRankings(result);
-    const answer = studyAnswer(study, rankings, verdicts, etcdRival(result, rankings[0]));
+    const answer = studyAnswer(
+      study,
+      rankings,
+      etcdChoice(result, verdicts),
+      verdicts,
+      etcdRival(result, rankings[0]),
+    );
     const details: EtcdDetails = { kind: "EtcdStudy", answer, result };
     return {
       details,

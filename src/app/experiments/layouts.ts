@@ -52,6 +52,8 @@ interface Layout {
   readonly objectives: readonly Objective[];
   /** Older shards lack it. */
   readonly context?: ObjectiveContext;
+  /** Set without `--objectives`. The objectives then guide the choice, but not the exit code or the tables. */
+  readonly isAdvisory?: true;
   readonly policyFile: string | undefined;
   /** Older shards lack it. */
   readonly unmodelled?: readonly Unmodelled[];
@@ -98,7 +100,9 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
   files: ({ layouts }) => [
     ...LAYOUT_TABLES,
     REPORT_FILE,
-    ...(layouts.some(({ objectives }) => objectives.length > 0) ? [OBJECTIVES_FILE] : []),
+    ...(layouts.some(({ objectives, isAdvisory }) => objectives.length > 0 && !isAdvisory)
+      ? [OBJECTIVES_FILE]
+      : []),
   ],
   describeFailure(setup, { variant, replication, error }) {
     const { layout } = present(setup.variants[variant], "a run belongs to a variant");
@@ -135,9 +139,10 @@ export async function openLayoutsExperiment(
         policies,
       },
       question: layout.question,
-      sketch: sketchOf(scenario.model),
+      sketch: { ...sketchOf(scenario.model), currency: layout.parsed.scenario.spec.topology?.currency },
       facts: trialFactsOf(scenario.model),
-      objectives: options.objectives === true ? objectives : [],
+      objectives,
+      ...(options.objectives !== true && { isAdvisory: true }),
       context: { ...objectiveContext(scenario.model), separateFailures: [] },
       policyFile: scenario.policies[0]?.file,
       unmodelled: scenario.unmodelled ?? [],
@@ -233,6 +238,7 @@ function evaluateLayout(
     question,
     sketch,
     objectives,
+    isAdvisory,
     facts,
     context = NO_CONTEXT,
   } = present(setup.layouts[layout], "the layout exists");
@@ -266,7 +272,7 @@ function evaluateLayout(
       })),
     );
     const known = facts ?? { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
-    const sources = { ...known, separateFailures: [], runs, verdicts: evaluated };
+    const sources = { ...known, separateFailures: [], runs, verdicts: isAdvisory ? [] : evaluated };
     const recovery = header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []);
     const result = {
       ...header,
@@ -280,11 +286,19 @@ function evaluateLayout(
     return [{ failure: failure.name, result, hasStandby }];
   });
   const [policy = ""] = header.policies;
-  for (const objective of objectives)
-    verdicts.push(
-      ...untestedVerdicts(objective, policy, context).map((one) => ({ variant: header.name, ...one })),
-    );
-  return { view: { name: header.name, latencies, question, sketch, cells: byFailure }, verdicts };
+  const untested = objectives.flatMap((objective) => untestedVerdicts(objective, policy, context));
+  verdicts.push(...untested.map((one) => ({ variant: header.name, ...one })));
+  return {
+    view: {
+      name: header.name,
+      latencies,
+      question,
+      sketch,
+      cells: byFailure,
+      hasUntested: untested.length > 0,
+    },
+    verdicts: isAdvisory ? [] : verdicts,
+  };
 }
 
 function variantName({ layouts, variants }: Setup, variant: number): string {

@@ -137,7 +137,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       warnings: [
         ...new Set([
           ...runWarnings,
-          ...constantWarnings(result.comparison),
+          ...constantWarnings(result.comparison, result.summary),
           ...(until === undefined ? [] : unsettledWarnings(scenario, result, until)),
           ...unmeasuredWarnings(scenario.declaredMetrics ?? [], result.summary),
         ]),
@@ -180,7 +180,7 @@ function reportParts(details: ScenarioDetails): RunReportInput {
     input: report,
     summary: answer,
     runs: result.replications,
-    warnings: [...warnings, ...constantWarnings(result.comparison)],
+    warnings: [...warnings, ...constantWarnings(result.comparison, result.summary)],
     skippedPolicies,
     files: inputs.files,
     command: (replication) =>

@@ -16,7 +16,7 @@ import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { studyRankings } from "../../experiments/results/rankings.js";
+import { studyChoice, studyRankings } from "../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
 import {
   policyFileOf,
@@ -53,9 +53,12 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(_, outcomes, experimentHead) {
     const head = experimentHead as StudyHead;
     const ended = outcomes.filter((run) => run.status !== "skipped");
-    const { summary, runs, verdicts, warnings } = summariseStudy(head, ended);
+    const { summary, runs, verdicts, evaluated, warnings } = summariseStudy(head, ended);
+    const choice = studyChoice(head, summary, ({ variant, policy }) =>
+      (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy),
+    );
     const answer = withUnmodelled(
-      studyAnswer(head, studyRankings(head, summary), verdicts),
+      studyAnswer(head, studyRankings(head, summary), choice, verdicts),
       head.caveats?.unmodelled,
     );
     const details: StudyDetails = { kind: "Study", head, answer, summary, runs, verdicts };
@@ -231,7 +234,10 @@ function primaryOf({ primary }: StudyPlan, metrics: readonly MetricValue[]): Obs
 function summariseStudy(
   plan: StudyHead,
   ended: readonly EndedRun<StudyRun>[],
-): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & { readonly warnings: readonly string[] } {
+): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & {
+  readonly evaluated: ReadonlyMap<number, readonly Verdict[]>;
+  readonly warnings: readonly string[];
+} {
   const summariser = new StudySummariser(plan);
   const warnings = new Set<string>();
   const runs: RunRow[] = [];
@@ -258,7 +264,7 @@ function summariseStudy(
       ...verdict,
     }));
   });
-  return { summary: summariser.finish(), runs, verdicts, warnings: [...warnings] };
+  return { summary: summariser.finish(), runs, verdicts, evaluated, warnings: [...warnings] };
 }
 
 function variantVerdicts(

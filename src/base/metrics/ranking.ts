@@ -35,8 +35,8 @@ export interface RankedRow {
   /** True if the runs show that this candidate is worse than the first of the ranking. */
   readonly isBehindBest: boolean;
   /**
-   * Set for a number of nodes if each run of this candidate needs at least one node more than any run of the
-   * first. That is worth reporting even if the runs are too few for significance.
+   * Set if the runs are too few for a test, but the difference is clear: the only run is clearly worse than that of the
+   * first, or each run needs at least one node more than any run of the first.
    */
   readonly isAlwaysBehind?: true;
   /** Set if two or more runs do not separate this candidate from the first of the ranking, or else from the baseline. */
@@ -61,7 +61,9 @@ export interface RankedDifference {
   readonly mean: number;
   /** Half the width of the 95 % confidence interval, without correction. It is null for a single pair. */
   readonly halfWidth: number | null;
-  /** After the correction for multiple comparisons. A difference that is the same in every run counts too. */
+  /** The same with the correction for multiple comparisons. This is the interval that reports show. */
+  readonly margin: number | null;
+  /** Whether that interval excludes 0. A difference that is the same in every run has a margin of 0. */
   readonly significant: boolean;
 }
 

@@ -7,7 +7,7 @@ import type { Change } from "../../remedies/workloads/candidates.js";
 import { worsening } from "../baseline.js";
 import { describeFix, summaryOf } from "./describe.js";
 import type { Evaluate, Evaluation } from "./rounds.js";
-import { changesOf, isClearlyLower, seriousRegressions } from "./search.js";
+import { changesOf, isMitigated, seriousRegressions } from "./search.js";
 import type { Stage } from "./stages.js";
 
 /** For each change that cannot be written, why not and where to make it instead, in full sentences if known. */
@@ -53,7 +53,7 @@ export async function writableFixes(
       const remaining = new Map(after.findings.map((one) => [one.id, one]));
       const helpful = new Set(
         solved.flatMap(({ finding, changes }) =>
-          isClearlyLower(finding, remaining.get(finding.id)) ? changes : [],
+          isMitigated(finding, remaining.get(finding.id)) ? changes : [],
         ),
       );
       for (const change of keptChanges()) if (!helpful.has(change)) kept.delete(change);

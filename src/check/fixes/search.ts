@@ -6,6 +6,7 @@
  */
 
 import { type Finding, SEVERITIES } from "../../base/check/result.js";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { Manifests } from "../../remedies/manifests/targets.js";
 import { type Candidate, type Change, questionsOf, stepsOf } from "../../remedies/workloads/candidates.js";
 import type { ClusterTraits } from "../../remedies/workloads/remedy.js";
@@ -20,8 +21,6 @@ import { treatmentOf } from "./treatments.js";
 const EXTENSIONS_MAX = 4;
 /** Extensions branch, so the search for one finding stops extending after this many simulations. */
 const SIMULATIONS_MAX = 24;
-/** A change that leaves a finding in place must cut its harm to this fraction. */
-const HARM_FRACTION_MAX = 0.6;
 
 export interface SearchOptions {
   readonly cluster: ClusterTraits;
@@ -168,12 +167,13 @@ export function seriousRegressions(before: readonly Finding[], after: readonly F
   return regressions(before, after).filter((finding) => !isRemainder(finding) && !isLessCertain(finding));
 }
 
-export function isClearlyLower(before: Finding, after: Finding | undefined): boolean {
+/** Whether a finding is gone, less severe, or does clearly less harm. */
+export function isMitigated(before: Finding, after: Finding | undefined): boolean {
   if (after === undefined) return true;
   if (SEVERITIES.indexOf(after.severity) > SEVERITIES.indexOf(before.severity)) return true;
   if (after.figures.untilRepair || after.figures.neverEnds) return false;
   const measure = before.figures.downSeconds > 0 ? "downSeconds" : "failedRequests";
-  return after.figures[measure] < HARM_FRACTION_MAX * before.figures[measure];
+  return isClearlyLower(after.figures[measure], before.figures[measure]);
 }
 
 function* fixOne(
@@ -197,8 +197,7 @@ function* fixOne(
   if (resolved === undefined && isPostponed(changes, options, failure)) return undefined;
   const after = yield [...before.changes, ...changes];
   const remaining = findingIn(after, finding.id);
-  const helps =
-    isClearlyLower(finding, remaining) && regressions(before.findings, after.findings).length === 0;
+  const helps = isMitigated(finding, remaining) && regressions(before.findings, after.findings).length === 0;
   const alternative = helps ? { changes, remaining } : undefined;
   if (resolved !== undefined) return { before, after: resolved, alternative };
   if (alternative === undefined) return undefined;

@@ -71,7 +71,7 @@ metadata:
 spec:
   seed: "1"
   replications: 4
-  horizon: ${formatDuration((Math.floor(last / MINUTE) + 1) * MINUTE)}${options.lifetimes === true ? "\n  finishJobs: true" : ""}
+  horizon: ${formatDuration((Math.floor(last / MINUTE) + 1) * MINUTE)}${options.lifetimes === true ? "\n  finishJobs: true" : "\n  primary: { metric: podsPlaced }"}
 
   controlPlane: { mode: ideal }
 

@@ -228,7 +228,10 @@ function manifestOf(
     complete,
     files,
     warnings: [
-      ...new Set([...replications.flatMap((run) => run.warnings), ...constantWarnings(result.comparison)]),
+      ...new Set([
+        ...replications.flatMap((run) => run.warnings),
+        ...constantWarnings(result.comparison, result.summary),
+      ]),
     ],
     failed: failed.map(({ policyFile: _, ...run }) => ({ ...run, error: run.error.split("\n", 1)[0] })),
     cells: outcomes.map((outcome) => runEntry(header.policies, outcome)),

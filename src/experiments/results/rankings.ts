@@ -4,8 +4,19 @@ import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
+import type { VariantVerdict } from "../execution/kind.js";
 import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
-import { type Candidate, type Contest, isSettled, rankAll, worstCandidate } from "../statistics/ranking.js";
+import type { Verdict } from "../runner/objectives.js";
+import { type Choice, type Criterion, choose, meetingObjectives } from "../statistics/choice.js";
+import { PENDING_METRIC, placingAsMuch } from "../statistics/placed-work.js";
+import {
+  bestMean,
+  type Candidate,
+  type Contest,
+  isSettled,
+  rankAll,
+  worstCandidate,
+} from "../statistics/ranking.js";
 import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
 import type { SummaryRow } from "../statistics/summary.js";
 import type { EtcdExperimentResult } from "./etcd-result.js";
@@ -124,16 +135,49 @@ function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricR
 }
 
 /** Ranks every combination of a variant and a policy by the study's primary metric, and by those in `also`. */
-export function studyRankings(plan: StudyPlan, { rows }: StudySummary): Ranking[] {
+export function studyRankings(plan: StudyPlan, summary: StudySummary): Ranking[] {
+  const [primary = [], ...also] = studyContests(plan, summary);
+  return [...rankAll(primary), ...rankAll(also.flat())];
+}
+
+/** Chooses by the primary metric. The variants can differ in their nodes and their load, so only Pending pods compare. */
+export function studyChoice(
+  plan: StudyPlan,
+  summary: StudySummary,
+  verdictsOf: (row: VariantRow) => readonly Verdict[],
+): VariantChoice {
   const nameOf = variantNamer(plan);
-  const [primary = [], ...also] = [plan.primary, ...plan.also].map((name): Contest[] => {
+  const pending = summary.rows.filter(({ metric }) => metric === PENDING_METRIC);
+  const verdicts = new Map(
+    summary.rows.filter((row) => isOf(plan.primary, row)).map((row) => [nameOf(row), verdictsOf(row)]),
+  );
+  return variantChoice(studyContests(plan, summary)[0]?.[0], [
+    placingAsMuch(pending.map((row) => ({ ...row, policy: nameOf(row) }))),
+    ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
+  ]);
+}
+
+type VariantMerit = "placement" | "objectives" | "primary";
+export type VariantChoice = Choice<string, VariantMerit>;
+
+function variantChoice(
+  primary: Contest | undefined,
+  requirements: readonly Criterion<string, VariantMerit>[],
+): VariantChoice {
+  const names = primary?.candidates.map(({ name }) => name) ?? [];
+  return choose(names, requirements, primary ? [bestMean("primary", primary, names.length - 1)] : []);
+}
+
+/** Has one entry for each metric, which is empty if no run has it. */
+function studyContests(plan: StudyPlan, { rows }: StudySummary): Contest[][] {
+  const nameOf = variantNamer(plan);
+  return [plan.primary, ...plan.also].map((name): Contest[] => {
     const metric = METRICS.Scenario.find(name.metric);
     const candidates = rows
       .filter((row) => isOf(name, row))
       .map((row) => ({ name: nameOf(row), runs: row.runs ?? [] }));
     return metric === undefined || candidates.length === 0 ? [] : [{ metric, of: name.of, candidates }];
   });
-  return [...rankAll(primary, "signFlips"), ...rankAll(also.flat(), "signFlips")];
 }
 
 /** Returns a function that names a combination of a variant and a policy. No two combinations get the same name. */
@@ -162,14 +206,30 @@ const ETCD_FALLBACK_METRIC: MetricRef = { metric: "leaderless", of: "group" };
  * Ranks an etcd study's variants. With `rankBy`, it ranks the values of that parameter instead, each by its
  * worst variant. The other parameters are then circumstances, such as which centre fails.
  */
-export function etcdRankings({ study, summary }: EtcdExperimentResult): Ranking[] {
+export function etcdRankings(result: EtcdExperimentResult): Ranking[] {
+  const [primary, ...also] = etcdContests(result);
+  return primary === undefined ? [] : [...rankAll([primary]), ...rankAll(also)];
+}
+
+/** With `rankBy`, a value must meet the objectives in all of its variants. */
+export function etcdChoice(result: EtcdExperimentResult, verdicts: readonly VariantVerdict[]): VariantChoice {
+  const { study } = result;
+  const rankedAs = new Map(study.cells.map(({ name }, variant) => [name, etcdRankedName(study, variant)]));
+  const own = groupedBy(verdicts, ({ variant = "" }) => rankedAs.get(variant));
+  return variantChoice(
+    etcdContests(result)[0],
+    meetingObjectives((name: string) => own.get(name) ?? []),
+  );
+}
+
+function etcdContests({ study, summary }: EtcdExperimentResult): Contest[] {
   const names = study.cells.map(({ name }) => name);
   const contestsOf = (metrics: readonly MetricRef[]): Contest[] =>
     metrics.flatMap((name) => contestOf(METRICS.EtcdStudy, name, names, summary));
   const declared = contestsOf(study.declaredMetrics ?? []);
   const contests =
     declared.length > 0 ? declared : contestsOf([ETCD_DEFAULT_METRIC, ETCD_FALLBACK_METRIC]).slice(0, 1);
-  const [primary, ...also] = contests.map((contest): Contest => {
+  return contests.map((contest): Contest => {
     if (study.rankBy === undefined) return contest;
     const rankedAs = ({ name }: Candidate): string => etcdRankedName(study, names.indexOf(name));
     const candidates = [...groupedBy(contest.candidates, rankedAs)].map(([name, variants]) => ({
@@ -178,7 +238,6 @@ export function etcdRankings({ study, summary }: EtcdExperimentResult): Ranking[
     }));
     return { ...contest, candidates };
   });
-  return primary === undefined ? [] : [...rankAll([primary]), ...rankAll(also)];
 }
 
 /** With `rankBy`, finds the value that beats the first of the ranking under more than half of the circumstances. */
@@ -222,11 +281,11 @@ function valueName(parameter: string, label: string): string {
 }
 
 /** Returns nothing if no run has the metric. */
-function contestOf(
+export function contestOf(
   table: MetricTable,
   name: MetricRef,
   candidates: readonly string[],
-  summary: readonly SummaryRow[],
+  summary: readonly Pick<SummaryRow, "policy" | "metric" | "of" | "runs">[],
 ): Contest[] {
   const metric = table.find(name.metric);
   const runsOf = new Map(summary.filter((row) => isOf(name, row)).map((row) => [row.policy, row.runs]));

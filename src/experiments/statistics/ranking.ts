@@ -1,16 +1,16 @@
 /**
  * Ranks policies or variants by a metric, and decides which differences the runs support.
  *
- * Two questions are tested: whether a candidate differs from the baseline, and whether it is behind the best.
- * Each has its own family of paired tests with Holm's correction. If the caller ranks by several metrics in
- * order to report whichever differs, one family covers all of those metrics.
+ * Two questions are tested: whether a candidate differs from the baseline, and whether it is behind the best. If the
+ * caller ranks by several metrics in order to report whichever differs, the correction covers all of those metrics.
  */
 import type { Metric } from "../../base/metrics/metric-table.js";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import { differenceProbability } from "./sign-flips.js";
-import { CONFIDENCE, type Difference, holmCorrected, pairedDifference, pairsNeeded } from "./statistics.js";
+import type { Criterion } from "./choice.js";
+import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.js";
+import { type Difference, pairedDifference, pairsNeeded } from "./statistics.js";
 
 export interface Candidate {
   readonly name: string;
@@ -24,15 +24,13 @@ export interface Contest {
   readonly candidates: readonly Candidate[];
 }
 
-/** The test of a paired difference. A Study uses the sign-flip test, as its primary.csv does. */
-export type PairedTest = "t" | "signFlips";
-
-export function rankAll(contests: readonly Contest[], test: PairedTest = "t"): Ranking[] {
-  const fields = contests.map((contest) => fieldOf(contest, test));
-  const toBaseline = fields.flatMap(({ entries }) => entries.flatMap((one) => one.toBaseline ?? []));
-  const toBest = fields.flatMap(({ entries }) => entries.flatMap((one) => one.toBest ?? []));
-  const significant = new Set([...significantOf(toBaseline), ...significantOf(toBest)]);
-  const isSignificant = (pair: Pair | undefined): boolean => pair !== undefined && significant.has(pair);
+export function rankAll(contests: readonly Contest[]): Ranking[] {
+  const fields = contests.map(fieldOf);
+  const comparisons = comparisonsAmong(
+    fields.flatMap(({ entries }) => entries.flatMap((one) => one.toBaseline ?? [])),
+  );
+  const isSignificant = (pair: Pair | undefined): boolean =>
+    pair !== undefined && testedDifference(pair.difference, comparisons).significant;
   return fields.map(({ contest: { metric, of }, better, entries }) => {
     const [best] = entries;
     const rows = entries.map((entry): RankedRow => {
@@ -41,9 +39,7 @@ export function rankAll(contests: readonly Contest[], test: PairedTest = "t"): R
       const deciding = isBaseline ? best?.toBaseline : best?.isBaseline === true ? pair : entry.toBest;
       const meanAtLeast = reachedMeanOf(candidate);
       const open = [deciding, pair].find((one) => one !== undefined && !isSignificant(one));
-      const family = open === entry.toBest ? toBest : toBaseline;
-      // The estimate of the runs that are needed holds only for the t-test.
-      const tie = open && entry !== best && test === "t" && tieOf(metric, candidate, open, family.length);
+      const tie = open && entry !== best && tieOf(metric, candidate, open, comparisons);
       return {
         name: candidate.name,
         isBaseline,
@@ -52,15 +48,41 @@ export function rankAll(contests: readonly Contest[], test: PairedTest = "t"): R
         mean,
         ...(mean === null && meanAtLeast !== null && { meanAtLeast }),
         worst: candidate.runs.toSorted(worseFirst(better))[0] ?? null,
-        difference: pair === undefined ? null : { ...sizeOf(pair), significant: isSignificant(pair) },
+        difference:
+          pair === undefined ? null : { ...sizeOf(pair), ...testedDifference(pair.difference, comparisons) },
         isBehindBest: entry !== best && isSignificant(deciding),
-        ...(best && needsMoreNodes(metric, candidate, best.candidate) && { isAlwaysBehind: true }),
+        ...(best && isAlwaysBehind(metric, candidate, best.candidate) && { isAlwaysBehind: true }),
         ...(tie && { tie }),
       };
     });
     const { name, label, unit } = metric;
-    return { metric: name, of, label, unit, better, comparisons: toBaseline.length, rows };
+    return { metric: name, of, label, unit, better, comparisons, rows };
   });
+}
+
+/**
+ * The criterion that prefers the best mean, for candidates that are given by name. It applies the tests of
+ * {@link rankAll} to the best that remains. A censored candidate is behind any other, and one without values is not.
+ */
+export function bestMean<Merit>(
+  merit: Merit,
+  contest: Contest,
+  comparisons: number,
+): Criterion<string, Merit> {
+  const byName = new Map(contest.candidates.map((one) => [one.name, one]));
+  const named = (name: string): Candidate => byName.get(name) ?? { name, runs: [] };
+  const sign = directionOf(contest.metric) === "lower" ? 1 : -1;
+  return {
+    merit,
+    cost: (name) => sign * (meanOf(named(name)) ?? sign * Number.POSITIVE_INFINITY),
+    isBehind(name, bestName) {
+      const [candidate, best] = [named(name), named(bestName)];
+      const pair = pairOf(best, candidate);
+      if (pair === undefined) return candidate.runs.some(({ censored }) => censored);
+      const { significant } = testedDifference(pair.difference, comparisons);
+      return significant || isAlwaysBehind(contest.metric, candidate, best);
+    },
+  };
 }
 
 /**
@@ -74,12 +96,12 @@ const EARLY_LEVEL = 0.001;
  * has a half-width of at most `precision` times the baseline's mean. More runs cannot settle a censored value.
  */
 export function isSettled(contest: Contest, precision: number): boolean {
-  const { entries } = fieldOf(contest, "t");
+  const { entries } = fieldOf(contest);
   const pairs = entries.flatMap(({ toBaseline, toBest }) => [toBaseline ?? [], toBest ?? []].flat());
   const base = entries.find(({ isBaseline }) => isBaseline)?.mean ?? entries[0]?.mean ?? 0;
   return pairs.every(
     (pair) =>
-      (pair.pValue ?? 0) * pairs.length < EARLY_LEVEL ||
+      (pair.difference.pValue ?? 0) * pairs.length < EARLY_LEVEL ||
       (sizeOf(pair).halfWidth ?? 0) <= precision * Math.abs(base),
   );
 }
@@ -93,7 +115,6 @@ export function worstCandidate(metric: Metric, candidates: readonly Candidate[])
 interface Pair {
   readonly candidates: readonly [base: Candidate, other: Candidate];
   readonly difference: Difference;
-  readonly pValue: number | null;
 }
 
 interface Entry {
@@ -104,7 +125,7 @@ interface Entry {
   readonly toBest: Pair | undefined;
 }
 
-function fieldOf(contest: Contest, test: PairedTest) {
+function fieldOf(contest: Contest) {
   const better = directionOf(contest.metric);
   const [baseline] = contest.candidates;
   const sorted = contest.candidates
@@ -117,14 +138,30 @@ function fieldOf(contest: Contest, test: PairedTest) {
   const best = sorted[0]?.candidate;
   const entries = sorted.map(({ candidate, mean }): Entry => {
     const isBaseline = candidate === baseline;
-    const toBest = isBaseline || best === baseline ? undefined : pairOf(best, candidate, test);
-    return { candidate, isBaseline, mean, toBaseline: pairOf(baseline, candidate, test), toBest };
+    const toBest = isBaseline || best === baseline ? undefined : pairOf(best, candidate);
+    return { candidate, isBaseline, mean, toBaseline: pairOf(baseline, candidate), toBest };
   });
   return { contest, better, entries };
 }
 
-function needsMoreNodes({ unit, better }: Metric, candidate: Candidate, best: Candidate): boolean {
-  if (unit !== "nodes" || better !== "lower" || candidate.runs.length === 0) return false;
+/** The smallest difference between two single runs that counts, by unit. */
+const RESOLUTIONS: Readonly<Record<string, number>> = { s: 1, share: 0.001 };
+
+/** Whether a single run is clearly worse, as a metric's own value or, for a success rate, as the part that fails. */
+export function isClearlyWorse({ name, unit, better }: Metric, value: number, other: number): boolean {
+  const resolution = RESOLUTIONS[unit];
+  if (name === "availability") return isClearlyLower(1 - other, 1 - value, resolution);
+  return better === "lower"
+    ? isClearlyLower(other, value, resolution)
+    : isClearlyLower(value, other, resolution);
+}
+
+function isAlwaysBehind(metric: Metric, candidate: Candidate, best: Candidate): boolean {
+  const [mean, least] = [meanOf(candidate), meanOf(best)];
+  if (mean === null || least === null) return false;
+  if (candidate.runs.length === 1 && best.runs.length === 1 && isClearlyWorse(metric, mean, least))
+    return true;
+  if (metric.unit !== "nodes" || metric.better !== "lower") return false;
   const most = best.runs.reduce((max, { value }) => Math.max(max, value), 0);
   // A mean over time falls just short of a whole number, because the nodes are empty at the start.
   return candidate.runs.every(({ value }) => Math.round(value) > Math.round(most) && value - most > 0.5);
@@ -148,7 +185,8 @@ function reachedMeanOf({ runs }: Candidate): number | null {
   return runs.length === 0 ? null : runs.reduce((sum, { value }) => sum + value, 0) / runs.length;
 }
 
-const NEGLIGIBLE = 0.01;
+/** A difference below this fraction does not matter, even if it is certain. */
+export const NEGLIGIBLE = 0.01;
 
 function tieOf({ unit }: Metric, candidate: Candidate, pair: Pair, comparisons: number): Tie | undefined {
   const { candidates, difference } = pair;
@@ -165,26 +203,11 @@ function tieOf({ unit }: Metric, candidate: Candidate, pair: Pair, comparisons: 
   };
 }
 
-function pairOf(base: Candidate | undefined, other: Candidate, test: PairedTest): Pair | undefined {
+function pairOf(base: Candidate | undefined, other: Candidate): Pair | undefined {
   if (base === undefined || base === other) return undefined;
   const byReplication = ({ runs }: Candidate) => new Map(runs.map((run) => [run.replication, run]));
-  const before = byReplication(base);
-  const difference = pairedDifference(before, byReplication(other));
-  if (difference.mean === null) return undefined;
-  const pair = { candidates: [base, other], difference, pValue: difference.pValue } as const;
-  if (test === "t" || difference.pValue === null) return pair;
-  const differences = other.runs.flatMap(({ replication, value }) => {
-    const paired = before.get(replication);
-    return paired === undefined ? [] : [value - paired.value];
-  });
-  return { ...pair, pValue: differenceProbability(differences, difference.pValue) };
-}
-
-function significantOf(family: readonly Pair[]): Pair[] {
-  const corrected = holmCorrected(family.map(({ pValue }) => pValue));
-  return family.filter(
-    ({ difference }, index) => difference.constant || (corrected[index] ?? 1) < 1 - CONFIDENCE,
-  );
+  const difference = pairedDifference(byReplication(base), byReplication(other));
+  return difference.mean === null ? undefined : { candidates: [base, other], difference };
 }
 
 function sizeOf({ difference }: Pair): { mean: number; halfWidth: number | null } {

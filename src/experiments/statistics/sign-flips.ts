@@ -13,31 +13,18 @@ import { RandomStreams } from "../../engine/random.js";
  */
 const ALL_PAIRS_MAX = 16;
 const SAMPLE = 9_999;
-/**
- * The fewest pairs with which the permutation test can be significant at 0.05. With five pairs, the smallest
- * possible p-value is 2/2⁵ = 0.0625.
- */
-const PAIRS_MIN = 6;
 
 /**
  * Two sums count as equal if they differ by less than this fraction of the sum of the absolute differences.
  */
 const ROUNDING = 1e-9;
 
-/**
- * Returns the two-sided p-value of the mean difference, from the sign-flip permutation test. With too few
- * pairs, it returns `tTestPValue`, the p-value of Student's t-test, instead. If the permutation test gives
- * the smallest p-value that it can produce, the smaller of the two p-values is returned.
- */
-export function differenceProbability(differences: readonly number[], tTestPValue: number): number {
-  if (differences.length < PAIRS_MIN) return tTestPValue;
+/** Returns the two-sided p-value of the mean difference. With n pairs, it is at least 2/2ⁿ. */
+export function differenceProbability(differences: readonly number[]): number {
   const sum = Math.abs(differences.reduce((total, one) => total + one, 0));
   const all = differences.reduce((total, one) => total + Math.abs(one), 0);
   const threshold = sum - ROUNDING * all;
-  const isSampled = differences.length > ALL_PAIRS_MAX;
-  const probability = isSampled ? sampledPValue(differences, threshold) : exactPValue(differences, threshold);
-  const resolution = isSampled ? 1 / (SAMPLE + 1) : 2 / 2 ** differences.length;
-  return probability <= resolution ? Math.min(probability, tTestPValue) : probability;
+  return (differences.length > ALL_PAIRS_MAX ? sampledPValue : exactPValue)(differences, threshold);
 }
 
 /**

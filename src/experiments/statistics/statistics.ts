@@ -229,7 +229,7 @@ const PAIRS_MAX = 10_000;
 /**
  * Returns the fewest pairs with which a paired t-test would detect a difference of this size and variance with a
  * probability (power) of 0.8, by the formula of {@link detectableDifference}. The level is divided by the number of
- * `comparisons`, as in the first step of Holm's correction. The result is null if more than 10,000 are needed.
+ * `comparisons`, as in Bonferroni's correction. The result is null if more than 10,000 are needed.
  */
 export function pairsNeeded({ n, mean, ci95High }: Difference, comparisons: number): number | null {
   if (mean === null || ci95High === null) return null;

@@ -8,6 +8,7 @@ import type { MetricValue } from "../../base/metrics/replication.js";
 import type { MetricName, StudyPlan } from "../execution/study-plan.js";
 import { valueIndicesOf } from "../execution/study-plan.js";
 import { rowsByFailure } from "./failure-runs.js";
+import { PENDING_METRIC } from "./placed-work.js";
 import { worstCandidate } from "./ranking.js";
 import { differenceProbability } from "./sign-flips.js";
 import { CONFIDENCE } from "./statistics.js";
@@ -100,7 +101,8 @@ export class StudySummariser {
         const values = column.byPolicy.get(policy);
         if (values === undefined) continue;
         const row = summaryRow(policy, column, values);
-        const needsRuns = [primary, ...also].some((name) => isOf(name, column));
+        const needsRuns =
+          column.metric === PENDING_METRIC || [primary, ...also].some((name) => isOf(name, column));
         const worstFailure = column.worstFailures?.get(policy);
         this.#rows.push({
           variant,
@@ -147,7 +149,7 @@ export class StudySummariser {
       const { pValue, constant } = row.difference;
       const isTested = isOf(this.#plan.primary, row) && pValue !== null && !constant;
       if (isTested) {
-        const flipped = differenceProbability(differencesOf(column, baseline, policy), pValue);
+        const flipped = differenceProbability(differencesOf(column, baseline, policy));
         this.#primaryProbabilities.set(this.#compared.length, flipped);
       }
       this.#compared.push({

@@ -106,7 +106,12 @@ const COARSE_METRICS: ReadonlySet<string> = new Set([
  * replay the same trace. Little or nothing is random then, so the other differences also hold only for these
  * inputs.
  */
-export function constantWarnings(comparison: readonly ComparisonRow[]): string[] {
+export function constantWarnings(
+  comparison: readonly ComparisonRow[],
+  rows: readonly SummaryRow[],
+): string[] {
+  // With random arrivals, the replications differ in their pods.
+  if (rows.some(({ metric, sd }) => metric === "podsCreated" && (sd ?? 0) > 0)) return [];
   const constant = comparison.filter(
     ({ metric, difference }) => difference.constant && !COARSE_METRICS.has(metric),
   );

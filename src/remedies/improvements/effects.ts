@@ -3,6 +3,7 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Effect, Improvement, Level, Measure } from "./types.js";
@@ -24,14 +25,6 @@ export function comparedAs(failure: string, { model, isEachFailure }: Trial): st
   const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
   return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
 }
-
-/**
- * A change also shifts heartbeats, elections and placements, which alters a recovery time by some seconds. A smaller
- * difference than this fraction of the larger value is therefore not an effect.
- */
-const FRACTION_MIN = 0.2;
-/** The downtime per year is a sum over many outages, in which such shifts mostly cancel out. */
-const YEARLY_FRACTION_MIN = 0.05;
 
 /** The smallest difference that is an effect, in the order in which the measures are shown. */
 const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
@@ -92,9 +85,7 @@ const UNBOUNDED = 1e6;
 /** It is negative for a harm, and 0 if the difference is too small to count. */
 function gainOf({ measure, before, after }: Effect): number {
   const [first, second] = [sizeOf(measure, before), sizeOf(measure, after)];
-  const fraction = measure === "yearlyDowntime" ? YEARLY_FRACTION_MIN : FRACTION_MIN;
-  const isClear =
-    Math.abs(first - second) >= Math.max(DIFFERENCES_MIN[measure], fraction * Math.max(first, second));
+  const isClear = isClearlyLower(Math.min(first, second), Math.max(first, second), DIFFERENCES_MIN[measure]);
   return isClear ? first - second : 0;
 }
 

@@ -45,26 +45,26 @@ export function changeText(amount: number, quantity: Quantity): string {
   return amount === 0 ? size : `${amount > 0 ? "+" : "−"}${size}`;
 }
 
-/** Like {@link changeText}, with the half-width of the 95 % confidence interval. */
+/** Like {@link changeText}, with the half-width of the confidence interval that decides its significance. */
 export function differenceText(difference: RankedDifference, quantity: Quantity): string {
   return differenceParts(difference, quantity).join(" ± ");
 }
 
 export function differenceParts(
-  { mean, halfWidth }: RankedDifference,
+  { mean, margin }: RankedDifference,
   quantity: Quantity,
-): [change: string, halfWidth?: string] {
-  if (!halfWidth) return [changeText(mean, quantity)];
+): [change: string, margin?: string] {
+  if (!margin) return [changeText(mean, quantity)];
   // Decimals beyond the second digit of the half-width would only be noise.
-  const step = Math.min(1, Number(`1e${decimalExponent(halfWidth) - 1}`));
+  const step = Math.min(1, Number(`1e${decimalExponent(margin) - 1}`));
   const rounded = (amount: number): number => Math.round(amount / step) * step;
-  return [changeText(rounded(mean), quantity), sizeText(rounded(halfWidth), quantity, "")];
+  return [changeText(rounded(mean), quantity), sizeText(rounded(margin), quantity, "")];
 }
 
-export function significanceText({ mean, halfWidth, significant }: RankedDifference): string {
-  if (significant) return "significant";
-  if (halfWidth === null) return "one run, not tested";
-  return mean === 0 && halfWidth === 0 ? "no difference" : "not significant";
+export function significanceText({ mean, margin, significant }: RankedDifference): string {
+  if (significant) return "clear difference";
+  if (margin === null) return "one run, not tested";
+  return mean === 0 && margin === 0 ? "no difference" : "no clear difference";
 }
 
 /** The lines of a tooltip. */

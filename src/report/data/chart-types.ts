@@ -150,7 +150,7 @@ export interface DifferenceRow extends Quantity {
   /** Over the replications that have a value on both sides. Null if there is none, or one is censored. */
   readonly difference: RankedDifference | null;
   readonly outcome: Outcome;
-  /** The outcome in words, such as "better" or "not significant". */
+  /** The outcome in words, such as "better" or "no clear difference". */
   readonly outcomeText: string;
 }
 

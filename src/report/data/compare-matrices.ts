@@ -1,13 +1,11 @@
 /** The matrices that show how each Service and each isolation rule fares under each policy. */
 import { durationText } from "../../base/units/duration-text.js";
-import { listText } from "../../base/words.js";
 import type { ReportInput } from "../report-input.js";
-import { isolationResults, isolationRules, type RuleResult } from "../summary/facts/isolation.js";
+import { isolationResults, type RuleResult } from "../summary/facts/isolation.js";
 import { isHarmed, serviceState } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";
 import type { ServiceRow, Summary } from "../summary/types.js";
 import type { AnyChart, HeatCell, HeatMapData } from "./chart-types.js";
-import type { LargeNumber } from "./report.js";
 import { titleUnder } from "./run-failures.js";
 
 /** One policy's part of a comparison. */
@@ -92,25 +90,6 @@ function costRows(
   return [rowOf("Nodes in use", "nodesUsed"), rowOf("Pending pods", "podsPending")].filter(({ cells }) =>
     cells.some((cell) => cell !== null),
   );
-}
-
-/** The most required rules that any policy kept in every run. */
-export function isolationNumber(policies: readonly PolicySummary[]): LargeNumber[] {
-  const counts = policies.map(({ name, input }) => {
-    const { rules, broken } = isolationRules(new PolicyResults(input, name));
-    return { name, rules: rules.length, held: rules.length - broken.length };
-  });
-  const [best] = counts.toSorted((a, b) => b.held - a.held);
-  if (best === undefined || best.rules === 0) return [];
-  const names = counts.filter(({ held }) => held === best.held).map(({ name }) => name);
-  return [
-    {
-      label: "Required rules that held",
-      value: `${best.held} of ${best.rules}`,
-      notes: [`with ${listText(names, 2)}`],
-      health: best.held === best.rules ? "ok" : "degraded",
-    },
-  ];
 }
 
 function serviceCell(service: ServiceRow | undefined, { runs }: ReportInput): HeatCell | null {

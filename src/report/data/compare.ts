@@ -2,25 +2,25 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
+import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { inputUnder, measuredText, type ReportInput } from "../report-input.js";
-import { areObjectivesAssumed, isMissed, objectiveSentences } from "../summary/objectives.js";
-import { statedSentences, withPolicy } from "../summary/prose.js";
-import { differsFromBaseline, showsDifference } from "../summary/ranking-text.js";
-import { isHarmed } from "../summary/services.js";
+import { decidingRanking, openingOf } from "../summary/choice-text.js";
+import { areObjectivesAssumed } from "../summary/objectives.js";
+import { withPolicy } from "../summary/prose.js";
+import { showsDifference } from "../summary/ranking-text.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
 import type { Summary } from "../summary/types.js";
-import type { AnyChart } from "./chart-types.js";
+import type { AnyChart, HeatCell } from "./chart-types.js";
 import { jobMatrix } from "./compare-jobs.js";
-import { isolationMatrix, isolationNumber, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
-import { BASELINE_LENGTH_MAX, DETAIL_LENGTH_MAX, splitCharts, splitText } from "./compare-screen.js";
+import { isolationMatrix, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
 import { tradeOffChart } from "./compare-trade-off.js";
 import { waitChart } from "./compare-waits.js";
 import { differenceOf, furtherRankings } from "./difference.js";
-import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
-import { bestNumbers, type RankingSource, rankingChart, rankingNumbers, varies } from "./ranking-chart.js";
+import { limitFor, objectiveMatrix } from "./objective-matrix.js";
+import { type RankingSource, rankingChart, varies } from "./ranking-chart.js";
 import { type RecoveryData, recoveryOf } from "./recovery.js";
-import type { LargeNumber, Note, ReportBase, VerdictData } from "./report.js";
+import type { Note, ReportBase, VerdictData } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
 import { titleUnder } from "./run-failures.js";
 import { verdictOf } from "./verdict.js";
@@ -28,10 +28,10 @@ import { verdictOf } from "./verdict.js";
 export interface CompareReport extends ReportBase {
   readonly kind: "compare";
   readonly recovery: RecoveryData | null;
-  /** The harm under the baseline and its cause, if the verdict is about the ranking. Otherwise "". */
-  readonly baseline: string;
-  /** The charts between the verdict and the topology. They are null if the page opens with its recovery table. */
-  readonly leading: Readonly<Record<"rankings" | "overview", readonly AnyChart[]>> | null;
+  /** The tables that follow the verdict, each across the page. */
+  readonly leading: readonly AnyChart[];
+  /** Without failures, the charts between these tables and the topology. */
+  readonly overview: readonly AnyChart[];
   /** The charts beside the topology. */
   readonly panelCharts: readonly AnyChart[];
   /** The sentences for which the first screen has no room. */
@@ -45,6 +45,9 @@ export interface CompareReport extends ReportBase {
   readonly warnings: readonly string[];
   readonly method: readonly Note[];
 }
+
+/** More columns would not fit a window of 1,280 pixels. */
+const COLUMNS_MAX = 6;
 
 export function compareReportOf(parts: RunReportInput): CompareReport {
   const { input, summary, runs } = parts;
@@ -70,32 +73,23 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     }),
   }));
   const outcome = withPolicy(summary.policy, summary.baseline);
-  const harm = outcome !== "" && summary.services.some(isHarmed) ? statedSentences(summary.facts) : [];
-  const baseline = withPolicy(summary.policy, splitText(harm, BASELINE_LENGTH_MAX).shown);
-  const main = [
-    ...isolationMatrix(policies, ranked),
-    ...mainCharts(
-      ranked,
-      ranked === input ? policies : policies.map(({ name }) => policySummary(ranked, name)),
-      summary,
-    ).map(named),
-  ];
+  const table = rankingTable(rankings, summary.choice);
+  const deciding = (summary.choice && decidingRanking(summary.choice, rankings)) ?? rankings[0];
+  const [first, ...others] = rankings
+    .toSorted((a, b) => Number(b === deciding) - Number(a === deciding))
+    .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));
+  const under = ranked === input ? policies : policies.map(({ name }) => policySummary(ranked, name));
   const sources = [...rankings, ...varying].map((ranking) => sourceOf(ranked, ranking));
   const overview = [...waitChart(ranked), ...tradeOffChart(sources, input.policies)].map(named);
   const recovery = recoveryOf(input);
-  const leading = recovery === null ? splitCharts(main, 0) : { panel: [], rest: main };
   const furtherCharts = varying
     .sort((a, b) => Number(showsDifference(b)) - Number(showsDifference(a)))
     .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));
-  const { panel, rest: otherCharts } = splitCharts(
-    leading.rest.length > 0 ? leading.rest : furtherCharts.splice(0, 1),
-    baseline === "" ? 0 : 3,
-  );
-  const { verdict, rest } = compareVerdict(parts, ranked, policies, reports[0]?.report);
+  const rest = openingOf(summary).rest.join(" ");
   return {
     kind: "compare",
     name: input.name,
-    verdict,
+    verdict: compareVerdict(summary, table),
     recovery,
     text: [
       rest,
@@ -103,13 +97,13 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
       ...rankings.map(rankingText),
       ...summary.objectives.map(({ text }) => `Objective ${text}`),
     ],
-    baseline,
-    leading: recovery === null ? { rankings: leading.panel, overview } : null,
-    panelCharts: panel,
-    findings: [rest, outcome].filter((text) => text !== ""),
+    leading: [...(table ? [policyMatrix(table, summary)] : []), ...isolationMatrix(policies, ranked)],
+    overview: recovery === null ? overview : [],
+    panelCharts: first ? [first] : [],
+    findings: [...openingOf(summary).rest, outcome].filter((text) => text !== ""),
     charts: [
-      ...differenceCharts(ranked, further).map(named),
-      ...otherCharts,
+      ...[...jobMatrix(under), ...serviceMatrix(under), ...differenceCharts(ranked, further)].map(named),
+      ...others,
       ...(recovery === null ? [] : overview),
       ...objectiveMatrix(candidates, "policy", areObjectivesAssumed(input)),
     ],
@@ -120,58 +114,40 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   };
 }
 
-/** `rest` has the sentences of the summary's verdict for which the page's verdict has no room. */
-function compareVerdict(
-  parts: RunReportInput,
-  ranked: ReportInput,
-  policies: readonly PolicySummary[],
-  baseline: RunReport | undefined,
-): { verdict: VerdictData; rest: string } {
-  const { input, summary } = parts;
-  const verdict = verdictOf(summary, numbersOf(parts, ranked, policies, baseline), summary.assumptions);
-  // The summary ends with the missed objective, which the page must not cut off.
-  const missed = verdict.status === "fail" ? objectiveSentences(summary.objectives).slice(0, 1) : [];
-  const detail = [...new Set([...missed, ...summary.verdict.sentences])].filter(
-    (text) => text !== verdict.headline,
-  );
-  const { shown, rest } = splitText(detail, DETAIL_LENGTH_MAX);
-  const passing = policies.filter(({ input: own }) => !own.objectives.some(isMissed)).length;
-  // A bare FAIL would seem to be about the policy that the headline praises.
-  const label = verdict.status === "fail" &&
-    passing > 0 && { label: `${policies.length - passing} OF ${input.policies.length} FAIL` };
-  return { verdict: { ...verdict, ...label, detail: shown }, rest };
+/** The verdict has the first two sentences, and the numbers describe the policy that comes first. */
+function compareVerdict(summary: Summary, table: RankingTable | undefined): VerdictData {
+  const notes = [`with ${table?.names[0]}`, ...(summary.rankedUnder ? [`under ${summary.rankedUnder}`] : [])];
+  const numbers = (table?.columns ?? [])
+    .filter(({ kind }) => kind === "deciding" || kind === "rto" || kind === "figure")
+    .map(({ kind, title, cells: [value = ""] }) => ({
+      label: title,
+      value,
+      notes: kind === "rto" ? notes.slice(0, 1) : notes,
+    }));
+  return verdictOf({ ...summary, verdict: openingOf(summary).verdict }, numbers, summary.assumptions);
 }
 
-/** The numbers follow the verdict, which is about isolation rules, the ranking, or the baseline's runs. */
-function numbersOf(
-  { input, summary }: RunReportInput,
-  under: ReportInput,
-  policies: readonly PolicySummary[],
-  baseline: RunReport | undefined,
-): LargeNumber[] {
-  const sources = orderedRankings(input, summary).map((ranking) => sourceOf(under, ranking));
-  const described = (summary.baseline === "" ? (baseline?.verdict.numbers.slice(0, 2) ?? []) : []).map(
-    (number) => ({
-      ...number,
-      notes: [`with ${summary.policy}`, ...number.notes.slice(0, 2)],
-    }),
-  );
-  const leading = [...isolationNumber(policies), ...described];
-  const ranked =
-    leading.length === 0
-      ? rankingNumbers(sources)
-      : bestNumbers(sources).filter(({ label }) => !leading.some((one) => one.label === label));
-  // Beside a WARN, a count of the policies that meet the objectives would say that all is well.
-  const counts =
-    areObjectivesAssumed(input) || summary.verdict.status === "warn"
-      ? []
-      : objectiveNumber(
-          groupedBy(input.objectives, ({ policy }) => policy),
-          "Policies",
-        );
-  const scope = input.rankedUnder === undefined ? [] : [`under ${input.rankedUnder}`];
-  const scoped = ranked.map((number) => ({ ...number, notes: [...number.notes, ...scope] }));
-  return [...[...leading, ...scoped].slice(0, 4 - counts.length), ...counts];
+function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
+  const columns = table.columns.slice(0, COLUMNS_MAX);
+  const isChosen = (name: string): boolean =>
+    choice?.passes === true && choice.steps.length > 0 && choice.chosen.includes(name);
+  const faultOf = (name: string) => choice?.steps.find(({ removed }) => removed.includes(name))?.merit;
+  return {
+    type: "heatMap",
+    title: "Policies",
+    note: table.notes.join(" "),
+    rowTitle: "policy",
+    states: { ok: "recommended", down: "the reason to avoid it" },
+    columns: columns.map(({ title }) => title),
+    rows: table.names.map((name, row) => ({
+      name,
+      cells: columns.map(({ kind, fault, cells }): HeatCell => {
+        const text = (cells[row] ?? "").trimEnd();
+        if (fault !== undefined && fault === faultOf(name)) return { text, health: "down" };
+        return kind === "deciding" && isChosen(name) ? { text, health: "ok" } : { text };
+      }),
+    })),
+  };
 }
 
 /** Summarises one policy as if it had been run alone. */
@@ -187,26 +163,6 @@ function policySummary(all: ReportInput, name: string): PolicySummary {
     rankings: [],
   };
   return { name, input, summary: summaryOf(input) };
-}
-
-/** The first chart is about the same thing as the headline: Jobs, the deciding metric or the Services. */
-function mainCharts(input: ReportInput, policies: readonly PolicySummary[], summary: Summary): AnyChart[] {
-  const ranked = orderedRankings(input, summary).map((ranking) =>
-    rankingChart(sourceOf(input, ranking), "policy"),
-  );
-  const leading = summary.baseline === "" ? 0 : 1;
-  return [
-    ...jobMatrix(policies),
-    ...ranked.slice(0, leading),
-    ...serviceMatrix(policies),
-    ...ranked.slice(leading),
-  ];
-}
-
-/** Beside a verdict about the baseline, the metrics in which another policy differs from it come first. */
-function orderedRankings({ rankings = [] }: ReportInput, { baseline }: Summary): readonly Ranking[] {
-  if (baseline !== "") return rankings;
-  return rankings.toSorted((a, b) => Number(differsFromBaseline(b)) - Number(differsFromBaseline(a)));
 }
 
 /** Two policies are also shown as before, after and difference. */
@@ -227,7 +183,6 @@ function sourceOf(input: ReportInput, ranking: Ranking): RankingSource {
     ranking,
     rowOf: (name) => rows.find(({ policy }) => policy === name),
     limit: limitFor(ranking, objectives),
-    failing: objectives.filter(isMissed).map(({ policy }) => policy),
     unitNote: ranking.metric === "cost" ? `price × node-hours in ${measuredText(input)}` : undefined,
   };
 }
@@ -254,7 +209,7 @@ function methodOf({ input, runs, command }: RunReportInput, constant: readonly R
       ? [{ text: `${countText(missing, "run")} did not finish.`, health: "degraded" as const }]
       : []),
     {
-      text: `Differences from ${policies[0]} are paired by replication. They are called significant at 95 % confidence after Holm's correction for multiple comparisons, or if they are the same in every run.`,
+      text: `Differences from ${policies[0]} are paired by replication. One is clear if its 95 % interval (paired t, with Bonferroni's correction for multiple comparisons) excludes 0.`,
     },
     ...(titles.length > 0
       ? [{ text: `The same for all policies: ${listText(titles, titles.length)}.` }]

@@ -3,7 +3,7 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { countText } from "../../base/words.js";
-import { rankAll } from "../../experiments/statistics/ranking.js";
+import { isClearlyWorse, rankAll } from "../../experiments/statistics/ranking.js";
 import type { MetricSummary } from "../report-input.js";
 import { shownMetrics } from "../shown-metrics.js";
 import { metricTitle } from "../summary/spread.js";
@@ -75,9 +75,6 @@ export function differenceOf(
   };
 }
 
-/** A single pair of runs must differ by this fraction of its value to be called better or worse. */
-const NOTICEABLE = 0.05;
-
 function outcomeFor(
   metric: string,
   { before, after }: Pick<DifferenceRow, "before" | "after">,
@@ -97,12 +94,11 @@ function outcomeFor(
   const outcome = outcomeOf(metric, difference);
   if (outcome === "same") return { outcome, outcomeText: "unchanged" };
   if (outcome !== "unclear") return { outcome, outcomeText: outcome };
-  // What matters in a success rate is the part that fails.
-  const sizes = [before, after].map(({ mean }) =>
-    metric === "availability" ? 1 - (mean ?? 0) : (mean ?? 0),
-  );
-  if (difference.halfWidth !== null || Math.abs(difference.mean) < NOTICEABLE * Math.max(...sizes))
-    return { outcome, outcomeText: significanceText(difference) };
+  const definition = METRICS.Scenario.find(metric);
+  const [first, second] = [before.mean ?? 0, after.mean ?? 0];
+  const isClear =
+    definition && (isClearlyWorse(definition, first, second) || isClearlyWorse(definition, second, first));
+  if (difference.margin !== null || !isClear) return { outcome, outcomeText: significanceText(difference) };
   const direction = directionOf(metric, difference.mean);
   return { outcome: direction, outcomeText: `${direction} in this run` };
 }

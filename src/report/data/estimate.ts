@@ -39,7 +39,7 @@ export function betterOf(metric: string): "higher" | "lower" | "neither" {
 
 export function outcomeOf(metric: string, difference: RankedDifference | null): Outcome {
   if (difference === null) return "unclear";
-  if (difference.mean === 0 && !difference.halfWidth) return "same";
+  if (difference.mean === 0 && !difference.margin) return "same";
   return difference.significant ? directionOf(metric, difference.mean) : "unclear";
 }
 

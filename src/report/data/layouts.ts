@@ -2,25 +2,30 @@
 
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { countText, listText, nameText } from "../../base/words.js";
+import { countText, nameText } from "../../base/words.js";
 import type { LayoutsDetails } from "../experiment-details.js";
-import { type LayoutRanking, type RatedLayout, rankLayouts } from "../layout-ranking.js";
+import { failuresByInterest, type LayoutRanking, type RatedLayout, rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
   cellOf,
   LATENCY_HEADER,
   latencyText,
   layoutsTable,
+  lossesOf,
   lossTexts,
   outcomeOf,
+  priceText,
   type Shortfall,
   shortfallOf,
+  storeName,
   timeText,
   valueColumns,
 } from "../layouts.js";
 import type { LayoutCell, LayoutSketch, LayoutView } from "../layouts-view.js";
-import { yearlyCell } from "../recovery-text.js";
+import { rpoCell, yearlyCell } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
+import { openingOf } from "../summary/choice-text.js";
+import { isRecommended } from "../summary/layouts.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
 import { NO_VALUE } from "./chart-text.js";
@@ -31,7 +36,8 @@ import { verdictOf } from "./verdict.js";
 
 export interface LayoutsReport extends ReportBase {
   readonly kind: "layouts";
-
+  /** The sentences for which the verdict has no room. */
+  readonly findings: readonly string[];
   /** Its first columns are the failures. */
   readonly matrix: HeatMapData;
   /** In the order of the matrix's rows. */
@@ -53,19 +59,25 @@ export interface FailureDetails {
 export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   const ranking = rankLayouts(view);
   const { header, rows } = layoutsTable(view);
+  const { verdict, rest } = openingOf({ verdict: answer.verdict });
+  const failures = failuresByInterest(ranking);
   return {
     kind: "layouts",
     name: "layouts",
-    verdict: verdictOf({ ...answer, question: "Which layout survives which failure?" }, numbersOf(ranking)),
-    text: rows.map(
-      ([name, ...cells]) =>
-        `${name}: ${cells.map((text, index) => `${header[index + 1]} ${text}`).join(", ")}.`,
-    ),
-    matrix: matrixOf(ranking, view.replications),
-    layouts: ranking.layouts.map((layout) => ({
+    verdict: verdictOf({ verdict, question: "Which layout should I choose?" }, numbersOf(ranking)),
+    findings: rest,
+    text: [
+      ...rest,
+      ...rows.map(
+        ([name, ...cells]) =>
+          `${name}: ${cells.map((text, index) => `${header[index + 1]} ${text}`).join(", ")}.`,
+      ),
+    ],
+    matrix: matrixOf(ranking, failures, view.replications),
+    layouts: ranking.ranked.map((layout) => ({
       question: layout.question,
       sketch: layout.sketch,
-      failures: [...ranking.shared, ...ranking.unshared].map((failure) => {
+      failures: failures.map((failure) => {
         const cell = cellOf(layout, failure);
         return cell === undefined ? null : failureDetails(cell.result);
       }),
@@ -73,31 +85,30 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   };
 }
 
-function matrixOf(
-  { layouts, chosen, shared, unshared, rated }: LayoutRanking,
-  replications: number,
-): HeatMapData {
+function matrixOf(ranking: LayoutRanking, failures: readonly string[], replications: number): HeatMapData {
+  const { ranked: layouts, chosen, passes, steps, shared, rated } = ranking;
   const figures = [...applicationLatencies(layouts), ...valueColumns(layouts)];
   const replicated = [
     ...new Set(layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
   ];
-  const noteOf = (layout: RatedLayout): string =>
-    !layout.isFinished || shared.length + rated.length === 0
-      ? "not ranked"
-      : `${chosen.includes(layout) ? "recommended," : "survives"} ${layout.survived} of ${shared.length}`;
+  const noteOf = (layout: RatedLayout): string => {
+    if (!layout.isFinished || chosen.length === 0) return "not ranked";
+    if (chosen.includes(layout) && isRecommended(ranking)) return "recommended";
+    if (chosen.includes(layout) && !passes && steps.length > 0) return "nearest";
+    return `recovers from ${layout.recovered} of ${shared.length}`;
+  };
   return {
     title: "Recovery from each failure",
     note: `The recovery time (RTO) in ${replications === 1 ? "one run" : `the worst of ${replications} runs`}. Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member.`,
     rowTitle: "layout",
     states: {
-      ok: "recovers by itself without data loss",
-      degraded: "loses data, or needs manual action",
-      down: "does not recover while the failure lasts",
-      unknown: "not tested",
+      ok: "recovers by itself, and loses nothing",
+      degraded: "loses data, a quorum or capacity, or needs manual action",
+      down: "does not recover, or misses an objective",
+      unknown: "not known",
     },
     columns: [
-      ...shared,
-      ...unshared.map((failure) => (rated.includes(failure) ? failure : `${failure} (not ranked)`)),
+      ...failures.map((one) => (shared.includes(one) || rated.includes(one) ? one : `${one} (not compared)`)),
       LATENCY_HEADER,
       ...figures.map(({ header }) => header),
       ...replicated.map((of) => `${parseSubject(of).name} replication`),
@@ -107,7 +118,7 @@ function matrixOf(
       note: noteOf(layout),
       detail: layout.question,
       cells: [
-        ...[...shared, ...unshared].map((failure) => heatCell(cellOf(layout, failure))),
+        ...failures.map((failure) => heatCell(cellOf(layout, failure))),
         {
           text: latencyText(layout.latencies),
           details: layout.latencies.map(
@@ -130,8 +141,9 @@ const HEALTH: Readonly<Record<Shortfall, Health>> = {
   notRun: "unknown",
   noTraffic: "unknown",
   wasDown: "down",
-  none: "down",
-  repair: "down",
+  untilRepair: "down",
+  unknown: "unknown",
+  pending: "degraded",
   manual: "degraded",
   noQuorum: "degraded",
   dataLoss: "degraded",
@@ -141,12 +153,24 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   if (cell === undefined) return { text: NO_VALUE, note: "not tried" };
   const outcome = outcomeOf(cell);
   const shortfall = shortfallOf(outcome);
+  const isMissed = cell.result.objectives.some(({ met }) => !met);
   const health = shortfall === null ? "ok" : HEALTH[shortfall];
+  const pending = outcome?.capacity.pendingPods ?? 0;
+  const notes = [
+    ...(isMissed ? ["misses an objective"] : []),
+    ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
+  ];
+  const losses = (outcome ? lossesOf(outcome) : []).map((one) => `${storeName(one)} RPO ${rpoCell(one)}`);
   return {
     text: timeText(outcome),
-    value: health === "down" ? null : (outcome?.rto?.value ?? null),
-    note: lossTexts(outcome).join("; ") || undefined,
-    health,
+    value: outcome?.rto?.course === "recovers" ? outcome.rto.value : null,
+    note:
+      [notes, losses]
+        .map((texts) => texts.join(", "))
+        .filter(Boolean)
+        .join("; ") || undefined,
+    details: lossTexts(outcome),
+    health: isMissed && health !== "unknown" ? "down" : health,
   };
 }
 
@@ -155,50 +179,23 @@ function failureDetails(result: ReportInput): FailureDetails {
   return { sentences: [...paragraphs, ...items], breakdowns: breakdownsOf(result.runs) };
 }
 
-/** Describes the first recommended layout. Any others are about as good. */
-function numbersOf({ chosen: [layout, ...others], shared }: LayoutRanking): LargeNumber[] {
+/** Describes the layout that comes first. */
+function numbersOf({ chosen: [layout], shared }: LayoutRanking): LargeNumber[] {
   if (layout === undefined) return [];
-  const { name, survived, cells, latencies, outcomes, year } = layout;
+  const { name, recovered, outcomes, year } = layout;
   const [slowest] = outcomes
-    .filter((outcome) => shortfallOf(outcome) === null)
+    .filter(({ rto }) => rto?.course === "recovers")
     .sort((a, b) => (b.rto?.value ?? 0) - (a.rto?.value ?? 0));
-  const lossy = cells.filter((cell) => lossTexts(outcomeOf(cell)).length > 0).map(({ failure }) => failure);
-  const [application] = applicationLatencies([layout]);
+  const number = (label: string, value: string | undefined, ...notes: string[]): LargeNumber[] =>
+    value ? [{ label, value, notes: [name, ...notes] }] : [];
   return [
-    {
-      label: cells.length > shared.length ? "Shared failures survived" : "Failures survived",
-      value: `${survived} of ${shared.length}`,
-      notes: [others.length === 0 ? name : `${name} and ${others.length} more`],
-      health: cells.every((cell) => shortfallOf(outcomeOf(cell)) === null) ? "ok" : "degraded",
-    },
-    ...(year
-      ? [
-          {
-            label: "Downtime per year",
-            value: yearlyCell({ downtimePerYear: year.downtime }),
-            notes: [nameText(year.of)],
-          },
-        ]
-      : []),
-    ...(slowest && !year
-      ? [
-          {
-            label: "Slowest of these recoveries",
-            value: timeText(slowest),
-            notes: [slowest.failure, "worst run"],
-          },
-        ]
-      : []),
-    {
-      label: "Failures that lose data",
-      value: String(lossy.length),
-      notes: lossy.length === 0 ? [] : [listText(lossy, 2)],
-      health: lossy.length === 0 ? "ok" : "degraded",
-    },
-    {
-      label: application?.header ?? LATENCY_HEADER,
-      value: application?.texts[0] ?? latencyText(latencies),
-      notes: [],
-    },
+    ...number("Recovers by itself from", `${recovered} of ${shared.length}`),
+    ...number("Slowest recovery", slowest && timeText(slowest), slowest?.failure ?? ""),
+    ...number(
+      "Downtime per year",
+      year && yearlyCell({ downtimePerYear: year.downtime }),
+      nameText(year?.of ?? ""),
+    ),
+    ...number("Price a month", priceText(layout)),
   ];
 }

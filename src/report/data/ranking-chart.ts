@@ -67,7 +67,7 @@ export function rankingNumbers([first, ...others]: readonly RankingSource[]): La
 }
 
 /** Returns the best value of each metric that varies. Those with a significant difference come first. */
-export function bestNumbers(sources: readonly RankingSource[]): LargeNumber[] {
+function bestNumbers(sources: readonly RankingSource[]): LargeNumber[] {
   return sources
     .filter(({ ranking }) => varies(ranking))
     .sort((a, b) => Number(showsDifference(b.ranking)) - Number(showsDifference(a.ranking)))

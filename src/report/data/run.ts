@@ -9,7 +9,6 @@ import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.js";
-import { DETAIL_LENGTH_MAX, splitText } from "./compare-screen.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
@@ -18,6 +17,7 @@ import { type FailureResults, resultsByFailure } from "./run-failures.js";
 import { highlightsOf } from "./run-highlights.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
 import { overallTables, type ResultTable, resultTables } from "./run-tables.js";
+import { DETAIL_LENGTH_MAX, splitText } from "./split-text.js";
 import { verdictOf } from "./verdict.js";
 
 export interface RunReport extends ReportBase {

@@ -4,6 +4,7 @@ import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ra
 import { groupedBy } from "../../base/units/lists.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
+import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
 import { isOf, type TornadoRow, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import { lowerCased, metricTitle } from "../summary/spread.js";
@@ -27,7 +28,7 @@ export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking):
     const { axis = 0, policy } = own[0] ?? {};
     const { name = "", values = [] } = head.axes[axis] ?? {};
     const bars = thinned(own).map((row) => {
-      const difference = differenceOf(row);
+      const difference = differenceOf(row, comparisonsAmong(summary.primary));
       return {
         from: values[0] ?? "",
         to: values[row.value] ?? "",
@@ -133,17 +134,15 @@ export function interactionChart(details: StudyDetails, ranking: Ranking): AnyCh
   ];
 }
 
-/** The significance is the corrected one, as in the terminal's table. */
-function differenceOf({
-  comparison: { difference, significantCorrected },
-}: TornadoRow): RankedDifference | null {
-  const { mean, ci95High, constant } = difference;
+/** The interval is the corrected one, as in the terminal's table. */
+function differenceOf(
+  { comparison: { difference } }: TornadoRow,
+  comparisons: number,
+): RankedDifference | null {
+  const { mean, ci95High } = difference;
   if (mean === null) return null;
-  return {
-    mean,
-    halfWidth: ci95High === null ? null : ci95High - mean,
-    significant: constant || significantCorrected === true,
-  };
+  const halfWidth = ci95High === null ? null : ci95High - mean;
+  return { mean, halfWidth, ...testedDifference(difference, comparisons) };
 }
 
 /** The returned function takes value indices by axis. An axis that is not given has its first value. */

@@ -95,7 +95,7 @@ function methodOf({ head, runs, summary }: StudyDetails): string[] {
     ...(summary.primary.length === 0
       ? []
       : [
-          "Differences are paired by replication. They are called significant at 95 % confidence after Holm's correction for multiple comparisons, or if they are the same in every run.",
+          "Differences are paired by replication. One is clear if its 95 % interval (paired t, with Bonferroni's correction for multiple comparisons) excludes 0.",
         ]),
   ];
 }

@@ -5,14 +5,22 @@ import type { LargeNumber, VerdictData } from "./report.js";
 
 /** The verdict of any experiment. */
 export function verdictOf(
-  { verdict: { status, headline, detail }, question }: Pick<Answer, "verdict" | "question">,
+  { verdict: { status, label: own, headline, detail }, question }: Pick<Answer, "verdict" | "question">,
   numbers: readonly LargeNumber[],
   assumptions: readonly Assumption[] = [],
 ): VerdictData {
   const sorted = assumptions.toSorted((a, b) => Number(b.isKey ?? false) - Number(a.isKey ?? false));
   // A bare PASS would seem to contradict a headline about failed requests.
-  const label = status === "pass" ? { label: "OBJECTIVES MET" } : {};
-  return { status, ...label, question, headline, detail, numbers, assumptions: sorted.map(assumptionText) };
+  const label = own ?? (status === "pass" ? "OBJECTIVES MET" : undefined);
+  return {
+    status,
+    ...(label && { label }),
+    question,
+    headline,
+    detail,
+    numbers,
+    assumptions: sorted.map(assumptionText),
+  };
 }
 
 /** Only the file's name is shown, so that a report does not depend on the folder in which it was made. */

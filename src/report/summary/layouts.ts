@@ -1,99 +1,152 @@
-/** Puts the ranking of layouts into words: which one to choose, why, and what it does not survive. */
+/** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 import { listText } from "../../base/words.js";
-import type { LayoutRanking, Merit, RatedLayout } from "../layout-ranking.js";
+import { choose } from "../../experiments/statistics/choice.js";
+import {
+  isMissedIn,
+  type LayoutRanking,
+  type Merit,
+  type RatedLayout,
+  severityOf,
+  writeCriteria,
+} from "../layout-ranking.js";
 import {
   applicationLatencies,
+  cellOf,
+  isReplicatedDifferently,
   LATENCY_HEADER,
   latencyText,
+  OUTAGES,
   outcomeOf,
+  priceText,
+  SHORTFALLS,
   type Shortfall,
   shortfallOf,
 } from "../layouts.js";
 import { availabilityText } from "../recovery-text.js";
+import { chooseText, nearestSentence } from "./choice-text.js";
 
-const MERITS: Readonly<Partial<Record<Merit, string>>> = {
-  data: "the least data loss",
-  writes: "the fastest writes",
-  recovery: "the fastest recovery",
-};
-
-const SHORTFALLS: Readonly<Record<Shortfall, string>> = {
-  notRun: "not run",
+const CLAUSES: Readonly<Record<Shortfall, string>> = {
+  notRun: "nothing was tested",
   wasDown: "a Service was already down",
-  none: "no recovery",
-  repair: "requests fail until the repair",
-  manual: "needs manual action",
-  noQuorum: "etcd loses its quorum",
-  dataLoss: "loses data",
-  noTraffic: "not measured without workload.traffic",
+  untilRepair: "requests fail until the repair",
+  unknown: "the run ended before the recovery",
+  noQuorum: "a quorum stays lost",
+  manual: "the recovery needs manual action",
+  dataLoss: "data is lost",
+  pending: "pods stay Pending",
+  noTraffic: "workload.traffic is needed to measure the recovery",
 };
-
-const NAMES_MAX = 4;
 
 /** The first sentence is the answer. */
 export function layoutSentences(ranking: LayoutRanking): string[] {
-  const { shared, unshared, rated, layouts, chosen } = ranking;
-  const finished = layouts.filter(({ isFinished }) => isFinished);
-  if (shared.length === 0 && chosen.length === 0)
+  const { shared, unshared, rated, ranked, chosen } = ranking;
+  if (shared.length + rated.length === 0)
     return [
       "The layouts have no failure in common, so they are not ranked.",
       "Give their failures the same names, or use --each-failure.",
     ];
-  if (finished.length === 0) return ["No layout has a finished run of each failure."];
-  const unfinished = layouts.filter(({ isFinished }) => !isFinished).map(({ name }) => name);
-  const shortfalls = (chosen.length > 0 ? chosen : finished).flatMap(({ cells }) =>
-    cells.flatMap((cell) => {
-      const shortfall = shortfallOf(outcomeOf(cell));
-      const isRelevant = chosen.length > 0 || shared.includes(cell.failure);
-      return shortfall !== null && isRelevant ? `${cell.failure} (${SHORTFALLS[shortfall]})` : [];
-    }),
-  );
+  if (chosen.length === 0)
+    return [
+      "No layout has a finished run in which each failure occurred.",
+      "A failure that has only rates seldom occurs in a run; use --each-failure.",
+    ];
   const listed = (label: string, names: readonly string[]): string[] =>
-    names.length === 0 ? [] : [`${label}: ${listText([...new Set(names)])}.`];
+    names.length === 0 ? [] : [`${label}: ${listText(names)}.`];
   return [
-    ...choiceSentences(ranking),
+    choiceSentence(ranking),
+    ...avoidSentences(ranking),
+    ...shortfallSentences(chosen),
     ...yearSentences(ranking),
-    ...listed("Not survived", shortfalls),
     ...tradeOff(ranking),
     ...listed(
-      "Not ranked, because some layouts lack them",
+      "Not compared, because some layouts lack them",
       unshared.filter((failure) => !rated.includes(failure)),
     ),
-    ...listed("Not ranked, because runs are missing", unfinished),
+    ...listed(
+      "Not ranked, because runs are missing",
+      ranked.filter(({ isFinished }) => !isFinished).map(({ name }) => name),
+    ),
   ];
 }
 
-function choiceSentences({ shared, unshared, layouts, chosen, merits }: LayoutRanking): string[] {
-  const survived = layouts[0]?.survived ?? 0;
+/** Whether the choice is a recommendation. It is none if all tie, or if the best recovers from nothing and is no more available. */
+export function isRecommended({ chosen: [best], passes, steps, hasObjectives }: LayoutRanking): boolean {
+  const works =
+    hasObjectives || (best?.recovered ?? 0) > 0 || steps.some(({ merit }) => merit === "availability");
+  return passes && steps.length > 0 && works;
+}
+
+function choiceSentence(ranking: LayoutRanking): string {
+  const { shared, unshared, chosen, passes, steps, hasObjectives } = ranking;
+  const names = chosen.map(({ name }) => name);
+  if (!passes) return nearestSentence(ranking, names, "layout");
+  const [best] = chosen;
   const failures = `${unshared.length > 0 ? "shared " : ""}failure${shared.length === 1 ? "" : "s"}`;
-  const unaided = "without manual action or data loss";
-  const count = `${survived} of ${shared.length} ${failures} ${unaided}`;
-  if (chosen.length === 0 && survived === 0)
-    return [
-      `No layout is shown to survive ${shared.length === 1 ? shared[0] : `any of the ${failures}`} ${unaided}.`,
-    ];
-  if (chosen.length === 0) return [`No layout is better than another: each survives ${count}.`];
-  const [subject, survives, has] =
-    chosen.length === 1 ? ["it", "survives", "has"] : ["they", "survive", "have"];
-  const reasons = merits.flatMap((merit) => MERITS[merit] ?? []);
-  const year = merits.includes("availability") ? chosen[0]?.year : undefined;
-  const ground = year
-    ? `${has} the best expected availability, ${availabilityText(year)}`
-    : `${survives} ${count}`;
-  return [
-    `Choose ${namesText(chosen)}: ${subject} ${ground}.`,
-    ...(reasons.length === 0
+  const recovers = `recovers by itself from ${best?.recovered} of ${shared.length} ${failures}`;
+  const ground = hasObjectives
+    ? `meets every objective${best?.hasUntested ? " that was tested" : ""}`
+    : recovers;
+  if (best === undefined || !isRecommended(ranking))
+    return hasObjectives || best?.recovered !== 0
+      ? `No layout is clearly better than another: each ${ground}.`
+      : `No layout is shown to recover by itself from ${shared.length === 1 ? shared[0] : `any of the ${failures}`}.`;
+  const merits = steps.map(({ merit }) => merit);
+  const price = priceText(best);
+  const advantages: Partial<Record<Merit, string>> = {
+    capacity: "the most capacity left",
+    availability: `the best expected availability, ${best.year && availabilityText(best.year)}`,
+    data: "the least data loss",
+    writes: "the fastest writes",
+    recovery: "the fastest recovery",
+    price: "the lowest price",
+  };
+  const [advantage] = merits.flatMap((merit) => advantages[merit] ?? []);
+  const reason = `${ground}${advantage === undefined ? "" : `, with ${advantage}`}`;
+  return `${chooseText(names)} ${reason}${price && chosen.length === 1 ? `, for ${price} a month` : ""}.`;
+}
+
+const AVOIDED_MAX = 2;
+
+/** Names the worst layouts, each with the failure under which it falls furthest behind the chosen one. */
+function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
+  const sentences = steps.flatMap(({ merit, removed }) =>
+    removed.toReversed().flatMap(({ name, cells }) => {
+      if (merit === "placement") return `Avoid ${name}, which leaves pods Pending without any failure.`;
+      if (best === undefined || !["objectives", "survival", "availability", "capacity"].includes(merit))
+        return [];
+      const behind = cells.filter((cell) => {
+        const own = cellOf(best, cell.failure);
+        if (merit === "objectives" && isMissedIn(cell) && !(own && isMissedIn(own))) return true;
+        return own !== undefined && severityOf(cell) > severityOf(own);
+      });
+      const [worst] = behind.sort((a, b) => severityOf(b) - severityOf(a));
+      if (worst === undefined) return [];
+      const shortfall = shortfallOf(outcomeOf(worst));
+      const isMiss = isMissedIn(worst) && !OUTAGES.some((one) => one === shortfall);
+      return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? "it misses an objective" : CLAUSES[shortfall]}.`;
+    }),
+  );
+  return sentences.slice(0, AVOIDED_MAX);
+}
+
+const SHORTFALLS_MAX = 3;
+
+/** Says what remains wrong with the best layout. */
+function shortfallSentences([best]: readonly RatedLayout[]): string[] {
+  const sentences = SHORTFALLS.flatMap((shortfall) => {
+    const cells = best?.cells.filter((cell) => shortfallOf(outcomeOf(cell)) === shortfall) ?? [];
+    const failures = cells.map(({ failure }) => failure);
+    return failures.length === 0
       ? []
-      : [
-          `Of the layouts that ${year ? "are as available" : "survive as many"}, ${subject} ${has} ${listText(reasons)}.`,
-        ]),
-  ];
+      : `With ${best?.name}, ${CLAUSES[shortfall]} under ${listText(failures, 2)}.`;
+  });
+  return sentences.slice(0, SHORTFALLS_MAX);
 }
 
 /** Says what the expected availability leaves out. */
-function yearSentences({ layouts, shared, rated }: LayoutRanking): string[] {
-  const [best] = layouts;
-  if (best === undefined || !layouts.some(({ ownYear }) => ownYear)) return [];
+function yearSentences({ ranked, shared, rated }: LayoutRanking): string[] {
+  const [best] = ranked;
+  if (best === undefined || !ranked.some(({ ownYear }) => ownYear)) return [];
   if (rated.length === 0)
     return ["Availability is not compared, because no failure has rates in every layout."];
   const unrated = shared.filter((failure) => !rated.includes(failure));
@@ -108,19 +161,18 @@ function yearSentences({ layouts, shared, rated }: LayoutRanking): string[] {
   ];
 }
 
-function tradeOff({ chosen, faster }: LayoutRanking): string[] {
-  if (faster.length === 0) return [];
-  const layouts = [...faster.slice(0, 1), ...chosen.slice(0, 1)];
-  const [application] = applicationLatencies(layouts);
-  const [fast, slow] = application?.texts ?? layouts.map(({ latencies }) => latencyText(latencies));
+/** Names a layout that lost only by its data loss, and whose writes are faster. */
+function tradeOff({ chosen, steps }: LayoutRanking): string[] {
+  const lossy = steps.find(({ merit }) => merit === "data")?.removed ?? [];
+  const [best] = chosen;
+  const fastest = choose([...chosen, ...lossy], [], writeCriteria([...chosen, ...lossy])).chosen;
+  const [faster] = fastest;
+  if (best === undefined || faster === undefined || fastest.some((one) => chosen.includes(one))) return [];
+  const [application] = applicationLatencies([faster, best]).filter(({ of }) =>
+    isReplicatedDifferently(of, [faster, best]),
+  );
+  const [fast, slow] = application?.texts ?? [faster, best].map(({ latencies }) => latencyText(latencies));
   return [
-    `If you can accept more data loss, choose ${namesText(faster)}: the ${application?.header ?? LATENCY_HEADER} is ${fast} instead of ${slow}.`,
+    `If you can accept more data loss, choose ${faster.name}: the ${application?.header ?? LATENCY_HEADER} is ${fast} instead of ${slow}.`,
   ];
-}
-
-function namesText(layouts: readonly RatedLayout[]): string {
-  const names = layouts.map(({ name }) => name);
-  if (names.length > NAMES_MAX)
-    names.splice(NAMES_MAX - 1, names.length, `one of ${names.length - NAMES_MAX + 1} more`);
-  return names.length === 1 ? names.join() : `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
 }

@@ -15,19 +15,6 @@ export function showsDifference({ rows }: Ranking): boolean {
   );
 }
 
-/** Whether the runs separate any candidate from the baseline. */
-export function differsFromBaseline(ranking: Ranking): boolean {
-  const isUnfinished = ({ censored }: RankedRow): boolean => censored > 0;
-  const baseline = ranking.rows.find(({ isBaseline }) => isBaseline);
-  if (baseline === undefined || !showsDifference(ranking)) return false;
-  return ranking.rows.some(
-    (row) =>
-      row.difference?.significant === true ||
-      row.isAlwaysBehind === true ||
-      isUnfinished(row) !== isUnfinished(baseline),
-  );
-}
-
 /** `noun` is what is ranked, in the plural. The first sentence stands alone, and any other qualifies it. */
 function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[] {
   const { rows, unit } = ranking;
@@ -52,9 +39,8 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
       ...(unfinished === "" ? [] : [`${capitalised(unfinished)}${unrankedText(ranking)}.`]),
     ];
   if (measured.some(({ isAlwaysBehind }) => isAlwaysBehind)) {
-    const runs = best.runs === 1 ? "in the only run" : `in each of ${best.runs} runs`;
     const [lead = "", ...doubt] = leadSentences(ranking, observedRows(measured), isFirst);
-    return [lead, `That held ${runs}; add replications to confirm it.`, ...doubt];
+    return [lead, unconfirmedSentence(best), ...doubt];
   }
   const range = meansText(measured, unit);
   if (unfinished !== "" && ranking.metric === "rto" && measured.length <= rows.length / 2) {
@@ -79,13 +65,17 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   const opening =
     best.runs <= FEW_RUNS && areFarApart(measured, unit) ? `With only ${best.runs} runs, the` : "The";
   return [
-    `${opening} ${measured.length} ${noun} show no significant difference in ${phrase} (${range}).`,
+    `${opening} ${measured.length} ${noun} show no clear difference in ${phrase} (${range}).`,
     ...bestMean,
   ];
 }
 
+export function unconfirmedSentence({ runs }: RankedRow): string {
+  return `That held in ${runs === 1 ? "the only run" : `each of ${runs} runs`}; add replications to confirm it.`;
+}
+
 /** Names the metric after "the". */
-function phraseOf(ranking: Ranking): string {
+export function phraseOf(ranking: Ranking): string {
   const metric = METRICS.Scenario.find(ranking.metric);
   return metric !== undefined && ranking.metric in WAIT_CLAUSES
     ? metricPhrase(metric, ranking.of)
@@ -122,15 +112,6 @@ function tieSentence(
   if (isNegligible) return `${subject} within 1 % of ${other}.`;
   if (replications === null) return `${subject} too close to ${other} to estimate the runs needed.`;
   return `About ${amountText(Number(replications.toPrecision(2)), "times")} runs would separate ${names} from ${other}.`;
-}
-
-/** Returns the candidate of which the ranking's first sentence says that it alone is the best. */
-export function soleLeader({ rows, unit }: Ranking): string | undefined {
-  const measured = rows.filter(({ mean }) => mean !== null);
-  const ranked = measured.some(({ isBehindBest }) => isBehindBest) ? measured : observedRows(measured);
-  const tied = ranked.filter(({ isBehindBest }) => !isBehindBest);
-  const [leader, second] = leadersOf(tied, unit);
-  return tied.length < ranked.length && second === undefined ? leader?.name : undefined;
 }
 
 /** If the runs are too few for significance, a candidate counts as behind if it was so in each of them. */
@@ -179,7 +160,7 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
   const doubt = [
     ...(close.length === 0
       ? []
-      : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not significantly behind${where}.`]),
+      : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind${where}.`]),
     ...(scattered.length === 0
       ? []
       : [`The runs of ${namesText(scattered)} vary too much${where} to confirm a difference.`]),
@@ -214,7 +195,7 @@ function meansText(rows: readonly RankedRow[], unit: string): string {
   );
 }
 
-function unfinishedText({ rows, metric }: Ranking): string {
+export function unfinishedText({ rows, metric }: Ranking): string {
   const unfinished = rows.filter(({ censored }) => censored > 0);
   if (unfinished.length === 0) return "";
   const sum = (count: (row: RankedRow) => number): number =>
@@ -249,31 +230,13 @@ const UNFINISHED_CLAUSES: Readonly<Record<string, string>> = {
  * The sentences of the first ranking, followed by those of the next one that shows a difference. If the user chose
  * the metrics (`areDeclared`), the absence of a difference is an answer too.
  */
-export function rankingSentences(rankings: readonly Ranking[], noun: string, areDeclared = false): string[] {
-  return mainRankings(rankings, areDeclared).flatMap((ranking, index) =>
-    sentencesOf(ranking, noun, index === 0),
-  );
-}
-
-/** Like {@link rankingSentences}, for a text that is about the baseline. It says only how other policies differ from it. */
-export function sentencesAgainst(
-  baseline: string,
-  rankings: readonly Ranking[],
-  areDeclared: boolean,
+export function rankingSentences(
+  [first, ...others]: readonly Ranking[],
+  noun: string,
+  areDeclared = false,
 ): string[] {
-  return mainRankings(rankings, areDeclared).flatMap((ranking) =>
-    showsDifference(ranking) && areAllCompared(ranking) && !differsFromBaseline(ranking)
-      ? `No policy differs significantly from ${baseline} in ${lowerCased(metricTitle(ranking.label, ranking.of))}.`
-      : sentencesOf(ranking, "policies", false),
-  );
-}
-
-/** A candidate has no value to compare if none of its runs finished, or if no failure affected it. */
-function areAllCompared({ rows }: Ranking): boolean {
-  return rows.every(({ isBaseline, difference }) => isBaseline || difference !== null);
-}
-
-function mainRankings([first, ...others]: readonly Ranking[], areDeclared: boolean): Ranking[] {
   const second = others.find(showsDifference) ?? (areDeclared ? others[0] : undefined);
-  return [first, second].filter((ranking) => ranking !== undefined);
+  return [first, second].flatMap((ranking, index) =>
+    ranking ? sentencesOf(ranking, noun, index === 0) : [],
+  );
 }

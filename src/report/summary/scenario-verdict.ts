@@ -8,7 +8,7 @@ import { verdictOf, withPolicy } from "./prose.js";
 import type { Headline, ObjectiveResult, ServiceRow } from "./types.js";
 
 export function scenarioVerdict(
-  { sentences, baseline }: ComparisonAnswer,
+  { sentences, choice }: ComparisonAnswer,
   policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
 ): Headline {
@@ -18,16 +18,17 @@ export function scenarioVerdict(
   const warns =
     (measured === "pass" && (uncovered.length > 0 || facts.some((fact) => fact.warns))) ||
     (measured === "none" && facts.some((fact) => fact.warnsAlways));
-  const status = warns ? "warn" : measured;
+  const isWorkLeft = choice?.steps.some(({ merit }) => merit === "placement" || merit === "jobs") === true;
+  const status = warns || (isWorkLeft && measured !== "fail") ? "warn" : measured;
   const stated = objectiveSentences(objectives);
-  // A comparison whose policies differ leads with its ranking.
-  const hasFailures = baseline === "" && policies.some(({ recovery }) => recovery !== null);
+  // A comparison leads with its choice.
+  const hasFailures = choice === undefined && policies.some(({ recovery }) => recovery !== null);
   const isMissFirst = status === "fail" && (policies.length === 1 || hasFailures);
   const wasDown = policies.length === 1 && facts[0]?.kind === "alreadyDown";
   if (!wasDown && (isMissFirst || (hasFailures && (status === "pass" || measured === "warn"))))
     return verdictOf(status, [...stated, ...sentences]);
   const { lead, note } = warns
-    ? reasonForWarning(policies, uncovered, baseline === "")
+    ? reasonForWarning(policies, uncovered, choice === undefined)
     : { lead: [], note: [] };
   // In a comparison, the second sentence can be about the policy that the note concerns.
   const place = Math.min(policies.length, 2);

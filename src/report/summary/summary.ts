@@ -48,7 +48,7 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
   const policies = input.policies.map(outcomeOf);
   const shown = policies.find(({ results }) => results.runs.length > 0);
   const { results, services, causes, recovery } = shown ?? outcomeOf("");
-  const answer =
+  const answer: ComparisonAnswer =
     shown === undefined
       ? NOTHING_FINISHED
       : policies.length === 1
@@ -61,6 +61,7 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
     verdict: scenarioVerdict(answer, policies, objectives),
     question,
     rankings,
+    ...(answer.choice && { choice: answer.choice }),
     policy: results.policy,
     runs: results.runs.length,
     baseline,

@@ -11,6 +11,7 @@ import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import type { RankedCause } from "../causes.js";
+import type { PolicyChoice } from "../policy-choice.js";
 import type { RankedFact } from "./facts/table.js";
 
 /**
@@ -24,6 +25,8 @@ export type Status = "pass" | "warn" | "fail" | "none";
 
 export interface Headline {
   readonly status: Status;
+  /** Replaces the status where it is shown, if that concerns only some of the candidates. */
+  readonly label?: string;
   /** One short sentence that answers the question. */
   readonly headline: string;
   /** The sentences that support the headline, or "". */
@@ -41,16 +44,20 @@ export interface Answer {
   readonly question: string;
   /** The metric that decides comes first. A scenario with one policy has none. */
   readonly rankings: readonly Ranking[];
+  /** The best candidate and those that tie with it. A scenario with one policy has none. */
+  readonly choice?: Pick<PolicyChoice, "chosen" | "passes">;
   /** Absent if everything that matters was simulated. */
   readonly unmodelled?: readonly Unmodelled[];
 }
 
 export interface Summary extends Answer {
+  /** In a comparison: the policies to choose, and why the others are ruled out. */
+  readonly choice?: PolicyChoice;
   /** The policy that the fields below describe, unless they name another. It is the baseline of a comparison. */
   readonly policy: string;
   /** The number of its runs that finished. */
   readonly runs: number;
-  /** In a comparison whose verdict is about the ranking: what happened under `policy`. Otherwise "". */
+  /** In a comparison: what happened under `policy`. Otherwise "". */
   readonly baseline: string;
   /** The injected failures as a sentence, or "". */
   readonly incident: string;

@@ -17,7 +17,7 @@ export function withUnmodelled<Result extends Answer>(
     ...sentences,
     ...unmodelledSentences(unmodelled),
   ]);
-  return { ...answer, verdict, unmodelled };
+  return { ...answer, verdict: { ...answer.verdict, ...verdict }, unmodelled };
 }
 
 export function unmodelledSentences(unmodelled: readonly Unmodelled[]): string[] {

@@ -2,13 +2,15 @@
 
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
-import { rankLayouts } from "../layout-ranking.js";
+import type { VariantChoice } from "../../experiments/results/rankings.js";
+import { isMissedIn, rankLayouts } from "../layout-ranking.js";
 import type { LayoutsView } from "../layouts-view.js";
 import type { EvaluatedObjective } from "../report-input.js";
+import { alternativesText, failLabel, meanText, nearestSentence } from "./choice-text.js";
 import { layoutSentences } from "./layouts.js";
 import { objectiveResults, worstStatus } from "./objectives.js";
 import { verdictOf } from "./prose.js";
-import { rankingSentences } from "./ranking-text.js";
+import { phraseOf, rankingSentences } from "./ranking-text.js";
 import type { Answer, Status } from "./types.js";
 
 /**
@@ -22,6 +24,7 @@ export function studyAnswer(
     separateFailures,
   }: Pick<StudyPlan, "question" | "separateFailures"> & { readonly rankBy?: string },
   rankings: readonly Ranking[],
+  choice: VariantChoice,
   verdicts: readonly EvaluatedObjective[],
   rival?: Rival,
 ): Answer {
@@ -33,13 +36,49 @@ export function studyAnswer(
       ? [`${rival.name} has the better mean under ${rival.wins} of the ${rival.circumstances} circumstances.`]
       : []),
   ];
-  const all = sentences.length === 0 ? ["No run finished."] : [...sentences, ...notes];
-  return { verdict: verdictOf(statusOf(verdicts), all), question, rankings };
+  const ruling = variantSentences(choice, rankings[0]);
+  const all =
+    sentences.length === 0
+      ? ["No run finished."]
+      : [...ruling, ...(ruling.length === 0 ? sentences : []), ...notes];
+  const { chosen, passes } = choice;
+  return { verdict: verdictOf(statusOf(verdicts), all), question, rankings, choice: { chosen, passes } };
+}
+
+/** Returns nothing if the ranking can speak for itself, because none of its leaders fails a requirement. */
+function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): string[] {
+  const { chosen, passes, ranked, steps } = choice;
+  if (ranking === undefined || ranked.length < 2) return [];
+  const faults = new Map(
+    steps.flatMap(({ merit, removed }) =>
+      merit === "primary" ? [] : removed.map((name) => [name, merit] as const),
+    ),
+  );
+  const leader = ranking.rows.find((row) => row.mean !== null && !row.isBehindBest && faults.has(row.name));
+  if (passes && leader === undefined) return [];
+  const meanOf = (name: string | undefined): string =>
+    ranking.rows.flatMap((row) => (row.name === name ? meanText(row, ranking) : [])).join();
+  if (!passes)
+    return [
+      nearestSentence(choice, chosen, "variant"),
+      `With ${chosen[0]}, the ${phraseOf(ranking)} is ${meanOf(chosen[0])}.`,
+    ];
+  const isMissed = faults.get(leader?.name ?? "") === "objectives";
+  return [
+    `Choose ${alternativesText(chosen)}: of the variants that ${isMissed ? "meet every objective" : "place their pods"}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
+    `${leader?.name} has ${meanOf(leader?.name)}, but ${isMissed ? "misses an objective" : "leaves more pods Pending"}.`,
+  ];
 }
 
 export function layoutsAnswer(view: LayoutsView, verdicts: readonly EvaluatedObjective[]): Answer {
-  const sentences = layoutSentences(rankLayouts(view));
-  return { verdict: verdictOf(statusOf(verdicts), sentences), question: "", rankings: [] };
+  const ranking = rankLayouts(view);
+  const status = statusOf(verdicts);
+  const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
+  // An outcome that is not known is no pass.
+  const verdict = verdictOf(status === "pass" && missing > 0 ? "warn" : status, layoutSentences(ranking));
+  const label = status === "fail" && failLabel(missing, view.layouts.length);
+  const choice = { chosen: ranking.chosen.map(({ name }) => name), passes: ranking.passes };
+  return { verdict: { ...verdict, ...label }, question: "", rankings: [], choice };
 }
 
 function statusOf(verdicts: readonly EvaluatedObjective[]): Status {

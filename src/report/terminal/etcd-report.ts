@@ -11,11 +11,12 @@ import { HOUR, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
 import type { EtcdDetails } from "../experiment-details.js";
+import { rankingTable } from "../ranking-table.js";
 import { closeAmountText } from "../summary/spread.js";
 import { SummaryIndex } from "../summary-index.js";
 import { estimateText, NONE, neverText, rangeText } from "./estimates.js";
 import { type PlotPoint, plotLines } from "./plot.js";
-import { rankingLines } from "./summary-tables.js";
+import { rankingLines } from "./ranking.js";
 import type { VariantTables } from "./variant-output.js";
 import { headedBlocks, headedLines, wrapped } from "./wrap.js";
 
@@ -45,7 +46,7 @@ export function etcdTables(
   const written = files.length === 0 ? [] : [`Written to ${folder}: ${files.join(", ")}`];
   return {
     main: [...main, ...prose([...noteLines(view), ...slowLines(view)])],
-    best: (rowsMax) => rankingLines(answer.rankings, width, study.rankBy ?? "VARIANT", rowsMax),
+    best: (rowsMax) => rankingLines(rankingTable(answer.rankings), width, study.rankBy ?? "VARIANT", rowsMax),
     further: [...tables, prose([...headLines(result), ...written])],
     caveats: complete ? [] : [`Incomplete: ${runs.length} of ${jobs.length} runs finished.`],
   };

@@ -7,11 +7,20 @@ import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
+import { rankingTable } from "../ranking-table.js";
 import { assumptionsText } from "../summary/prose.js";
-import { differenceText, estimateText, NONE, plainValueText, SIGNIFICANT, shortest } from "./estimates.js";
-import { rankingLines } from "./summary-tables.js";
+import {
+  differenceText,
+  estimateText,
+  NONE,
+  plainValueText,
+  shortest,
+  significanceNote,
+} from "./estimates.js";
+import { rankingLines } from "./ranking.js";
 import type { VariantTables } from "./variant-output.js";
 import { headedBlocks, wrapped } from "./wrap.js";
 
@@ -35,7 +44,7 @@ export function studyTables(
   const prose = (texts: readonly string[]): string[] => texts.flatMap((text) => wrapped(text, width, "  "));
   return {
     main: primaryLines(plan, results, width),
-    best: (rowsMax) => rankingLines(results.answer.rankings, width, "VARIANT", rowsMax),
+    best: (rowsMax) => rankingLines(rankingTable(results.answer.rankings), width, "VARIANT", rowsMax),
     further: [
       tornado,
       prose(powerLines(summary.primary, summary.rows, plan)),
@@ -74,6 +83,7 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   const { primary, also } = plan;
   const own = summary.rows.filter((row) => isOf(primary, row));
   const [baseline] = plan.policies;
+  const compared = comparisonsAmong(summary.primary);
   const differences = new Map(
     summary.primary.map((row) => [
       `${row.variant}/${row.policy}/${row.baselineVariant !== row.variant}`,
@@ -82,7 +92,7 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   );
   const difference = (row: VariantRow, isToVariant: boolean): string => {
     const found = differences.get(`${row.variant}/${row.policy}/${isToVariant}`);
-    return found === undefined ? NONE : correctedText(found);
+    return found === undefined ? NONE : correctedText(found, compared);
   };
   const others = new Map(
     summary.rows.map((row) => [`${row.variant}/${row.policy}/${row.metric}/${row.of}`, row]),
@@ -118,23 +128,15 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   ];
   const lines = headedBlocks({ header, rows, labelColumns: labelHeader.length }, width);
   if (own.length > ROWS_MAX) lines.push(`… ${own.length - ROWS_MAX} more in summary.csv`);
-  const compared = summary.primary.length;
-  if (compared > 0) {
-    const together = compared === 1 ? "" : ` after correcting for ${compared} comparisons`;
-    const constant = summary.primary.some((row) => row.difference.constant)
-      ? ", or identical in every replication"
-      : "";
-    lines.push(...wrapped(`${SIGNIFICANT} significant at 95 %${together}${constant}`, width, "  "));
-  }
+  if (summary.primary.length > 0) lines.push(...wrapped(significanceNote(compared), width, "  "));
   return lines;
 }
 
-/**
- * Formats a difference from the baseline. It gets a star only if it is still significant after the correction
- * for multiple comparisons, or if it is the same in every replication, which no test can evaluate.
- */
-function correctedText({ difference, significantCorrected, unit }: VariantComparison): string {
-  return differenceText({ ...difference, significant: difference.constant || significantCorrected }, unit);
+/** Formats a difference from the baseline, with its interval corrected for that many comparisons. */
+function correctedText({ difference, unit }: VariantComparison, comparisons: number): string {
+  const { margin, significant } = testedDifference(difference, comparisons);
+  const ci95High = margin === null ? null : (difference.mean ?? 0) + margin;
+  return differenceText({ ...difference, ci95High, significant }, unit);
 }
 
 function tornadoLines(plan: StudyPlan, { summary }: StudyDetails, width: number): string[] {
@@ -151,7 +153,9 @@ function tornadoLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
         plan.policies.length > 1 ? `${from}  ${policy}` : from,
         ...metrics.map((name) => {
           const cell = cells.find(({ comparison }) => isOf(name, comparison));
-          return cell === undefined ? NONE : correctedText(cell.comparison);
+          return cell === undefined
+            ? NONE
+            : correctedText(cell.comparison, comparisonsAmong(summary.primary));
         }),
       ];
     });

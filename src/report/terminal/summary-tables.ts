@@ -1,17 +1,12 @@
-/** The tables of the summary: the Services, the key numbers and the ranking of the policies. */
-import { isJobMetric } from "../../base/metrics/job-metrics.js";
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { counted, type TextTable, tableLines } from "../../base/text-table.js";
-import { tieSentences } from "../summary/ranking-text.js";
+import { counted, tableLines } from "../../base/text-table.js";
 import { isHarmed } from "../summary/services.js";
-import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
+import { runValueText } from "../summary/spread.js";
 import type { KeyNumber, ServiceRow, Spread, Summary } from "../summary/types.js";
-import { differenceText, NONE, SIGNIFICANT } from "./estimates.js";
+import { NONE } from "./estimates.js";
 import { type Line, styledLines } from "./styles.js";
-import { headedLines, wrapped } from "./wrap.js";
+import { wrapped } from "./wrap.js";
 
 const ROWS_MAX = 5;
-const TIES_MAX = 2;
 
 /** Lists the most harmed Services, and counts the others. It is empty if no request failed. */
 export function serviceLines({ services, failures, runs }: Summary, width: number, showAll: boolean): Line[] {
@@ -105,91 +100,4 @@ export function keyNumberLines(numbers: readonly KeyNumber[], runs: number): Lin
   const rows = numbers.map((number) => [number.label, ...spreadCells(number, number.unit, runs)]);
   const lines = tableLines({ header, rows });
   return [...styledLines(lines.slice(0, 1), "dim"), ...lines.slice(1)];
-}
-
-/** The policies in the order of the first ranking. The other rankings add a column each while they fit. */
-export function rankingLines(
-  [first, ...others]: readonly Ranking[],
-  width: number,
-  title: string,
-  rowsMax: number,
-): Line[] {
-  if (first === undefined) return [];
-  const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
-  const rows = first.rows.slice(0, rowsMax);
-  // For jobs, the p95 of the wait and the makespan say more.
-  const hasWorst = !isJobMetric(first.metric) || others.length === 0;
-  const tableOf = (more: readonly Ranking[]): TextTable => ({
-    header: [
-      title,
-      titleOf(first),
-      `vs ${baseline}`,
-      ...(hasWorst ? ["worst run"] : []),
-      ...more.map(titleOf),
-    ],
-    rows: rows.map((row) => [
-      row.name,
-      meanCell(row, first.unit),
-      differenceCell(row, first),
-      ...(hasWorst ? [worstCell(row, first.unit)] : []),
-      ...more.map(({ rows: own, unit }) => {
-        const cell = own.find(({ name }) => name === row.name);
-        return `${meanCell(cell, unit)} ${cell?.difference?.significant === true ? SIGNIFICANT : " "}`;
-      }),
-    ]),
-  });
-  const shown = [...others];
-  const fits = (): boolean => headedLines(tableOf(shown), width).every((line) => line.length <= width);
-  while (shown.length > 0 && !fits()) shown.pop();
-  const lines = headedLines(tableOf(shown), width);
-  const more = first.rows.length - rows.length;
-  const note = `Means of ${counted(Math.max(...first.rows.map(({ runs }) => runs)), "run")}. ${SIGNIFICANT} differs from ${baseline} at 95 % confidence${first.comparisons > 1 ? `, corrected for ${first.comparisons} comparisons` : ""}`;
-  const isCensored = [first, ...shown].some((ranking) => ranking.rows.some(({ censored }) => censored > 0));
-  const notes = [
-    `${note}.`,
-    ...(isCensored ? ["> is a lower bound: the runs in parentheses ended too early."] : []),
-    ...tieSentences({ ...first, rows }).slice(0, TIES_MAX),
-  ];
-  return [
-    ...styledLines(lines.slice(0, -rows.length), "dim"),
-    ...lines.slice(-rows.length),
-    ...styledLines(
-      [...(more > 0 ? [`… and ${more} more in summary.csv`] : []), ...wrapped(notes.join(" "), width)],
-      "dim",
-    ),
-  ];
-}
-
-function titleOf({ label, of }: Ranking): string {
-  return metricTitle(label, of);
-}
-
-function meanCell(row: RankedRow | undefined, unit: string): string {
-  if (row === undefined || row.runs === 0) return NONE;
-  const text = closeAmountText(row.mean ?? row.meanAtLeast ?? 0, unit);
-  return row.mean === null ? `> ${text} (${row.censored} of ${row.runs})` : text;
-}
-
-function worstCell({ worst }: RankedRow, unit: string): string {
-  if (worst === null) return NONE;
-  return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
-}
-
-/** Papers on batch scheduling give differences relative to the baseline's mean, unless one is a multiple of it. */
-function differenceCell({ difference }: RankedRow, { metric, unit, rows }: Ranking): string {
-  if (difference === null) return "";
-  const { mean, halfWidth, significant } = difference;
-  const base = rows.find(({ isBaseline }) => isBaseline)?.mean ?? 0;
-  if (isJobMetric(metric) && base > 0 && rows.every((row) => (row.mean ?? 0) < 3 * base)) {
-    const percent = (value: number): string => {
-      const size = (100 * Math.abs(value)) / base;
-      return `${Number(size.toFixed(size < 10 ? 1 : 0))} %`;
-    };
-    const sign = percent(mean) === percent(0) ? "" : mean > 0 ? "+" : "−";
-    return `${sign}${percent(mean)}${halfWidth === null ? "" : ` ± ${percent(halfWidth)}`} ${significant ? SIGNIFICANT : " "}`;
-  }
-  return differenceText(
-    { mean, ci95High: halfWidth === null ? null : mean + halfWidth, significant, censored: 0, n: 0 },
-    unit,
-  );
 }

@@ -8,7 +8,9 @@ import { capitalised, nameText } from "../../base/words.js";
 import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import type { RankedCause } from "../causes.js";
 import { wasTriedInVain } from "../improvement-text.js";
+import { rankingTable } from "../ranking-table.js";
 import { yearlySentences } from "../recovery-text.js";
+import { openingOf } from "../summary/choice-text.js";
 import { mainCauseSentence } from "../summary/harm.js";
 import {
   assumptionsText,
@@ -17,6 +19,7 @@ import {
   mainCauses,
   STATUS_LABELS,
   settingText,
+  statedSentences,
   underText,
   unstated,
   verdictOf,
@@ -26,10 +29,11 @@ import { REQUEST_METRICS } from "../summary/services.js";
 import type { Headline, Status, Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { improvementLines } from "./improvements.js";
+import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
 import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, type Style, styledLines } from "./styles.js";
-import { keyNumberLines, rankingLines, serviceLines } from "./summary-tables.js";
+import { keyNumberLines, serviceLines } from "./summary-tables.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 /** The rank of each item of a list, for {@link growing}. */
@@ -66,9 +70,34 @@ export function summaryParagraphs(
   const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
   const title = summary.rankedUnder === undefined ? "POLICY" : `UNDER ${summary.rankedUnder}`;
   const policies = rankings[0]?.rows.length ?? 0;
+  const ranked = rankingTable(rankings, summary.choice);
+  const ranking = growing(RANKS.policies, policies, showAll, (count) =>
+    rankingLines(ranked, width, title, count),
+  );
+  const closing = [
+    ...objectiveSections(summary, line, showAll),
+    growing(RANKS.assumptions, assumptions.length, showAll, (count) =>
+      wrapped(assumptionsText(summary, count), line, "  "),
+    ),
+  ];
+  // The tables and causes of the baseline would distract from the choice.
+  if (summary.choice !== undefined && !showAll) {
+    const { verdict, rest } = openingOf(summary);
+    const outcome = statedSentences(summary.facts).slice(0, 1);
+    return [
+      [whole(0, verdictLines(verdict, width))],
+      [ranking],
+      rest
+        .filter((text) => !summary.objectives.some(({ sentence }) => sentence === text))
+        .map((text) => whole(0, wrapped(text, line, "  "))),
+      outcome.map((text) => whole(4, wrapped(withPolicy(policy, text), line, "  "))),
+      worstRunSections(summary, width, program),
+      closing,
+    ];
+  }
   return [
     [verdictSection(summary, width, showAll)],
-    [growing(RANKS.policies, policies, showAll, (count) => rankingLines(rankings, width, title, count))],
+    [ranking],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [
       recovery.map((form) => ({ ...form, rank: form.rank + (rankings.length > 0 ? 2 : 0) })),
@@ -97,12 +126,7 @@ export function summaryParagraphs(
     ],
     worstRunSections(summary, width, program),
     [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
-    [
-      ...objectiveSections(summary, line, showAll),
-      growing(RANKS.assumptions, assumptions.length, showAll, (count) =>
-        wrapped(assumptionsText(summary, count), line, "  "),
-      ),
-    ],
+    closing,
   ];
 }
 
@@ -136,11 +160,11 @@ function verdictSection(summary: Summary, width: number, showAll: boolean): Sect
   ];
 }
 
-export function verdictLines({ status, headline, detail }: Headline, width: number): Line[] {
+export function verdictLines({ status, label: own, headline, detail }: Headline, width: number): Line[] {
   const line = proseWidth(width);
   if (status === "none")
     return [...styledLines(wrapped(headline, line, "  "), "bold"), ...wrapped(detail, line, "  ")];
-  const label = { text: `${STATUS_LABELS[status]}  `, style: STATUS_STYLES[status] };
+  const label = { text: `${own ?? STATUS_LABELS[status]}  `, style: STATUS_STYLES[status] };
   return [
     ...labelledLines(label, { text: headline, style: "bold" }, line),
     ...labelledLines({ text: " ".repeat(label.text.length) }, { text: detail }, line),

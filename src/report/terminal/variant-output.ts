@@ -1,10 +1,12 @@
 /** Assembles the terminal output of an experiment with variants, and shortens it to one screen. */
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
+import { openingOf } from "../summary/choice-text.js";
 import type { Headline } from "../summary/types.js";
 import { fittedLines, SCREEN_LINES, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { variantVerdictLines } from "./variant-verdicts.js";
+import { proseWidth, wrapped } from "./wrap.js";
 
 export interface VariantTables {
   readonly main: readonly Line[];
@@ -27,17 +29,25 @@ const ROWS_MIN = 3;
 
 export function variantOutputLines(output: VariantOutput, width: number, showAll: boolean): Line[] {
   const { verdict, verdicts, main, best, further, caveats, report } = output;
-  const opening = [verdictLines(verdict, width), variantVerdictLines(verdicts, width, showAll)];
+  const opening = openingOf({ verdict });
+  const top = verdictLines(opening.verdict, width);
+  const notes = opening.rest.flatMap((text) => wrapped(text, proseWidth(width), "  "));
+  const below = [notes, variantVerdictLines(verdicts, width, showAll)];
   const closing = [...caveats, ...(report === undefined ? [] : [`Report: ${report}`])];
-  const all = joinedSections([...opening, main, ...further, closing]);
+  const all = joinedSections([top, main, ...below, ...further, closing]);
   if (showAll || all.length <= SCREEN_LINES) return all;
   const hint = styledLines(["--details prints all tables."], "dim");
   const always = (lines: readonly Line[]): Section => whole(0, lines);
-  const screen = (tables: readonly Section[]): Line[] =>
-    fittedLines([...opening.map(always), ...tables, always([...closing, ...hint])].map((one) => [one]));
-  const withMain = screen([always(main), ...further.map((lines) => whole(1, lines))]);
+  const screen = (table: Section, others: readonly Section[] = []): Line[] =>
+    fittedLines(
+      [always(top), table, ...below.map(always), ...others, always([...closing, ...hint])].map((one) => [
+        one,
+      ]),
+    );
+  const withMain = screen(
+    always(main),
+    further.map((lines) => whole(1, lines)),
+  );
   if (withMain.length <= SCREEN_LINES) return withMain;
-  return screen([
-    Array.from({ length: SCREEN_LINES }, (_, rank) => ({ rank, lines: best(ROWS_MIN + rank) })),
-  ]);
+  return screen(Array.from({ length: SCREEN_LINES }, (_, rank) => ({ rank, lines: best(ROWS_MIN + rank) })));
 }

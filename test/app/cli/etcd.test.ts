@@ -39,9 +39,7 @@ describe("seatrial etcd", () => {
     );
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     const lines = stdout.split("\n");
-    expect(lines[0]).toMatch(
-      /^With only 2 runs, the 2 variants show no significant difference in write outage/,
-    );
+    expect(lines[0]).toMatch(/^With only 2 runs, the 2 variants show no clear difference in write outage/);
     expect(lines).toContain("Question: What does a crash of the leader cost, by timers?");
     expect(lines).toContain('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
     expect(stdout).toMatch(/^ +first write after\n +crash +elections +write outage$/m);

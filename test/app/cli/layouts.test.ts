@@ -56,9 +56,7 @@ describe("a comparison of layouts", () => {
     expect(rows[1]?.slice(2)).toEqual([expect.stringMatching(/\ds$/), expect.stringMatching(/\ds$/)]);
     const page = workspace.read("out/report.html");
     expect(page).toContain("Centre a lost its power at 2m, permanently.");
-    expect(page).toContain(
-      "<h1>Choose two: it survives 1 of 1 shared failure without manual action or data loss.</h1>",
-    );
+    expect(page).toContain("<h1>Choose two: it recovers by itself from 1 of 1 shared failure.</h1>");
     expect(workspace.read("out/recovery.csv")).toMatch(
       /^layout,policy,failure,of,.*\none,default,centre-lost,service\/default\/web,1,600,none,/,
     );

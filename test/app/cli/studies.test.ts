@@ -57,9 +57,7 @@ describe("a study", () => {
   it("reports its primary metric and writes the comparisons to primary.csv", async () => {
     const { stdout } = await run("--out", "whole", "--resume");
     expect(stdout).toContain("How many nodes?\nnodes: 3 variants, 2 policies, 30 runs");
-    expect(stdout).toMatch(
-      /^With only 5 runs, the 6 variants show no significant difference in Pending pods/,
-    );
+    expect(stdout).toMatch(/^With only 5 runs, the 6 variants show no clear difference in Pending pods/);
     const rows = workspace.read("whole/primary.csv").trim().split("\n");
     // The file has a header and seven comparisons. The two policies are compared in each of the three
     // variants (3 rows), and for each policy two variants are compared with the first variant (4 rows).

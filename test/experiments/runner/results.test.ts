@@ -238,10 +238,12 @@ describe("the summary", () => {
           { metric: "startup", of: "cluster", value: value + replication * replication, unit: "s" },
         ],
       }));
-    const warningsOf = (...placed: number[]) =>
-      constantWarnings(
-        summarise(["a", "b"], [...runsOf("a", [366, 366, 366]), ...runsOf("b", placed)]).comparison,
-      );
+    const summaryOf = (placed: number[]) =>
+      summarise(["a", "b"], [...runsOf("a", [366, 366, 366]), ...runsOf("b", placed)]);
+    const warningsOf = (...placed: number[]) => constantWarnings(summaryOf(placed).comparison, []);
+    const { comparison, rows } = summaryOf([383, 383, 383]);
+    const randomArrivals = rows.map((row) => ({ ...row, metric: "podsCreated" }));
+    expect(constantWarnings(comparison, randomArrivals)).toEqual([]);
     expect(warningsOf(383, 383, 383)).toEqual([
       expect.stringMatching(
         /^the policies differ by the same amount in every replication \(placed, startup\)/,

@@ -9,6 +9,7 @@ import { waitingProbability } from "../../../src/cluster/load/rules/waiting.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import type { StudyPlan } from "../../../src/experiments/execution/study-plan.js";
+import { testedDifference } from "../../../src/experiments/statistics/clearly-better.js";
 import { meanInterval } from "../../../src/experiments/statistics/statistics.js";
 import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
 import type { FileSource } from "../../../src/kube/read/files.js";
@@ -98,7 +99,7 @@ export function isDifferent(pairs: readonly (readonly [number, number])[]): bool
     })),
   );
   summariser.add(0, runs);
-  return summariser.finish().primary.some(({ significantCorrected }) => significantCorrected === true);
+  return summariser.finish().primary.some(({ difference }) => testedDifference(difference, 1).significant);
 }
 
 function seeded({ model }: ScenarioModel, study: number): ScenarioModel["model"] {

@@ -65,7 +65,7 @@ export function addCompareCommand(program: Command, run: Run): void {
     )
     .option(
       "--objectives",
-      "with layouts: evaluate each scenario's objectives under each failure, and exit with 1 if one is missed",
+      "with layouts: list the objectives of each scenario under each failure, and exit with 1 if one is missed",
     )
     .addOption(
       wholeNumber(

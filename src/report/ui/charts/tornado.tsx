@@ -62,7 +62,7 @@ function Drawing({ data, width }: { readonly data: TornadoChartData; readonly wi
             {fittedText(name, width, 13, 600)}
           </text>
           {own.map((bar, index) => {
-            const { mean = 0, halfWidth = null } = bar.difference ?? {};
+            const { mean = 0, margin = null } = bar.difference ?? {};
             const y = BAR_HEIGHT / 2;
             return (
               <g
@@ -84,8 +84,8 @@ function Drawing({ data, width }: { readonly data: TornadoChartData; readonly wi
                   height={20}
                   rx={2}
                 />
-                {halfWidth ? (
-                  <path class="chart-interval" d={`M${x(mean - halfWidth)},${y}H${x(mean + halfWidth)}`} />
+                {margin ? (
+                  <path class="chart-interval" d={`M${x(mean - margin)},${y}H${x(mean + margin)}`} />
                 ) : null}
                 <text class="chart-strong chart-end" x={width - 2} y={y - 7}>
                   {effectText(bar)}
@@ -105,9 +105,9 @@ function Drawing({ data, width }: { readonly data: TornadoChartData; readonly wi
 /** Intervals widen the axis by at most half, so that the bars stay visible. */
 function differenceAxis(bars: readonly TornadoBar[], unit: string, tickCount: number) {
   const differences = bars.flatMap(({ difference }) => difference ?? []);
-  const margin = Math.max(0, ...differences.map(({ mean }) => Math.abs(mean))) / 2;
-  const ends = differences.flatMap(({ mean, halfWidth }) =>
-    [-1, 1].map((sign) => mean + sign * Math.min(margin, halfWidth ?? 0)),
+  const widest = Math.max(0, ...differences.map(({ mean }) => Math.abs(mean))) / 2;
+  const ends = differences.flatMap(({ mean, margin }) =>
+    [-1, 1].map((sign) => mean + sign * Math.min(widest, margin ?? 0)),
   );
   return axisOf(Math.min(0, ...ends), Math.max(0, ...ends), unit, tickCount);
 }

@@ -8,9 +8,9 @@ import type { RecoveryLines } from "../../data/recovery.js";
 import { ChartGrid } from "../charts/chart-grid.js";
 import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
-import { Prose } from "../common/prose.js";
+import { Verdict } from "../verdict/verdict.js";
 import { DetailsButton, NotesCard, PrintButton, SectionTitle } from "./notes.js";
-import { Opening } from "./recovery.js";
+import { RecoveryCard } from "./recovery.js";
 import { RunPage } from "./run.js";
 import { RunScreen, type RunScreenProps } from "./run-screen.js";
 
@@ -47,8 +47,8 @@ function AllPolicies({
     verdict,
     recovery,
     policies,
-    baseline,
     leading,
+    overview,
     panelCharts,
     findings,
     charts,
@@ -67,22 +67,17 @@ function AllPolicies({
   };
   const opening = (
     <>
-      <Opening {...{ verdict, recovery, replayOf }} />
-      {leading && (
-        <div class="compare-leading">
-          <ChartGrid charts={leading.rankings} />
-          <ChartGrid charts={leading.overview} />
-        </div>
-      )}
+      <Verdict {...verdict} />
+      <div class="compare-leading">
+        {leading.map((chart) => (
+          <ChartGrid key={chart.title} charts={[chart]} />
+        ))}
+        {overview.length > 0 && <ChartGrid charts={overview} />}
+      </div>
     </>
   );
   const comparison = (
     <div class="compare-panel">
-      {baseline && (
-        <p>
-          <Prose text={baseline} />
-        </p>
-      )}
       <ChartGrid charts={panelCharts} />
       {panelCharts.length === 0 && <p class="muted">Select something on the map to inspect it.</p>}
     </div>
@@ -106,6 +101,7 @@ function AllPolicies({
             timeline: { showsAllPolicies: true },
           })}
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
+      {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
       <ChartGrid charts={charts} />
       {furtherCharts.length > 0 && <SectionTitle>Other metrics</SectionTitle>}
       <ChartGrid charts={furtherCharts} />

@@ -1,16 +1,17 @@
 /** The report that compares layouts: a matrix of layouts and failures, and the details of one of its cells. */
 import "./layouts.css";
 import { useRef, useState } from "preact/hooks";
+import type { HeatMapData } from "../../data/chart-types.js";
 import type { LayoutsReport } from "../../data/layouts.js";
 import { type CellIndex, HeatMap } from "../charts/heat-map.js";
 import { Card, Columns, Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
 import { SKETCH_HEIGHT, Sketch, sketchLegend, sketchWidth } from "./layouts-sketch.js";
-import { Notes, PrintButton } from "./notes.js";
+import { Notes, NotesCard, PrintButton } from "./notes.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
 export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
-  const { name, verdict, matrix, layouts } = data;
+  const { name, verdict, findings, matrix, layouts } = data;
   const [selected, setSelected] = useState(firstHarm(data));
   const details = useRef<HTMLDivElement>(null);
   const select = (cell: CellIndex): void => {
@@ -27,12 +28,38 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   return (
     <Page name={name} actions={<PrintButton />}>
       <Verdict {...verdict} />
-      <HeatMap data={matrix} selected={selected} onSelect={select} {...(width > 0 && { picture })} />
+      {blocksOf(matrix).map(({ start, block }) => (
+        <HeatMap
+          key={start}
+          data={block}
+          selected={selected && { ...selected, column: selected.column - start }}
+          onSelect={({ row, column }) => select({ row, column: start + column })}
+          {...(start === 0 && width > 0 && { picture })}
+        />
+      ))}
+      <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
       <div class="layouts-details" ref={details} aria-live="polite">
         {selected && <Details data={data} {...selected} />}
       </div>
     </Page>
   );
+}
+
+/** These many columns fit a window of 1,280 pixels, in the first block beside the pictures. */
+const [FIRST_COLUMNS, FURTHER_COLUMNS] = [6, 8];
+
+function blocksOf(matrix: HeatMapData): { start: number; block: HeatMapData }[] {
+  const blocks = [];
+  for (
+    let start = 0, end = FIRST_COLUMNS;
+    start < matrix.columns.length;
+    start = end, end += FURTHER_COLUMNS
+  ) {
+    const rows = matrix.rows.map((row) => ({ ...row, cells: row.cells.slice(start, end) }));
+    const heading = start > 0 && { title: `${matrix.title}, continued`, note: "" };
+    blocks.push({ start, block: { ...matrix, ...heading, columns: matrix.columns.slice(start, end), rows } });
+  }
+  return blocks;
 }
 
 /** The page opens on the first failure that the best layout does not survive. */

@@ -1,0 +1,87 @@
+/**
+ * Finds the candidates that did less of the work. A policy that leaves pods Pending needs fewer nodes, and one that drops
+ * jobs shortens the wait of the others, so neither may win by that.
+ */
+import type { RunValue } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Criterion } from "./choice.js";
+import { isClearlyLower, testedDifference } from "./clearly-better.js";
+import { NEGLIGIBLE } from "./ranking.js";
+import { pairedDifference } from "./statistics.js";
+import type { SummaryRow } from "./summary.js";
+
+/** `policy` names the candidate. */
+export type WorkRow = Pick<SummaryRow, "policy" | "metric" | "of" | "mean" | "runs">;
+
+export const PENDING_METRIC = "podsPendingAtEnd";
+
+/**
+ * Requires a candidate to place as much of the requested resources as any other. Counting pods would favour one that
+ * places only small ones, so they are counted only if the allocations cannot be compared, or if another places all.
+ * `hasPlaceholders` means that some pods are meant to stay Pending.
+ */
+export function placingAsMuch(
+  rows: readonly WorkRow[],
+  hasPlaceholders = false,
+): Criterion<string, "placement"> {
+  const pending = rowsOf(rows, PENDING_METRIC);
+  const [fewest] = pending;
+  // An allocation is a fraction of the nodes, whose number an autoscaler changes.
+  const isResized = rowsOf(rows, "nodeScalings").some(({ mean }) => mean !== 0);
+  const resources = isResized ? [] : [...groupedBy(rowsOf(rows, "utilisation"), ({ of }) => of).values()];
+  const comparisons = pending.length - 1;
+  const leavesMorePods = (own: WorkRow): boolean =>
+    fewest !== undefined &&
+    ((fewest.mean === 0 && own.runs?.every(({ value }) => value > 0) === true) ||
+      (resources.length === 0 && isClearlyBelow(fewest, own, comparisons)));
+  const allocatesLess = (policy: string): boolean =>
+    resources.some((resource) => {
+      const most = resource.at(-1)?.policy ?? policy;
+      const isBelow = (own: readonly WorkRow[], a: string, b: string, gap?: number): boolean =>
+        isClearlyBelow(rowOf(own, a), rowOf(own, b), comparisons, gap);
+      // To place less CPU and more GPUs is a trade, and not less work.
+      return isBelow(resource, policy, most) && !resources.some((other) => isBelow(other, most, policy, 0));
+    });
+  const short = new Map(
+    pending
+      .filter((own) => own.mean !== 0)
+      .filter((own) => (!hasPlaceholders && leavesMorePods(own)) || allocatesLess(own.policy))
+      .map(({ policy, mean }) => [policy, mean]),
+  );
+  return { merit: "placement", cost: (name) => short.get(name) ?? 0 };
+}
+
+/** Requires a candidate to complete as many jobs as any other. */
+export function completingAsMany(rows: readonly WorkRow[]): Criterion<string, "jobs"> {
+  const completed = rowsOf(rows, "jobsCompleted");
+  return {
+    merit: "jobs",
+    cost: (name) => Number(isClearlyBelow(rowOf(completed, name), completed.at(-1), completed.length - 1)),
+  };
+}
+
+/** The lowest mean comes first. */
+function rowsOf(rows: readonly WorkRow[], metric: string): WorkRow[] {
+  return rows
+    .filter((row) => row.metric === metric && row.mean !== null)
+    .sort((a, b) => (a.mean ?? 0) - (b.mean ?? 0));
+}
+
+function rowOf(rows: readonly WorkRow[], name: string): WorkRow | undefined {
+  return rows.find(({ policy }) => policy === name);
+}
+
+/** The means must also differ by the fraction `gap`, because a faster scheduler has its pods bound for a moment longer. */
+function isClearlyBelow(
+  row: WorkRow | undefined,
+  other: WorkRow | undefined,
+  comparisons: number,
+  gap = NEGLIGIBLE,
+): boolean {
+  if (row?.mean == null || other?.mean == null || row.mean >= (1 - gap) * other.mean) return false;
+  const byReplication = (runs: readonly RunValue[] = []) =>
+    new Map(runs.map((run) => [run.replication, run]));
+  const difference = pairedDifference(byReplication(row.runs), byReplication(other.runs));
+  const { margin, significant } = testedDifference(difference, comparisons);
+  return margin === null ? isClearlyLower(row.mean, other.mean) : significant;
+}

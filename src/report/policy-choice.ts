@@ -1,0 +1,115 @@
+/** Chooses among the policies of a comparison, and collects the figures that are shown for each of them. */
+import { isJobMetric } from "../base/metrics/job-metrics.js";
+import { METRICS } from "../base/metrics/metric-table.js";
+import type { MetricRef } from "../base/metrics/ranking.js";
+import { contestOf } from "../experiments/results/rankings.js";
+import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
+import { completingAsMany, PENDING_METRIC, placingAsMuch } from "../experiments/statistics/placed-work.js";
+import { bestMean } from "../experiments/statistics/ranking.js";
+import type { RecoveryRow } from "../outages/types.js";
+import { inputUnder, type ReportInput } from "./report-input.js";
+import { isJobFailure } from "./summary/facts/conditions.js";
+import { isolationRules } from "./summary/facts/isolation.js";
+import { isMissed } from "./summary/objectives.js";
+import { PolicyResults } from "./summary/spread.js";
+
+/** Why a policy is ruled out, apart from the mean of a metric. */
+export type Fault =
+  | "finished"
+  | "placement"
+  | "jobs"
+  | "objectives"
+  | "isolation"
+  | "failedJobs"
+  | "recovery";
+
+export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
+  /** In the order of `ranked`. */
+  readonly figures: readonly PolicyFigures[];
+}
+
+export interface PolicyFigures {
+  readonly policy: string;
+  readonly missedObjectives: number;
+  /** The slowest recovery of any Service, under any failure and in any run. It is null without failures or traffic. */
+  readonly slowest: (RecoveryRow & { readonly failure: string }) | null;
+  /** These are means over the runs that are ranked. They are null if nothing was measured. */
+  readonly successRate: number | null;
+  readonly pendingPods: number | null;
+  readonly completedJobs: number | null;
+}
+
+/** The worst of several runs varies with the moment of the last heartbeat and with the placement. */
+export const WORST_RTO_RESOLUTION_SECONDS = 30;
+
+export function choosePolicy(input: ReportInput): PolicyChoice {
+  const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
+  const { summary } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
+  const results = (policy: string): PolicyResults => new PolicyResults(input, policy);
+  const broken = new Map(policies.map((policy) => [policy, isolationRules(results(policy)).broken.length]));
+  const means = rankings.flatMap(({ metric, of, comparisons }) =>
+    contestOf(METRICS.Scenario, { metric, of }, policies, summary).map((contest) =>
+      bestMean({ metric, of }, contest, comparisons),
+    ),
+  );
+  const harms = [
+    measured("failedJobs" as const, (policy: string) => failedJobs(input, policy)),
+    measured(
+      "recovery" as const,
+      (policy: string) => recoverySeconds(slowestOf(input, policy)),
+      WORST_RTO_RESOLUTION_SECONDS,
+    ),
+  ];
+  const choice = choose<string, Fault | MetricRef>(
+    policies,
+    [
+      { merit: "finished", cost: (policy) => Number(!input.runs.some((run) => run.policy === policy)) },
+      placingAsMuch(summary, placeholders.length > 0),
+      ...(isJobMetric(rankings[0]?.metric ?? "") ? [completingAsMany(summary)] : []),
+      ...meetingObjectives((policy: string) => input.objectives.filter((one) => one.policy === policy)),
+    ],
+    [
+      { merit: "isolation", cost: (policy) => broken.get(policy) ?? 0 },
+      // The user's own metric decides. Without one, an outage weighs more than any mean.
+      ...(declaredMetrics.length > 0 ? [...means.slice(0, 1), ...harms] : [...harms, ...means]),
+    ],
+  );
+  const figures = choice.ranked.map((policy): PolicyFigures => {
+    const mean = (metric: string): number | null =>
+      summary.find((row) => row.policy === policy && row.metric === metric && row.of === "cluster")?.mean ??
+      null;
+    const missed = input.objectives.filter((one) => one.policy === policy && isMissed(one));
+    return {
+      policy,
+      missedObjectives: new Set(missed.map(({ objective }) => JSON.stringify(objective))).size,
+      slowest: slowestOf(input, policy),
+      successRate: mean("availability"),
+      pendingPods: mean(PENDING_METRIC),
+      completedJobs: mean("jobsCompleted"),
+    };
+  });
+  return { ...choice, figures };
+}
+
+/** It is infinite unless the Service is known to recover. */
+export function recoverySeconds(slowest: PolicyFigures["slowest"]): number {
+  if (slowest === null) return 0;
+  return slowest.rto?.course === "recovers" && !slowest.wasDown
+    ? slowest.rto.value
+    : Number.POSITIVE_INFINITY;
+}
+
+function slowestOf({ recovery = [] }: ReportInput, policy: string): PolicyFigures["slowest"] {
+  const [slowest = null] = (recovery.find((table) => table.policy === policy)?.failures ?? [])
+    .flatMap(({ failure, rows }) => rows.map((row) => ({ ...row, failure })))
+    .filter(({ rto, wasDown }) => rto !== null || wasDown)
+    .sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);
+  return slowest;
+}
+
+function failedJobs({ runs }: ReportInput, policy: string): number {
+  return runs
+    .flatMap((run) => (run.policy === policy ? (run.conditions ?? []) : []))
+    .filter(isJobFailure)
+    .reduce((sum, { amount }) => sum + (amount ?? 1), 0);
+}

@@ -1,0 +1,158 @@
+/** The table of a comparison, for the terminal and the page: a row for each policy or variant. */
+import { isJobMetric } from "../base/metrics/job-metrics.js";
+import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
+import { counted } from "../base/text-table.js";
+import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
+import type { Fault, PolicyChoice, PolicyFigures } from "./policy-choice.js";
+import { rtoCell } from "./recovery-text.js";
+import { decidingRanking } from "./summary/choice-text.js";
+import { tieSentences } from "./summary/ranking-text.js";
+import { closeAmountText, metricTitle, runValueText } from "./summary/spread.js";
+import { differenceText, NONE, SIGNIFICANT, significanceNote } from "./terminal/estimates.js";
+
+export interface RankingTable {
+  /** The best comes first. */
+  readonly names: readonly string[];
+  /** Those that matter least come last. */
+  readonly columns: readonly RankingColumn[];
+  readonly notes: readonly string[];
+}
+
+export interface RankingColumn {
+  readonly kind: "deciding" | "difference" | "rto" | "figure" | "objectives" | "optional";
+  readonly title: string;
+  readonly cells: readonly string[];
+  /** The fault that this figure shows. */
+  readonly fault?: Fault | undefined;
+}
+
+const TIES_MAX = 2;
+
+/** It starts with the metric that decided the `choice`, or else with the first. */
+export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice): RankingTable | undefined {
+  const first = (choice && decidingRanking(choice, rankings)) ?? rankings[0];
+  if (first === undefined) return undefined;
+  const names = choice?.ranked ?? first.rows.map(({ name }) => name);
+  const column = (
+    kind: RankingColumn["kind"],
+    title: string,
+    { rows }: Ranking,
+    cell: (row: RankedRow) => string,
+  ): RankingColumn => {
+    const byName = new Map(rows.filter(({ runs }) => runs > 0).map((row) => [row.name, cell(row)]));
+    return { kind, title, cells: names.map((name) => byName.get(name) ?? NONE) };
+  };
+  const figures = figureColumns(choice?.figures ?? [], first);
+  const others = rankings.filter(
+    (one) => one !== first && !figures.some(({ metric }) => metric === one.metric),
+  );
+  const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
+  // For jobs, the p95 of the wait and the makespan say more.
+  const hasWorst =
+    !figures.some(({ kind }) => kind === "rto") && !(isJobMetric(first.metric) && others.length > 0);
+  const runs = Math.max(...first.rows.map((row) => row.runs));
+  const contenders = first.rows.filter(({ name }) => choice?.chosen.includes(name) ?? true);
+  return {
+    names,
+    columns: [
+      column("deciding", metricTitle(first.label, first.of), first, (row) => meanCell(row, first)),
+      column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)),
+      ...(hasWorst && runs > 1
+        ? [column("optional", "Worst run", first, (row) => worstCell(row, first))]
+        : []),
+      ...figures,
+      ...others.map((ranking) =>
+        column("optional", metricTitle(ranking.label, ranking.of), ranking, (row) =>
+          withMark(meanCell(row, ranking), row),
+        ),
+      ),
+    ],
+    notes: [
+      runs > 1
+        ? `Means of ${counted(runs, "paired run")}${figures.some(({ fault }) => fault === "placement") ? "; Pending pods are counted at the end" : ""}. ${significanceNote(first.comparisons)}`
+        : "One run each.",
+      ...(rankings.some(({ rows }) => rows.some(({ censored }) => censored > 0))
+        ? ["> is a lower bound: the runs in parentheses ended too early."]
+        : []),
+      ...tieSentences({ ...first, rows: contenders }).slice(0, TIES_MAX),
+    ],
+  };
+}
+
+/** The figures that every comparison of policies shows, as far as they were measured. */
+function figureColumns(
+  figures: readonly PolicyFigures[],
+  first: Ranking,
+): (RankingColumn & { metric: string })[] {
+  const hasMisses = figures.some(({ missedObjectives }) => missedObjectives > 0);
+  const cellsOf = (text: (one: PolicyFigures) => string | null): string[] =>
+    figures.map((one) => text(one) ?? NONE);
+  const columns: (RankingColumn & { metric: string })[] = [
+    {
+      kind: "rto",
+      title: "Worst RTO",
+      metric: "rto",
+      fault: "recovery",
+      cells: cellsOf(({ slowest }) => slowest && rtoCell(slowest)),
+    },
+    {
+      kind: "figure",
+      title: "Success rate",
+      metric: "availability",
+      cells: cellsOf(({ successRate }) => textOf(successRate, "share")),
+    },
+    {
+      kind: "figure",
+      title: "Pending pods",
+      metric: PENDING_METRIC,
+      fault: "placement",
+      cells: cellsOf(({ pendingPods }) => textOf(pendingPods, "pods")),
+    },
+    {
+      kind: "objectives",
+      title: "Objectives missed",
+      metric: "",
+      fault: "objectives",
+      cells: cellsOf(({ missedObjectives }) => (hasMisses ? String(missedObjectives) : null)),
+    },
+  ];
+  return columns
+    .filter(({ kind, metric }) => kind === "rto" || metric !== first.metric || first.of !== "cluster")
+    .filter(({ cells }) => cells.some((text) => text !== NONE));
+}
+
+function textOf(value: number | null, unit: string): string | null {
+  return value === null ? null : closeAmountText(value, unit);
+}
+
+function withMark(text: string, { difference }: RankedRow): string {
+  return `${text} ${difference?.significant === true ? SIGNIFICANT : " "}`;
+}
+
+function meanCell({ mean, meanAtLeast = 0, censored, runs }: RankedRow, { unit }: Ranking): string {
+  const text = closeAmountText(mean ?? meanAtLeast, unit);
+  return mean === null ? `> ${text} (${censored} of ${runs})` : text;
+}
+
+function worstCell({ worst }: RankedRow, { unit }: Ranking): string {
+  if (worst === null) return NONE;
+  return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
+}
+
+/** Waits, nodes and costs are usually compared relative to the baseline's mean, unless one is a multiple of it. */
+function differenceCell(row: RankedRow, { metric, unit, rows }: Ranking): string {
+  if (row.difference === null) return "";
+  const { mean, margin, significant } = row.difference;
+  const base = rows.find(({ isBaseline }) => isBaseline)?.mean ?? 0;
+  const isRelative = isJobMetric(metric) || unit === "nodes" || unit === "money";
+  if (isRelative && base > 0 && rows.every((one) => (one.mean ?? 0) < 3 * base)) {
+    const percent = (value: number): number => {
+      const size = (100 * Math.abs(value)) / base;
+      return Number(size.toFixed(size < 10 ? 1 : 0));
+    };
+    const sign = percent(mean) === 0 ? "" : mean > 0 ? "+" : "−";
+    return withMark(`${sign}${percent(mean)} %${margin === null ? "" : ` ± ${percent(margin)}`}`, row);
+  }
+  const ci95High = margin === null ? null : mean + margin;
+  return differenceText({ mean, ci95High, significant, censored: 0, n: 0 }, unit);
+}

@@ -1,0 +1,222 @@
+/** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
+import { amountText } from "../../base/metrics/metric-text.js";
+import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { listText, nameText } from "../../base/words.js";
+import type { Choice } from "../../experiments/statistics/choice.js";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import { isOf } from "../../experiments/statistics/study-summary.js";
+import {
+  type Fault,
+  type PolicyChoice,
+  type PolicyFigures,
+  recoverySeconds,
+  WORST_RTO_RESOLUTION_SECONDS,
+} from "../policy-choice.js";
+import { verdictOf } from "./prose.js";
+import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
+import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
+import type { Headline, Summary } from "./types.js";
+
+/** Follows "it" or "each". */
+const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> = {
+  placement: "places the most of the workload",
+  jobs: "completes the most jobs",
+  objectives: "meets every objective",
+  isolation: "keeps the most isolation rules",
+  failedJobs: "has the fewest failed Jobs",
+};
+
+/** The first sentence is the answer. There is none if every policy passes and none is clearly better. */
+export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking[]): string[] {
+  const { chosen, passes, steps } = choice;
+  const avoided = steps.flatMap(({ merit, removed }) =>
+    typeof merit === "string" && (passes || merit !== "objectives")
+      ? avoidSentence(merit, removed, choice)
+      : [],
+  );
+  if (!passes) return [nearestSentence(choice, chosen, "policy"), ...avoided];
+  const ranking = decidingRanking(choice, rankings);
+  if (ranking === undefined) {
+    const merit = steps.map((step) => step.merit).findLast((one) => typeof one === "string");
+    if (merit === undefined || merit === "finished") return [];
+    const slowest = Math.max(
+      ...chosen.map((name) => recoverySeconds(figuresOf(name, choice)?.slowest ?? null)),
+    );
+    const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
+    return [`${chooseText(chosen)} ${reason}.`, ...avoided];
+  }
+  const { removed = [] } = steps.find(({ merit }) => typeof merit !== "string" && isOf(merit, ranking)) ?? {};
+  const rowsOf = (names: readonly string[]): RankedRow[] =>
+    names.flatMap((name) => ranking.rows.find((row) => row.name === name) ?? []);
+  const [[best], behind] = [rowsOf(chosen), rowsOf(removed)];
+  const rival = behind.find(({ isBaseline }) => isBaseline) ?? behind[0];
+  if (best === undefined || rival === undefined) return avoided;
+  const equal = rowsOf(chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
+  const names = equal.map(({ name }) => name);
+  const close = chosen.filter((name) => !names.includes(name));
+  const price = priceText(best.name, rival.name, choice, rankings, ranking);
+  return [
+    `${chooseText(names)} ${gainText(best, rival, ranking)}${price}.`,
+    ...(close.length === 0
+      ? []
+      : [`${listText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind.`]),
+    ...avoided,
+    ...(rival.isAlwaysBehind && !rival.isBehindBest ? [unconfirmedSentence(best)] : []),
+  ];
+}
+
+/** The metric by which the baseline lost, or else the last that separated the policies. */
+export function decidingRanking({ steps }: PolicyChoice, rankings: readonly Ranking[]): Ranking | undefined {
+  const decisive = steps.flatMap(({ merit, removed }) =>
+    rankings.flatMap((ranking) =>
+      typeof merit !== "string" && isOf(merit, ranking) ? { ranking, removed } : [],
+    ),
+  );
+  const lost = decisive.find(({ ranking, removed }) =>
+    ranking.rows.some(({ name, isBaseline }) => isBaseline && removed.includes(name)),
+  );
+  return (lost ?? decisive.at(-1))?.ranking;
+}
+
+/** For example `Choose a or b: each`. */
+export function chooseText(names: readonly string[]): string {
+  return `Choose ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
+}
+
+const NAMES_MAX = 4;
+
+export function alternativesText(all: readonly string[]): string {
+  const names =
+    all.length > NAMES_MAX
+      ? [...all.slice(0, NAMES_MAX - 1), `one of ${all.length - NAMES_MAX + 1} more`]
+      : all;
+  return names.length === 1 ? names.join() : `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
+}
+
+export function nearestSentence(
+  { steps }: Choice<unknown, unknown>,
+  chosen: readonly string[],
+  noun: string,
+): string {
+  const work = steps.some(({ merit }) => merit === "placement" || merit === "jobs")
+    ? "does all the work and "
+    : "";
+  const opening = `No ${noun} ${work}meets every objective`;
+  if (steps.length === 0) return `${opening}, and none is clearly better than another.`;
+  return `${opening}; ${listText(chosen)} ${chosen.length === 1 ? "comes" : "come"} nearest.`;
+}
+
+function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
+  const { unit, label, of } = ranking;
+  const [own, other] = [meanText(best, ranking), meanText(rival, ranking)];
+  const isCount = COUNT_UNITS.includes(unit);
+  const noun = isCount ? lowerCased(metricTitle(label, of)) : phraseOf(ranking);
+  const change = (best.mean ?? 0) / (rival.mean ?? 0) - 1;
+  // A relative difference does not help for fractions, or if the values are far apart.
+  if (unit === "share" || !(Math.abs(change) < 0.9))
+    return `has ${isCount ? `${own} ${noun}` : `the best ${noun}, ${own}`}, against ${other} with ${rival.name}`;
+  const size = amountText(Number(Math.abs(change).toPrecision(2)), "share");
+  const [less, more] = isCount ? ["fewer", "more"] : [unit === "s" ? "shorter" : "lower", "higher"];
+  return `has ${isCount ? "" : "a "}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
+}
+
+export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { unit }: Ranking): string {
+  return `${mean === null ? "over " : ""}${closeAmountText(mean ?? meanAtLeast, unit)}`;
+}
+
+/** Names the first thing in which the chosen policy is clearly worse than its rival. */
+function priceText(
+  name: string,
+  rival: string,
+  choice: PolicyChoice,
+  rankings: readonly Ranking[],
+  gain: Ranking,
+): string {
+  const [own = null, other = null] = [name, rival].map((policy) => figuresOf(policy, choice)?.slowest);
+  const [seconds, rivalSeconds] = [recoverySeconds(own), recoverySeconds(other)];
+  if (own !== null && isClearlyLower(rivalSeconds, seconds, WORST_RTO_RESOLUTION_SECONDS))
+    return `, but ${outageText(own)}`;
+  for (const ranking of rankings) {
+    const [first, second] = ranking.rows.filter((row) => row.name === name || row.name === rival);
+    if (first?.name !== rival || first.mean === null || second === undefined || second.runs === 0) continue;
+    const isClear = first.isBaseline
+      ? second.difference?.significant
+      : second.isBaseline
+        ? first.difference?.significant
+        : second.isBehindBest && !first.isBehindBest;
+    if (isClear || second.mean === null)
+      return `, but its ${phraseOf(ranking)} is ${meanText(second, ranking)} instead of ${meanText(first, ranking)}`;
+  }
+  const isAlike = !isClearlyLower(seconds, rivalSeconds) && !isClearlyLower(rivalSeconds, seconds);
+  return own !== null && seconds < Number.POSITIVE_INFINITY && isAlike && gain.metric !== "rto"
+    ? ", and recovers as fast"
+    : "";
+}
+
+/** Only the first of the policies is described, unless all have the same fault. */
+function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyChoice): string {
+  const [worst, best] = [names.at(-1), choice.chosen[0]].map((name) => figuresOf(name, choice));
+  const avoid = `Avoid ${listText(names)}`;
+  const verb = (singular: string, plural: string): string => (names.length === 1 ? singular : plural);
+  const count = (value: number | null | undefined): string => amountText(value ?? 0, "times");
+  const upTo = names.length === 1 ? "" : "up to ";
+  switch (fault) {
+    case "finished":
+      return `No run finished with ${listText(names)}.`;
+    case "placement":
+      return `${avoid}, which ${verb("places", "place")} less of the workload: ${upTo}${count(worst?.pendingPods)} Pending at the end, against ${count(best?.pendingPods)} with ${best?.policy}.`;
+    case "jobs":
+      return `${avoid}, which ${verb("completes", "complete")} fewer jobs: ${count(worst?.completedJobs)}, against ${count(best?.completedJobs)} with ${best?.policy}.`;
+    case "objectives":
+      return `${avoid}, which ${verb("misses", "miss")} an objective.`;
+    case "isolation":
+      return `${avoid}, which ${verb("breaks", "break")} more isolation rules.`;
+    case "failedJobs":
+      return `${avoid}, under which more Jobs failed.`;
+    case "recovery": {
+      const outage = worst?.slowest ? outageText(worst.slowest) : "";
+      return names.length === 1
+        ? `${avoid}, under which ${outage}.`
+        : `${avoid}: with ${worst?.policy}, ${outage}.`;
+    }
+  }
+}
+
+function outageText({ of, rto, wasDown }: NonNullable<PolicyFigures["slowest"]>): string {
+  if (rto === null || wasDown) return `${nameText(of)} was down before the failure`;
+  const time = amountText(rto.value, "s");
+  const courses = {
+    recovers: `took ${time} to recover`,
+    unknown: `had not recovered after ${time}`,
+    untilRepair: "did not recover before the repair",
+  };
+  return `${nameText(of)} ${courses[rto.course]}`;
+}
+
+function figuresOf(policy: string | undefined, { figures }: PolicyChoice): PolicyFigures | undefined {
+  return figures.find((one) => one.policy === policy);
+}
+
+const VERDICT_SENTENCES = 2;
+
+/** Divides the sentences of a comparison between its verdict and the notes below its table. */
+export function openingOf({ verdict, choice }: Pick<Summary, "verdict" | "choice">): {
+  verdict: Headline;
+  rest: string[];
+} {
+  const { status, label, sentences } = verdict;
+  const { figures = [] } = choice ?? {};
+  const missing = figures.filter(({ missedObjectives }) => missedObjectives > 0).length;
+  return {
+    verdict: {
+      ...verdictOf(status, sentences.slice(0, VERDICT_SENTENCES)),
+      ...(label === undefined ? failLabel(missing, figures.length) : { label }),
+    },
+    rest: sentences.slice(VERDICT_SENTENCES),
+  };
+}
+
+/** A bare FAIL would seem to be about the candidate that the headline recommends. */
+export function failLabel(missing: number, total: number): { readonly label?: string } {
+  return missing > 0 && missing < total ? { label: `${missing} OF ${total} FAIL` } : {};
+}
