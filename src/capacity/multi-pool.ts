@@ -5,7 +5,6 @@
  */
 
 import { counted } from "../base/text-table.js";
-import type { TopologyTerms } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
@@ -17,7 +16,6 @@ import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js"
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
 import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
 import type { Survival } from "../outages/survivals.js";
-import type { Counts } from "../snapshot/pools/counts.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
@@ -26,9 +24,9 @@ import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
 import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
 import { type PlannedFile, plannedPools, unlessInvalid } from "./planned.js";
-import type { PlanPool } from "./pools.js";
+import { type PlanPool, type PricedPools, workersIn } from "./pools.js";
 import { prove } from "./proof.js";
 import { answerQuestions, type PlanAnswers } from "./questions.js";
 import type { SearchResult } from "./search/search.js";
@@ -63,7 +61,7 @@ interface Verification {
   readonly byPlacement?: Alternative;
 }
 
-export interface MultiPoolReport extends PlanAnswers, Verification {
+export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification {
   readonly name: string;
   readonly policy: string;
   readonly survive: readonly Survival[];
@@ -72,10 +70,6 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   readonly drained?: number;
   /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
   readonly blockedDrains?: readonly string[];
-  readonly pools: readonly PlanPool[];
-  /** The symbol or code of the currency, or "" if none is given. */
-  readonly currency: string;
-  readonly now: Counts;
   readonly plan: StaticPlan;
   /** If no counts are enough: the cause that the requirements show, or else the failure of the largest counts. */
   readonly obstacle?: string | FitResult;
@@ -95,15 +89,9 @@ export interface MultiPoolReport extends PlanAnswers, Verification {
   readonly stopped?: boolean;
 }
 
-export interface MultiPoolPlan {
-  readonly kind: "multiPool";
-  readonly isFeasible: boolean;
-  readonly folder: string;
-  readonly report: MultiPoolReport;
+export interface MultiPoolPlan extends PlanResult<"multiPool", MultiPoolReport> {
   /** They are drawn in the report, and are not part of plan.json. */
   readonly trials: readonly Trial[];
-  readonly terms: TopologyTerms | undefined;
-  readonly planned: PlannedFile | undefined;
 }
 
 /**
@@ -177,27 +165,32 @@ export async function planMultiPool(
     ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };
+  const isFeasible = report.byMonth
+    ? report.byMonth.obstacle === undefined
+    : search.counts !== null && report.settled;
+  const hasFile = isFeasible && !isStopped();
   return {
     kind: "multiPool",
-    isFeasible: report.byMonth ? report.byMonth.obstacle === undefined : search.counts !== null,
+    isFeasible,
     folder: folder.path,
     report,
     trials: planner.trials(),
     terms: setup.model.terms,
-    planned: await unlessInvalid(plannedOf(report, setup, timeline, folder.path), execution),
+    planned: hasFile
+      ? await unlessInvalid(plannedOf(report, setup, timeline, folder.path), execution)
+      : undefined,
   };
 }
 
 /** A plan by month is tested in the month with the dearest nodes, and of those in the one with the highest load. */
 async function plannedOf(
-  { plan, byMonth, stopped, unreachable = [] }: MultiPoolReport,
+  { plan, byMonth, unreachable = [] }: MultiPoolReport,
   setup: PlanSetup,
   timeline: Timeline | undefined,
   folder: string,
 ): Promise<PlannedFile | undefined> {
   const { applyTo } = setup.sizing;
   const { counts } = plan.search;
-  if (stopped === true || byMonth?.obstacle !== undefined) return undefined;
   const peak = byMonth?.months
     .slice(1)
     .sort((a, b) => a.cost - b.cost || a.requested - b.requested)
@@ -413,9 +406,4 @@ function kueueAssumptions(cluster: PlanCluster): string[] {
 
 function isAborted({ signal }: PlanExecution): boolean {
   return signal?.aborted === true;
-}
-
-/** Control-plane nodes are not sized, so they are not counted. */
-export function workersIn(pools: readonly PlanPool[], counts: Counts): number {
-  return pools.reduce((sum, { name, isControlPlane }) => sum + (isControlPlane ? 0 : (counts[name] ?? 0)), 0);
 }

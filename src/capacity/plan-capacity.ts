@@ -1,6 +1,6 @@
 /** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
 
-import { openScenario } from "../experiments/input/open-scenario.js";
+import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import { versionOf } from "../scenario/compile/version.js";
@@ -47,6 +47,7 @@ async function planIn(
   const converted = scenarioOfSnapshot(file, folder, warn);
   const given = await openScenario(converted ?? file, options, "first");
   const isMultiPool = needsAllPools(options, given.parsed.scenario);
+  if (isMultiPool) warnOfUnusedPool(given, warn);
   const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
   const opened = pooled ? await withTimeToStart(pooled) : given;
   const search = isMultiPool ? planMultiPool : planSinglePool;
@@ -54,6 +55,7 @@ async function planIn(
   return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
 }
 
+/** The options that need placement, which the search of a single pool does not use. */
 const ALL_POOLS_OPTIONS = [
   "survive",
   "growth",
@@ -69,8 +71,6 @@ const ALL_POOLS_OPTIONS = [
   "withoutRules",
   "replica",
   "types",
-  "prices",
-  "currency",
   "hpaMax",
   "load",
   "utilisation",
@@ -78,7 +78,25 @@ const ALL_POOLS_OPTIONS = [
 ] as const;
 
 function needsAllPools(options: PlanOptions, { spec }: Scenario): boolean {
-  const isAsked = ALL_POOLS_OPTIONS.some((option) => options[option] !== undefined);
+  if (ALL_POOLS_OPTIONS.some((option) => options[option] !== undefined)) return true;
+  const { pool = spec.plan?.pool, max = spec.plan?.max, prices, currency } = options;
+  if (pool !== undefined && max !== undefined && spec.objectives?.length) return false;
+  // The search of a single pool says what it lacks. With prices, the released versions size the pools by placement.
   const hasRange = spec.plan === undefined && (options.min ?? options.max) !== undefined;
-  return isAsked || ((spec.plan?.pool ?? options.pool) === undefined && !hasRange);
+  return (prices ?? currency) !== undefined || (pool === undefined && !hasRange);
+}
+
+/** The two searches answer different questions, so an option must not change the question silently. */
+function warnOfUnusedPool(
+  { file, options, parsed }: OpenedScenario<PlanOptions>,
+  warn: (line: string) => void,
+): void {
+  const { plan, failures = [] } = parsed.scenario.spec;
+  const option = ALL_POOLS_OPTIONS.find((name) => options[name] !== undefined);
+  if (option === undefined || option === "survive" || failures.length === 0) return;
+  if ((options.pool ?? plan?.pool) === undefined) return;
+  const flag = option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  warn(
+    `${file}: warning: with --${flag}, the nodes are sized for the losses of --survive, and not for spec.failures`,
+  );
 }

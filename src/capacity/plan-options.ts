@@ -1,11 +1,13 @@
 /** The options of `planCapacity`, and the callbacks through which it reports progress. */
 
+import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Evaluation } from "./bisection.js";
+import type { PlannedFile } from "./planned.js";
 
 /** The options of a capacity plan. They are named after the flags of `seatrial plan`. */
 export interface PlanOptions extends ScenarioOptions {
@@ -71,6 +73,17 @@ export interface PlanOptions extends ScenarioOptions {
    * objective's limit. They stop once the interval's half-width is at most this fraction of the mean.
    */
   readonly until?: number;
+}
+
+/** What every search returns. `report` is the content of plan.json. */
+export interface PlanResult<Kind, Report> {
+  readonly kind: Kind;
+  readonly isFeasible: boolean;
+  readonly folder: string;
+  readonly report: Report;
+  readonly terms: TopologyTerms | undefined;
+  /** It is undefined if the plan is not feasible, or was interrupted. */
+  readonly planned: PlannedFile | undefined;
 }
 
 export interface BestSoFar {

@@ -6,6 +6,7 @@ import { formatDuration } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
+import { managedBy } from "../kube/rules/workload-kinds.js";
 import type { NodePoolCount } from "../scenario/compile/topology.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../scenario/schema/topology.js";
@@ -26,17 +27,27 @@ export interface PlannedFile {
   readonly month?: number;
 }
 
+const NO_PENDING_PODS = { metric: "podsPendingAtEnd", atMost: 0 };
+
 /** Tests the counts against the losses to survive, without the objectives that no number of nodes meets. */
 export async function plannedPools(
-  { opened, cluster, pools, task }: PlanSetup,
+  { opened, cluster, model, pools, task }: PlanSetup,
   { counts, unreachable }: { readonly counts: Counts; readonly unreachable: readonly string[] },
   folder: string,
   resize: (model: Model) => Model,
 ): Promise<PlannedFile> {
   const { scenario } = opened.parsed;
-  const objectives = scenario.spec.objectives?.filter(
+  const { objectives: all = [], plan } = scenario.spec;
+  const own = all.filter(
     ({ metric, of = "cluster" }) => !unreachable.includes(of === "cluster" ? metric : `${metric} of ${of}`),
   );
+  // The plan has a node for every pod, which objectives on requests alone would not test.
+  const mayWait =
+    plan?.allowPending?.length ||
+    model.arrivals.length > 0 ||
+    model.objects.some((one) => managedBy("Job", one));
+  const isTested = all.some(({ metric }) => metric === NO_PENDING_PODS.metric);
+  const objectives = mayWait || isTested ? own : [...own, NO_PENDING_PODS];
   const reachable = withScenario(opened, { ...scenario, spec: { ...scenario.spec, objectives } });
   const planned = await plannedScenario(reachable, { ...task.now, ...counts }, cluster.survive);
   const unused = new Set(

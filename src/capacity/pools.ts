@@ -28,6 +28,14 @@ export interface PlanPool extends SearchPool {
   readonly isCandidate?: boolean;
 }
 
+/** The pools that a plan sizes, with what is needed to compare its cost with today's. */
+export interface PricedPools {
+  readonly pools: readonly PlanPool[];
+  /** The symbol or code of the currency, or "" if none is given. */
+  readonly currency: string;
+  readonly now: Counts;
+}
+
 export interface LocatedPool {
   /** `centre/pool` */
   readonly name: string;
@@ -42,6 +50,11 @@ export function poolsOf({ spec }: Scenario): LocatedPool[] {
       nodePools.map((pool) => ({ name: `${zone}/${pool.name}`, zone, region: site.name, pool })),
     ),
   );
+}
+
+/** Control-plane nodes are not sized, so they are not counted. */
+export function workersIn(pools: readonly PlanPool[], counts: Counts): number {
+  return pools.reduce((sum, { name, isControlPlane }) => sum + (isControlPlane ? 0 : (counts[name] ?? 0)), 0);
 }
 
 /** Returns the node counts of the scenario's pools. A pool that only `spec.plan` mentions has no nodes yet. */

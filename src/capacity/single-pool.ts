@@ -6,7 +6,12 @@
 import { join } from "node:path";
 import { VERSION } from "../base/version.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
-import { checkPool, type OpenedScenario, repeatCommand } from "../experiments/input/open-scenario.js";
+import {
+  checkPool,
+  type OpenedScenario,
+  repeatCommand,
+  replayCommand,
+} from "../experiments/input/open-scenario.js";
 import { inputsOfScenario } from "../experiments/input/provenance.js";
 import { MANIFEST_FILE, writeCollectingErrors, writeRunFiles } from "../experiments/results/csv.js";
 import {
@@ -26,10 +31,12 @@ import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
+import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
-import { type PlannedFile, plannedPool } from "./planned.js";
+import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
+import { plannedPool } from "./planned.js";
+import { currentCounts, type PricedPools, searchPools } from "./pools.js";
 
 /** The result of simulating one node count. */
 interface CountVerdict extends CountCheck {
@@ -61,15 +68,11 @@ export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict
   readonly policy: string | undefined;
 }
 
-export interface SinglePoolPlan {
-  readonly kind: "singlePool";
-  readonly isFeasible: boolean;
-  readonly folder: string;
-  readonly report: SinglePoolReport;
+export interface SinglePoolPlan extends PlanResult<"singlePool", SinglePoolReport> {
+  readonly priced: PricedPools;
   /** By node count. */
   readonly results: ReadonlyMap<number, CountResults>;
   readonly scenario: OpenedScenario;
-  readonly planned: PlannedFile | undefined;
   /** The command that repeats all replications of one evaluation. */
   readonly replayCommand: (evaluation: CountEvaluation) => string;
 }
@@ -104,7 +107,14 @@ export async function planSinglePool(
   // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
   // pool, the error is then reported before any run starts.
   await compileWithFailures(opened, [{ pool, count: min }]);
-  const { name } = base.compiled.model;
+  const prices = pricesOf(opened);
+  const pools = searchPools(opened, range, prices);
+  const priced = {
+    pools,
+    currency: currencyOf(opened, pools, prices),
+    now: currentCounts(opened.parsed.scenario),
+  };
+  const { name, terms } = base.compiled.model;
   const { path: folder } = planFolder.claim(name, opened.read);
   const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
   checkCountFolders(folder, range, claim);
@@ -125,9 +135,11 @@ export async function planSinglePool(
     isFeasible: found.count !== null,
     folder,
     report: { name, ...range, policy: opened.policies[0]?.name, ...found },
+    terms,
+    priced,
     results,
     scenario: opened,
-    replayCommand: ({ count, replications }) => replayCommand(opened, { pool, count }, replications),
+    replayCommand: ({ count, replications }) => commandFor(opened, { pool, count }, replications),
   };
 }
 
@@ -201,15 +213,13 @@ async function evaluateCount(
   };
 }
 
-function replayCommand(
+function commandFor(
   opened: OpenedScenario,
   nodes: { pool: string; count: number },
   more: number | undefined,
 ): string {
   const seed = opened.options.seed ?? String(opened.parsed.scenario.spec.seed ?? "1");
   const policy = opened.policies[0]?.name ?? "default";
-  const single = repeatCommand(opened, { policy, replication: 0, seed }, [nodes]);
-  const replications = more ?? opened.options.replications;
-  const all = replications === undefined ? "" : ` --replications ${replications}`;
-  return single.replace(" --replication 0", all).replace(/ --workers 0$/, "");
+  const options = { ...opened.options, ...(more !== undefined && { replications: more }) };
+  return replayCommand({ ...opened, options }, { policy, seed }, [nodes]);
 }

@@ -3,7 +3,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { machineType } from "../../src/kube/machines/catalogue.js";
 import { podLimitAfterChange } from "../../src/kube/machines/pod-limit.js";
-import { multiPoolText } from "../../src/report/terminal/plan.js";
+import { planLines } from "../../src/report/terminal/plan.js";
+import { plainText } from "../../src/report/terminal/styles.js";
 import { withMachineType } from "../../src/scenario/compile/machines.js";
 import { Workspace } from "../app/cli/harness.js";
 import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
@@ -93,9 +94,9 @@ describe("a drain in a plan", () => {
       };
       return textOf(spec, { drained: 1 });
     };
-    expect(await countWith([])).toMatch(/^For today's load, 2 x p run/);
+    expect(await countWith([])).toMatch(/^By placement, 2 x p run/);
     expect(await countWith([budget({ maxUnavailable: 1 })])).toMatch(
-      /^For today's load, 3 x p run .* With 2, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
+      /^By placement, 3 x p run .* With one node fewer in a\/p, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
     );
   });
 
@@ -114,7 +115,7 @@ async function textOf(spec: object, options: object = {}): Promise<string> {
     { simulate: false, survive: [], out: `${file}-plan`, ...options },
     { workers: 0 },
   );
-  return plan.kind === "multiPool" ? oneLine(multiPoolText(plan)) : "";
+  return plan.kind === "multiPool" ? oneLine(planLines(plan).map(plainText).join("\n")) : "";
 }
 
 describe("a plan of a snapshot", () => {

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import type { MultiPoolReport } from "../../src/capacity/multi-pool.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
-import { multiPoolText } from "../../src/report/terminal/plan.js";
+import { planLines } from "../../src/report/terminal/plan.js";
+import { plainText } from "../../src/report/terminal/styles.js";
 import type { Workspace } from "../app/cli/harness.js";
 
 export function node(name: string, zone = "a", allocatable: object = {}, labels: object = {}) {
@@ -67,5 +68,9 @@ export async function planOf(
   const plan = await findPlan(file, { simulate: false, out: `${file}-plan`, ...options }, { workers: 0 });
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const counts = Object.values(plan.report.plan.search.counts ?? {});
-  return { ...plan.report, nodes: counts.reduce((sum, count) => sum + count, 0), text: multiPoolText(plan) };
+  return {
+    ...plan.report,
+    nodes: counts.reduce((sum, count) => sum + count, 0),
+    text: planLines(plan).map(plainText).join("\n"),
+  };
 }

@@ -222,7 +222,7 @@ export function repeatOptions({ file, parsed, policies, options, variantOf }: Op
   };
 }
 
-type NamedRun = { readonly policy: string; readonly replication: number; readonly seed: string };
+type NamedRun = { readonly policy: string; readonly replication?: number; readonly seed: string };
 
 /** Returns the command that repeats one run for debugging: on the main thread, and with every option spelled out. */
 export function repeatCommand(
@@ -233,7 +233,7 @@ export function repeatCommand(
   return `${replayCommand(repeat, run, nodes)} --workers 0`;
 }
 
-/** Returns the shortest command that replays one run. */
+/** Returns the shortest command that replays one run, or all runs if `replication` is absent. */
 export function replayCommand(
   { file, policies, options, variantOf, defaults }: RepeatOptions,
   run: NamedRun,
@@ -244,6 +244,7 @@ export function replayCommand(
     options;
   // Which nodes are equivalent, and so the numbering of the runs, depends on the placements of all runs.
   const needsAll = eachFailure === true && policies.length > 1;
+  const needsCount = eachFailure === true || run.replication === undefined;
   const words = [
     needsAll ? "compare" : "run",
     file,
@@ -251,10 +252,9 @@ export function replayCommand(
     ...(needsAll || argument === defaults?.policy ? [] : ["--policy", argument]),
     ...(eachFailure === true ? ["--each-failure"] : []),
     ...(publishedRates === true ? ["--published-rates"] : []),
-    ...(eachFailure === true && replications !== undefined ? ["--replications", String(replications)] : []),
+    ...(needsCount && replications !== undefined ? ["--replications", String(replications)] : []),
     ...(defaults?.hasSeed === true ? [] : ["--seed", run.seed]),
-    "--replication",
-    String(run.replication),
+    ...(run.replication === undefined ? [] : ["--replication", String(run.replication)]),
     ...(variantOf === undefined ? [] : ["--variant", String(variantOf.variant)]),
     ...(horizon === undefined ? [] : ["--horizon", formatDuration(horizon)]),
     ...(warmUp === undefined ? [] : ["--warm-up", formatDuration(warmUp)]),

@@ -1,43 +1,24 @@
-/** The report on a plan over several months, and its table `plan.csv`. */
+/** The numbers and charts of a plan over several months, and its table `plan.csv`. */
 
 import { counted } from "../../base/text-table.js";
 import { isoMonthText } from "../../base/units/calendar.js";
 import { capitalised } from "../../base/words.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import { type MultiPoolPlan, workersIn } from "../../capacity/multi-pool.js";
-import { assumptionsOf } from "../plan/growth.js";
-import { type Money, moneyOf } from "../plan/money.js";
-import { limitText, monthName, monthsAnswer, orderMonth, totalOf } from "../plan/months.js";
-import { costToday, lossesText, nodesText } from "../plan/multi-pool.js";
-import { questionBlocks } from "../plan/questions.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
+import { workersIn } from "../../capacity/pools.js";
+import { costToday, type Money, moneyOf } from "../plan/money.js";
+import { limitText, monthName, orderMonth, totalOf } from "../plan/months.js";
+import { nodesText } from "../plan/multi-pool.js";
+import { lossesText } from "../plan/words.js";
 import type { AnyChart, ResponseLine } from "./chart-types.js";
 import { type CsvCell, csvText } from "./csv.js";
 import { exactEstimate } from "./estimate.js";
-import type { PlanParts } from "./plan.js";
-import type { LargeNumber, VerdictData } from "./report.js";
+import type { PlanFigures } from "./plan.js";
+import type { LargeNumber } from "./report.js";
 
-export function monthsParts(found: MultiPoolPlan, plan: MonthlyPlan): PlanParts {
-  const { report, terms } = found;
-  const money = moneyOf(report);
-  const { sentences, changes, notes } = monthsAnswer(report, plan, terms);
-  const goal =
-    report.survive.length === 0 ? "run all pods" : `survive the loss of ${lossesText(report.survive, terms)}`;
-  const doubts = notes.filter(({ health }) => health === "degraded").map(({ text }) => text);
-  return {
-    verdict: {
-      ...statusOf(report, plan, doubts.length > 0),
-      question: `Which nodes ${goal} in each of the next ${counted(plan.length, "month")}?`,
-      headline: sentences[0] ?? "",
-      detail: [...sentences.slice(1), ...doubts].join(" "),
-      numbers: numbersOf(found, plan, money),
-      assumptions: assumptionsOf(report),
-    },
-    charts: chartsOf(found, plan, money),
-    blocks: [
-      { title: "When the nodes change", notes: [{ text: "", table: changes }, ...notes] },
-      ...questionBlocks(report, money, terms),
-    ],
-  };
+export function monthsFigures(found: MultiPoolPlan, plan: MonthlyPlan): PlanFigures {
+  const money = moneyOf(found.report);
+  return { numbers: numbersOf(found, plan, money), charts: chartsOf(found, plan, money) };
 }
 
 /** One row for each month, and one column for each pool that ever has nodes. Month 0 is today. */
@@ -75,17 +56,6 @@ export function monthsCsv({ report, terms }: MultiPoolPlan, plan: MonthlyPlan): 
 
 function isCostKnown(report: MultiPoolPlan["report"], month: number, money: Money): boolean {
   return money.isPriced && (month > 0 || costToday(report) !== undefined);
-}
-
-function statusOf(
-  { uncounted }: MultiPoolPlan["report"],
-  { obstacle, simulated }: MonthlyPlan,
-  hasDoubts: boolean,
-): Pick<VerdictData, "status" | "label"> {
-  if (obstacle !== undefined) return { status: "fail", label: "NOT ENOUGH" };
-  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
-  if (simulated.length === 0) return { status: "warn", label: "NOT SIMULATED" };
-  return hasDoubts ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
 }
 
 function numbersOf({ report }: MultiPoolPlan, plan: MonthlyPlan, money: Money): LargeNumber[] {

@@ -1,70 +1,27 @@
-/** The report on the search for the cheapest nodes of all pools. */
+/** The numbers and charts of the search for the cheapest nodes of all pools. */
 
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
-import { type MultiPoolPlan, type MultiPoolReport, workersIn } from "../../capacity/multi-pool.js";
+import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool.js";
 import type { Trial } from "../../capacity/plan.js";
+import { workersIn } from "../../capacity/pools.js";
 import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
-import { assumptionsOf } from "../plan/growth.js";
-import { type Money, moneyOf } from "../plan/money.js";
-import { againstToday, costToday, lossesText, multiPoolAnswer } from "../plan/multi-pool.js";
-import { questionBlocks } from "../plan/questions.js";
-import { inTerms, shortfallText } from "../plan/words.js";
+import { againstToday, costToday, type Money, moneyOf } from "../plan/money.js";
+import { lossesText, shortfallText } from "../plan/words.js";
 import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.js";
 import { exactEstimate } from "./estimate.js";
-import type { PlanParts } from "./plan.js";
-import type { LargeNumber, Note, VerdictData } from "./report.js";
+import type { PlanFigures } from "./plan.js";
+import type { LargeNumber } from "./report.js";
 
 /** Of more checks than this, the chart shows those whose cost is closest to the plan's. */
 const TRIALS_MAX = 150;
 
-export function multiPoolParts(plan: MultiPoolPlan): PlanParts {
-  const { report, terms } = plan;
-  const money = moneyOf(report);
-  const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
-  const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
-  const goal =
-    report.survive.length === 0 ? "run all pods" : `survive the loss of ${lossesText(report.survive, terms)}`;
-  const doubts = proofs.filter(({ health }) => health === "degraded").map(({ text }) => text);
-  return {
-    verdict: {
-      ...statusOf(report),
-      question: `Which are the ${money.isPriced ? "cheapest" : "fewest"} nodes that ${goal}?`,
-      headline: sentences[0] ?? "",
-      detail: [...sentences.slice(1), ...doubts].join(" "),
-      numbers: numbersOf(plan, money),
-      assumptions: assumptionsOf(report),
-    },
-    charts: [...trialChart(plan, money), ...alternativeChart(report, money)],
-    blocks: [
-      {
-        title: "Node pools",
-        notes: pools === undefined ? [] : [{ text: "", table: pools }, ...notes(context)],
-      },
-      { title: "What limits the result", notes: [...limitNotes(plan), ...notes(certainty)] },
-      ...questionBlocks(report, money, terms),
-      { title: "Verification", notes: proofs },
-    ],
-  };
-}
-
-function statusOf({
-  plan,
-  simulated,
-  settled,
-  stopped,
-  unreachable,
-  uncounted,
-  blockedDrains = [],
-}: MultiPoolReport): Pick<VerdictData, "status" | "label"> {
-  if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
-  if (plan.search.counts === null) return { status: "fail", label: "NOT ENOUGH" };
-  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
-  if (blockedDrains.length > 0) return { status: "warn", label: "DRAIN BLOCKED" };
-  if (!simulated) return { status: "warn", label: "NOT SIMULATED" };
-  return settled && unreachable === undefined ? { status: "pass", label: "CONFIRMED" } : { status: "warn" };
+export function multiPoolFigures(plan: MultiPoolPlan): PlanFigures {
+  const money = moneyOf(plan.report);
+  const charts = [...trialChart(plan, money), ...alternativeChart(plan.report, money)];
+  return { numbers: numbersOf(plan, money), charts };
 }
 
 function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[] {
@@ -81,7 +38,7 @@ function numbersOf({ report, terms }: MultiPoolPlan, money: Money): LargeNumber[
     ],
     health: plan.now.fits ? "ok" : "down",
   };
-  if (counts === null) return [today];
+  if (counts === null || !report.settled) return [today];
   const before = costToday(report);
   const least = proven
     ? "nothing cheaper is enough"
@@ -218,23 +175,6 @@ function alternativeChart(report: MultiPoolReport, money: Money): AnyChart[] {
 }
 
 const SIZES_MAX = 3;
-
-/** Says for each pool what happens with one node fewer, and what would help instead. */
-function limitNotes({ report, terms }: MultiPoolPlan): Note[] {
-  return report.plan.oneLess
-    .filter(({ answer }) => !answer.fits)
-    .map(({ pool, answer }, index, all) => {
-      const advice = (left: Trial["answer"]["left"]): string | undefined => constraintsOf(left)[0]?.text;
-      const own = advice(answer.left);
-      // Pools are often limited by the same constraint, which is then explained after the last of them.
-      const isLast = !all.slice(index + 1).some((other) => advice(other.answer.left) === own);
-      const explanation = own !== undefined && isLast ? ` ${capitalised(inTerms(own, terms))}.` : "";
-      return {
-        text: `With one node fewer in ${pool}, ${shortfallText(answer, terms)}.${explanation}`,
-        health: "down",
-      };
-    });
-}
 
 function costTitle({ isPriced, isMonthly }: Money): string {
   return !isPriced ? "Nodes" : isMonthly ? "Monthly cost" : "Cost";

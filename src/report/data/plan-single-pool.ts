@@ -1,42 +1,19 @@
-/** The report on the search for the fewest nodes of one pool. */
+/** The numbers and charts of the search for the fewest nodes of one pool. */
 
 import { boundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
-import { currentCounts } from "../../capacity/pools.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
-import { doubtsAt, type ObjectiveAtCount, objectivesAt, singlePoolAnswer } from "../plan/single-pool.js";
+import { doubtsAt, type ObjectiveAtCount, objectivesAt } from "../plan/single-pool.js";
 import { spreadNote } from "./chart-text.js";
 import type { AnyChart, ResponsePoint } from "./chart-types.js";
 import { estimateOf, limitOf } from "./estimate.js";
 import { objectiveSubject, verdictValueText } from "./objective-matrix.js";
-import type { PlanParts } from "./plan.js";
+import type { PlanFigures } from "./plan.js";
 import type { Health, LargeNumber } from "./report.js";
 
-export function singlePoolParts(plan: SinglePoolPlan): PlanParts {
-  const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
-  const { pool, enough } = plan.report;
-  const status = enough === null ? "fail" : doubts.length > 0 ? "warn" : "pass";
-  const today = currentCounts(plan.scenario.parsed.scenario)[pool] ?? 0;
-  return {
-    verdict: {
-      status,
-      label: { fail: "NOT ENOUGH", warn: "UNCERTAIN", pass: "CONFIRMED" }[status],
-      question: `How many nodes does ${pool} need to meet the objectives?`,
-      headline,
-      detail: limits
-        .map(({ text }) => text)
-        .slice(0, 3)
-        .join(" "),
-      numbers: numbersOf(plan, today),
-      assumptions: [],
-    },
-    charts: chartsOf(plan, today),
-    blocks: [
-      { title: "Node counts that were tried", notes: counts },
-      { title: "What limits the result", notes: [...limits, ...doubts] },
-      { title: "Reproduce these results", notes: commands },
-    ],
-  };
+export function singlePoolFigures(plan: SinglePoolPlan): PlanFigures {
+  const today = plan.priced.now[plan.report.pool] ?? 0;
+  return { numbers: numbersOf(plan, today), charts: chartsOf(plan, today) };
 }
 
 function numbersOf(plan: SinglePoolPlan, today: number): LargeNumber[] {

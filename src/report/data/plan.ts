@@ -1,37 +1,58 @@
 /** The data of the report of `seatrial plan`. */
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { planAnswer } from "../plan/answer.js";
 import type { PlanBlock } from "../plan/questions.js";
 import type { AnyChart } from "./chart-types.js";
-import { monthsParts } from "./plan-months.js";
-import { multiPoolParts } from "./plan-multi-pool.js";
-import { singlePoolParts } from "./plan-single-pool.js";
-import type { ReportBase } from "./report.js";
+import { monthsFigures } from "./plan-months.js";
+import { multiPoolFigures } from "./plan-multi-pool.js";
+import { singlePoolFigures } from "./plan-single-pool.js";
+import type { LargeNumber, Note, ReportBase } from "./report.js";
 
 export interface PlanReport extends ReportBase {
   readonly kind: "plan";
+  /** The warnings, and how the plan was checked. They are shown with the verdict. */
+  readonly checks: readonly Note[];
   readonly charts: readonly AnyChart[];
   readonly blocks: readonly PlanBlock[];
   readonly method: string;
 }
 
-export type PlanParts = Pick<PlanReport, "verdict" | "charts" | "blocks">;
+export interface PlanFigures {
+  readonly numbers: readonly LargeNumber[];
+  readonly charts: readonly AnyChart[];
+}
 
 export function planReport(plan: CapacityPlan): PlanReport {
-  const { verdict, charts, blocks } = partsOf(plan);
+  const { verdict, warnings, table, confirmation, checks, reasons, context, questions, ...heading } =
+    planAnswer(plan);
+  const { numbers, charts } = figuresOf(plan);
+  const [headline = "", detail = ""] = verdict;
+  const top = [...warnings.map((text): Note => ({ text, health: "degraded" })), ...checks];
+  const blocks = [
+    {
+      title: table?.title ?? "",
+      notes:
+        table === undefined
+          ? []
+          : [{ text: "", table }, ...(table.footnotes ?? []).map((text) => ({ text }))],
+    },
+    { title: "What limits the result", notes: [...reasons, ...context] },
+    ...questions,
+  ].filter(({ notes }) => notes.length > 0);
   const { name, policy = "default" } = plan.report;
-  const method = `Pods were scheduled with policy ${policy}, as in Kubernetes ${plan.kubernetesVersion}.`;
   return {
     kind: "plan",
     name,
-    verdict,
-    text: blocks.flatMap(({ notes }) => notes.map(({ text }) => text)).filter((text) => text !== ""),
+    verdict: { ...heading, headline, detail, numbers },
+    text: [...top, ...blocks.flatMap(({ notes }) => notes)].flatMap(({ text }) => text || []),
+    checks: top,
     charts,
-    blocks: blocks.filter(({ notes }) => notes.length > 0),
-    method,
+    blocks,
+    method: `Pods were scheduled with policy ${policy}, as in Kubernetes ${plan.kubernetesVersion}.`,
   };
 }
 
-function partsOf(plan: CapacityPlan): PlanParts {
-  if (plan.kind === "singlePool") return singlePoolParts(plan);
-  return plan.report.byMonth === undefined ? multiPoolParts(plan) : monthsParts(plan, plan.report.byMonth);
+function figuresOf(plan: CapacityPlan): PlanFigures {
+  if (plan.kind === "singlePool") return singlePoolFigures(plan);
+  return plan.report.byMonth ? monthsFigures(plan, plan.report.byMonth) : multiPoolFigures(plan);
 }

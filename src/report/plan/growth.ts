@@ -5,15 +5,14 @@ import { listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
 import type { Growth } from "../../capacity/months/timeline.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
-import { rounded } from "./words.js";
+import { percent } from "./words.js";
 
-/** The start of a sentence, such as `At 4% growth per month`. */
+/** For example `4 % growth per month`. */
 export function growthText({ rate, rateOf, hasForecast }: ProjectionReport): string {
-  if (hasForecast) return "With the forecast";
-  const percent = (fraction: number): string => `${rounded(fraction * 100)}%`;
+  if (hasForecast) return "the forecast";
   const named = Object.entries(rateOf).map(([name, own]) => `${percent(own)} for ${name}`);
-  if (rate === undefined) return `At a monthly growth of ${listText(named)}`;
-  return `At ${percent(rate)} growth per month${named.length === 0 ? "" : ` (${listText(named)})`}`;
+  if (rate === undefined) return `a monthly growth of ${listText(named)}`;
+  return `${percent(rate)} growth per month${named.length === 0 ? "" : ` (${listText(named)})`}`;
 }
 
 export function lastingText({ months, limited }: Pick<Growth, "months" | "limited">): string {
@@ -24,6 +23,7 @@ export function lastingText({ months, limited }: Pick<Growth, "months" | "limite
 export function assumptionsOf({ growth, byMonth, assumptions }: MultiPoolReport): string[] {
   const projection = (byMonth ?? growth)?.projection;
   return [
+    ...(byMonth === undefined ? [] : [`the load follows ${growthText(byMonth.projection)}`]),
     ...(projection === undefined ? [] : growthAssumptions(projection, byMonth !== undefined)),
     ...assumptions,
   ];

@@ -5,8 +5,10 @@
 
 import { counted } from "../../base/text-table.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import type { PlanPool } from "../../capacity/pools.js";
+import { type PricedPools, workersIn } from "../../capacity/pools.js";
+import { costOf, pointOf } from "../../capacity/search/space.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
 import { rounded } from "./words.js";
 
 export interface Money {
@@ -26,7 +28,7 @@ export interface Money {
   text(cost: number, base?: number): string;
 }
 
-export function moneyOf({ pools, currency }: { pools: readonly PlanPool[]; currency: string }): Money {
+export function moneyOf({ pools, currency }: Omit<PricedPools, "now">): Money {
   const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
   const isPriced = sized.some(({ priced }) => priced !== "none");
   const isMonthly = isPriced && sized.every(({ priced }) => priced === "hourly");
@@ -40,4 +42,29 @@ export function moneyOf({ pools, currency }: { pools: readonly PlanPool[]; curre
     return isPriced ? format(figure) + (isMonthly ? " a month" : "") : counted(figure, "node");
   };
   return { isPriced, isMonthly, prefix, shown, format, amount: (cost) => format(shown(cost)), text };
+}
+
+/** It is undefined if a current pool has no price and was therefore replaced. */
+export function costToday(priced: PricedPools): number | undefined {
+  const { pools, now } = priced;
+  const isUnknown = pools.some((pool) => pool.priced === "none" && pool.max === 0 && now[pool.name] !== 0);
+  return isUnknown ? undefined : costOf(priced, pointOf(priced, now));
+}
+
+/** `change` is a difference of shown figures. */
+export function againstToday(change: number, money: Money): string {
+  if (change === 0) return "the same as today";
+  return `${money.format(Math.abs(change))} ${change > 0 ? "more" : "less"} than today`;
+}
+
+/** Compares the counts with today's: by cost if there are prices, and otherwise by number. */
+export function costSentence(priced: PricedPools, counts: Counts): string {
+  const money = moneyOf(priced);
+  const more = workersIn(priced.pools, counts) - workersIn(priced.pools, priced.now);
+  if (!money.isPriced)
+    return `That is ${more === 0 ? "as many as" : `${Math.abs(more)} ${more > 0 ? "more" : "fewer"} than`} today.`;
+  const [cost, today] = [costOf(priced, pointOf(priced, counts)), costToday(priced)];
+  const change =
+    today === undefined ? "" : `, ${againstToday(money.shown(cost) - money.shown(today), money)}`;
+  return `That costs ${money.text(cost)}${change}.`;
 }

@@ -1,57 +1,58 @@
 /** Puts a plan over several months into words, for the terminal and the report. */
 
 import { qualifiedName } from "../../base/metrics/subject.js";
-import { counted, type TextTable } from "../../base/text-table.js";
+import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { hasYear, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import { type MultiPoolReport, workersIn } from "../../capacity/multi-pool.js";
-import type { PlanPool } from "../../capacity/pools.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import { type PlanPool, workersIn } from "../../capacity/pools.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
-import type { Note } from "../data/report.js";
-import { growthText } from "./growth.js";
-import { type Money, moneyOf } from "./money.js";
-import {
-  againstToday,
-  blockedDrainLines,
-  costToday,
-  lossesText,
-  nodesText,
-  uncountedLines,
-} from "./multi-pool.js";
+import type { PlanTable, SearchAnswer } from "./answer.js";
+import { costToday, type Money, moneyOf } from "./money.js";
+import { claimText, nodesText, warningLines } from "./multi-pool.js";
 import { inTerms, shortfallText, type Terms } from "./words.js";
 
-export interface MonthsAnswer {
-  /** The first sentence answers the question. */
-  readonly sentences: readonly string[];
-  /** A row for each kind of node whose number changes. The last column says why. */
-  readonly changes: TextTable;
-  /** What the user must act on, or may doubt. */
-  readonly notes: readonly Note[];
-}
-
-export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): MonthsAnswer {
+export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): SearchAnswer {
   const money = moneyOf(report);
-  const plain = [...yearLines(plan, money), ...replacementLines(plan, money), ...orderLines(plan)];
-  const warnings = [
-    ...uncountedLines(report),
-    ...unmanagedLines(plan),
-    ...unpricedLines(report, plan),
-    ...lateLines(plan),
-    ...maximumLines(plan),
-    ...blockedDrainLines(report),
+  const [headline = "", next = "", ...others] = [
+    ...headlines(report, plan, money, terms),
+    todayLine(report, plan, terms),
+  ];
+  const { simulated, months } = plan;
+  const which =
+    simulated.length === months.length - 1
+      ? "each month"
+      : listText(simulated.map((month) => monthName(plan, month)));
+  const unchecked = report.survive.length === 0 ? ", but no loss was checked (--survive)" : "";
+  const claim = `By placement, every planned month ${claimText(report, 1, terms)}${unchecked}.`;
+  const context = [
+    ...others,
+    ...(months.length > 1 ? [claim] : []),
+    ...orderLines(plan),
+    ...replacementLines(plan, money),
+    ...yearLines(plan, money),
   ];
   return {
-    sentences: [...headline(report, plan, money, terms), ...todayLines(report, plan, terms)],
-    changes: changeTable(report, plan, money, terms),
-    notes: [
-      ...warnings.map((text): Note => ({ text, health: "degraded" })),
-      ...plain.map((text) => ({ text })),
-      ...verificationNotes(report, plan, terms),
+    verdict: [headline, next],
+    warnings: [
+      ...warningLines(report, terms),
+      ...unmanagedLines(plan),
+      ...unpricedLines(report, plan),
+      ...lateLines(plan),
+      ...maximumLines(plan),
     ],
+    table: changeTable(report, plan, money, terms),
+    confirmation:
+      simulated.length === 0
+        ? undefined
+        : `Confirmed by simulation for ${which}${report.drained ? ", without the drain" : ""}.`,
+    reasons: [],
+    context: context.map((text) => ({ text })),
   };
 }
 
@@ -91,44 +92,40 @@ export function limitText(
   return reason + when;
 }
 
-function headline(report: MultiPoolReport, plan: MonthlyPlan, money: Money, terms: Terms): string[] {
-  const { obstacle, months, projection } = plan;
+function headlines(report: MultiPoolReport, plan: MonthlyPlan, money: Money, terms: Terms): string[] {
+  const { obstacle, months } = plan;
   const last = months.at(-1);
-  const start = growthText(projection);
   const lines: string[] = [];
   if (obstacle !== undefined) {
     const why =
       typeof obstacle === "string"
         ? inTerms(obstacle, terms)
         : `with the most nodes tried, ${shortfallText(obstacle, terms)}`;
-    lines.push(`${start}, no nodes are enough in ${monthName(plan, months.length)}: ${why}.`);
+    lines.push(`No nodes are enough in ${monthName(plan, months.length)}: ${why}.`);
   }
   if (last === undefined || last.month === 0) return lines;
-  const need = `${nodesText(report, last.counts, terms)} in ${monthName(plan, last.month)}`;
-  const today = costToday(report);
-  const change =
-    today === undefined ? "" : `, ${againstToday(money.shown(last.cost) - money.shown(today), money)}`;
+  const from = 1 + months.findLastIndex(({ counts }) => !isDeepEqual(counts, last.counts));
+  const need = `${nodesText(report, last.counts, terms)} from ${monthName(plan, from)}`;
   const period = last.month === 12 ? "the year" : `the ${counted(last.month, "month")}`;
   const total = money.isMonthly ? `: ${money.format(totalOf(months.slice(1), money))} for ${period}` : "";
-  return [
-    ...lines,
-    `${obstacle === undefined ? start : "Before that"}, the plan has ${need}${total}.`,
-    ...(money.isPriced ? [`They cost ${money.text(last.cost)}${change}.`] : []),
-  ];
+  return [...lines, `${obstacle === undefined ? "The" : "Before that, the"} plan has ${need}${total}.`];
 }
 
-function todayLines(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
+function todayLine(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string {
   const nodes = `Today's nodes (${workersIn(report.pools, report.now)})`;
-  const { now } = report.plan;
-  if (!now.fits) return [`${nodes} are already not enough: ${shortfallText(now, terms)}.`];
   const { lasts, length } = plan;
-  if (lasts === length) return [`${nodes} are enough throughout.`];
-  if (lasts === 0) return [`${nodes} are not enough in ${monthName(plan, 1)}.`];
+  if (!report.plan.now.fits) return `${nodes} are already not enough (${limitText(report.plan.now, terms)}).`;
+  if (lasts === length) return `${nodes} are enough throughout.`;
+  if (lasts === 0) return `${nodes} are not enough in ${monthName(plan, 1)}.`;
   const until = plan.start === undefined ? "" : `, to the end of ${monthName(plan, lasts)}`;
-  return [`${nodes} last ${counted(lasts, "month")}${until}.`];
+  return `${nodes} last ${counted(lasts, "month")}${until}.`;
 }
 
-function changeTable(report: MultiPoolReport, plan: MonthlyPlan, money: Money, terms: Terms): TextTable {
+/** A shortened table still ends with this many rows of the last change. */
+const KINDS_KEPT = 4;
+
+/** A row for each kind of node whose number changes. The last column says why. */
+function changeTable(report: MultiPoolReport, plan: MonthlyPlan, money: Money, terms: Terms): PlanTable {
   const { months, leadMonths } = plan;
   const countsOf = (pools: readonly PlanPool[], month: number): number[] =>
     pools.map(({ name }) => months[month]?.counts[name] ?? 0);
@@ -172,7 +169,11 @@ function changeTable(report: MultiPoolReport, plan: MonthlyPlan, money: Money, t
   });
   const zones = `BY ${termFor("centre", terms).toUpperCase()}`;
   const cost = money.isMonthly ? "A MONTH" : "COST";
+  const last = rows.findLastIndex(([from]) => from !== "");
   return {
+    title: "When the nodes change",
+    kept: [...rows.keys()].slice(last, last + KINDS_KEPT),
+    gap: 2,
     header: row(["FROM", "KIND", "PODS", "NODES", zones, cost, "ORDER BY", "LIMITED BY"]),
     rows,
     labelColumns: groups.length > 1 ? 2 : 1,
@@ -202,7 +203,7 @@ function replacementLines(plan: MonthlyPlan, money: Money): string[] {
   );
   const more = Math.round(100 * (kept / total - 1));
   return [
-    `${head}. Keeping them would cost ${money.isMonthly ? `${money.format(kept)}, ` : ""}${more}% more.`,
+    `${head}. Keeping them would cost ${money.isMonthly ? `${money.format(kept)}, ` : ""}${more} % more.`,
   ];
 }
 
@@ -244,31 +245,4 @@ function maximumLines(plan: MonthlyPlan): string[] {
     const more = later === 0 ? "" : `, and later by ${counted(later, "more pool")}`;
     return `In ${monthName(plan, month)}, the maximum size is reached by ${pools}${more}.`;
   });
-}
-
-function verificationNotes(
-  { survive, drained = 0 }: MultiPoolReport,
-  plan: MonthlyPlan,
-  terms: Terms,
-): Note[] {
-  const { simulated, unreachable, months } = plan;
-  if (months.length === 1) return [];
-  const also = drained === 0 ? "" : ` with ${counted(drained, "node")} drained`;
-  const claim =
-    survive.length === 0
-      ? "runs all its pods, but no loss was checked (--survive)"
-      : `survives the loss of ${lossesText(survive, terms)}${also}`;
-  const which =
-    simulated.length === months.length - 1
-      ? "each month"
-      : listText(simulated.map((month) => monthName(plan, month)));
-  const proof = simulated.length === 0 ? "Nothing was simulated" : `Simulation confirmed ${which}`;
-  const missed = `Objectives missed even with twice the nodes, so not a matter of capacity: ${listText(unreachable)}.`;
-  return [
-    {
-      text: `By placement, every month ${claim}. ${proof}.`,
-      health: simulated.length === 0 ? "degraded" : "ok",
-    },
-    ...(unreachable.length === 0 ? [] : [{ text: missed, health: "degraded" } as const]),
-  ];
 }

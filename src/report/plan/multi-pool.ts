@@ -1,115 +1,119 @@
 /** Puts the result of `seatrial plan` for several node pools into words, for the terminal and the report. */
 
-import { counted, type TextTable } from "../../base/text-table.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
+import { outagesText } from "../../capacity/detail-text.js";
 import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool.js";
-import type { BestSoFar } from "../../capacity/plan-options.js";
-import type { PlanPool } from "../../capacity/pools.js";
-import type { SearchResult } from "../../capacity/search/search.js";
-import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
+import { workersIn } from "../../capacity/pools.js";
 import type { Proof } from "../../capacity/verifier.js";
-import type { Survival } from "../../outages/survivals.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Note } from "../data/report.js";
+import type { PlanTable, SearchAnswer } from "./answer.js";
 import { growthText, lastingText } from "./growth.js";
-import { type Money, moneyOf } from "./money.js";
-import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
+import { costSentence, costToday, type Money, moneyOf } from "./money.js";
+import { gapText, inTerms, lossesText, percent, shortfallText, type Terms } from "./words.js";
 
-const LOSSES: Readonly<Record<Survival, string>> = {
-  anyNode: "node",
-  anyRack: "rack",
-  anyCentre: "centre",
-  anySite: "site",
-};
-
-/** From this gap to the lower bound, the output explains it. */
-const GAP_EXPLAINED = 0.05;
-
-export interface MultiPoolAnswer {
-  /** The first sentence answers the question. */
-  readonly sentences: readonly string[];
-  /** It is undefined if no counts are enough. */
-  readonly pools: TextTable | undefined;
-  /** How the plan compares with today's nodes and with other requirements. */
-  readonly context: readonly string[];
-  /** Whether a cheaper plan may exist. */
-  readonly certainty: readonly string[];
-  readonly proofs: readonly Note[];
-}
-
-export function multiPoolAnswer(report: MultiPoolReport, terms: Terms): MultiPoolAnswer {
+export function todayAnswer(report: MultiPoolReport, terms: Terms): SearchAnswer {
+  const { plan, proofs, settled } = report;
+  const { counts } = plan.search;
   const money = moneyOf(report);
-  const { counts } = report.plan.search;
-  const proofs = proofNotes(report, terms);
-  if (counts === null)
-    return { sentences: noAnswerLines(report, terms), pools: undefined, context: [], certainty: [], proofs };
+  const failed = proofs.filter(({ met }) => !met).map((proof) => failedProofNote(proof, terms));
+  const today = {
+    text: `The current nodes are ${plan.now.fits ? "enough" : `not enough: ${shortfallText(plan.now, terms)}`}.`,
+  };
+  if (counts === null || !settled) {
+    const { verdict, advice = [] } = noAnswer(report, terms);
+    const reasons = [...advice.map((text) => ({ text })), ...failed];
+    return {
+      verdict,
+      warnings: [],
+      table: undefined,
+      confirmation: undefined,
+      reasons,
+      context: plan.now.fits ? [] : [today],
+    };
+  }
+  const context = [...alternativeLines(report, money, terms), ...certaintyLines(report, money)];
   return {
-    sentences: headline(report, counts, money, terms),
-    pools: poolTable(report, counts, money),
-    context: [...todayLines(report, terms), ...alternativeLines(report, money, terms)],
-    certainty: certaintyLines(report, money),
-    proofs,
+    verdict: verdictOf(report, counts, terms),
+    warnings: [...warningLines(report, terms), ...plannedGrowthLines(report)],
+    table: poolTable(report, counts, money),
+    confirmation: report.simulated ? confirmationOf(report) : undefined,
+    reasons: oneLessNotes(report, terms),
+    context: [today, ...context.map((text) => ({ text }))],
   };
 }
 
-export function bestSoFarLine({ nodes, cost, bound }: BestSoFar): string {
-  const gap = bound > 0 ? `, ${percent(cost / bound - 1)} above the lower bound` : "";
-  return `Best so far: ${counted(nodes, "node")}${gap}`;
-}
-
-/** The hint after the result of a single-pool plan. */
-export function allPoolsLine(survive: Survival, { counts, proven }: SearchResult, terms: Terms): string {
-  const domain = termFor(LOSSES[survive], terms);
-  const head = `Sizing all pools to survive the loss of any ${domain}`;
-  if (counts === null) return `${head}: none of the node counts tried is enough.`;
-  const quality = proven ? "cheapest" : "cheapest found";
-  return `${head}: ${countsText(counts)} (the ${quality}, by placement only; --survive any${capitalised(domain)} verifies it by simulation).`;
-}
-
-function headline(report: MultiPoolReport, counts: Counts, money: Money, terms: Terms): string[] {
-  const { plan, survive, settled, stopped, drained = 0 } = report;
-  const pools = report.pools.filter(({ isControlPlane }) => isControlPlane !== true);
-  const total = nodesIn(pools, counts);
-  const groups = groupsInUse(report, counts);
-  const nodes = nodesText(report, counts, terms);
-  const s = total === 1 ? "s" : "";
-  const also = drained === 0 ? "" : ` with ${counted(drained, "node")} drained`;
-  const claim =
-    survive.length === 0
-      ? `run${s} all pods${also}`
-      : `survive${s} the loss of ${lossesText(survive, terms)}${also}`;
-  const prefix =
-    stopped === true ? "Interrupted. Best so far: " : settled ? "" : "Not confirmed by simulation: ";
-  const fewer = plan.oneLess.find(({ answer }) => !answer.fits);
-  const where = groups.length > 1 ? `one node fewer in ${fewer?.pool}` : total - 1;
-  const limit =
-    fewer === undefined || total === 1 ? [] : [`With ${where}, ${shortfallText(fewer.answer, terms)}.`];
-  return [
-    ...currentGrowthLines(report),
-    `${prefix}${loadText(report)}, ${nodes} ${claim}${costText(report, total - nodesIn(pools, report.now), money)}.`,
-    ...limit,
-    ...plannedGrowthLines(report),
-    ...blockedDrainLines(report),
-    ...uncountedLines(report),
+function verdictOf(report: MultiPoolReport, counts: Counts, terms: Terms): string[] {
+  const { pools, load, growth, simulated, stopped, outagesAsToday = [] } = report;
+  const lost = [...new Set(outagesAsToday.map(({ of }) => qualifiedName(of)))];
+  const except = lost.length === 0 ? "" : `, except for ${listText(lost, 1)}`;
+  const conditions = [
+    ...(stopped === true ? ["in the interrupted search"] : []),
+    ...(load === undefined
+      ? []
+      : [load === "hpaMax" ? "at the HPA maximum" : `at ${percent(load)} of today's load`]),
+    ...(load === undefined && growth !== undefined ? ["for today's load"] : []),
+    ...(simulated ? [] : ["by placement"]),
   ];
+  const claim = `${nodesText(report, counts, terms)} ${claimText(report, workersIn(pools, counts), terms)}${except}.`;
+  const sentence = capitalised([...conditions, claim].join(", "));
+  if (growth === undefined) return [sentence, costSentence(report, counts)];
+  const lasting = growth.isShortNow
+    ? "The current nodes have no room for growth: they are not enough today."
+    : `With ${growthText(growth.projection)}, the current nodes last ${lastingText(growth)}.`;
+  return [lasting, sentence];
 }
 
-function loadText({ load }: MultiPoolReport): string {
-  return load === undefined
-    ? "For today's load"
-    : load === "hpaMax"
-      ? "At the HPA maximum"
-      : `At ${percent(load)} of today's load`;
+/** For example `survive the loss of any zone`. `subjects` decides the form of the verb. */
+export function claimText({ survive, drained = 0 }: MultiPoolReport, subjects: number, terms: Terms): string {
+  const s = subjects === 1 ? "s" : "";
+  const claim =
+    survive.length === 0 ? `run${s} all pods` : `survive${s} the loss of ${lossesText(survive, terms)}`;
+  return drained === 0 ? claim : `${claim} with ${counted(drained, "node")} drained`;
 }
 
-function currentGrowthLines({ growth }: MultiPoolReport): string[] {
-  if (growth === undefined) return [];
-  if (growth.isShortNow === true)
-    return ["The current nodes have no room for growth: they are not enough today."];
-  return [`${growthText(growth.projection)}, the current nodes last ${lastingText(growth)}.`];
+/** The warnings that a plan for today and a plan by month have in common. */
+export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
+  const { uncounted = [], blockedDrains: [blocked, ...others] = [], byRequests } = report;
+  const { unreachable = [], outagesAsToday = [] } = report.byMonth ?? report;
+  const outages = [...groupedBy(outagesAsToday, ({ lost }) => lost)].map(
+    ([lost, own]) =>
+      `As on today's nodes, ${outagesText(own)}${lost === undefined ? "" : ` when ${inTerms(lost, terms)} fails`}.`,
+  );
+  const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
+  return [
+    uncounted.length > 0 && `The plan may be too small, because it counts ${uncounted.join("; and ")}.`,
+    ...outages,
+    unreachable.length > 0 &&
+      `The plan misses the objective for ${listText(unreachable)}. Today's nodes and twice the nodes miss it too; seatrial run shows why.`,
+    blocked !== undefined &&
+      `However, kubectl drain would never finish on some nodes, whatever their number: ${blocked}${more}.`,
+    byRequests !== undefined &&
+      `The plan holds only if the requests are lowered to the measured use. Today's requests take ${alternativeText(byRequests, moneyOf(report))}.`,
+  ].filter((line) => line !== false);
+}
+
+/** Pools are often limited in the same way, so each cause is given once, from a simulation if there is one. */
+function oneLessNotes({ plan, proofs }: MultiPoolReport, terms: Terms): Note[] {
+  const simulated = proofs
+    .filter(({ met }) => !met)
+    .map((proof) => ({ cause: proof.binding ?? proof.detail, note: failedProofNote(proof, terms) }));
+  const placed = plan.oneLess
+    .filter(({ pool, answer }) => !answer.fits && !proofs.some((proof) => proof.pool === pool))
+    .map(({ pool, answer }) => ({
+      cause: constraintsOf(answer.left)[0]?.text ?? shortfallText(answer, terms),
+      note: {
+        text: `With one node fewer in ${pool}, ${shortfallText(answer, terms)}.`,
+        health: "down" as const,
+      },
+    }));
+  const byCause = groupedBy([...simulated, ...placed], ({ cause }) => cause);
+  return [...byCause.values()].flatMap(([first]) => first?.note ?? []);
 }
 
 function plannedGrowthLines({ growth }: MultiPoolReport): string[] {
@@ -119,57 +123,26 @@ function plannedGrowthLines({ growth }: MultiPoolReport): string[] {
   return [`The nodes for today's load ${lasting}; --months 12 plans for the growth.`];
 }
 
-/** Names up to three kinds of node, and otherwise only counts the nodes. */
+/** For example `15 x m6i.2xlarge (5 per zone)`. Nodes of several kinds are only counted. */
 export function nodesText(report: MultiPoolReport, counts: Counts, terms: Terms): string {
-  const groups = groupsInUse(report, counts);
-  if (groups.length === 0 || groups.length > 3) return counted(nodesIn(groups.flat(), counts), "node");
-  return groups.map((group) => groupText(group, counts, terms)).join(" and ");
-}
-
-function groupsInUse({ pools }: MultiPoolReport, counts: Counts): PlanPool[][] {
-  const workers = pools.filter(({ isControlPlane }) => isControlPlane !== true);
-  return [...groupedBy(workers, ({ group }) => group).values()].filter((group) => nodesIn(group, counts) > 0);
-}
-
-/** For example `15 x m6i.2xlarge (5 per zone)`. */
-function groupText(pools: readonly PlanPool[], counts: Counts, terms: Terms): string {
+  const groups = [...groupedBy(report.pools, ({ group }) => group).values()];
+  const [pools, ...others] = groups.filter((group) => workersIn(group, counts) > 0);
+  const total = workersIn(report.pools, counts);
+  if (pools === undefined || others.length > 0) return counted(total, "node");
   const each = pools.map(({ name }) => counts[name] ?? 0);
   const zone = termFor("centre", terms);
   const zones = new Set(each).size === 1 ? `${each[0]} per ${zone}` : `${each.join(" + ")} by ${zone}`;
-  return `${nodesIn(pools, counts)} x ${pools[0]?.type ?? pools[0]?.group}${pools.length === 1 ? "" : ` (${zones})`}`;
+  return `${total} x ${pools[0]?.type ?? pools[0]?.group}${pools.length === 1 ? "" : ` (${zones})`}`;
 }
 
-function costText(report: MultiPoolReport, moreNodes: number, money: Money): string {
-  const { cost } = report.plan.search;
-  const today = costToday(report);
-  if (!money.isPriced) {
-    const change = `${Math.abs(moreNodes)} ${moreNodes > 0 ? "more" : "fewer"} than today`;
-    return `: ${moreNodes === 0 ? "as many as today" : change}`;
-  }
-  const own = money.isMonthly ? money.text(cost) : `a cost of ${money.text(cost)}`;
-  if (today === undefined) return `: ${own}`;
-  return `: ${own}, ${againstToday(money.shown(cost) - money.shown(today), money)}`;
-}
-
-/** `change` is a difference of shown figures. */
-export function againstToday(change: number, money: Money): string {
-  if (change === 0) return "the same as today";
-  return `${money.format(Math.abs(change))} ${change > 0 ? "more" : "less"} than today`;
-}
-
-/** It is undefined if a current pool has no price and was therefore replaced. */
-export function costToday(report: MultiPoolReport): number | undefined {
-  const isUnknown = report.pools.some(
-    ({ name, priced, max }) => priced === "none" && max === 0 && report.now[name] !== 0,
-  );
-  return isUnknown ? undefined : costOf(report, pointOf(report, report.now));
-}
-
-function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextTable {
+function poolTable(report: MultiPoolReport, counts: Counts, money: Money): PlanTable {
   const { now, plan } = report;
-  const pools = report.pools.filter(({ name }) => (now[name] ?? 0) + (counts[name] ?? 0) > 0);
+  // The pools that the plan gives up come last, because a long table is cut.
+  const pools = report.pools
+    .filter(({ name }) => (now[name] ?? 0) + (counts[name] ?? 0) > 0)
+    .sort((a, b) => Number(!counts[a.name]) - Number(!counts[b.name]));
   const hasTypes = pools.some(({ type }) => type !== undefined);
-  const hasAlone = pools.length > 1 && Object.keys(plan.alone).length > 0;
+  const hasAlone = pools.length > 1 && Object.values(plan.alone).some((count) => count !== null);
   const row = (name: string, type: string, today: string, planned: string, alone = ""): string[] => [
     name,
     ...(hasTypes ? [type] : []),
@@ -185,40 +158,34 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): TextT
   const costRows = money.isMonthly
     ? [costRow("cost a month", 1), costRow("cost a year", 12)]
     : [costRow("cost", 1)];
+  const total = (of: Counts): string => String(workersIn(pools, of));
+  const sums = [
+    ...(pools.length > 1
+      ? [row(pools.some((pool) => pool.isControlPlane) ? "workers" : "total", "", total(now), total(counts))]
+      : []),
+    ...(money.isPriced ? costRows : []),
+  ];
   return {
+    title: "Node pools",
     header: row("POOL", "TYPE", "TODAY", "PLAN", "NEEDED IF NO OTHER POOL CHANGES"),
     labelColumns: hasTypes ? 2 : 1,
     rows: [
       ...pools.map(({ name, type = "" }) =>
         row(name, type, String(now[name] ?? 0), String(counts[name] ?? 0), String(plan.alone[name] ?? "-")),
       ),
-      ...(pools.length > 1
-        ? [row("total", "", String(nodesIn(pools, now)), String(nodesIn(pools, counts)))]
-        : []),
-      ...(money.isPriced ? costRows : []),
+      ...sums,
     ],
+    kept: sums.map((_, index) => pools.length + index),
   };
 }
 
-export function blockedDrainLines({ blockedDrains: [first, ...others] = [] }: MultiPoolReport): string[] {
-  if (first === undefined) return [];
-  const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
-  return [`However, kubectl drain would never finish on some nodes, whatever their number: ${first}${more}.`];
-}
-
-export function uncountedLines({ uncounted = [] }: Pick<MultiPoolReport, "uncounted">): string[] {
-  if (uncounted.length === 0) return [];
-  return [`The plan may be too small, because it counts ${uncounted.join("; and ")}.`];
-}
-
-function todayLines({ plan: { now } }: MultiPoolReport, terms: Terms): string[] {
-  return [`The current nodes are ${now.fits ? "enough" : `not enough: ${shortfallText(now, terms)}`}.`];
+function alternativeText({ nodes, cost }: Alternative, money: Money): string {
+  return counted(nodes, "node") + (money.isPriced ? ` (${money.text(cost)})` : "");
 }
 
 function alternativeLines(report: MultiPoolReport, money: Money, terms: Terms): string[] {
-  const { withoutLosses, atHpaMax, byRequests, autoscaled, survive, plan } = report;
-  const text = ({ nodes, cost }: Alternative): string =>
-    counted(nodes, "node") + (money.isPriced ? ` (${money.text(cost)})` : "");
+  const { withoutLosses, atHpaMax, autoscaled, survive, plan } = report;
+  const text = (alternative: Alternative): string => alternativeText(alternative, money);
   const lines: string[] = [];
   if (withoutLosses !== undefined) {
     const { cost } = plan.search;
@@ -242,114 +209,71 @@ function alternativeLines(report: MultiPoolReport, money: Money, terms: Terms): 
     if (report.stopped !== true)
       lines.push(`The plan holds ${counted(sum("replicas"), "replica")} of ${of}${rest}.`);
   }
-  if (byRequests !== undefined)
-    lines.push(
-      `The plan holds only if the requests are lowered to the measured use. Today's requests take ${text(byRequests)}.`,
-    );
   return lines;
 }
 
-function certaintyLines({ plan: { search }, byPlacement, stopped }: MultiPoolReport, money: Money): string[] {
+function certaintyLines({ plan: { search }, byPlacement }: MultiPoolReport, money: Money): string[] {
   const { cost, proven, tried, worseWithMore } = search;
   const bound = search.bound ?? 0;
-  const gap = bound > 0 ? cost / bound - 1 : 0;
-  const worse = worseWithMore.map(
-    ({ kept, broken }) => `More nodes do not always help here: ${kept} is enough, but ${broken} is not.`,
-  );
-  const head = `Lower bound: ${money.text(bound)}`;
-  if (proven) return [`${head}. The plan meets it, so nothing cheaper is enough.`, ...worse];
-  const why =
-    gap <= GAP_EXPLAINED || stopped === true
-      ? ""
-      : " The bound assumes that pods pack without gaps. The scheduler leaves gaps, and spread constraints, affinity and volumes restrict it further.";
-  const raised =
-    byPlacement === undefined
-      ? ""
-      : ` By placement ${counted(byPlacement.nodes, "node")} would do, but they failed in simulation.`;
   return [
-    `${head}. The plan is ${percent(gap)} above it after ${counted(tried, "combination")}; a cheaper one may exist.${raised}${why}`,
-    ...worse,
+    proven
+      ? "Nothing cheaper is enough."
+      : `The plan is ${gapText(cost, bound)} above the lower bound of ${money.text(bound)}, which assumes that pods pack without gaps. After ${counted(tried, "combination")}, a cheaper one may still exist.`,
+    ...(byPlacement
+      ? [`By placement ${counted(byPlacement.nodes, "node")} would do, but they failed in simulation.`]
+      : []),
+    ...worseWithMore.map(
+      ({ kept, broken }) => `More nodes do not always help here: ${kept} is enough, but ${broken} is not.`,
+    ),
   ];
 }
 
-function noAnswerLines(report: MultiPoolReport, terms: Terms): string[] {
-  const { hopeless, obstacle, plan } = report;
-  const today = plan.now.fits ? [] : todayLines(report, terms);
-  if (hopeless !== undefined) return [`No number of nodes is enough: ${inTerms(hopeless, terms)}.`];
+function noAnswer(report: MultiPoolReport, terms: Terms): { verdict: string[]; advice?: string[] } {
+  const { hopeless, plan, obstacle = hopeless } = report;
+  if (plan.search.counts !== null) {
+    const last = nodesText(report, plan.search.counts, terms);
+    return { verdict: ["None of the node counts tried passed the simulation.", `The last were ${last}.`] };
+  }
   if (obstacle === undefined)
-    return ["Interrupted before any node counts were found to be enough.", ...today];
-  if (typeof obstacle === "string")
-    return [`No number of nodes is enough: ${inTerms(obstacle, terms)}.`, ...today];
+    return { verdict: ["Interrupted before any node counts were found to be enough."] };
+  if (hopeless !== undefined || typeof obstacle === "string")
+    return { verdict: [`No number of nodes is enough: ${inTerms(hopeless ?? String(obstacle), terms)}.`] };
   const [binding] = constraintsOf(obstacle.left);
-  const [first] = obstacle.left.filter((pod) => constraintsOf([pod])[0]?.text === binding?.text);
+  const first = obstacle.left.find((pod) => constraintsOf([pod])[0]?.text === binding?.text);
   const head = plan.search.proven
-    ? "No node counts within the limits are enough"
-    : `None of the ${plan.search.tried} combinations of node counts tried is enough`;
-  const cause =
-    first === undefined
-      ? []
-      : [
-          `${first.pod}: ${binding?.text ?? (first.message || "it waits for a scheduling gate or for its PodGroup")}.`,
-          "To size the nodes for the other pods, list these pods in the scenario's spec.plan.allowPending.",
-        ];
-  return [`${head}. With the most nodes, ${shortfallText(obstacle, terms)}.`, ...cause, ...today];
+    ? "No node counts within the limits are enough."
+    : `None of the ${plan.search.tried} combinations of node counts tried is enough.`;
+  const verdict = [head, `With the most nodes, ${shortfallText(obstacle, terms)}.`];
+  if (first === undefined) return { verdict };
+  const advice = [
+    `${first.pod}: ${binding?.text ?? (first.message || "it waits for a scheduling gate or for its PodGroup")}.`,
+    "To size the nodes for the other pods, list these pods in the scenario's spec.plan.allowPending.",
+  ];
+  return { verdict, advice };
 }
 
-function proofNotes(report: MultiPoolReport, terms: Terms): Note[] {
-  const { proofs, simulated, settled, hopeless, losses = 0, unreachable = [], drained = 0 } = report;
-  if (!simulated)
-    return report.plan.search.counts === null
-      ? []
-      : [
-          {
-            text: "This result is based on placement only; it was not verified by simulation.",
-            health: "degraded",
-          },
-        ];
+function confirmationOf({ proofs, losses = 0, drained = 0 }: MultiPoolReport): string {
+  if (losses === 0 && drained === 0) return "Confirmed by simulation, but no loss was checked (--survive).";
   const passed = proofs.reduce(
     (sum, { met, lost, standsFor = 1 }) => sum + (met && lost !== undefined ? standsFor : 0),
     0,
   );
-  const scope =
+  const all = losses === 1 ? "the loss" : `each of the ${losses} losses`;
+  const scope = passed >= losses ? all : `${passed} of the ${losses} losses`;
+  const others = [...(passed < losses ? ["the other losses"] : []), ...(drained > 0 ? ["the drain"] : [])];
+  const placed = others.length === 0 ? "" : ` Only placement checked ${listText(others)}.`;
+  const result =
     losses === 0
       ? ""
-      : passed >= losses
-        ? ` with ${losses === 1 ? "the loss" : `each of the ${losses} losses`}`
-        : ` with ${passed} of the ${losses} losses; the others were checked by placement only`;
-  const head = `Confirmed in ${counted(proofs[0]?.replications ?? 0, "simulated run")} without a failure${scope === "" ? "" : `, and${scope}`}.`;
-  const confirmed: Note = {
-    text: head + (drained > 0 ? " Drained nodes were checked by placement only." : ""),
-    health: "ok",
-  };
-  const beyondCapacity: Note = {
-    text: `Objectives missed even with twice the nodes, so not a matter of capacity: ${listText(unreachable)}. Use seatrial run to see why.`,
-    health: "degraded",
-  };
-  return [
-    ...(settled && hopeless === undefined ? [confirmed] : []),
-    ...(unreachable.length === 0 ? [] : [beyondCapacity]),
-    ...proofs.filter(({ met }) => !met).map((proof) => failedProofNote(proof, terms)),
-  ];
+      : `: after ${scope}, no pod lacks a node, and what recovers on today's nodes still recovers`;
+  return `Confirmed by simulation${result}.${placed}`;
 }
 
 function failedProofNote({ pool, lost, left, detail, replay }: Proof, terms: Terms): Note {
-  const what =
-    pool === undefined ? "Simulated with the last counts tried" : `Simulated with one node fewer in ${pool}`;
+  const what = pool === undefined ? "With the last counts tried" : `With one node fewer in ${pool}`;
   const result =
     left.length > 0
       ? shortfallText({ fits: false, lost, left }, terms)
       : `${lost === undefined ? "" : `when ${inTerms(lost, terms)} fails, `}${detail}`;
-  return { text: `${what}: ${result}.`, health: "down", command: replay };
-}
-
-export function lossesText(survive: readonly Survival[], terms: Terms): string {
-  return `any ${survive.map((loss) => termFor(LOSSES[loss], terms)).join(" or ")}`;
-}
-
-function nodesIn(pools: readonly PlanPool[], counts: Counts): number {
-  return pools.reduce((sum, { name }) => sum + (counts[name] ?? 0), 0);
-}
-
-function percent(fraction: number): string {
-  return `${rounded(Math.round(fraction * 1000) / 10)}%`;
+  return { text: `${what}, ${result}.`, health: "down", command: replay };
 }

@@ -1,59 +1,46 @@
 /** Says what a run of `planned.yaml` tests, and what it does not. */
 
 import { listText } from "../../base/words.js";
-import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { PlannedFile } from "../../capacity/planned.js";
-import type { SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { Note } from "../data/report.js";
 import { wrapped } from "../terminal/wrap.js";
 import { monthName } from "./months.js";
-import { lossesText } from "./multi-pool.js";
+import { lossesText } from "./words.js";
 
-export function plannedNotes(plan: SinglePoolPlan | MultiPoolPlan): Note[] {
-  const { planned } = plan;
-  if (planned === undefined) return [];
-  const month = monthOf(plan, planned);
-  const what = month === undefined ? "the plan" : `${month}, the month that needs most`;
-  const load = planned.isResized ? ", with the load that it was made for" : "";
-  return [
-    { text: `To test ${what}${month === undefined ? load : ""}:`, command: planned.command },
-    ...(plan.kind === "multiPool" ? untestedLines(plan.report) : []).map((text) => ({ text })),
-  ];
+/** For example `survive the loss of any zone`. */
+export function goalText(plan: CapacityPlan): string {
+  if (plan.kind === "singlePool") return "meet the objectives";
+  const { survive } = plan.report;
+  return survive.length === 0 ? "run all pods" : `survive the loss of ${lossesText(survive, plan.terms)}`;
+}
+
+export function plannedNote(plan: CapacityPlan, planned: PlannedFile): Note {
+  return { text: `To test ${subjectText(plan, planned)}:`, command: planned.command };
 }
 
 /** The first line is the question that `seatrial run` shows above its answer. */
-export function plannedComment(plan: SinglePoolPlan | MultiPoolPlan, planned: PlannedFile): string {
-  const survive = plan.kind === "multiPool" ? plan.report.survive : undefined;
-  const goal = !survive?.length
-    ? survive
-      ? "run all pods"
-      : "meet the objectives"
-    : `survive the loss of ${lossesText(survive, plan.kind === "multiPool" ? plan.terms : undefined)}`;
-  const month = monthOf(plan, planned);
-  const sentences = [
-    "Written by seatrial plan. The next plan replaces this file, so edit a copy.",
-    ...(month === undefined ? [] : [`It has the nodes and the load of ${month}, the month that needs most.`]),
-    ...(planned.isResized
-      ? ["workload.overrides changes the workloads to the load that the plan is for."]
-      : []),
-    ...(plan.kind === "multiPool" ? untestedLines(plan.report) : []),
+export function plannedComment(plan: CapacityPlan, planned: PlannedFile): string {
+  const text = [
+    `Written by seatrial plan. A run of this file tests ${subjectText(plan, planned)}.`,
+    ...(planned.isResized ? ["workload.overrides has the sizes of the workloads that the plan is for."] : []),
+    "The next plan replaces the file, so edit a copy.",
   ];
-  const lines = sentences.flatMap((text) => wrapped(text, 100)).map((line) => `# ${line}\n`);
-  return `# Do the planned nodes ${goal}${month === undefined ? "" : ` in ${month}`}?\n#\n${lines.join("")}`;
+  const lines = [`Do the planned nodes ${goalText(plan)}?`, "", ...wrapped(text.join(" "), 100)];
+  return lines.map((line) => `${`# ${line}`.trim()}\n`).join("");
 }
 
-function monthOf(plan: SinglePoolPlan | MultiPoolPlan, { month }: PlannedFile): string | undefined {
-  const byMonth = plan.kind === "multiPool" ? plan.report.byMonth : undefined;
-  return byMonth === undefined || month === undefined ? undefined : monthName(byMonth, month);
-}
-
-function untestedLines(report: MultiPoolReport): string[] {
-  const { drained = 0, growth, byMonth } = report;
-  const { unreachable = [] } = byMonth ?? report;
+function subjectText(plan: CapacityPlan, { month, isResized }: PlannedFile): string {
+  if (plan.kind === "singlePool") return "the plan";
+  const { drained = 0, growth, byMonth } = plan.report;
+  const { unreachable = [] } = byMonth ?? plan.report;
   const omitted = [
-    ...(drained > 0 ? ["the drained nodes"] : []),
-    ...(growth === undefined ? [] : ["the growth"]),
+    ...(drained > 0 ? ["the drain"] : []),
+    ...(growth === undefined ? [] : ["growth"]),
     ...unreachable.map((name) => `the objective for ${name}`),
   ];
-  return omitted.length === 0 ? [] : [`That run leaves out ${listText(omitted, omitted.length)}.`];
+  const without = omitted.length === 0 ? "" : `, without ${listText(omitted)}`;
+  if (byMonth === undefined || month === undefined)
+    return `the plan${isResized ? " with the resized workloads" : ""}${without}`;
+  return `the load of ${monthName(byMonth, month)}, the month that needs most${without}`;
 }

@@ -8,7 +8,7 @@ import type { ReplicaPrice } from "../../capacity/replicas.js";
 import type { SizeAnswer } from "../../capacity/sizes.js";
 import type { Note } from "../data/report.js";
 import { lastingText } from "./growth.js";
-import type { Money } from "./money.js";
+import { type Money, moneyOf } from "./money.js";
 import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
 
 /** A paragraph in the terminal, and a card in the report. */
@@ -18,7 +18,8 @@ export interface PlanBlock {
 }
 
 /** Returns one block for each question that was asked. */
-export function questionBlocks(report: MultiPoolReport, money: Money, terms: Terms): PlanBlock[] {
+export function questionBlocks(report: MultiPoolReport, terms: Terms): PlanBlock[] {
+  const money = moneyOf(report);
   const { sizes, growth, headroom, replicas, rules } = report;
   const notes = (texts: readonly string[] = []): Note[] => texts.map((text) => ({ text }));
   const blocks = [
@@ -29,10 +30,9 @@ export function questionBlocks(report: MultiPoolReport, money: Money, terms: Ter
     { title: "The cost of placement rules", notes: notes(rules && ruleLines(rules, money)) },
   ].filter((block) => block.notes.length > 0);
   if (report.byMonth === undefined) return blocks;
-  return blocks.map(({ title, notes: own }) => ({
-    title,
-    notes: [{ text: "For today's load only:" }, ...own],
-  }));
+  const dated = (note: Note, index: number): Note =>
+    index === 0 ? { ...note, text: `For today's load only: ${note.text}` } : note;
+  return blocks.map(({ title, notes: own }) => ({ title, notes: own.map(dated) }));
 }
 
 /** The headline says how long the current nodes last. */

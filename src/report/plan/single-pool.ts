@@ -11,18 +11,8 @@ import { byObjective, objectiveSubject, verdictValueText } from "../data/objecti
 import type { Note } from "../data/report.js";
 import { worstVerdict } from "../summary/objectives.js";
 import { lowerCased } from "../summary/spread.js";
-
-export interface SinglePoolAnswer {
-  /** One sentence, which includes any doubt about the result. */
-  readonly headline: string;
-  /** The table of the counts that were tried, with its footnote. */
-  readonly counts: readonly Note[];
-  /** Why fewer nodes are not enough. */
-  readonly limits: readonly Note[];
-  /** Why another seed or another search might give another answer. */
-  readonly doubts: readonly Note[];
-  readonly commands: readonly Note[];
-}
+import type { PlanTable, SearchAnswer } from "./answer.js";
+import { costSentence } from "./money.js";
 
 /** The result of one objective at one count. For a wildcard, it is that of the subject that is furthest from it. */
 export interface ObjectiveAtCount {
@@ -32,27 +22,43 @@ export interface ObjectiveAtCount {
   readonly isUndecided: boolean;
 }
 
-export function singlePoolAnswer(plan: SinglePoolPlan): SinglePoolAnswer {
-  const { enough, tooFew, evaluations, nonMonotone } = plan.report;
+export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
+  const { pool, enough, tooFew, evaluations, nonMonotone } = plan.report;
   const missed = enough === null ? evaluations.at(-1) : (tooFew ?? undefined);
   const deciding = [enough ?? [], missed ?? []].flat();
-  const isSingleRun = deciding.some(({ count }) => plan.results.get(count)?.replications === 1);
+  const runsOf = ({ count }: CountEvaluation): number => plan.results.get(count)?.replications ?? 0;
+  const grid = evaluations.flatMap((evaluation) => objectivesAt(plan, evaluation));
+  const replay = missed && {
+    text: `To repeat the runs with ${counted(missed.count, "node")}:`,
+    command: plan.replayCommand(missed),
+  };
+  const footnotes = [
+    grid.some(({ verdict }) => verdict.failure) && "Each value is that of the worst failure.",
+    grid.some(({ isUndecided }) => isUndecided) &&
+      "? inconclusive: the 95 % confidence interval of the mean contains the target",
+  ];
   return {
-    headline: headlineOf(plan),
-    counts: countNotes(plan),
-    limits: missed === undefined ? [] : limitNotes(plan, missed),
-    doubts: [
-      ...deciding.flatMap((evaluation) => doubtNotes(plan, evaluation)),
-      ...(isSingleRun ? ["Each count was simulated once, so another seed may give another answer."] : []),
+    verdict: [headlineOf(plan), ...(enough ? [costSentence(plan.priced, { [pool]: enough.count })] : [])],
+    warnings: [
+      ...deciding.flatMap((evaluation) => doubtLines(plan, evaluation)),
+      ...(deciding.some((one) => runsOf(one) === 1)
+        ? ["Each count was simulated once, so another seed may give another answer."]
+        : []),
       ...nonMonotone.map(
         ({ kept, broken }) =>
           `More nodes do not always help here: ${kept} nodes meet the objectives, but ${broken} do not.`,
       ),
-    ].map((text) => ({ text, health: "degraded" })),
-    commands: deciding.map((evaluation) => ({
-      text: `Repeat the runs with ${counted(evaluation.count, "node")}:`,
-      command: plan.replayCommand(evaluation),
-    })),
+    ],
+    table: {
+      ...countTable(plan),
+      kept: deciding.map((one) => evaluations.indexOf(one)),
+      footnotes: footnotes.filter((text) => text !== false),
+    },
+    confirmation: enough
+      ? `The objectives were met in ${counted(runsOf(enough), "simulated run")} of the scenario.`
+      : undefined,
+    reasons: missed === undefined ? [] : limitNotes(plan, missed),
+    context: replay ? [replay] : [],
   };
 }
 
@@ -117,14 +123,15 @@ function headlineOf(plan: SinglePoolPlan): string {
   return `${nodes} enough, ${tooFew.count} ${tooFew.count === 1 ? "is" : "are"} not.`;
 }
 
-function countNotes(plan: SinglePoolPlan): Note[] {
+function countTable(plan: SinglePoolPlan): Omit<PlanTable, "kept"> {
   const { evaluations } = plan.report;
   const grid = evaluations.map((evaluation) => objectivesAt(plan, evaluation));
   const objectives = (grid[0] ?? []).map((_, index) => {
     const own = grid.flatMap((row) => row[index]?.verdict ?? []);
     return own.find(({ unit }) => unit !== "") ?? own[0];
   });
-  const table = {
+  return {
+    title: "Node counts that were tried",
     header: [
       "NODES",
       "RESULT",
@@ -143,16 +150,6 @@ function countNotes(plan: SinglePoolPlan): Note[] {
       ),
     ]),
   };
-  const hasDoubt = grid.flat().some(({ isUndecided }) => isUndecided);
-  return [
-    { text: "", table },
-    ...(grid.flat().some(({ verdict }) => verdict.failure)
-      ? [{ text: "Each value is that of the worst failure." }]
-      : []),
-    ...(hasDoubt
-      ? [{ text: "? inconclusive: the 95 % confidence interval of the mean contains the target" }]
-      : []),
-  ];
 }
 
 function limitNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): Note[] {
@@ -182,7 +179,7 @@ function underText({ failure }: Verdict): string {
   return failure === undefined ? "" : ` under ${failure}`;
 }
 
-function doubtNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
+function doubtLines(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
   const summary = plan.results.get(evaluation.count)?.summary ?? [];
   const doubts = doubtsAt(plan, evaluation).sort(
     (a, b) => b.undecided.replications - a.undecided.replications,
@@ -191,10 +188,7 @@ function doubtNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): string[]
     const { unit } = verdict;
     const { interval } = estimateOf(rowOf(verdict, summary));
     const range = interval?.map((end) => valueNearBoundText(end, bound, unit)).join(" to ");
-    const advice =
-      index > 0
-        ? ""
-        : ` About ${replications} replications would decide it: use --replications ${replications}, or --until 5% to add them as needed.`;
+    const advice = index > 0 ? "" : ` To decide it, use --replications ${replications} or --until 5%.`;
     return `Inconclusive for ${counted(evaluation.count, "node")}: the 95 % confidence interval of ${lowerCased(objectiveSubject({ metric, of }))}${underText(verdict)} (${range}) contains the target ${preciseValueText(bound, unit)}.${advice}`;
   });
 }

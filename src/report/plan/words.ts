@@ -3,6 +3,7 @@
 import { counted } from "../../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
 import { gatheringText, outagesText } from "../../capacity/detail-text.js";
+import type { Survival } from "../../outages/survivals.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 
@@ -33,6 +34,26 @@ export function shortfallText(answer: FitResult, terms: Terms): string {
   const reason = binding?.code === "nodeDown" ? "no other node may run them" : binding?.reason;
   const why = reason === undefined ? "" : ` (${reason})`;
   return `${counted(left.length, "pod stays", "pods stay")} Pending${when}${why}${held}`;
+}
+
+const LOSSES: Readonly<Record<Survival, string>> = {
+  anyNode: "node",
+  anyRack: "rack",
+  anyCentre: "centre",
+  anySite: "site",
+};
+
+export function lossesText(survive: readonly Survival[], terms: Terms): string {
+  return `any ${survive.map((loss) => termFor(LOSSES[loss], terms)).join(" or ")}`;
+}
+
+export function percent(fraction: number): string {
+  return `${rounded(Math.round(fraction * 10_000) / 100)} %`;
+}
+
+/** How far a cost is above its lower bound. */
+export function gapText(cost: number, bound: number): string {
+  return percent(bound > 0 ? Math.round(1000 * (cost / bound - 1)) / 1000 : 0);
 }
 
 export function rounded(value: number): string {

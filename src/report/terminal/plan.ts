@@ -3,89 +3,61 @@
 import { withProgram } from "../../base/command-line.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import type { Evaluation } from "../../capacity/bisection.js";
-import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool.js";
-import type { SinglePoolPlan } from "../../capacity/single-pool.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { PLAN_FILES } from "../../capacity/plan-folder.js";
+import type { BestSoFar } from "../../capacity/plan-options.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { Note } from "../data/report.js";
-import { assumptionsOf } from "../plan/growth.js";
-import { moneyOf } from "../plan/money.js";
-import { monthsAnswer } from "../plan/months.js";
-import { multiPoolAnswer } from "../plan/multi-pool.js";
-import { plannedNotes } from "../plan/planned.js";
-import { questionBlocks } from "../plan/questions.js";
-import { singlePoolAnswer } from "../plan/single-pool.js";
-import type { Terms } from "../plan/words.js";
-import { headedBlocks, wrapped } from "./wrap.js";
+import { type PlanTable, planAnswer } from "../plan/answer.js";
+import { gapText } from "../plan/words.js";
+import { REPORT_FILE } from "../report-file-name.js";
+import { fittedLines, growing, type Section, whole } from "./screen.js";
+import { type Line, styledLines } from "./styles.js";
+import { versionLine } from "./version.js";
+import { commandLines, headedBlocks, wrapped } from "./wrap.js";
 
 const WIDTH = 80;
+const PARAGRAPH_LINES_MAX = 3;
 
-export function multiPoolText(plan: MultiPoolPlan, program?: string): string {
-  const { report, terms } = plan;
-  const assumptions = assumptionsOf(report);
-  return blocksText(
-    [
-      ...(report.byMonth === undefined
-        ? todayBlocks(report, terms)
-        : monthsBlocks(report, report.byMonth, terms)),
-      ...questionBlocks(report, moneyOf(report), terms).map(({ notes }) => notes),
-      plannedNotes(plan),
-      notesOf(assumptions.length === 0 ? [] : [`Assumed: ${assumptions.join("; ")}.`]),
-    ],
-    program,
-  );
-}
+/** The ranks of the successive items of each section. The report has what does not fit. */
+const RANKS = {
+  warnings: [0, 0, 1, 1, 2, 2, 3, 3],
+  reasons: [1, 3, 5, 6],
+  context: [3, 4, 5, 7, 7],
+  question: [0, 1, 2, 2, 4, 4, 4, 4, 4, 4],
+  assumptions: [0, 2, 2, 2, 4, 4, 6, 6, 8, 8],
+  /** From 4 rows, each form of a table has 4 more. */
+  table: [0, 1, 1, 3, 6, 8, 8],
+};
+const ROWS_PER_FORM = 4;
 
-function todayBlocks(report: MultiPoolReport, terms: Terms): (readonly Note[])[] {
-  const { sentences, pools, context, certainty, proofs } = multiPoolAnswer(report, terms);
-  return [
-    notesOf(pools === undefined ? sentences : [sentences.join(" ")]),
-    [{ text: "", table: pools }],
-    notesOf(context),
-    notesOf(certainty),
-    proofs,
+export function planLines(plan: CapacityPlan, program?: string): Line[] {
+  const { verdict, warnings, table, checks, reasons, context, questions, assumptions } = planAnswer(plan);
+  const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
+    growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
+  const months =
+    plan.kind === "multiPool" && plan.report.byMonth ? ` (each month: ${PLAN_FILES.months})` : "";
+  const sections = [
+    whole(
+      0,
+      verdict.flatMap((text, index) =>
+        index === 0 ? styledLines(wrapped(text, WIDTH), "bold") : wrapped(text, WIDTH),
+      ),
+    ),
+    notes(
+      RANKS.warnings,
+      warnings.map((text) => ({ text })),
+    ),
+    table === undefined ? [] : tableSection(table),
+    whole(0, paragraphLines(checks, program)),
+    notes(RANKS.reasons, reasons),
+    notes(RANKS.context, context),
+    ...questions.map((block) => notes(RANKS.question, block.notes)),
+    growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count)),
+    whole(0, [versionLine(plan.kubernetesVersion), `Report: ${plan.folder}/${REPORT_FILE}${months}`]),
   ];
-}
-
-/** Of a longer table of changes, the first rows and the last month are shown. */
-const CHANGES_MAX = 8;
-
-function monthsBlocks(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): (readonly Note[])[] {
-  const { sentences, changes, notes } = monthsAnswer(report, plan, terms);
-  const { header, rows } = changes;
-  const last = Math.max(
-    rows.findLastIndex(([from]) => from !== ""),
-    CHANGES_MAX,
-  );
-  const end = Math.max(1, CHANGES_MAX - 1 - (rows.length - last));
-  const shown = last >= rows.length ? rows : [...rows.slice(0, end), ["..."], ...rows.slice(last)];
-  const full = { ...changes, rows: shown, gap: 2 };
-  const narrow = {
-    ...full,
-    header: header.slice(0, -1),
-    rows: shown.map((row) => row.slice(0, header.length - 1)),
-    endsWithText: false,
-  };
-  const table = tableLines(full).every(({ length }) => length <= WIDTH) ? full : narrow;
-  return [notesOf([sentences.join(" ")]), [{ text: "", table }], notes];
-}
-
-/** `hint` is a sentence that follows the result. */
-export function singlePoolText(plan: SinglePoolPlan, hint: string | undefined, program?: string): string {
-  const { headline, counts, limits, doubts, commands } = singlePoolAnswer(plan);
-  return blocksText(
-    [
-      notesOf([headline]),
-      counts,
-      limits,
-      doubts,
-      commands,
-      plannedNotes(plan),
-      notesOf(hint === undefined ? [] : [hint]),
-    ],
-    program,
-  );
+  return fittedLines(sections.map((section) => [section]));
 }
 
 export function searchHeading(
@@ -99,23 +71,44 @@ export function evaluationLine({ count, met }: Evaluation): string {
   return `  ${counted(count, "node")}: ${met ? "met" : "missed"}`;
 }
 
-function notesOf(texts: readonly string[]): Note[] {
-  return texts.map((text) => ({ text }));
+export function bestSoFarLine({ nodes, cost, bound }: BestSoFar): string {
+  const gap = bound > 0 ? `, ${gapText(cost, bound)} above the lower bound` : "";
+  return `Best so far: ${counted(nodes, "node")}${gap}`;
 }
 
-function blocksText(blocks: readonly (readonly Note[])[], program: string | undefined): string {
-  return blocks
-    .map((notes) => notes.flatMap((note) => noteLines(note, program)).join("\n"))
-    .filter((text) => text !== "")
-    .join("\n\n");
+/** A last column of text is left out if the table is too wide with it. */
+function tableSection({ kept, footnotes = [], ...table }: PlanTable): Section {
+  const { header, rows, endsWithText } = table;
+  return RANKS.table.map((rank, form) => {
+    const isShown = (index: number): boolean => index < (form + 1) * ROWS_PER_FORM || kept.includes(index);
+    const shown = rows.flatMap((row, index) =>
+      isShown(index) ? [row] : isShown(index - 1) ? [["..."]] : [],
+    );
+    const full = { ...table, rows: shown };
+    const cut = (row: readonly string[]): string[] => row.slice(0, header.length - 1);
+    const narrow = { ...full, header: cut(header), rows: shown.map(cut), endsWithText: false };
+    const isWide = endsWithText === true && tableLines(full).some(({ length }) => length > WIDTH);
+    return { rank, lines: [...headedBlocks(isWide ? narrow : full, WIDTH), ...footnotes] };
+  });
 }
 
-/** Continuation lines keep the indentation of the first. A command stays on one line, so that it can be copied. */
-function noteLines({ text, table, command }: Note, program: string | undefined): string[] {
-  const indent = /^ */.exec(text)?.[0] ?? "";
-  return [
-    ...wrapped(text, WIDTH - indent.length).map((line) => indent + line),
-    ...(table === undefined ? [] : headedBlocks(table, WIDTH)),
-    ...(command === undefined ? [] : [`  ${withProgram(command, program)}`]),
-  ];
+/** Each note starts on a new line, and a new paragraph if the last one would get too long. */
+function paragraphLines(notes: readonly Note[], program: string | undefined): string[] {
+  const lines: string[] = [];
+  for (const { text, table, command } of notes) {
+    const own = [
+      ...wrapped(text, WIDTH),
+      ...(table === undefined ? [] : headedBlocks(table, WIDTH)),
+      ...(command === undefined ? [] : commandLines(withProgram(command, program), WIDTH)),
+    ];
+    const length = lines.length - lines.lastIndexOf("") - 1;
+    lines.push(...(length > 0 && length + own.length > PARAGRAPH_LINES_MAX ? [""] : []), ...own);
+  }
+  return lines;
+}
+
+function assumptionLines(assumptions: readonly string[], count: number): string[] {
+  const more = count < assumptions.length ? ` (${assumptions.length - count} more in the report)` : "";
+  const items = assumptions.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  "));
+  return [`Assumed${more}:`, ...items];
 }

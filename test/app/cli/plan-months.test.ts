@@ -51,8 +51,8 @@ describe("a plan over months", () => {
     // Any two zones must hold 66 pods in month 8, and 74 in month 11.
     expect(nodesByMonth()).toEqual([12, 12, 12, 12, 12, 12, 12, 12, 14, 14, 14, 15, 15]);
     expect(byMonth().months.at(-1)).toMatchObject({ pods: 77, requested: 77_000, capacity: 80_000 });
-    expect(text).toContain("15 x apps (5 per zone) in December 2027: 45,552 for the year.");
-    expect(text).toContain("4,380 a month, 876 more than today. Today's nodes (12) last 7 months");
+    expect(text).toContain("15 x apps (5 per zone) from November 2027: 45,552 for the year.");
+    expect(text).toContain("Today's nodes (12) last 7 months");
     expect(stdout).toMatch(/^Aug 2027 +66 +14 +5\+5\+4 +4,088 +Jun 2027 +Insufficient cpu, zone a lost$/m);
     expect(workspace.read("out/plan.csv")).toContain("\n11,2027-11,74,15,4380,,9,2027-09,");
   });
@@ -81,20 +81,19 @@ describe("a plan over months", () => {
   });
 
   it("fits 40 lines of 80 columns, however often the nodes change", async () => {
-    const { stdout } = await plan("--growth 12% --months 13 --start 2027-01 --lead-time 4mo --no-simulate");
+    const { stdout } = await plan("--growth 9% --months 22 --start 2027-01 --lead-time 5mo --no-simulate");
     const lines = stdout.trimEnd().split("\n");
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => line.length > 80 && !line.startsWith("Report"))).toEqual([]);
-    expect(stdout).toMatch(/^Mar 2027 .* overdue/m);
-    expect(stdout).toMatch(/^\.\.\.\nJan 2028/m);
+    expect(stdout).not.toMatch(/confirmed/i);
+    expect(stdout).toMatch(/^Apr 2027 .* overdue/m);
+    expect(stdout).toMatch(/^\.\.\.\nOct 2028/m);
   });
 
   it("ends with the last month that the pools' maximum sizes allow", async () => {
     const { code, text } = await plan("--growth 20% --months 6 --max 5 --no-simulate");
     expect(code).toBe(1);
-    expect(text).toMatch(
-      /^At 20% growth per month, no nodes are enough in month 3: .* \(5 in b\/apps, 5 in c\/apps\)/,
-    );
+    expect(text).toMatch(/^No nodes are enough in month 3: .* \(5 in b\/apps, 5 in c\/apps\)/);
     expect(text).toContain("In month 2, the maximum size is reached by a/apps (5) and b/apps (5)");
     expect(nodesByMonth()).toEqual([12, 12, 14]);
   });
@@ -191,13 +190,13 @@ describe("a plan for one load", () => {
   it("leads with how long the current nodes last, and says that fewer are too few in month 1", async () => {
     const { text } = await plan("--growth 4% --no-simulate");
     expect(text).toMatch(
-      /^At 4% growth per month, the current nodes last 7 months\. For today's load, 9 x apps/,
+      /^With 4 % growth per month, the current nodes last 7 months\. For today's load, by placement, 9 x apps/,
     );
     expect(text).toContain("are too few in month 1");
   });
 
   it("scales fixed replicas with --scale-fixed", async () => {
     const { text } = await plan("--load 160% --scale-fixed --no-simulate");
-    expect(text).toMatch(/^At 160% of today's load, 15 x apps/);
+    expect(text).toMatch(/^At 160 % of today's load, by placement, 15 x apps/);
   });
 });

@@ -147,7 +147,7 @@ describe("plan", () => {
     const { code, stdout } = await workspace.seatrial("plan", file, "--workers", "0", "--replications", "1");
     expect(code).toBe(0);
     expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.$/m);
-    const commands = stdout.match(/^ +seatrial run .*$/gm) ?? [];
+    const commands = stdout.replaceAll(/\\\n +/g, "").match(/^ +seatrial run .*$/gm) ?? [];
     const codes = [];
     for (const command of commands) {
       codes.push((await workspace.runPrinted(`${command} --quiet --workers 0`)).code);
@@ -158,6 +158,13 @@ describe("plan", () => {
     expect(workspace.read("results/placement/summary.csv")).toEqual(
       workspace.read("results/placement-plan/nodes-3/summary.csv"),
     );
+  });
+
+  it("gives the same answer with a currency, and its cost", async () => {
+    const file = writeCase("priced", { replicas: 13, cpu: "1", objective: PENDING });
+    workspace.write(file, workspace.read(file).replace("name: web, count:", "name: web, price: 1, count:"));
+    const { stdout } = await workspace.inProcess("plan", file, "--currency", "EUR", "--out", "priced/out");
+    expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.\nThat costs €2,920 a month/);
   });
 
   it("requires objectives", async () => {

@@ -3,20 +3,11 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { estimateAllPools } from "../../../capacity/estimate.js";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
-import type { CapacityPlan } from "../../../capacity/plan-capacity.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
-import { allPoolsLine, bestSoFarLine } from "../../../report/plan/multi-pool.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
-import {
-  evaluationLine,
-  multiPoolText,
-  searchHeading,
-  singlePoolText,
-} from "../../../report/terminal/plan.js";
-import { versionLine } from "../../../report/terminal/version.js";
+import { bestSoFarLine, evaluationLine, planLines, searchHeading } from "../../../report/terminal/plan.js";
 import { storedValue } from "../../../scenario/spellings.js";
 import { planCapacity, planJson } from "../../experiments/plan.js";
 import { EXIT } from "../exit.js";
@@ -40,6 +31,8 @@ For one pool, each node count is evaluated against the scenario's objectives
 over all replications. The search is a bisection, which assumes that more nodes
 are never worse; a few extra counts are tried to check that assumption. The
 results of each count are written to the results folder.
+
+Every plan is also written as planned.yaml, which seatrial run tests.
 
 Examples:
   # Search as the scenario's spec.plan describes
@@ -220,10 +213,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
         ...(isSilent ? {} : searchOutput(terminal)),
       });
       if (flags.json === true) terminal.out(planJson(found));
-      else if (!isSilent)
-        terminal.out(
-          `${await planText(found, terminal)}\n${versionLine(found.kubernetesVersion)}\nReport: ${found.folder}/${REPORT_FILE}${found.kind === "multiPool" && found.report.byMonth ? " (each month: plan.csv)" : ""}`,
-        );
+      else if (!isSilent) terminal.styled(planLines(found, terminal.program));
       await openReport(flags, join(found.folder, REPORT_FILE), terminal);
       return found.isFeasible ? EXIT.success : EXIT.missed;
     } catch (error) {
@@ -257,14 +247,4 @@ function searchOutput(terminal: Terminal): Partial<PlanExecution> {
     onSearch: (range, compiled) => terminal.err(searchHeading(range, compiled)),
     onEvaluated: (evaluation) => terminal.err(evaluationLine(evaluation)),
   };
-}
-
-async function planText(found: CapacityPlan, { program }: Terminal): Promise<string> {
-  if (found.kind === "multiPool") return multiPoolText(found, program);
-  const estimate = await estimateAllPools(found.scenario);
-  return singlePoolText(
-    found,
-    estimate && allPoolsLine(estimate.survive, estimate.search, estimate.terms),
-    program,
-  );
 }

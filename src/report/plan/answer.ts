@@ -1,0 +1,79 @@
+/** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
+
+import type { TextTable } from "../../base/text-table.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import type { Note, VerdictData } from "../data/report.js";
+import { assumptionsOf } from "./growth.js";
+import { monthsAnswer } from "./months.js";
+import { todayAnswer } from "./multi-pool.js";
+import { goalText, plannedNote } from "./planned.js";
+import { type PlanBlock, questionBlocks } from "./questions.js";
+import { singlePoolAnswer } from "./single-pool.js";
+
+export interface PlanTable extends TextTable {
+  readonly title: string;
+  /** The indices of the rows that stay if the table has to be shortened. */
+  readonly kept: readonly number[];
+  readonly footnotes?: readonly string[];
+}
+
+/** The part of an answer that depends on the search. */
+export interface SearchAnswer {
+  /** At most two sentences. */
+  readonly verdict: readonly string[];
+  /** What the user must act on, or may doubt. */
+  readonly warnings: readonly string[];
+  readonly table: PlanTable | undefined;
+  /** What the simulation showed. It is undefined unless the recommended nodes passed it. */
+  readonly confirmation: string | undefined;
+  /** Why fewer nodes are not enough. */
+  readonly reasons: readonly Note[];
+  /** How the plan compares with today's nodes and with other requirements, the most useful first. */
+  readonly context: readonly Note[];
+}
+
+export interface PlanAnswer
+  extends SearchAnswer,
+    Pick<VerdictData, "status" | "label" | "question" | "assumptions"> {
+  /** Whether the plan was confirmed, and the command that tests it. */
+  readonly checks: readonly Note[];
+  readonly questions: readonly PlanBlock[];
+}
+
+const NOT_SIMULATED = "This result is based on placement only; nothing was simulated.";
+
+export function planAnswer(plan: CapacityPlan): PlanAnswer {
+  const answer = searchAnswer(plan);
+  const { confirmation } = answer;
+  const check: Note = { text: confirmation ?? NOT_SIMULATED, health: confirmation ? "ok" : "degraded" };
+  const isOfPools = plan.kind === "multiPool";
+  return {
+    ...answer,
+    ...statusOf(plan, answer),
+    question: isOfPools
+      ? `Which nodes ${goalText(plan)}?`
+      : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
+    checks: [...(plan.isFeasible ? [check] : []), ...(plan.planned ? [plannedNote(plan, plan.planned)] : [])],
+    questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
+    assumptions: isOfPools ? assumptionsOf(plan.report) : [],
+  };
+}
+
+function searchAnswer(plan: CapacityPlan): SearchAnswer {
+  if (plan.kind === "singlePool") return singlePoolAnswer(plan);
+  const { report, terms } = plan;
+  return report.byMonth ? monthsAnswer(report, report.byMonth, terms) : todayAnswer(report, terms);
+}
+
+function statusOf(
+  plan: CapacityPlan,
+  { confirmation, warnings }: SearchAnswer,
+): Pick<VerdictData, "status" | "label"> {
+  const { stopped, uncounted, blockedDrains } = plan.kind === "multiPool" ? plan.report : {};
+  if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
+  if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
+  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
+  if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
+  if (confirmation === undefined) return { status: "warn", label: "NOT SIMULATED" };
+  return warnings.length > 0 ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
+}
