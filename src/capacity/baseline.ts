@@ -34,15 +34,19 @@ export class Baseline {
     const place = loss === undefined ? "" : isNamed(loss) ? loss.name : loss.scope;
     if (keys.some((key) => this.#accepted.has(`${key} `) || this.#accepted.has(`${key} ${place}`)))
       return true;
-    if (!(await this.#isAsToday(harm, one, seeds))) return false;
-    if (harm.kind === "objective" && (await this.#doMoreNodesHelp(harm, one, seeds))) return false;
+    const today = { counts: this.#task.now, seed: 0, isToday: true };
+    // What does not even start today has no outage in a loss, so today's runs cannot show that it survives one.
+    const isUnknown =
+      loss !== undefined && (await this.#simulator.findings({ ...today, loss: undefined })).left.length > 0;
+    if (!isUnknown && !(await this.#isAsToday(harm, one, today, seeds))) return false;
+    if ((isUnknown || harm.kind === "objective") && (await this.#doMoreNodesHelp(harm, one, seeds)))
+      return false;
     this.#accepted.add(`${keys[1]} ${place}`);
     return true;
   }
 
-  async #isAsToday(harm: Harm, one: Case, seeds: number): Promise<boolean> {
+  async #isAsToday(harm: Harm, one: Case, today: Candidate, seeds: number): Promise<boolean> {
     const { loss } = one;
-    const today = { counts: this.#task.now, seed: 0, isToday: true };
     if (await this.#has(harm, today, loss)) return true;
     const elsewhere = await this.#lossesWith(harm, today, loss);
     if (elsewhere === 0 && one.seed === 0) return false;

@@ -73,10 +73,11 @@ function spreadOf(input: BoundInput, exposure: Exposure): Requirement[] {
   const { suppliers, classes } = input.demand;
   const { rule, scope, isDrained } = exposure;
   const own = classes.filter(({ workload }) => rule.workloads.map(qualifiedName).includes(workload));
-  const count = isDrained || own.length === 0 ? 0 : domainsNeeded(exposure);
+  const pods = own.reduce((sum, one) => sum + one.pods.length, 0);
+  const count = isDrained ? 0 : Math.min(pods, domainsNeeded(exposure));
   if (count < 2) return [];
   const capacities = suppliers.map((_, index) => Number(own.some(({ slots }) => slots[index] !== 0)));
-  const text = `nodes for ${qualifiedName(rule.of)} in as many ${scope}s as it needs today`;
+  const text = `${count} ${scope}s that keep the replicas of ${qualifiedName(rule.of)} apart, as today`;
   const atLeast = (replaced: number, remaining: number[]): Requirement =>
     requirementOf(
       input,

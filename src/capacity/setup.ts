@@ -49,7 +49,11 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
   } = { ...scenario.spec.plan, ...(options.survive && { survive: options.survive }) };
   // Each pool needs at least one compiled node to serve as the template for the others.
   const templates = Object.fromEntries(pools.map(({ name }) => [name, Math.max(1, now[name] ?? 0)]));
-  const base = await compileWithFailures(withScenario(opened, withCounts(opened.parsed.scenario, templates)));
+  const base = await compileWithFailures({
+    ...withScenario(opened, withCounts(opened.parsed.scenario, templates)),
+    // The plan places the pods of other schedulers itself, and lists that among its assumptions.
+    hidesWarning: ({ isUnknownScheduler }) => isUnknownScheduler === true,
+  });
   const { model, policies } = base.compiled;
   const [policy] = policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
@@ -108,8 +112,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       return cluster.with({ objects: other.applyTo(model).objects });
     },
     uncounted: uncountedOf(given, cluster.objects, model),
-    // The plan places the pods of other schedulers itself, and lists that among its assumptions.
-    warnings: base.warnings.filter((line) => !line.includes("has no such profile")),
+    warnings: base.warnings,
   };
 }
 

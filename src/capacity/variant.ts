@@ -2,18 +2,22 @@
  * Derives the scenarios that a capacity plan simulates. They have different node counts, and the losses to survive
  * replace the original scenario's failures.
  */
+import { type ClassifiedFailure, type FailureSelector, selects } from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import { formatDuration, MINUTE, type Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { settlingUs } from "../outages/settling.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
+import { classifyFailure } from "../scenario/failure-classes.js";
+import { selectorsOf } from "../scenario/objectives.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ScopeInput } from "../scenario/schema/failures.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 
 type ObjectiveInput = NonNullable<ScenarioSpec["objectives"]>[number];
+type Place = Exclude<FailureSelector, { name: string }>;
 type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 
 /**
@@ -77,7 +81,10 @@ export async function plannedScenario(
     separateRuns: true,
   }));
   const horizonUs = Math.max(model.horizonUs, failures.length === 0 ? 0 : atUs + settlingUs(model));
-  const objectives = objectivesOf(spec, failures.length > 0 || opened.options.eachFailure === true);
+  const objectives = objectivesOf(
+    { ...spec, objectives: await withoutFailureNames(opened) },
+    failures.length > 0 || opened.options.eachFailure === true,
+  );
   return {
     ...scenario,
     spec: {
@@ -100,6 +107,25 @@ function scopesOf({ topology }: Model, survive: readonly Survival[]): ScopeInput
     anyNode: topology.nodes.length === 0 ? [] : [{ eachNode: true }],
   };
   return SURVIVALS.toReversed().flatMap((kind) => (survive.includes(kind) ? scopes[kind] : []));
+}
+
+/** The file's failures are replaced, so an objective that names one of them gets the same loss by its place instead. */
+async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInput[]> {
+  const { objectives = [] } = opened.parsed.scenario.spec;
+  const isName = (selector: FailureSelector) => typeof selector === "object" && "name" in selector;
+  if (!objectives.some((objective) => selectorsOf(objective)?.some(isName))) return objectives;
+  const { failures, topology } = (await compileAndValidate(opened)).compiled.model;
+  // A failure without a key is repaired after a fixed time, unlike a loss.
+  const losses = failures.map((one) => classifyFailure(one, topology)).filter(({ key }) => key !== undefined);
+  const placeOf = ({ centre, site, classes }: ClassifiedFailure) =>
+    centre === undefined ? (site === undefined ? classes.slice(0, 1) : [{ site }]) : [{ centre }];
+  return objectives.flatMap((objective) => {
+    const under = selectorsOf(objective)?.flatMap((one) =>
+      isName(one) ? losses.filter((loss) => selects(one, loss)).flatMap<Place>(placeOf) : one,
+    );
+    if (under === undefined) return objective;
+    return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };
+  });
 }
 
 /** Without objectives, no pod may stay Pending. Without failures, there is no recovery to measure. */

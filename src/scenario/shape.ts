@@ -57,6 +57,7 @@ export function addProblem(
     readonly suggestion?: string | undefined;
     readonly severity?: "error" | "warning";
     readonly isUnmodelled?: true;
+    readonly isUnknownScheduler?: true;
   },
   problems: Problems,
 ): void {
@@ -74,7 +75,7 @@ export function addProblem(
     ...(problem.suggestion === undefined ? {} : { suggestion: problem.suggestion }),
     ...(problem.isUnmodelled && { isUnmodelled: true }),
     severity: problem.severity ?? "error",
-    ...(problem.isUnmodelled && { isUnmodelled: true }),
+    ...(problem.isUnknownScheduler && { isUnknownScheduler: true }),
   });
 }
 

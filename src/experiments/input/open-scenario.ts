@@ -7,7 +7,7 @@ import { commandLine } from "../../base/command-line.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import { closestOf, formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
 import {
   type CompiledScenario,
   type CompileOverrides,
@@ -44,6 +44,7 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly hashes: Map<string, string | null>;
   /** Set if the scenario is a variant of a study. */
   readonly variantOf?: { readonly file: string; readonly variant: number };
+  readonly hidesWarning?: (problem: Problem) => boolean;
   readonly editManifests?: CompileOverrides["editManifests"];
 }
 
@@ -100,7 +101,8 @@ export async function compileAndValidate(
   if (opened.options.strict === true) problems.rejectUnmodelled();
   stopOnErrors(problems);
   if (valid === undefined) throw new BadInput([`${opened.parsed.file}: expected a valid scenario`]);
-  return { ...valid, warnings: problems.list().map(formatProblem) };
+  const shown = problems.list().filter((problem) => opened.hidesWarning?.(problem) !== true);
+  return { ...valid, warnings: shown.map(formatProblem) };
 }
 
 /**

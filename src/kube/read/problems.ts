@@ -38,6 +38,8 @@ export interface Problem {
   readonly omissions?: readonly Unchecked[];
   /** Set on a warning about invalid input that does not stop the command. `--strict` makes it an error. */
   readonly isTolerated?: true;
+  /** Set on the warning about pods for whose `schedulerName` the policy has no profile. */
+  readonly isUnknownScheduler?: true;
   readonly severity: Severity;
 }
 

@@ -12,7 +12,7 @@ export type Terms = TopologyTerms | undefined;
 /** Replaces "centre" and "site" with the scenario's own words. plan.json always keeps the standard ones. */
 export function inTerms(text: string, terms: Terms): string {
   const place =
-    /(?<=^|^with | of | of a | in )(centre|site)\b(?![-/])(?: ([\w-]+))?|(?<= fewer | as many )(centre|site)(?=s )/g;
+    /(?<=^|^with | of | of a | in )(centre|site)\b(?![-/])(?: ([\w-]+))?|(?<= fewer |\d )(centre|site)(?=s )/g;
   return text.replace(place, (word: string, kind: string | undefined, name: string | undefined) =>
     name === undefined ? termFor(word, terms) : placeText(termFor(kind ?? word, terms), name),
   );

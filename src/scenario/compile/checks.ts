@@ -59,7 +59,12 @@ export function checkSchedulerNames(
       }
       if (profile !== undefined) continue;
       const message = `${user} has the schedulerName "${schedulerName}", but policy ${policy.name} has no such profile, so its pods stay Pending`;
-      addProblem(place, ["policies", index], { message, severity: "warning" }, problems);
+      addProblem(
+        place,
+        ["policies", index],
+        { message, severity: "warning", isUnknownScheduler: true },
+        problems,
+      );
     }
   }
 }

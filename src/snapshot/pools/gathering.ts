@@ -86,6 +86,8 @@ export function gatheringOf(today: readonly Exposure[], planned: readonly Exposu
       ?.find((one) => one.scope === scope && one.isDrained === isDrained)?.samples;
     if (before === undefined) continue;
     const fatal = samples.toSorted((a, b) => b.severity - a.severity)[0]?.fatal ?? [];
+    // A StatefulSet that has shrunk cannot be in as many domains as today.
+    if (rule.keeps === "spread" && samples.every((one) => one.fatal.length === 0)) continue;
     const fresh = fatal.filter((loss) => before.every((one) => !one.fatal.includes(loss)));
     // Nodes and racks are interchangeable, but a plan must not trade the survival of one centre for that of another.
     const isTraded =
