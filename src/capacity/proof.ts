@@ -106,8 +106,10 @@ function withMoreNodes(
           Number(sizeOf(a, emptied) === 0) - Number(sizeOf(b, emptied) === 0) ||
           Number(sizeOf(a, from) === 0) - Number(sizeOf(b, from) === 0) ||
           sizeOf(a, a) - sizeOf(b, b) ||
-          costOf(space, a) - costOf(space, b) ||
-          sizeOf(a, from) - sizeOf(b, from),
+          // The cheapest pool did not help the last time, perhaps because a volume ties a pod to another zone.
+          (raised === 0 ? costOf(space, a) - costOf(space, b) : 0) ||
+          sizeOf(a, from) - sizeOf(b, from) ||
+          costOf(space, a) - costOf(space, b),
       );
     if (move !== undefined) point = moved(from, move, 1);
   }

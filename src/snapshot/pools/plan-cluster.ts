@@ -103,7 +103,7 @@ interface Placed {
 }
 
 /** The replicas are placed several times, within a budget of placements times pods. */
-const [SAMPLES_MAX, SAMPLED_PODS_MAX] = [4, 1_000];
+const [SAMPLES_MAX, SAMPLED_PODS_MAX] = [12, 600];
 /** Today's nodes are placed only once in a plan, so they can afford this many times the samples. */
 const TODAY_FACTOR = 4;
 
@@ -316,10 +316,13 @@ export class PlanCluster {
       const placement = this.#reshuffled(index).#place(counts);
       const shortfall = index <= reshuffles && this.#shortfall(counts, placement, first);
       if (shortfall) return shortfall;
-      if (wanted > 0 && this.left(placement.placed).length === 0) samples.push(this.#sampleOf(placement));
+      if (wanted === 0) continue;
+      if (this.left(placement.placed).length === 0) samples.push(this.#sampleOf(placement));
+      // Most counts that gather replicas do so in the first placement.
+      const isDue = index === 0 || index === Math.max(reshuffles, wanted - 1);
+      const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
+      if (gathering) return { fits: false, lost: gathering.lost, left: [], gathering };
     }
-    const gathering = wanted > 0 && gatheringOf(this.today, this.exposures(counts, samples));
-    if (gathering) return { fits: false, lost: gathering.lost, left: [], gathering };
     return { fits: true, lost: undefined, left: [] };
   }
 
