@@ -13,6 +13,8 @@ export interface Assumption {
   readonly field?: string;
   /** Set if it decides the headline. The summary lists such assumptions first. */
   readonly isKey?: true;
+  /** Set if the result of a failure rests on it. The summary states it beside the verdict. */
+  readonly decidesResult?: true;
 }
 
 /** A default that the user did not change. It becomes an assumption if it decided the length of an outage. */

@@ -10,6 +10,7 @@ import { writeYaml } from "../kube/read/yaml.js";
 import { generatedDocument } from "../kube/read/yaml-document.js";
 import { withTopologyTerms } from "../scenario/aliases.js";
 import { DEFAULT_POLICY } from "../scenario/compile/policies.js";
+import { objectivesWithoutReplacedNames } from "../scenario/failure-classes.js";
 import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
 import { clusterFacts } from "../scenario/init/facts.js";
 import { reducedManifests } from "../scenario/init/piped.js";
@@ -23,7 +24,12 @@ export function scenarioText(
   terms: TopologyTerms | undefined,
 ): string {
   const { file, scenario } = opened.parsed;
-  const { plan, ...spec } = { ...scenario.spec, ...fieldsOfOptions(opened), ...withoutCredentials(opened) };
+  const { plan, ...spec } = {
+    ...scenario.spec,
+    ...objectivesWithoutReplacedNames(opened.parsed),
+    ...fieldsOfOptions(opened),
+    ...withoutCredentials(opened),
+  };
   const rebased = (path: string): string =>
     isAbsolute(path) ? path : relative(folder, join(dirname(file), path)).replaceAll("\\", "/") || ".";
   const moved = mapPaths(scenarioSchema, { ...scenario, spec }, rebased);

@@ -124,6 +124,7 @@ function outcomeOf(
   const downtime = rows.find(({ of }) => of === yearlyService)?.downtimePerYear;
   return {
     failure,
+    ...(facts?.kind && { kind: facts.kind }),
     ...(facts?.class && { class: facts.class }),
     ...(facts?.standsFor && { standsFor: facts.standsFor }),
     runs: runs.length,
@@ -303,7 +304,7 @@ function worseOutcomeFirst(a: FailureOutcome, b: FailureOutcome): number {
   return worseRowFirst(a, b) || (b.noQuorum?.value ?? 0) - (a.noQuorum?.value ?? 0);
 }
 
-function slowerRowFirst({ rto: a }: RecoveryRow, { rto: b }: RecoveryRow): number {
+export function slowerRowFirst({ rto: a }: RecoveryRow, { rto: b }: RecoveryRow): number {
   return a === null || b === null ? Number(a === null) - Number(b === null) : slowerFirst(a, b);
 }
 

@@ -1,6 +1,6 @@
 /** What the outcomes of a scenario's failures depend on, besides the runs. It is plain data, which a shard can store. */
 
-import { hasTrait } from "../base/failures/failure-kinds.js";
+import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { Micros } from "../base/units/time.js";
 import { cachesOf } from "../cluster/model/data.js";
@@ -29,6 +29,7 @@ export interface TrialFacts {
 
 export interface FailureFacts {
   readonly name: string;
+  readonly kind?: FailureKindName;
   readonly class?: FailureClass | undefined;
   readonly standsFor?: number | undefined;
   readonly settlingUs: Micros;
@@ -66,6 +67,7 @@ function failureFactsOf(model: Model): FailureFacts[] {
     const { name, classes } = classifyFailure(failure, model.topology);
     return {
       name,
+      kind: failure.kind,
       class: classes[0],
       standsFor: failure.standsFor,
       ...times,

@@ -1,4 +1,5 @@
 /** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
 import type { Certainty } from "../base/metrics/replication.js";
@@ -155,6 +156,8 @@ export interface RecoveryRow {
 export interface FailureOutcome extends RecoveryRow {
   /** The name of the failure. Failures that share their runs share one outcome, with their names joined. */
   readonly failure: string;
+  /** It is absent if several failures share the outcome. */
+  readonly kind?: FailureKindName;
   /** What fails, if the outcome is that of one failure of such a class. */
   readonly class?: FailureClass;
   /** The number of equivalent nodes or racks for which the failure stands, if there are several. */

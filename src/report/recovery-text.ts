@@ -1,6 +1,7 @@
 /** The text of each cell of the recovery table, for the terminal and the pages. */
 
 import { amountText, percentText } from "../base/metrics/metric-text.js";
+import { parseSubject } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { listText, nameText } from "../base/words.js";
@@ -10,6 +11,7 @@ import type {
   RecoveryRow,
   RecoveryTable,
   ServiceYear,
+  StoreOutcome,
   YearlyDowntime,
 } from "../outages/types.js";
 import type { Health } from "./data/report.js";
@@ -38,12 +40,28 @@ export function sharedText(failures: readonly string[]): string {
   return `Every run also has the ${failures.length === 1 ? "failure" : "failures"} ${listText(failures)}.`;
 }
 
+export function failingCell({ failing }: RecoveryRow): string {
+  if (failing === null) return NOT_MEASURED;
+  const rounded = Math.round(100 * failing) / 100;
+  return percentText(rounded === 0 || rounded === 1 ? failing : rounded);
+}
+
 export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {
   if (didNotOccur) return "not tested";
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;
-  // The length of such an outage is the scenario's own repair time.
-  if (rto.end === "repair") return "until repair";
-  return `${rto.censored ? "> " : ""}${amountText(rto.value, "s")}`;
+  // Neither the length of the run nor the scenario's own repair time is a result.
+  const { course, value } = rto;
+  if (course === "untilRepair") return "until repair";
+  return `${course === "unknown" ? "unknown after " : ""}${amountText(value, "s")}`;
+}
+
+/** Returns the name of each store, without its namespace unless another store has the same name. */
+export function storeNames(stores: readonly StoreOutcome[]): Map<string, string> {
+  const short = stores.map(({ store }) =>
+    store.startsWith("etcd") ? nameText(store) : parseSubject(store).name,
+  );
+  const isUnique = new Set(short).size === short.length;
+  return new Map(stores.map(({ store }, index) => [store, (isUnique && short[index]) || nameText(store)]));
 }
 
 export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): string {
@@ -51,7 +69,7 @@ export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): str
   return rpo.censored ? "no copy" : amountText(rpo.value, "s");
 }
 
-export function lostWritesCell({ lostWrites }: RecoveryRow): string {
+export function lostWritesCell({ lostWrites }: Pick<RecoveryRow, "lostWrites">): string {
   if (lostWrites === null) return NOT_MEASURED;
   return lostWrites.censored ? "all" : amountText(Math.round(lostWrites.value), "writes");
 }
@@ -68,8 +86,17 @@ export function manualActionCell({ rto, manualAction }: RecoveryRow): string {
 
 const METRIC_NAMES: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO", writesLost: "RPO" };
 
-export function resultCell({ result, missed }: RecoveryRow): string {
-  if (result !== "missed") return result === "none" ? NOT_MEASURED : result === "warn" ? "warning" : result;
+/** A bare "met" is about all of the row's figures. Otherwise the cell says which objective was met. */
+export function resultCell({ result, missed, bounded, rto, store, isCache }: RecoveryRow): string {
+  if (result === "none") return "no objective";
+  if (result === "warn") return "warning";
+  if (result === "met") {
+    const met = bounded.map((metric) => METRIC_NAMES[metric] ?? metric);
+    const figures = [...(rto === null ? [] : ["RTO"]), ...(store === null || isCache ? [] : ["RPO"])];
+    return figures.every((name) => met.includes(name))
+      ? "met"
+      : `${figures.find((name) => met.includes(name)) ?? "others"} met`;
+  }
   const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
   if (names.has(undefined)) return "missed";
   return `${names.size > 1 ? "both" : [...names].join()} missed`;
@@ -104,7 +131,7 @@ export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): stri
       `Without any failure, ${percentText(failing.failingAnyway)} of the requests to ${nameText(failing.of)} fail.`,
   ].filter((note) => note !== false);
   const sentence = `Expected availability of ${nameText(worst.of)}: ${availabilityText(worst)}${sourceText(worst)}.`;
-  return notes.length === 0 ? [sentence] : [sentence, notes.join(" ")];
+  return [sentence, ...notes];
 }
 
 /** At three nines, this many failed requests would be all of the downtime. */

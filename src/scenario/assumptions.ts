@@ -24,6 +24,11 @@ export function addKeyAssumption(place: Place, below: YamlPath, text: string, pr
   problems.assume({ text, ...locationOf(place, below), isKey: true });
 }
 
+/** Records an assumption without which a failure could have another result. */
+export function addDecidingAssumption(place: Place, below: YamlPath, text: string, problems: Problems): void {
+  problems.assume({ text, ...locationOf(place, below), isKey: true, decidesResult: true });
+}
+
 /** Records a key assumption about a field below `spec`, whose position is `place`. */
 export function addFieldAssumption(place: Place, field: string, text: string, problems: Problems): void {
   problems.assume({ text, ...locationOf(place, stepsOf(field)), field, isKey: true });

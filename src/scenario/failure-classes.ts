@@ -1,10 +1,16 @@
 /** Classifies failures by their kinds and targets, so that an objective can apply to some of them. */
+
 import { hasTrait } from "../base/failures/failure-kinds.js";
 import type { ClassifiedFailure, FailureClass } from "../base/failures/failure-selectors.js";
+import { FAILURE_CLASSES } from "../base/failures/failure-selectors.js";
 import { type FailureTarget, isMachine } from "../base/failures/targets.js";
+import { namePattern } from "../base/name-pattern.js";
 import { sortTexts } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Topology } from "../topology/topology.js";
+import type { ScenarioFile } from "./scenario.js";
+import type { FailureInput } from "./schema/failures.js";
+import type { ObjectiveInput, ScenarioSpec } from "./schema/scenario.js";
 
 export function classifyFailure(failure: FailureModel, topology: Topology): ClassifiedFailure {
   const { name, kind, targets, repairUs, expected, occurrence } = failure;
@@ -51,4 +57,41 @@ function machineClasses([target, ...others]: readonly FailureTarget[], { nodes }
   const rack = target.kind === "rack" ? target.rack : nodes[target.node]?.rack;
   if (nodes.filter((node) => node.rack === rack).length === 1) return ["anyNode", "anyRack"];
   return [target.kind === "rack" ? "anyRack" : "anyNode"];
+}
+
+/**
+ * Prepares the objectives of a derived scenario for a file of its own, in which the replaced failures have no names.
+ * The name of a loss becomes its place. An objective that names only other failures is left out.
+ */
+export function objectivesWithoutReplacedNames({
+  scenario,
+  replacedFailures = [],
+}: ScenarioFile): Pick<ScenarioSpec, "objectives"> {
+  const { objectives, failures = [] } = scenario.spec;
+  const replaced = replacedFailures.filter(
+    ({ name }) => name === undefined || !failures.some((one) => one.name === name),
+  );
+  if (objectives === undefined || failures === replacedFailures || replaced.length === 0) return {};
+  const rewritten = objectives.flatMap((objective) => {
+    if (objective.under === undefined) return objective;
+    const under = [objective.under].flat().flatMap((item) => {
+      if (typeof item !== "string" || FAILURE_CLASSES.some((name) => name === item)) return item;
+      const isNamed = ({ name }: FailureInput): boolean => name !== undefined && namePattern(item).test(name);
+      return [...(failures.some(isNamed) ? [item] : []), ...replaced.filter(isNamed).flatMap(lossSelectors)];
+    });
+    return under.length === 0 ? [] : { ...objective, under };
+  });
+  return { objectives: rewritten };
+}
+
+function lossSelectors({
+  kind,
+  scope,
+  for: duration,
+}: FailureInput): Extract<ObjectiveInput["under"], unknown[]> {
+  if (kind !== "power" || duration !== undefined) return [];
+  if (scope.centre !== undefined) return [{ centre: scope.centre }];
+  if (scope.site !== undefined) return [{ site: scope.site }];
+  if (scope.eachCentre) return ["anyCentre"];
+  return scope.eachRack ? ["anyRack"] : scope.eachNode ? ["anyNode"] : [];
 }

@@ -47,7 +47,7 @@ describe("the facts of a run with an outage, lost writes and two rollouts", () =
   it("are not repeated below the verdict, but are all among the findings of the JSON", () => {
     const quick = "The rollout of Deployment shop/quick, started at 1m, finished after 1m.";
     expect(unstated(summary).findings).toEqual([quick]);
-    expect(highlightsOf(summary).at(-1)).toMatchObject({ title: "Findings", sentences: [quick] });
+    expect(highlightsOf(summary).at(-1)?.sentences).toEqual([...summary.opening.notes, quick]);
     expect(summary.findings).toHaveLength(2);
   });
 });

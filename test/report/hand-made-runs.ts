@@ -54,12 +54,17 @@ export function inputOf(
   runs: readonly Run[],
   objectives: readonly Objective[] = [],
   more: Partial<ReportInput> = {},
+  caches: readonly string[] = [],
 ): ReportInput {
   const policies = more.policies ?? [...new Set(runs.map(({ policy }) => policy))];
   const { rows } = summarise(policies, runs);
   const { separateFailures } = more;
-  const verdicts = evaluateObjectives(objectives, policies, rows, separateFailures);
-  const sources = { runs, verdicts, separateFailures, horizonUs: 20 * MINUTE, hasEtcd: false };
+  const verdicts = evaluateObjectives(objectives, policies, rows, {
+    separateFailures: separateFailures ?? [],
+    failures: [],
+    caches,
+  });
+  const sources = { runs, verdicts, separateFailures, caches, horizonUs: 20 * MINUTE, hasEtcd: false };
   return {
     name: "shop",
     question: "",

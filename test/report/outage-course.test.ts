@@ -55,13 +55,11 @@ describe("a recovery long after the repair", () => {
   });
 
   it("is not blamed on a cause of its last seconds if the first cause lasted until then", () => {
-    expect(detailWith(420, [], 475 * SECOND)).toMatch(/^Main cause: .* Recovery came 2m after the repair\./);
+    expect(detailWith(420, [], 475 * SECOND)).toMatch(/^Recovery came 2m after the repair\./);
   });
 
   it("needs no explanation if it takes only seconds", () => {
-    expect(detailWith(305, [12, 12, 9, 6, 5, 5, 8, 12])).toMatch(
-      /^Main cause: .* Recovery came 5s after the repair\./,
-    );
+    expect(detailWith(305, [12, 12, 9, 6, 5, 5, 8, 12])).toMatch(/Recovery came 5s after the repair\./);
   });
 });
 

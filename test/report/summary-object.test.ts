@@ -36,13 +36,14 @@ describe("the summary of one policy", () => {
       [
         "WARN  The RTO of shop/cart is 3m 10s on average, within the objective of 4m, but",
         "      missed in 2 of 5 runs.",
-        "      Some or all requests to shop/cart failed for 6m 27s when centre a lost its",
-        "      power (worst of 5 runs). The other Service lost no requests.",
         "",
-        "UNDER outage     RTO  MANUAL  RESULT",
-        "shop/cart     6m 27s      no  warning",
-        "shop/web          0s      no  –",
+        "UNDER outage  REQUESTS FAILING     RTO  RESULT",
+        "shop/cart                100 %  6m 27s  warning",
+        "shop/web                   0 %      0s  no objective",
         "Worst of 5 runs.",
+        "",
+        "Some or all requests to shop/cart failed for 6m 27s when centre a lost its power",
+        "  (worst of 5 runs). The other Service lost no requests.",
         "",
         "SERVICE     LOWEST SUCCESS          RECOVERY   FAILED REQUESTS",
         "            median   worst   median    worst    median   worst",
@@ -103,19 +104,52 @@ describe("the summary of one policy", () => {
     expect(verdict.detail).toContain("No objective covers the outage of shop/cart.");
   });
 
-  it("says how soon the hidden failures end if no failure in the table does", () => {
-    const noteOf = (lasting: number): string => {
-      const names = Array.from({ length: 20 }, (_, index) => `failure-${index}`);
-      const runs = names.map((_, index) =>
-        runOf(index, [
-          { name: "db", seconds: index < lasting ? 900 : 30 + index, isLasting: index < lasting },
-        ]),
-      );
-      return screenOf(inTurn(runs, names)).join(" ");
-    };
-    expect(noteOf(15)).toContain("Of these, 5 recover within 49s.");
-    expect(noteOf(1)).not.toContain("Of these");
-    expect(noteOf(20)).not.toContain("Of these");
+  it("groups many failures by how they end, so that the worst do not hide the others", () => {
+    const names = Array.from({ length: 60 }, (_, index) => `failure-${index}`);
+    const runs = names.map((_, index) =>
+      runOf(index, [{ name: "db", seconds: index < 50 ? 900 : index, isLasting: index < 50 }]),
+    );
+    const rows = screenOf(inTurn(runs, names)).filter((line) => line.startsWith("other failures"));
+    expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
+      ["other failures (50)", "100 %", "unknown after 15m"],
+      ["other failures (10)", "100 %", "59s"],
+    ]);
+  });
+
+  it("names the store of each RPO, prefers the one with an objective, and does not count a cache", () => {
+    const runs = [0, 5].map((seconds, replication) => {
+      const run = runOf(replication, [{ name: "web", seconds: 10 }]);
+      const losses = [
+        measurement("rpo", "statefulset/shop/redis", 9),
+        measurement("rpo", "statefulset/shop/pg", seconds),
+      ];
+      const failures = run.failures.map((row) => ({ ...row, failure: `loss-${replication}` }));
+      return { ...run, failures, metrics: [...run.metrics, ...losses] };
+    });
+    const separateFailures = ["loss-0", "loss-1"];
+    const objectives = [{ metric: "rpo", of: "statefulset/shop/*", atMost: 0 }];
+    const input = inputOf(runs, objectives, { separateFailures }, ["statefulset/shop/redis"]);
+    const screen = screenOf(input);
+    expect(screen.slice(0, 7)).toEqual([
+      "FAIL  The RPO of shop/pg is 5s under loss-1; the objective is at most 0s.",
+      "      The other failure meets its objectives.",
+      "",
+      "FAILURE  REQUESTS FAILING  RTO  RPO of pg  RESULT",
+      "loss-1              100 %  10s         5s  RPO missed",
+      "loss-0              100 %  10s         0s  RPO met",
+      "Worst RPO of the cache redis: 9s. Requests and RTO are those of shop/web.",
+    ]);
+    expect(screen.join(" ").match(/Fix for the RPO of \S+/g)).toEqual(["Fix for the RPO of shop/pg:"]);
+  });
+
+  it("states an assumption beside the verdict if the result rests on it", () => {
+    const assumptions = [
+      { text: "10 req/s", file: "shop.yaml", line: 3, isKey: true as const },
+      { text: "volumes work in every zone", file: "shop.yaml", decidesResult: true as const },
+    ];
+    const screen = screenOf(inputOf([runOf(0, [{ name: "db", seconds: 5 }])], [RTO], { assumptions }));
+    expect(screen[screen.indexOf("") + 1]).toBe("This assumes that volumes work in every zone.");
+    expect(screen.at(-1)).toBe("Assumed: 10 req/s (shop.yaml:3).");
   });
 
   it("counts the runs of one failure, and not all runs, if failures take turns", () => {
@@ -159,8 +193,8 @@ describe("the summary of one policy", () => {
       ["node", 12],
     ]);
     expect(screenOf(input).filter((line) => /^(?:link|node) /.test(line))).toEqual([
-      "link     5m 20s      no",
-      "node        14s      no",
+      "link                 10 %  5m 20s",
+      "node                100 %     14s",
     ]);
   });
 

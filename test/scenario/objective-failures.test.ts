@@ -5,6 +5,7 @@ import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { compile, loadScenario } from "../../src/scenario/compile/compile.js";
+import { objectivesWithoutReplacedNames } from "../../src/scenario/failure-classes.js";
 import { withDerivedScenario } from "../../src/scenario/scenario.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
@@ -111,6 +112,11 @@ describe("an objective that names its failures", () => {
       return verdictsOf(compile(withDerivedScenario(parsed, derived), files));
     };
     expect(under({ site: "city" })).toMatchObject([{ met: false, runs: 1 }]);
+    const bare = withDerivedScenario(parsed, {
+      ...parsed.scenario,
+      spec: { ...parsed.scenario.spec, failures: [] },
+    });
+    expect(objectivesWithoutReplacedNames(bare).objectives).toMatchObject([{ under: [{ site: "city" }] }]);
     expect(under({ centre: "a" })).toMatchObject([{ met: true, runs: 0 }]);
   });
 

@@ -48,8 +48,8 @@ const CODES = {
 
 /** What keeps a pod from the nodes that come closest to accepting it. The reason with the highest rank is first. */
 export interface Binding extends Obstacle {
-  /** Set if the nodes that the pod is meant for are down or cordoned. */
-  readonly ownNodes?: "down" | "cordoned";
+  /** Set if the nodes that the pod is meant for are down or cordoned, or if no node can mount its volume. */
+  readonly ownNodes?: "down" | "cordoned" | "gone";
 }
 
 /** The reasons that say which nodes a pod is meant for. They hold whatever else happens in the cluster. */
@@ -86,7 +86,17 @@ export function bindingOf(pending: PendingReasons): Binding | undefined {
   if (nodes > (other === undefined ? 0 : 1)) return only("cordon", cordoned);
   if (other === undefined) return own.length > 0 ? only("nodeDown", own) : closest(obstacles);
   const meant = has(other, "nodeSelector") ? obstacles.filter((one) => !has(one, "nodeSelector")) : own;
-  if (meant.length === 0) return other;
+  if (meant.length === 0) {
+    // A node that is down can have another obstacle too, such as the taint of its pool.
+    const reaching = obstacles.filter((one) => !has(one, "volumeZone"));
+    if (
+      !has(other, "volumeZone") ||
+      has(other, "nodeSelector") ||
+      !reaching.every((one) => has(one, "nodeDown"))
+    )
+      return other;
+    return { ...other, ownNodes: reaching.length === 0 ? "gone" : "down" };
+  }
   return { ...other, ownNodes: meant.every((one) => has(one, "nodeDown")) ? "down" : "cordoned" };
 }
 

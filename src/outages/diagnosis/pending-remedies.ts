@@ -100,7 +100,9 @@ const REMEDIES: Remedies = {
           advice:
             ownNodes === "down"
               ? "replicate the data, or use storage that spans zones"
-              : "free some capacity where the volume is or, unless it is local to one node, add a node in its zone",
+              : ownNodes === "gone"
+                ? "add a node where the volume is or, to survive the loss of its zone, replicate the data or use storage that spans zones"
+                : "free some capacity where the volume is or, unless it is local to one node, add a node in its zone",
         },
   volumeLimit: () => ({
     moreNodesHelp: true,

@@ -116,7 +116,7 @@ function bindingText(binding: Binding): string {
       return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
     if (code === "volumeZone" && ownNodes)
       return `its volume can only be mounted on nodes that are ${ownNodes}`;
-    if (code === "taint" && ownNodes) return `${allowText(["tolerations"])} ${only}`;
+    if (code === "taint" && ownNodes && ownNodes !== "gone") return `${allowText(["tolerations"])} ${only}`;
     return pendingRemedy(reason, binding).problem;
   });
   const isConfined = immediateClass !== undefined && reasons.every(({ code }) => code !== "volumeZone");

@@ -1,11 +1,12 @@
 /** The recovery table that opens a report, with every value formatted. */
 
 import { nameText, rangeText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
+import { failureGroups, worstStores } from "../failure-groups.js";
 import {
   availabilityText,
+  failingCell,
   hasNoValues,
   hiddenText,
   lostWritesCell,
@@ -14,6 +15,7 @@ import {
   resultCell,
   rpoCell,
   rtoCell,
+  storeNames,
   yearlyCell,
   yearlySentences,
 } from "../recovery-text.js";
@@ -27,8 +29,8 @@ export interface RecoveryData {
   readonly columns: readonly string[];
   /** The worst comes first. In a comparison, each policy's worst failure precedes all others. */
   readonly failures: readonly RecoveryLines[];
-  /** The number of failures that fit on the first screen and on one sheet of paper. */
-  readonly shownCount: number;
+  /** The rows that fit on the first screen and on one sheet of paper. Failures that end alike share one. */
+  readonly shown: readonly RecoveryLines[];
   /** A sentence that counts the others, or "". */
   readonly hidden: string;
   /** What the values are, such as `worst of 5 runs`, or "". */
@@ -42,6 +44,8 @@ export interface RecoveryData {
 export interface RecoveryLines {
   readonly policy: string;
   readonly failure: string;
+  /** The name of the failure, or of the group in which it is the slowest. */
+  readonly label: string;
   /** The worst values of its Services. */
   readonly cells: readonly RecoveryCell[];
   /** A line for each Service, if there are several. */
@@ -65,25 +69,42 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
     .flatMap(({ policy, failures }) => failures.map((outcome, rank) => ({ policy, outcome, rank })))
     .sort((a, b) => a.rank - b.rank);
   if (outcomes.every(({ outcome }) => hasNoValues(outcome))) return null;
-  const shownCount = tables.length > 1 ? Math.min(tables.length, POLICIES_SHOWN) : FAILURES_SHOWN;
-  const hidden = outcomes.slice(shownCount).map(({ outcome }) => outcome);
   const columns = columnsOf(tables, areObjectivesAssumed(input));
+  const linesOf = (policy: string, outcome: FailureOutcome, label = outcome.failure): RecoveryLines => {
+    const cellsOf = (row: RecoveryRow): RecoveryCell[] =>
+      columns.map(({ cell }) => cell(row, outcome, policy));
+    const services = outcome.rows.length > 1 ? outcome.rows.map(cellsOf) : [];
+    return { policy, failure: outcome.failure, label, cells: cellsOf(outcome), services };
+  };
+  const isComparison = tables.length > 1;
+  const groups = isComparison
+    ? outcomes.map(({ policy, outcome }) => ({
+        policy,
+        outcome,
+        label: outcome.failure,
+        members: [outcome],
+        isFirstOfKind: false,
+      }))
+    : tables.flatMap(({ policy, failures }) =>
+        failureGroups(failures, input.terms).map((group) => ({ policy, ...group })),
+      );
+  const count = isComparison ? Math.min(tables.length, POLICIES_SHOWN) : FAILURES_SHOWN;
+  const shown = groups.filter(({ isFirstOfKind }, index) => index < count || isFirstOfKind);
+  const hidden = groups.flatMap((group) => (shown.includes(group) ? [] : group.members));
   const runs = outcomes.map(({ outcome }) => outcome.runs);
   return {
     columns: columns.map(({ title }) => title),
-    failures: outcomes.map(({ policy, outcome }) => {
-      const cellsOf = (row: RecoveryRow): RecoveryCell[] =>
-        columns.map(({ cell }) => cell(row, outcome, policy));
-      const services = outcome.rows.length > 1 ? outcome.rows.map(cellsOf) : [];
-      return { policy, failure: outcome.failure, cells: cellsOf(outcome), services };
-    }),
-    shownCount,
-    hidden: hiddenText(hidden, tables.length > 1 ? "row" : "failure"),
+    failures: outcomes.map(({ policy, outcome }) => linesOf(policy, outcome)),
+    shown: shown.map(({ policy, outcome, label }) => linesOf(policy, outcome, label)),
+    hidden: hiddenText(hidden, isComparison ? "row" : "failure"),
     scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
     yearly: yearlyText(tables),
     notes: [
       ...(tables.length > 1 && outcomes.length > tables.length
         ? ["The worst failure of each policy comes first."]
+        : []),
+      ...(shown.some(({ members }) => members.length > 1)
+        ? ["A row with a count has the worst values of its failures."]
         : []),
       ...notesOf(outcomes.flatMap(({ outcome }) => outcome.rows)),
     ],
@@ -111,9 +132,9 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
   return [
     ...(tables.length > 1 ? [policy] : []),
     { title: "Service", cell: serviceCell },
+    { title: "Requests failing", cell: (row) => ({ text: failingCell(row) }) },
     { title: "RTO", cell: (row) => ({ text: rtoCell(row), health: rtoHealth(row) }) },
-    { title: "RPO", cell: dataCell },
-    { title: "Lost writes", cell: (row) => ({ text: lostWritesCell(row) }) },
+    ...storeColumns(tables),
     { title: "etcd quorum", cell: (row, outcome) => (row === outcome ? etcdCell(outcome) : { text: "" }) },
     {
       title: "Manual action",
@@ -134,14 +155,27 @@ function rtoHealth({ rto, wasDown, missed }: RecoveryRow): Health | undefined {
   return wasDown || rto?.end === "repair" || rto?.end === "none" ? "degraded" : undefined;
 }
 
-function dataCell(row: RecoveryRow): RecoveryCell {
-  const { of, store, missed } = row;
-  const isElsewhere = store !== null && hasLostData(row) && nameText(store) !== nameText(of);
-  return {
-    text: rpoCell(row),
-    note: isElsewhere ? nameText(store) : undefined,
-    health: missed.some((metric) => DATA_METRICS.includes(metric)) ? "down" : undefined,
-  };
+const STORES_SHOWN = 3;
+
+/** The rows of the Services have the RPO of the other stores, in the first of these columns. */
+function storeColumns(tables: readonly RecoveryTable[]): Column[] {
+  const stores = worstStores(tables.flatMap(({ failures }) => failures));
+  const names = storeNames(stores);
+  const shown = stores.slice(0, STORES_SHOWN).map(({ store }) => store);
+  return stores.slice(0, STORES_SHOWN).map(({ store, isCache }, index) => ({
+    title: `RPO of ${names.get(store)}${isCache ? " (cache)" : ""}`,
+    cell: (row, outcome) => {
+      const isOther = index === 0 && row !== outcome && !shown.includes(row.store ?? store);
+      const own = outcome.stores.find((one) => one.store === (isOther ? row.store : store));
+      if (own === undefined || (row !== outcome && row.store !== own.store)) return { text: NO_VALUE };
+      const writes = own.lostWrites?.value && hasLostData(own) ? `${lostWritesCell(own)} writes` : undefined;
+      return {
+        text: rpoCell(own),
+        note: isOther ? `of ${names.get(own.store)}` : writes,
+        health: own.objective === "missed" ? "down" : undefined,
+      };
+    },
+  }));
 }
 
 function etcdCell(outcome: FailureOutcome): RecoveryCell {
@@ -150,7 +184,6 @@ function etcdCell(outcome: FailureOutcome): RecoveryCell {
 
 /** Meeting objectives that the user did not choose is no pass. */
 function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
-  if (row.result === "none") return { text: "no objective", health: "unknown" };
   if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
   return { text: resultCell(row), health: RESULT_HEALTH[row.result] };
 }
@@ -166,13 +199,16 @@ function yearlyText(tables: readonly RecoveryTable[]): string {
 function notesOf(rows: readonly RecoveryRow[]): string[] {
   const notes = [
     [true, "RTO: the time until requests succeed again. RPO: the period whose writes are lost."],
-    [rows.some(({ rto }) => rto?.end === "repair"), "Until repair: the outage lasts as long as the failure."],
-    [rows.some(({ rto }) => rto?.censored), "A value with > is a lower bound, because the run ended first."],
-    [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [
-      rows.every(({ store }) => store === null),
-      `An RPO of ${NO_VALUE} means that the scenario describes no data.`,
+      rows.some(({ rto }) => rto?.course === "untilRepair"),
+      "Until repair: the outage lasts as long as the failure.",
     ],
+    [
+      rows.some(({ rto }) => rto?.course === "unknown"),
+      "Unknown: the run ended first; a longer horizon may show a recovery.",
+    ],
+    [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
+    [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],
   ] as const;
   return notes.flatMap(([applies, text]) => (applies ? text : []));
 }

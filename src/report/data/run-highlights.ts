@@ -11,7 +11,7 @@ export function highlightsOf(summary: Summary): Highlight[] {
     summary.facts.flatMap(({ severity, highlight }) =>
       highlight !== undefined && (severity === "detail") === areDetails ? highlight : [],
     );
-  const sentences = unstated(summary).findings.slice(0, FINDINGS_MAX);
+  const sentences = [...summary.opening.notes, ...unstated(summary).findings].slice(0, FINDINGS_MAX);
   const findings = sentences.length === 0 ? [] : [{ title: "Findings", rows: [], sentences }];
   return [...blocksOf(false), ...findings, ...blocksOf(true)];
 }

@@ -4,7 +4,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import { measuredText, type ReportInput } from "../report-input.js";
 import type { Highlight } from "../summary/facts/fact.js";
-import { proseOf, unstated } from "../summary/prose.js";
+import { dividedAssumptions, proseOf, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
@@ -17,11 +17,12 @@ import { type FailureResults, resultsByFailure } from "./run-failures.js";
 import { highlightsOf } from "./run-highlights.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
 import { overallTables, type ResultTable, resultTables } from "./run-tables.js";
-import { DETAIL_LENGTH_MAX, splitText } from "./split-text.js";
 import { verdictOf } from "./verdict.js";
 
 export interface RunReport extends ReportBase {
   readonly kind: "run";
+  /** The assumptions on which the verdict rests, or "". */
+  readonly deciding: string;
   readonly recovery: RecoveryData | null;
   readonly advice: Advice;
   readonly screen: RunScreenData;
@@ -79,16 +80,16 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const byFailure = resultsByFailure(input, summary);
   const recovery = recoveryOf({ ...input, policies: [summary.policy] });
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
-  const { shown, rest } =
-    recovery === null ? { shown: summary.verdict.detail, rest: "" } : shortDetail(summary);
-  // The findings that the verdict states are either shown there or are part of `rest`.
-  const { incident, findings } = rest === "" ? summary : unstated(summary);
+  const { sentences, notes } = summary.opening;
+  const caveats = unmodelledSentences(summary.unmodelled ?? []);
+  const { incident, findings } = unstated(summary);
   return {
     kind: "run",
     name: input.name,
-    verdict: { ...runVerdict(parts), detail: shown },
+    verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...caveats].join(" ") },
+    deciding: dividedAssumptions(summary).deciding.join(" "),
     text: [
-      rest,
+      ...summary.verdict.sentences.slice(sentences.length),
       ...recoveryTexts(recovery),
       ...paragraphs.slice(1),
       ...items,
@@ -99,7 +100,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     screen: runScreenOf(parts, byFailure),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",
-      findings: [rest, incident, ...findings].filter((text) => text !== ""),
+      findings: [notes.join(" "), incident, ...findings].filter((text) => text !== ""),
       tried: summary.improvements ? triedChanges(summary.improvements) : [],
       tables: overallTables(input),
       details: byFailure.map(detailsOf),
@@ -107,14 +108,6 @@ export function runReportOf(parts: RunReportInput): RunReport {
       provenance: provenanceOf(parts, byFailure[0]?.summary.worstRun ?? summary.worstRun),
     },
   };
-}
-
-/** Leaves room for the recovery table, but never cuts off that something was not simulated. */
-function shortDetail({ verdict, unmodelled = [] }: Summary): { shown: string; rest: string } {
-  const caveats = unmodelledSentences(unmodelled);
-  const own = verdict.sentences.slice(1, verdict.sentences.length - caveats.length);
-  const { shown, rest } = splitText(own, DETAIL_LENGTH_MAX);
-  return { shown: [shown, ...caveats].join(" ").trim(), rest };
 }
 
 function detailsOf({ failure, input, summary }: FailureResults): RunDetails {

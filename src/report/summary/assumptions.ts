@@ -3,6 +3,7 @@
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
+import type { RecoveryTable } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
 import type { ReportInput } from "../report-input.js";
 import { isHarmed, isUnrecovered } from "./services.js";
@@ -13,6 +14,8 @@ type Decided = OutageDefault["decides"];
 /** The results under one failure, or under all if they share their runs. */
 interface Outage extends PolicyHarm {
   readonly causes: readonly RankedCause[];
+  readonly input: Pick<ReportInput, "failure">;
+  readonly recovery: RecoveryTable | null;
 }
 
 const BY_STAGE: Partial<Record<OutageStage, Decided>> = {
@@ -29,12 +32,28 @@ export function assumptionsOf(
   { assumptions = [], outageDefaults = [] }: ReportInput,
   outages: readonly Outage[],
 ): Assumption[] {
-  const used = new Set(outages.flatMap((outage) => decidingDefaults(outage, outageDefaults)));
-  const deciding = Array.from(
-    used,
-    ({ text, file, field }): Assumption => ({ text, file, field, isKey: true }),
-  );
-  return [...deciding, ...assumptions];
+  const uses = outages.map((outage) => ({ outage, defaults: decidingDefaults(outage, outageDefaults) }));
+  const decisive = new Set(uses.flatMap(({ outage, defaults }) => decisiveDefault(outage, defaults) ?? []));
+  const used = Array.from(new Set(uses.flatMap(({ defaults }) => defaults)), (one): Assumption => {
+    const { text, file, field } = one;
+    return { text, file, field, isKey: true, ...(decisive.has(one) && { decidesResult: true }) };
+  });
+  const hadFailure = outages.some(({ recovery }) => recovery !== null);
+  return [...used, ...(hadFailure ? assumptions : assumptions.map(({ decidesResult: _, ...one }) => one))];
+}
+
+/**
+ * Returns the default on which the result of a failure rests: the first one behind an outage that is too long or does not
+ * end, or the quick start of pods, without which a met RTO could be missed.
+ */
+function decisiveDefault(
+  { input, recovery }: Outage,
+  defaults: readonly OutageDefault[],
+): OutageDefault | undefined {
+  const outcome = recovery?.failures.find(({ failure }) => failure === (input.failure ?? failure));
+  if (outcome === undefined) return undefined;
+  if (outcome.missed.includes("rto") || outcome.rto?.course === "untilRepair") return defaults[0];
+  return outcome.bounded.includes("rto") ? defaults.find(({ decides }) => decides === "podStart") : undefined;
 }
 
 /** Returns the defaults behind the stages of the most harmed Service's slowest recovery, the longest stage first. */

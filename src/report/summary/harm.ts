@@ -1,4 +1,4 @@
-/** Says what happened to the requests of the most harmed Services, and why. */
+/** Says what happened to the requests of the most harmed Services. The causes have a place of their own. */
 
 import { amountText } from "../../base/metrics/metric-text.js";
 import { durationText } from "../../base/units/duration-text.js";
@@ -12,7 +12,7 @@ import { type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";
 import { slowestRecovery } from "./worst-run.js";
 
-/** Describes the harm to `first`, its main cause and the other Services. The runs must have the same failures. */
+/** Describes the harm to `first`, its course and the other Services. The runs must have the same failures. */
 export function harmSentences(
   results: PolicyResults,
   first: ServiceRow,
@@ -22,13 +22,12 @@ export function harmSentences(
   const headline = harmHeadline(results, first);
   const rest = othersSentence(results, others, services.length);
   if (!headline.isAboutFailure) {
-    const [cause] = rankCauses(results.runs, first.of);
     const recovery = hasRecoveryTime(first) ? `After the failures, ${briefHarm(results, first)}.` : "";
-    const sentences = [headline.text, cause === undefined ? "" : mainCauseSentence(cause), recovery, rest];
+    const sentences = [headline.text, recovery, rest];
     return { sentences: sentences.filter((text) => text !== ""), namesFailure: false };
   }
   const deeper = deeperSentence(first, headline.lowestSuccess);
-  const sentences = [headline.text, ...causeSentences(results, first), deeper, rest];
+  const sentences = [headline.text, ...courseSentences(results, first), deeper, rest];
   return { sentences: sentences.filter((text) => text !== ""), namesFailure: true };
 }
 
@@ -71,30 +70,22 @@ function unrecoveredRuns(results: PolicyResults, { of }: ServiceRow): number {
   return runHarms(results, of).filter(({ recovery }) => recovery?.censored).length;
 }
 
-export function mainCauseSentence({ clause }: RankedCause): string {
-  return `Main cause: ${capitalised(clause)}.`;
-}
-
 /** Explains the Service's longest outage, and names a further one in the same run. */
-function causeSentences(results: PolicyResults, service: ServiceRow): string[] {
+function courseSentences(results: PolicyResults, service: ServiceRow): string[] {
   const causes = rankCauses(results.runs, service.of);
   const [main] = causes;
   if (main === undefined) return [];
-  const cause = mainCauseSentence(main);
   const { stages, row } = slowestRecovery(results, service);
   const run = results.run(service.recovery?.worst.replication ?? -1);
-  // Without a recovery there are no stages, so only the note can say why the Service stayed down.
-  if (isUnrecovered(service)) return [cause, main.note];
-  if (!hasRecoveryTime(service) || run === undefined || row === undefined) return [cause];
+  if (!hasRecoveryTime(service) || run === undefined || row === undefined) return [];
   const [scaling, further] = [scalingSentence(run, row), furtherOutageSentence(results, run, service, row)];
   const late = stages.some(({ stage }) => stage === "repaired")
     ? lateRecovery(run, service, row, main)
     : undefined;
-  if (late?.cause !== undefined) return [scaling, late.text, cause, further];
-  if (late !== undefined) return [cause, scaling, late.text, further];
+  if (late !== undefined) return [scaling, late, further];
   return [
     lateStartSentence(row),
-    ...(isObvious(main) && stages.length > 0 ? stageSentences(results, causes, stages) : [cause]),
+    ...(isObvious(main) && stages.length > 0 ? stageSentences(results, causes, stages) : []),
     scaling,
     further,
   ];

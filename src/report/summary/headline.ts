@@ -36,6 +36,10 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow): HarmH
   const { name } = service;
   if (isUnrecovered(service)) {
     const same = outages.filter(({ censored }) => censored);
+    if (same.some(({ replication }) => results.needsRepair(service.of, replication))) {
+      const text = `${name} did not recover by itself after ${failureText(results, same).text}`;
+      return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
+    }
     const time = amountText(Math.min(...same.map(({ value }) => value)), "s");
     const state = same.every(({ stayedDown }) => stayedDown) ? "was still down at" : "had not recovered by";
     const since = same.some(({ isLater }) => isLater) ? "into an outage that began after" : "after";

@@ -19,6 +19,8 @@ export interface ObjectiveVerdicts {
   readonly hasPolicies: boolean;
   /** The number of failures that take turns. */
   readonly failureCount: number;
+  /** Whether the Services that miss the worst verdict are known to stay down until the repair. */
+  readonly needsRepair: boolean;
   readonly unit: string;
   readonly terms: TopologyTerms | undefined;
 }
@@ -29,7 +31,7 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
   if (worst.runs === 0) return untestedText(verdicts);
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
-  return `${valueText(worst)}${subject}${whereText(verdicts)}${runsText(worst)}${others && `; also ${others}`}`;
+  return `${valueText(worst, verdicts.needsRepair)}${subject}${whereText(verdicts)}${runsText(worst)}${others && `; also ${others}`}`;
 }
 
 /** For example `The RPO of db is 8s under zone-a; the objective is at most 3s.` */
@@ -53,11 +55,10 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     return `${measured}, ${relation} the objective of ${limit}${runsText(worst)}.`;
   }
   const { runsFraction: _, ...bound } = objective;
-  const failures = new Set(verdicts.missed.map(({ failure }) => failure)).size;
-  const isCounted = failures > 1 && !agreementOf(verdicts).isEachFailure;
-  const count = isCounted ? `, which ${failures} of ${verdicts.failureCount} failures miss` : "";
-  const others = othersText(verdicts, false);
-  return `${measured}; the objective is ${boundText(bound, unit)}${count}.${others && ` It is also missed ${others}.`}`;
+  if (objective.metric === "rto" && verdicts.needsRepair)
+    return `${nameText(worst.of)} does not recover by itself${whereText(verdicts)}; the RTO objective is ${limit}.`;
+  const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";
+  return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
 }
 
 const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };
@@ -70,7 +71,7 @@ function untestedText({ worst: { met, untested, sharedWith }, terms }: Objective
 }
 
 /** The value that decides the objective, and which runs it stands for if they differ. */
-function valueText({ objective, value, worst, unit }: EvaluatedObjective): string {
+function valueText({ objective, value, worst, unit }: EvaluatedObjective, needsRepair = false): string {
   const bound = objective.atLeast ?? objective.atMost ?? 0;
   const text = (amount: number): string =>
     (closeAmountText(amount, unit) === closeAmountText(bound, unit) ? preciseValueText : closeAmountText)(
@@ -80,7 +81,7 @@ function valueText({ objective, value, worst, unit }: EvaluatedObjective): strin
   if (value === null) {
     if (DATA_METRICS.includes(objective.metric)) return "everything (no copy is left)";
     if (worst === null) return "unknown (a run ended first)";
-    return `over ${text(worst.value)} (${objective.metric === "rto" ? "no recovery" : "a run ended first"})`;
+    return needsRepair && objective.metric === "rto" ? "until repair" : `unknown after ${text(worst.value)}`;
   }
   if (worst === null || text(worst.value) === text(value)) return text(value);
   const { runsFraction } = objective;
@@ -92,10 +93,16 @@ function valueText({ objective, value, worst, unit }: EvaluatedObjective): strin
 function whereText(verdicts: ObjectiveVerdicts): string {
   const { worst, hasPolicies } = verdicts;
   const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
-  const under = isEachFailure ? " under each failure" : underText(worst);
+  const under = isEachFailure ? " under each failure" : whenText(worst);
   if (!hasPolicies) return under;
   if (isEveryPolicy) return `${under} with every policy`;
   return `${under} with ${worst.policy}${worst.met ? " (the worst policy)" : ""}`;
+}
+
+/** The names of the standard failures are phrases such as `site city lost`. Those in a file have no spaces. */
+function whenText(verdict: EvaluatedObjective): string {
+  const [, subject, state] = /^(.+) (lost|isolated|down)$/.exec(verdict.failure ?? "") ?? [];
+  return subject === undefined ? underText(verdict) : ` when ${subject} is ${state}`;
 }
 
 /** Whether the worst verdict has the same value under the other failures, and with the other policies. */

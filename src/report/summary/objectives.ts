@@ -2,7 +2,6 @@
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
-import type { TopologyTerms } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
@@ -14,19 +13,18 @@ import type { ObjectiveResult, ServiceRow, Status } from "./types.js";
 const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
 
 /**
- * Returns one result for each objective, the missed ones first. `areAssumed` means that the user did not choose
- * the objectives, so that meeting them is no pass.
+ * Returns one result for each objective, the missed ones first. Meeting objectives that the user did not choose
+ * is no pass.
  */
 export function objectiveResults(
   verdicts: readonly EvaluatedObjective[],
-  areAssumed = false,
-  failureCount = 0,
-  terms?: TopologyTerms,
+  input: Pick<ReportInput, "assumptions" | "separateFailures" | "terms" | "recovery"> = {},
 ): ObjectiveResult[] {
+  const areAssumed = areObjectivesAssumed(input);
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
-    .flatMap((group) => resultOf(group, hasPolicies, failureCount, terms))
+    .flatMap((group) => resultOf(group, hasPolicies, input))
     .map(
       (result): ObjectiveResult =>
         areAssumed && result.status === "pass" ? { ...result, status: "none" } : result,
@@ -34,26 +32,17 @@ export function objectiveResults(
     .sort((a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status));
 }
 
-const STATED_MAX = 2;
-
-/** Returns the sentences of the first objectives, the missed ones and then those on the recovery, and counts the rest. */
-export function objectiveSentences(results: readonly ObjectiveResult[]): string[] {
+/** Returns the objectives that a verdict can state: the missed ones first, and then those on the recovery. */
+export function statedObjectives(results: readonly ObjectiveResult[]): ObjectiveResult[] {
   const rank = ({ status, metric }: ObjectiveResult): number =>
     2 * WORST_FIRST.indexOf(status) + Number(metric !== "rto" && metric !== "rpo");
-  const chosen = results.filter(({ status }) => status !== "none").sort((a, b) => rank(a) - rank(b));
-  const more = chosen.slice(STATED_MAX);
-  const missed = more.filter(({ status }) => status === "fail").length;
-  const rest = (count: number, state: string): string[] =>
-    count === 0
-      ? []
-      : [`${count === 1 ? "One more objective is" : `${count} more objectives are`} ${state}.`];
-  return [
-    ...chosen.slice(0, STATED_MAX).map(({ sentence }) => sentence),
-    ...(missed > 0
-      ? rest(missed, "missed")
-      : rest(more.filter(({ status }) => status === "pass").length, "met")),
-  ];
+  return results
+    .filter(({ status }) => status !== "none")
+    .sort((a, b) => rank(a) - rank(b))
+    .slice(0, STATED_MAX);
 }
+
+const STATED_MAX = 2;
 
 /** Returns the Services that had a total outage, and whose requests no objective bounds. A PASS must not approve it. */
 export function uncoveredOutages(
@@ -96,8 +85,11 @@ export function isMissed({ met, judged }: EvaluatedObjective): boolean {
 function resultOf(
   group: readonly EvaluatedObjective[],
   hasPolicies: boolean,
-  failureCount: number,
-  terms: TopologyTerms | undefined,
+  {
+    separateFailures = [],
+    terms,
+    recovery = [],
+  }: Pick<ReportInput, "separateFailures" | "terms" | "recovery">,
 ): ObjectiveResult[] {
   const worst = worstVerdict(group);
   if (worst === undefined) return [];
@@ -111,7 +103,21 @@ function resultOf(
       group.flatMap(({ judged, sharedWith, policy }) => (judged === false && !sharedWith ? policy : [])),
     ),
   ];
-  const words = { worst, group, missed, hasPolicies, failureCount, unit, terms };
+  const rows = recovery
+    .find(({ policy }) => policy === worst.policy)
+    ?.failures.find(({ failure }) => failure === (worst.failure ?? failure))?.rows;
+  const unrecovered = rows?.filter((row) => row.rto?.censored && row.missed.includes("rto")) ?? [];
+  const needsRepair = unrecovered.length > 0 && unrecovered.every(({ rto }) => rto?.course === "untilRepair");
+  const words = {
+    worst,
+    group,
+    missed,
+    hasPolicies,
+    failureCount: separateFailures.length,
+    unit,
+    terms,
+    needsRepair,
+  };
   const untested = worst.untested ? undefined : group.find((one) => one.untested)?.untested;
   const notes = [
     ...(unevaluated.length === 0

@@ -16,12 +16,6 @@ import type { ServiceRow } from "./types.js";
 
 type Run = ReportInput["runs"][number];
 
-export interface LateRecovery {
-  readonly text: string;
-  /** The largest cause after the repair, if it is not the one that began the outage. */
-  readonly cause: RankedCause | undefined;
-}
-
 /** A shorter delay is the ordinary time in which connections and endpoints return, and needs no explanation. */
 const EXPLAINED_US_MIN = 30 * SECOND;
 
@@ -31,15 +25,13 @@ export function lateRecovery(
   { of }: ServiceRow,
   row: FailureRow,
   main: RankedCause,
-): LateRecovery | undefined {
+): string | undefined {
   const [{ endedUs }, recoveredUs] = [row, recoveryTimeUs(row)];
   if (endedUs === null || recoveredUs <= endedUs) return undefined;
   const delay = `Recovery came ${durationText(recoveredUs - endedUs)} after the repair`;
   const causes = rowsWithin(run.causes ?? [], { fromUs: endedUs, untilUs: recoveredUs });
   const [cause] = recoveredUs - endedUs < EXPLAINED_US_MIN ? [] : rankCauses([{ ...run, causes }], of);
-  return cause?.matters && cause.kind !== main.kind
-    ? { text: `${delay}: ${cause.clause}.`, cause }
-    : { text: `${delay}.`, cause: undefined };
+  return cause?.matters && cause.kind !== main.kind ? `${delay}: ${cause.clause}.` : `${delay}.`;
 }
 
 /** Says when an outage began that did not begin with its failure, or returns "". */

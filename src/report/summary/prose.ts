@@ -78,6 +78,23 @@ export function assumptionsText(
   return parts.length === 0 ? "" : `Assumed: ${[...parts, ...more].join("; ")}.`;
 }
 
+const DECIDING_MAX = 2;
+
+/** Divides the assumptions into sentences for the place beside the verdict, and those that are listed last. */
+export function dividedAssumptions({ assumptions }: Pick<Summary, "assumptions">): {
+  deciding: string[];
+  assumptions: Summary["assumptions"];
+} {
+  const deciding = assumptions.filter(({ decidesResult }) => decidesResult).slice(0, DECIDING_MAX);
+  const clauses = deciding.map(
+    ({ text, field }) => `that ${text}${field === undefined ? "" : ` (${field})`}.`,
+  );
+  return {
+    deciding: clauses.map((clause, index) => `${index === 0 ? "This assumes" : "It also assumes"} ${clause}`),
+    assumptions: assumptions.filter((one) => !deciding.includes(one)),
+  };
+}
+
 export function statedSentences(facts: readonly RankedFact[]): string[] {
   return facts.flatMap(({ isStated, sentences }) => (isStated ? sentences : []));
 }

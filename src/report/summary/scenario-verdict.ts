@@ -1,17 +1,32 @@
 /** Decides the label of a scenario's verdict, and orders its sentences so that the first says why it has that label. */
+import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
+import type { FailureOutcome, RecoveryResult } from "../../outages/types.js";
+import { failureCount } from "../failure-groups.js";
 import type { ComparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import type { RankedFact } from "./facts/table.js";
-import { objectiveSentences, uncoveredOutages, worstStatus } from "./objectives.js";
+import { statedObjectives, uncoveredOutages, worstStatus } from "./objectives.js";
 import { verdictOf, withPolicy } from "./prose.js";
-import type { Headline, ObjectiveResult, ServiceRow } from "./types.js";
+import type { ObjectiveResult, ServiceRow, Status, Summary } from "./types.js";
+
+/** A sentence of the verdict. */
+interface Statement {
+  readonly text: string;
+  readonly objective?: ObjectiveResult;
+  /** Set if the recovery table says the same. */
+  readonly isInTable?: boolean;
+}
+
+type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
+
+const OPENING_SENTENCES = 2;
 
 export function scenarioVerdict(
   { sentences, choice }: ComparisonAnswer,
   policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
-): Headline {
+): Pick<Summary, "verdict" | "opening" | "objectives"> {
   const uncovered = policies.flatMap(({ services, input }) => uncoveredOutages(services, input.objectives));
   const facts = policies.flatMap((policy) => policy.facts);
   const measured = worstStatus(objectives.map((objective) => objective.status));
@@ -20,23 +35,81 @@ export function scenarioVerdict(
     (measured === "none" && facts.some((fact) => fact.warnsAlways));
   const isWorkLeft = choice?.steps.some(({ merit }) => merit === "placement" || merit === "jobs") === true;
   const status = warns || (isWorkLeft && measured !== "fail") ? "warn" : measured;
-  const stated = objectiveSentences(objectives);
+  const stated: Statement[] = statedObjectives(objectives).map((objective) => ({
+    text: objective.sentence,
+    objective,
+  }));
+  const only = policies.length === 1 && facts.length > 0 ? policies[0] : undefined;
+  const outcome = only ? factStatements(only) : sentences.map((text) => ({ text }));
   // A comparison leads with its choice.
   const hasFailures = choice === undefined && policies.some(({ recovery }) => recovery !== null);
   const isMissFirst = status === "fail" && (policies.length === 1 || hasFailures);
   const wasDown = policies.length === 1 && facts[0]?.kind === "alreadyDown";
-  if (!wasDown && (isMissFirst || (hasFailures && (status === "pass" || measured === "warn"))))
-    return verdictOf(status, [...stated, ...sentences]);
+  if (!wasDown && (isMissFirst || (hasFailures && (status === "pass" || measured === "warn")))) {
+    const count = countStatements(only?.recovery?.failures ?? []);
+    const urgent = stated.filter(({ objective }, index) => index === 0 || objective?.status !== "pass");
+    const first = status === "pass" ? [...count, ...urgent] : urgent.toSpliced(1, 0, ...count);
+    return verdictFrom(status, [...first, ...outcome, ...stated], objectives);
+  }
   const { lead, note } = warns
     ? reasonForWarning(policies, uncovered, choice === undefined)
     : { lead: [], note: [] };
   // In a comparison, the second sentence can be about the policy that the note concerns.
   const place = Math.min(policies.length, 2);
-  const all = [...lead, ...sentences.slice(0, place), ...note, ...sentences.slice(place), ...stated];
-  return verdictOf(status, [...new Set(all)]);
+  const reasons = (texts: readonly string[]): Statement[] => texts.map((text) => ({ text }));
+  const all = [...reasons(lead), ...outcome.toSpliced(place, 0, ...reasons(note)), ...stated];
+  return verdictFrom(status, all, objectives);
 }
 
-type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
+function verdictFrom(
+  status: Status,
+  statements: readonly Statement[],
+  objectives: readonly ObjectiveResult[],
+): Pick<Summary, "verdict" | "opening" | "objectives"> {
+  // A statement that was moved to the front also occurs in its usual place.
+  const all = [...new Map(statements.map((one) => [one.text, one])).values()];
+  const first = all.slice(0, OPENING_SENTENCES);
+  const notes = all.slice(OPENING_SENTENCES).filter(({ objective, isInTable }) => !objective && !isInTable);
+  const textsOf = (some: readonly Statement[]): string[] => some.map(({ text }) => text);
+  return {
+    verdict: verdictOf(status, textsOf(all)),
+    opening: { sentences: textsOf(first), notes: textsOf(notes) },
+    objectives: objectives.map((one) =>
+      first.some(({ objective }) => objective === one) ? { ...one, isStated: true } : one,
+    ),
+  };
+}
+
+/** If failures take turns, the table has these facts for all of them. */
+const TABLE_KINDS: readonly RankedFact["kind"][] = ["requests", "manualAction", "data"];
+
+function factStatements({ facts, underFailures }: PolicyFacts): Statement[] {
+  return facts
+    .filter(({ isStated }) => isStated)
+    .flatMap(({ kind, sentences, isFinding, warns }) => {
+      const isInTable = underFailures !== undefined && (TABLE_KINDS.includes(kind) || !(isFinding || warns));
+      return sentences.map((text) => ({ text, isInTable }));
+    });
+}
+
+/** Says how many of several failures meet their objectives. */
+function countStatements(failures: readonly FailureOutcome[]): Statement[] {
+  const countOf = (wanted: RecoveryResult): number =>
+    failureCount(failures.filter(({ result }) => result === wanted));
+  const [total, met, missed] = [failureCount(failures), countOf("met"), countOf("missed")];
+  if (failures.length < 2 || met + missed === 0) return [];
+  const meet = met === 1 ? "meets its objectives" : "meet their objectives";
+  const all = total === 2 ? "Both" : `All ${total}`;
+  if (met === total) return [{ text: `${all} failures ${meet}.` }];
+  if (missed === total) return [{ text: `${all} failures miss an objective.` }];
+  if (missed === 1 && met === total - 1)
+    return [{ text: `The other ${met === 1 ? "failure" : counted(met, "failure")} ${meet}.` }];
+  if (missed > 0)
+    return [{ text: `${missed} of ${total} failures ${missed === 1 ? "misses" : "miss"} an objective.` }];
+  return [
+    { text: `${met} of ${total} failures ${meet}${countOf("warn") === 0 ? "; the rest have none" : ""}.` },
+  ];
+}
 
 /** These facts come from the recovery table, and are the answer if they are the reason for the label. */
 const LEADING_KINDS: readonly RankedFact["kind"][] = ["data", "manualAction"];

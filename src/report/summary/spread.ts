@@ -9,6 +9,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { DAY, type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
+import type { FailureOutcome } from "../../outages/types.js";
 import type { MetricSummary, ReportInput } from "../report-input.js";
 import type { Spread } from "./types.js";
 
@@ -21,6 +22,7 @@ export class PolicyResults {
   readonly #separateFailures: readonly string[];
   /** The place of each failure in the recovery table. */
   readonly #places: ReadonlyMap<string | undefined, number>;
+  readonly #outcomes: readonly FailureOutcome[];
   readonly #runs: ReadonlyMap<number, ReportInput["runs"][number]>;
   readonly #rows = new Map<string, Map<string, MetricSummary>>();
 
@@ -34,6 +36,7 @@ export class PolicyResults {
     this.warmUpUs = warmUpUs;
     this.#separateFailures = separateFailures;
     const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
+    this.#outcomes = failures;
     this.#places = new Map(failures.map(({ failure }, place) => [failure, place]));
     this.#runs = new Map(this.runs.map((run) => [run.replication, run]));
     for (const row of summary) {
@@ -54,6 +57,15 @@ export class PolicyResults {
   /** Returns the failure whose turn it is in a run, or undefined if the failures do not take turns. */
   failureOf(replication: number): string | undefined {
     return failureOfRun(replication, this.#separateFailures);
+  }
+
+  /** Whether a Service that had not recovered when this run ended is known not to recover by itself. */
+  needsRepair(service: string, replication: number): boolean {
+    return this.#outcomes.some(({ rows }) =>
+      rows.some(
+        ({ of, rto }) => of === service && rto?.replication === replication && rto.course === "untilRepair",
+      ),
+    );
   }
 
   row({ metric, of }: MetricRef): MetricSummary | undefined {

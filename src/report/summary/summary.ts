@@ -11,7 +11,7 @@ import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
-import { areObjectivesAssumed, isMissed, objectiveResults, worstVerdict } from "./objectives.js";
+import { isMissed, objectiveResults, worstVerdict } from "./objectives.js";
 import { findingsOf, statedSentences } from "./prose.js";
 import { scenarioVerdict } from "./scenario-verdict.js";
 import { failureRows, isHarmed, REQUEST_METRICS, serviceRows } from "./services.js";
@@ -35,12 +35,6 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
   const places = new Map([...inputs.keys()].map((failure, index) => [failure, index]));
   const placeOf = ({ failure = "" }: EvaluatedObjective): number => places.get(failure) ?? 0;
   const verdicts = input.objectives.toSorted((a, b) => placeOf(a) - placeOf(b));
-  const objectives = objectiveResults(
-    verdicts,
-    areObjectivesAssumed(input),
-    input.separateFailures?.length,
-    input.terms,
-  );
   const outcomeOf = (policy: string) => {
     const sources = sourcesOf(input, policy, inputs);
     return { ...sources, facts: sources.results.runs.length === 0 ? [] : rankedFacts(sources) };
@@ -58,7 +52,7 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const summary = {
-    verdict: scenarioVerdict(answer, policies, objectives),
+    ...scenarioVerdict(answer, policies, objectiveResults(verdicts, input)),
     question,
     rankings,
     ...(answer.choice && { choice: answer.choice }),
@@ -76,7 +70,7 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
     causes,
     findings: findingsOf(facts),
     worstRun: worstRunOf(input, policies, keyNumbers, replayCommand),
-    objectives,
+    ...(input.terms && { terms: input.terms }),
     assumptions: assumptionsOf(
       input,
       policies.flatMap((own) => own.underFailures ?? own),

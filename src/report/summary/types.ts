@@ -6,6 +6,7 @@
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RecoveryTable } from "../../outages/types.js";
@@ -53,6 +54,10 @@ export interface Answer {
 export interface Summary extends Answer {
   /** In a comparison: the policies to choose, and why the others are ruled out. */
   readonly choice?: PolicyChoice;
+  /** What the first screen takes from the verdict. */
+  readonly opening: Opening;
+  /** Set if the scenario says "zone" or "region". */
+  readonly terms?: TopologyTerms;
   /** The policy that the fields below describe, unless they name another. It is the baseline of a comparison. */
   readonly policy: string;
   /** The number of its runs that finished. */
@@ -86,6 +91,13 @@ export interface Summary extends Answer {
   readonly assumptions: readonly Assumption[];
   /** Present with `--try-fixes`. */
   readonly improvements?: Improvements;
+}
+
+export interface Opening {
+  /** The first two sentences of the verdict. */
+  readonly sentences: readonly string[];
+  /** The others, without those that the recovery table or the list of objectives repeats. */
+  readonly notes: readonly string[];
 }
 
 /** The values of a metric over runs. The median is the `p50` of summary.csv, unless `failure` is set. */
@@ -155,6 +167,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly outcome: string;
   /** The same in plain words, for the verdict. */
   readonly sentence: string;
+  /** Set if `sentence` opens the verdict. */
+  readonly isStated?: true;
   /** The objective and its result, as a sentence. */
   readonly text: string;
 }

@@ -1,10 +1,12 @@
 /** Prints the recovery table. */
 
-import { amountText } from "../../base/metrics/metric-text.js";
-import { tableBlocks, tableLines } from "../../base/text-table.js";
-import { nameText } from "../../base/words.js";
+import { tableBlocks } from "../../base/text-table.js";
+import { listText, nameText } from "../../base/words.js";
+import { moreLossFirst } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
+import { type FailureGroup, failureGroups, worstStores } from "../failure-groups.js";
 import {
+  failingCell,
   hasNoValues,
   hiddenText,
   lostWritesCell,
@@ -15,21 +17,25 @@ import {
   rpoCell,
   rtoCell,
   sharedText,
+  storeNames,
   yearlyCell,
 } from "../recovery-text.js";
 import type { Summary } from "../summary/types.js";
-import { growing, type Section } from "./screen.js";
+import { growing, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { shortened } from "./summary-tables.js";
-import { wrapped } from "./wrap.js";
+import { headedLines, paragraphLines } from "./wrap.js";
 
 /** The rank of each row, for {@link growing}. */
-const ROW_RANKS = [1, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
+const SERVICE_RANKS = [0, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
+/** The same for the groups of failures that follow the worst one of each kind. */
+const GROUP_RANKS = [1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 3, 6, 6];
 const GAP = 2;
 
 interface Entry {
-  readonly failure: FailureOutcome;
-  /** The failure itself, if the line stands for all of its Services. */
+  readonly label: string;
+  readonly outcome: FailureOutcome;
+  /** The outcome itself, if the line stands for all of its Services. */
   readonly row: RecoveryRow;
 }
 
@@ -38,100 +44,183 @@ interface Column {
   cell(entry: Entry): string;
   /** Columns with a higher number are left out first if the table is too wide. */
   readonly dispensable?: number;
+  /** A sentence that takes the place of the column if it is left out. */
+  readonly note?: string;
 }
 
-const SERVICE: Column = { title: "SERVICE", cell: ({ row }) => nameText(row.of), dispensable: 2 };
-const COLUMNS: readonly Column[] = [
-  { title: "RTO", cell: ({ row }) => rtoCell(row) },
-  { title: "RPO", cell: ({ row }) => rpoCell(row) },
-  { title: "LOST WRITES", cell: ({ row }) => lostWritesCell(row), dispensable: 4 },
-  { title: "QUORUM", cell: ({ failure }) => quorumCell(failure), dispensable: 1 },
-  { title: "MANUAL", cell: ({ row }) => manualActionCell(row), dispensable: 3 },
-  { title: "A YEAR", cell: ({ row }) => yearlyCell(row) },
-];
+const SERVICE: Column = { title: "SERVICE", cell: ({ row }) => nameText(row.of) };
+const FAILING: Column = { title: "REQUESTS FAILING", cell: ({ row }) => failingCell(row) };
+const RTO: Column = { title: "RTO", cell: ({ row }) => rtoCell(row) };
+const QUORUM: Column = { title: "ETCD QUORUM", cell: ({ outcome }) => quorumCell(outcome) };
+const MANUAL: Column = { title: "MANUAL", cell: ({ row }) => manualActionCell(row), dispensable: 3 };
+const YEAR: Column = { title: "DOWN A YEAR", cell: ({ row }) => yearlyCell(row) };
+const LOST_WRITES: Column = { title: "LOST WRITES", cell: ({ row }) => lostWritesCell(row) };
 const RESULT: Column = { title: "RESULT", cell: ({ row }) => resultCell(row) };
+const OWN_RPO: Column = {
+  title: "RPO",
+  cell: ({ row }) => {
+    const name = row.store === null || nameText(row.store) === nameText(row.of) ? [] : [nameText(row.store)];
+    const notes = [...name, ...(row.isCache ? ["cache"] : [])];
+    return `${rpoCell(row)}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;
+  },
+};
 
 /**
- * Has a line for each failure, or for each Service if there is only one failure or `showAll` is set. It is empty if the
- * scenario has neither traffic nor data, and etcd kept its quorum.
+ * Has a line for each group of failures, or for each Service if there is only one failure or `showAll` is set. It is
+ * empty if the scenario has neither traffic nor data, and etcd kept its quorum.
  */
 export function recoverySection(
   recovery: RecoveryTable | null,
-  { objectives, rankings }: Summary,
+  { objectives, rankings, terms }: Summary,
   width: number,
   showAll: boolean,
 ): Section {
   const failures = recovery?.failures ?? [];
   const [first] = failures;
-  if (first === undefined || failures.every(hasNoValues)) return [];
-  const isByService = showAll || failures.length === 1;
-  const entries = failures.flatMap((failure) =>
-    (isByService ? failure.rows : [failure]).map((row) => ({ failure, row })),
-  );
-  const label: Column =
-    failures.length === 1
-      ? { title: `UNDER ${first.failure}`, cell: SERVICE.cell }
-      : { title: "FAILURE", cell: ({ failure }) => failure.failure };
-  const hasServices = failures.length > 1 && new Set(entries.map(({ row }) => row.of)).size > 1;
+  if (recovery === null || first === undefined || failures.every(hasNoValues)) return [];
   const hasObjectives =
-    objectives.some(({ status }) => status !== "none") && entries.some(({ row }) => row.result !== "none");
-  const columns = [
-    ...(hasServices ? [SERVICE] : []),
-    ...COLUMNS.filter(({ cell }) => entries.some((entry) => cell(entry) !== NOT_MEASURED)),
-    ...(hasObjectives ? [RESULT] : []),
+    objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
+  const result = hasObjectives ? [RESULT] : [];
+  const scope = [
+    rankings.length > 0 ? `With ${recovery.policy}.` : "",
+    first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "",
+    recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
   ];
-  const runs = first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "";
-  return growing(ROW_RANKS, entries.length, showAll, (count) => {
-    const rows = entries.map(({ row }) => row);
-    const note = [
-      hiddenText(rows.slice(count), isByService ? "Service" : "failure"),
-      ...hiddenRecoveries(rows.slice(0, count), rows.slice(count)),
-      ...(rankings.length > 0 ? [`With ${recovery?.policy}.`] : []),
-      runs,
-      recovery?.sharedFailures ? sharedText(recovery.sharedFailures) : "",
-    ].join(" ");
-    const blocks = blocksOf(label, columns, entries.slice(0, count), width, showAll);
-    return [
-      ...joinedSections(blocks.map(([header = "", ...rows]) => [...styledLines([header], "dim"), ...rows])),
-      ...styledLines(wrapped(note, width), "dim"),
-    ] satisfies Line[];
+  if (failures.length > 1 && !showAll)
+    return groupSection(failureGroups(failures, terms), result, scope, width);
+  const entries = failures.flatMap((outcome) =>
+    outcome.rows.map((row) => ({
+      label: failures.length > 1 ? outcome.failure : nameText(row.of),
+      outcome,
+      row,
+    })),
+  );
+  const title = failures.length > 1 ? "FAILURE" : `UNDER ${first.failure}`;
+  if (showAll) {
+    const service = failures.length > 1 ? [SERVICE] : [];
+    const all = measured([...service, FAILING, RTO, OWN_RPO, LOST_WRITES, QUORUM, MANUAL, YEAR], entries);
+    const blocks = tableBlocks(tableOf(title, [...all, ...result], entries), width);
+    const lines = joinedSections(
+      blocks.map(([header = "", ...rows]) => [...styledLines([header], "dim"), ...rows]),
+    );
+    return whole(0, [...lines, ...styledLines(paragraphLines(scope, width), "dim")]);
+  }
+  const columns = [...measured([FAILING, RTO, OWN_RPO], entries), ...troubleColumns(failures), ...result];
+  return growing(SERVICE_RANKS, entries.length, false, (count) => {
+    const hidden = hiddenText(first.rows.slice(count), "Service");
+    return fittedTable(title, columns, entries.slice(0, count), [hidden, ...scope], width);
   });
 }
 
-/** The worst rows come first, so a table in which nothing recovers can hide many rows that do. */
-function hiddenRecoveries(shown: readonly RecoveryRow[], hidden: readonly RecoveryRow[]): string[] {
-  const timeOf = ({ rto, wasDown }: RecoveryRow) => (rto?.end === "automatic" && !wasDown ? rto.value : []);
-  const times = hidden.flatMap(timeOf);
-  if (times.length === 0 || shown.flatMap(timeOf).length > 0) return [];
-  const verb = times.length === 1 ? "recovers" : "recover";
-  return [`Of these, ${times.length} ${verb} within ${amountText(Math.max(...times), "s")}.`];
+/** The shortest form has the worst group of every kind of failure. */
+function groupSection(
+  groups: readonly FailureGroup[],
+  result: readonly Column[],
+  scope: readonly string[],
+  width: number,
+): Section {
+  const entryOf = ({ label, outcome }: FailureGroup): Entry => ({ label, outcome, row: outcome });
+  const failures = groups.flatMap(({ members }) => members);
+  const services = new Set(
+    groups.flatMap(({ outcome }) => (outcome.rto === null ? [] : nameText(outcome.of))),
+  );
+  const columns = [
+    ...(services.size > 1 ? [SERVICE] : []),
+    ...measured([FAILING, RTO], groups.map(entryOf)),
+    ...storeColumns(failures),
+    ...troubleColumns(failures),
+    ...result,
+  ];
+  const notes = [
+    services.size === 1 ? `Requests and RTO are those of ${[...services].join()}.` : "",
+    groups.some(({ members }) => members.length > 1)
+      ? "A row with a count has the worst values of its failures."
+      : "",
+    ...scope,
+  ];
+  const further = groups.filter(({ isFirstOfKind }) => !isFirstOfKind);
+  return [0, ...GROUP_RANKS.slice(0, further.length)].map((rank, count) => {
+    const hidden = further.slice(count);
+    const entries = groups.filter((group) => !hidden.includes(group)).map(entryOf);
+    const more = hiddenText(
+      hidden.flatMap(({ members }) => members),
+      "failure",
+    );
+    return { rank, lines: fittedTable("FAILURE", columns, entries, [more, ...notes], width) };
+  });
 }
 
-/** Names are shortened only after the dispensable columns have been left out. With `showAll`, none is. */
-function blocksOf(
-  label: Column,
-  all: readonly Column[],
-  entries: readonly Entry[],
-  width: number,
-  showAll: boolean,
-): string[][] {
-  const tableOf = (columns: readonly Column[], nameWidth = Number.POSITIVE_INFINITY) => ({
-    header: [shortened(label.title, nameWidth), ...columns.map(({ title }) => title)],
+/** The most important store always has a column. A cache never has one, unless it has an objective. */
+function storeColumns(failures: readonly FailureOutcome[]): Column[] {
+  const stores = worstStores(failures);
+  const names = storeNames(stores);
+  return stores.map((worst, index): Column => {
+    const { store, objective, isCache } = worst;
+    const name = names.get(store);
+    const losses = failures.flatMap(({ stores: own }) => own.filter((one) => one.store === store));
+    const [largest = worst] = losses.sort(moreLossFirst);
+    const isPlainCache = isCache === true && objective === undefined;
+    return {
+      title: `RPO of ${name}`,
+      cell: ({ outcome }) =>
+        rpoCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }),
+      ...(isPlainCache ? { dispensable: Infinity } : index > 0 && { dispensable: 1 + index / stores.length }),
+      note: `Worst RPO of ${isCache ? "the cache " : ""}${name}: ${rpoCell(largest)}.`,
+    };
+  });
+}
+
+/** These columns are shown only if they tell of trouble. */
+function troubleColumns(failures: readonly FailureOutcome[]): Column[] {
+  const lost = failures.flatMap(({ failure, noQuorum }) => (noQuorum?.value ? failure : []));
+  const quorum = { ...QUORUM, dispensable: 2, note: `etcd loses its quorum under ${listText(lost, 2)}.` };
+  return [
+    ...(lost.length > 0 ? [quorum] : []),
+    ...(failures.some(({ rto }) => rto?.end === "operator") ? [MANUAL] : []),
+  ];
+}
+
+function measured(columns: readonly Column[], entries: readonly Entry[]): Column[] {
+  return columns.filter(({ cell }) => entries.some((entry) => cell(entry) !== NOT_MEASURED));
+}
+
+function tableOf(title: string, columns: readonly Column[], entries: readonly Entry[], nameWidth = Infinity) {
+  return {
+    header: [shortened(title, nameWidth), ...columns.map((column) => column.title)],
     rows: entries.map((entry) => [
-      shortened(label.cell(entry), nameWidth),
-      ...columns.map(({ cell }) => cell(entry)),
+      shortened(entry.label, nameWidth),
+      ...columns.map((column) => shortened(column.cell(entry), column === SERVICE ? nameWidth : Infinity)),
     ]),
     labelColumns: columns.includes(SERVICE) ? 2 : 1,
     endsWithText: columns.includes(RESULT),
     gap: GAP,
-  });
-  if (showAll) return tableBlocks(tableOf(all), width);
-  const excess = (columns: readonly Column[]): number =>
-    Math.max(...tableLines(tableOf(columns)).map(({ length }) => length)) - width;
-  let columns = all;
-  for (const column of all.toSorted((a, b) => (b.dispensable ?? 0) - (a.dispensable ?? 0)))
-    if (column.dispensable !== undefined && excess(columns) > 0)
-      columns = columns.filter((one) => one !== column);
-  const longest = Math.max(label.title.length, ...entries.map((entry) => label.cell(entry).length));
-  return [tableLines(tableOf(columns, longest - excess(columns)))];
+  };
 }
+
+/** Names are shortened only after the dispensable columns have been left out. */
+function fittedTable(
+  title: string,
+  all: readonly Column[],
+  entries: readonly Entry[],
+  notes: readonly string[],
+  width: number,
+): Line[] {
+  let columns = all.filter(({ dispensable }) => dispensable !== Infinity);
+  const linesOf = (nameWidth?: number): string[] =>
+    headedLines(tableOf(title, columns, entries, nameWidth), width);
+  const excess = (): number => Math.max(...linesOf().map(({ length }) => length)) - width;
+  for (const column of columns.toSorted((a, b) => (b.dispensable ?? 0) - (a.dispensable ?? 0)))
+    if (column.dispensable !== undefined && excess() > 0) columns = columns.filter((one) => one !== column);
+  let nameWidth = width;
+  while (nameWidth > 0 && linesOf(nameWidth).some(({ length }) => length > width)) nameWidth--;
+  const lines = linesOf(nameWidth);
+  const [hidden = "", ...others] = notes;
+  const leftOut = all.flatMap((column) => (columns.includes(column) ? [] : (column.note ?? [])));
+  return [
+    ...styledLines(lines.slice(0, -entries.length), "dim"),
+    ...lines.slice(-entries.length),
+    ...styledLines(paragraphLines([hidden, ...leftOut.slice(0, LEFT_OUT_MAX), ...others], width), "dim"),
+  ];
+}
+
+const LEFT_OUT_MAX = 4;

@@ -69,9 +69,9 @@ export function reportLines({
     [...verdict, whole(0, styledLines(result.complete ? [] : [incomplete], "warning"))],
     ...summary.slice(0, -1),
     [whole(result.header.policies.length > 1 ? 3 : 8, tables.length === 0 ? [] : [...dim(title), ...tables])],
+    summary.at(-1) ?? [],
     [
-      ...(summary.at(-1) ?? []),
-      whole(10, dim(answer.question === "" ? "" : `Question: ${answer.question}`)),
+      whole(0, dim(answer.question === "" || !details ? "" : `Question: ${answer.question}`)),
       whole(6, dim(scopeText(result))),
       whole(0, fileLines(folder, files, details, width)),
     ],

@@ -11,11 +11,11 @@ import { wasTriedInVain } from "../improvement-text.js";
 import { rankingTable } from "../ranking-table.js";
 import { yearlySentences } from "../recovery-text.js";
 import { openingOf } from "../summary/choice-text.js";
-import { mainCauseSentence } from "../summary/harm.js";
 import {
   assumptionsText,
   causeText,
   decidingCause,
+  dividedAssumptions,
   mainCauses,
   STATUS_LABELS,
   settingText,
@@ -25,8 +25,8 @@ import {
   verdictOf,
   withPolicy,
 } from "../summary/prose.js";
-import { REQUEST_METRICS } from "../summary/services.js";
-import type { Headline, Status, Summary } from "../summary/types.js";
+import { isHarmed, REQUEST_METRICS } from "../summary/services.js";
+import type { Headline, ObjectiveResult, Opening, Status, Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { improvementLines } from "./improvements.js";
 import { rankingLines } from "./ranking.js";
@@ -34,14 +34,15 @@ import { recoverySection } from "./recovery.js";
 import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, type Style, styledLines } from "./styles.js";
 import { keyNumberLines, serviceLines } from "./summary-tables.js";
-import { commandLines, proseWidth, wrapped } from "./wrap.js";
+import { commandLines, PARAGRAPH_LINES, paragraphLines, proseWidth, wrapped } from "./wrap.js";
 
 /** The rank of each item of a list, for {@link growing}. */
 const RANKS = {
   policies: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7],
-  yearly: [1, 1],
+  notes: [1, 1, 2, 3, 3.5, 3.5, 3.5, 3.5],
+  yearly: [1, 2, 2, 2, 2, 2, 2],
   causes: [4, 8, 9],
-  findings: [3, 3, 3, 4, 5, 5, 5, 8],
+  findings: [3, 3, 3, 4, 5],
   assumptions: [0, 3, 3, 7, 7, 7],
 } as const;
 
@@ -52,60 +53,66 @@ const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
   none: undefined,
 };
 
-/** The first paragraph is the verdict, and the last has the objectives and assumptions. `showAll` lifts all limits. */
+/** The first paragraph is the verdict, and the last has the assumptions. `showAll` lifts all limits. */
 export function summaryParagraphs(
   summary: Summary,
   width: number,
   showAll: boolean,
   program?: string,
 ): Paragraph[] {
-  const { incident, findings } = unstated(summary);
-  const { rankings, baseline, policy, keyNumbers, runs, improvements, assumptions } = summary;
+  const { incident } = unstated(summary);
+  const { rankings, baseline, policy, keyNumbers, runs, improvements } = summary;
   const line = proseWidth(width);
+  const prose = (sentences: readonly string[]): Line[] =>
+    showAll ? wrapped(sentences.join(" "), line, "  ") : paragraphLines(sentences, line, "  ");
   const table = summary.worseRecovery ?? summary.recovery;
   const recovery = recoverySection(table, summary, width, showAll);
   const yearly = table === null ? [] : yearlySentences(table);
-  const services = serviceLines(summary, width, showAll);
   const hasTable = recovery.length > 0 || rankings.length > 0;
-  const numbers = services.length === 0 && rankings.length === 0 ? keyNumbers : [];
+  // The table of several failures is the answer. What concerns only the worst of them is kept short.
+  const isBrief = !showAll && recovery.length > 0 && table !== null && table.failures.length > 1;
+  const services =
+    isBrief || (hasTable && runs === 1 && !showAll) ? [] : serviceLines(summary, width, showAll);
+  const numbers = rankings.length === 0 && !isBrief && !summary.services.some(isHarmed) ? keyNumbers : [];
   const title = summary.rankedUnder === undefined ? "POLICY" : `UNDER ${summary.rankedUnder}`;
   const policies = rankings[0]?.rows.length ?? 0;
   const ranked = rankingTable(rankings, summary.choice);
   const ranking = growing(RANKS.policies, policies, showAll, (count) =>
     rankingLines(ranked, width, title, count),
   );
-  const closing = [
-    ...objectiveSections(summary, line, showAll),
-    growing(RANKS.assumptions, assumptions.length, showAll, (count) =>
-      wrapped(assumptionsText(summary, count), line, "  "),
-    ),
+  const { deciding, assumptions } = dividedAssumptions(summary);
+  const { sentences, notes } = fittingOpening(summary, width);
+  const caveats = [
+    [whole(0, showAll ? [] : prose(unmodelledSentences(summary.unmodelled ?? [])))],
+    [whole(0, prose(deciding))],
   ];
   // The tables and causes of the baseline would distract from the choice.
   if (summary.choice !== undefined && !showAll) {
-    const { verdict, rest } = openingOf(summary);
     const outcome = statedSentences(summary.facts).slice(0, 1);
     return [
-      [whole(0, verdictLines(verdict, width))],
+      [whole(0, verdictLines(openingOf(summary).verdict, width))],
+      ...caveats,
       [ranking],
-      rest
-        .filter((text) => !summary.objectives.some(({ sentence }) => sentence === text))
-        .map((text) => whole(0, wrapped(text, line, "  "))),
-      outcome.map((text) => whole(4, wrapped(withPolicy(policy, text), line, "  "))),
+      [whole(0, prose(summary.opening.notes))],
+      outcome.map((text) => whole(4, prose([withPolicy(policy, text)]))),
       worstRunSections(summary, width, program),
-      closing,
+      objectiveSections(summary, line, false, false),
+      [assumptionSection(assumptions, line, false)],
     ];
   }
+  const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
+  const findings = summary.facts.filter(
+    ({ isFinding, isStated, warns }) => isFinding && !isStated && (warns || !isBrief),
+  );
+  const noteRanks = isBrief && verdict.status !== "warn" ? [2] : RANKS.notes;
   return [
-    [verdictSection(summary, width, showAll)],
+    [whole(0, verdictLines(verdict, width))],
+    ...caveats,
     [ranking],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
-    [
-      recovery.map((form) => ({ ...form, rank: form.rank + (rankings.length > 0 ? 2 : 0) })),
-      growing(RANKS.yearly, yearly.length, showAll, (count) =>
-        wrapped(yearly.slice(0, count).join(" "), line, "  "),
-      ),
-    ],
+    [recovery],
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
+    [showAll ? [] : growing(noteRanks, notes.length, false, (count) => prose(notes.slice(0, count)))],
     [whole(hasTable ? 9 : 1, services)],
     [
       whole(
@@ -116,48 +123,32 @@ export function summaryParagraphs(
         ),
       ),
     ],
-    [
-      whole(7, wrapped(incident, line, "  ")),
-      causeSection(summary, line, showAll),
-      lossSection(summary, line),
-      ...findings
-        .slice(0, showAll ? undefined : RANKS.findings.length)
-        .map((text, index) => whole(RANKS.findings[index] ?? 0, wrapped(text, line, "  "))),
-    ],
-    worstRunSections(summary, width, program),
+    [causeSection(summary, line, showAll, isBrief)],
+    [lossSection(summary, prose)],
+    [whole(7, prose([incident]))],
+    ...findings
+      .slice(0, showAll ? undefined : RANKS.findings.length)
+      .map((finding, index) => [whole(RANKS.findings[index] ?? 0, prose(finding.sentences))]),
+    isBrief && summary.worstRun?.stages.length === 0 ? [] : worstRunSections(summary, width, program),
     [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
-    closing,
+    objectiveSections(summary, line, showAll, isBrief),
+    [growing(RANKS.yearly, yearly.length, showAll, (count) => prose(yearly.slice(0, count)))],
+    [assumptionSection(assumptions, line, showAll)],
   ];
 }
 
-/** Up to this many lines, the verdict ranks above the causes. */
-const VERDICT_LINES = 4;
+/** The second sentence becomes a note if the verdict would be too long with it. */
+function fittingOpening({ opening, verdict }: Summary, width: number): Opening {
+  const { sentences, notes } = opening;
+  if (verdictLines(verdictOf(verdict.status, sentences), width).length <= PARAGRAPH_LINES) return opening;
+  return { sentences: sentences.slice(0, 1), notes: [...sentences.slice(1), ...notes] };
+}
 
-/** Grows by sentences. It leaves out what the causes below repeat, but never that something was not simulated. */
-function verdictSection(summary: Summary, width: number, showAll: boolean): Section {
-  const { verdict, unmodelled = [], causes, objectives } = summary;
-  const { status, sentences } = verdict;
-  if (showAll) return whole(0, verdictLines(verdict, width));
-  const caveats = unmodelledSentences(unmodelled);
-  const repeated = causes.slice(0, 1).flatMap((cause) => [mainCauseSentence(cause), cause.note]);
-  const own = sentences
-    .slice(0, sentences.length - caveats.length)
-    .filter((text) => !repeated.includes(text));
-  const opening = own
-    .slice(0, 2)
-    .filter((text) => objectives.some(({ sentence }) => sentence === text)).length;
-  // The reason for a WARN can be the third sentence.
-  const linesMax = VERDICT_LINES + (status === "warn" ? 2 : 0);
-  const formOf = (count: number, notes: readonly string[]) =>
-    verdictLines(verdictOf(status, [...own.slice(0, count), ...notes]), width);
-  return [
-    { rank: 0, lines: formOf(1, caveats.slice(0, 2)) },
-    ...own.map((_, index) => {
-      const lines = formOf(index + 1, caveats);
-      if (index < opening) return { rank: 1, lines };
-      return { rank: formOf(index + 1, []).length <= linesMax ? 1 : 3.5, lines };
-    }),
-  ];
+function assumptionSection(assumptions: Summary["assumptions"], width: number, showAll: boolean): Section {
+  const forms = growing(RANKS.assumptions, assumptions.length, showAll, (count) =>
+    wrapped(assumptionsText({ assumptions }, count), width, "  "),
+  );
+  return forms.filter(({ lines }, index) => index === 0 || lines.length <= PARAGRAPH_LINES);
 }
 
 export function verdictLines({ status, label: own, headline, detail }: Headline, width: number): Line[] {
@@ -171,19 +162,17 @@ export function verdictLines({ status, label: own, headline, detail }: Headline,
   ];
 }
 
-function lossSection({ facts, improvements }: Summary, width: number): Section {
+function lossSection({ facts, improvements }: Summary, prose: (sentences: string[]) => Line[]): Section {
   const { highlight, cause, of = "" } = facts.find(({ kind }) => kind === "data") ?? {};
   if (highlight === undefined || cause === undefined) return [];
+  const fix = `Fix for the RPO of ${nameText(of)}: ${cause.remedy}`;
   return [
-    {
-      rank: improvements ? 4 : 1,
-      lines: wrapped(`Fix for the RPO of ${nameText(of)}: ${cause.remedy}`, width, "  "),
-    },
-    { rank: 4, lines: wrapped(`${highlight.title}: ${highlight.sentences.join(" ")}`, width, "  ") },
+    { rank: improvements ? 4 : 1, lines: prose([fix]) },
+    { rank: 4, lines: prose([`${highlight.title}: ${cause.sentence}`, fix]) },
   ];
 }
 
-function causeSection(summary: Summary, width: number, showAll: boolean): Section {
+function causeSection(summary: Summary, width: number, showAll: boolean, isBrief: boolean): Section {
   const { causes, improvements, rankings } = summary;
   const policy = rankings.length > 0 ? ` with ${summary.policy}` : "";
   const all = [...groupedBy(causes, ({ failure }) => failure).values()].map(mainCauses);
@@ -200,15 +189,15 @@ function causeSection(summary: Summary, width: number, showAll: boolean): Sectio
   const ordered = [first, ...main.filter((one) => one !== first)];
   const isTried = improvements !== undefined && improvements.unfixed.length === 0;
   const brief = (note: string): Line[] => {
-    const parts = [`${capitalised(first.clause)}.`, note, first.remedy && `Fix: ${first.remedy}`];
-    return wrapped(`Why requests failed${underText(first)}${policy}: ${parts.join(" ")}`, width, "  ");
+    const why = `Why requests failed${underText(first)}${policy}: ${capitalised(first.clause)}.`;
+    return paragraphLines([why, note, first.remedy && `Fix: ${first.remedy}`], width, "  ");
   };
   // The changes that were tried take the place of the advice, if they suffice.
   const rank = isTried || summary.worseRecovery ? 4 : 1;
   return [
     { rank, lines: brief("") },
     { rank: Math.max(rank, 2), lines: brief(first.note) },
-    ...growing(RANKS.causes, main.length, false, (count) =>
+    ...growing(isBrief ? [] : RANKS.causes, main.length, false, (count) =>
       causeLines(ordered.slice(0, count), policy, width),
     ),
   ];
@@ -218,11 +207,13 @@ function causeSection(summary: Summary, width: number, showAll: boolean): Sectio
 function causeLines(causes: readonly RankedCause[], policy: string, width: number): Line[] {
   const lines = causes.flatMap((cause) => {
     const label = { text: `${Math.round(100 * cause.share)} %  `.padStart(9), style: "bold" } as const;
-    const setting = settingText(cause) === "" ? "" : ` Setting: ${settingText(cause)}.`;
+    const setting = settingText(cause) === "" ? "" : `Setting: ${settingText(cause)}.`;
     const remedy = cause.remedy === "" ? "" : `Fix: ${cause.remedy}`;
     return [
-      ...labelledLines(label, { text: `${causeText(cause)}${setting}` }, width),
-      ...labelledLines({ text: " ".repeat(label.text.length) }, { text: remedy }, width),
+      ...labelledLines(label, { text: causeText(cause) }, width),
+      ...[setting, remedy].flatMap((text) =>
+        labelledLines({ text: " ".repeat(label.text.length) }, { text }, width),
+      ),
     ];
   });
   return causes[0] === undefined ? [] : [`Why requests failed${underText(causes[0])}${policy}:`, ...lines];
@@ -264,11 +255,17 @@ const OBJECTIVE_LABELS: Readonly<Record<Status, string>> = {
 
 const OBJECTIVE_RANKS: Readonly<Record<Status, number>> = { fail: 2, warn: 3, pass: 8, none: 8 };
 
-/** The objectives with which the verdict starts are repeated only with `showAll`. */
-function objectiveSections({ objectives, verdict }: Summary, width: number, showAll: boolean): Section[] {
-  const opening = showAll ? [] : verdict.sentences.slice(0, 2);
+/** Only `showAll` repeats the objectives with which the verdict starts, or whose results the table of failures has. */
+function objectiveSections(
+  { objectives }: Summary,
+  width: number,
+  showAll: boolean,
+  isBrief: boolean,
+): Section[] {
+  const isInTable = ({ status, metric }: ObjectiveResult): boolean =>
+    isBrief && status !== "warn" && (metric === "rto" || metric === "rpo");
   return objectives
-    .filter(({ sentence }) => !opening.includes(sentence))
+    .filter((one) => showAll || !(one.isStated || isInTable(one)))
     .map(({ status, title, measured }) => {
       const label = { text: OBJECTIVE_LABELS[status].padEnd(8), style: STATUS_STYLES[status] };
       return whole(OBJECTIVE_RANKS[status], labelledLines(label, { text: `${title}: ${measured}.` }, width));

@@ -39,7 +39,7 @@ import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snaps
 import { withPresentState } from "../../kube/rules/snapshot/present-state.js";
 import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
 import { pathBeside, pathFrom } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
@@ -143,8 +143,10 @@ export function compileObjects(
   const given = [...(manifestObjects ?? []), ...readTogether(documents, inline, collected, context)];
   const { objects: completed, edited, warnings } = completeSnapshot(given, context.isPoolNode);
   const read = withPresentState(completed);
-  for (const text of [...presentStateAssumptions(read), ...storageAssumptions(read)])
+  for (const text of presentStateAssumptions(read))
     addKeyAssumption(context.place, ["workload", "manifests"], text, problems);
+  for (const text of storageAssumptions(read))
+    addDecidingAssumption(context.place, ["workload", "manifests"], text, problems);
   if (edited.length > 0) {
     const text = `new pods for ${edited.map(subjectOf).join(", ")}, edited since the snapshot`;
     addAssumption(context.place, ["workload", "manifests"], text, problems);

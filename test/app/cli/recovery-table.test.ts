@@ -81,9 +81,9 @@ describe("the recovery table", () => {
     expect(code).toBe(1);
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => /^\S+-lost {2}/.test(line)).map((line) => line.split(/ {2,}/))).toEqual([
-      ["metro-lost", "> 4m", "3s", "60", "lost", "yes", "both missed"],
-      ["a-lost", expect.stringMatching(/^\d+s$/), "3s", "60", "kept", "no", "RPO missed"],
-      ["b-lost", "0s", "0s", "0", "kept", "no", "met"],
+      ["metro-lost", "100 %", "until repair", "3s", "lost", "both missed"],
+      ["a-lost", "100 %", expect.stringMatching(/^\d+s$/), "3s", "kept", "RPO missed"],
+      ["b-lost", "0 %", "0s", "0s", "kept", "met"],
     ]);
     expect(workspace.read("out/recovery.csv").split("\n")[1]).toMatch(
       /^default,metro-lost,service\/default\/db,1,240,none,statefulset\/default\/db,3,60,false,240,true,yes,false,missed,rpo rto/,
@@ -125,9 +125,10 @@ describe("the recovery table", () => {
     });
     const covered = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s")));
     expect(covered.answer.verdict.status).toBe("pass");
-    expect(covered.answer.verdict.headline).toBe(
+    expect(covered.answer.opening.sentences).toEqual([
+      "Both failures meet their objectives.",
       "The RPO of db is 3s under a-lost, within the objective of 5s.",
-    );
+    ]);
   });
 
   it("says that nothing was tested if the database never started", async () => {

@@ -54,7 +54,7 @@ describe("a study whose failures take turns", () => {
     expect(stdout.replace(/\s+/g, " ")).toContain("Each figure is a mean under the variant's worst failure.");
     expect(stdout).toMatch(/^3m +fatal +1 +50/m);
     const verdicts = workspace.read("whole/objectives.csv").trim().split("\n");
-    expect(verdicts.map((row) => row.split(",")).map((row) => [row[0], row[8], row.at(-1)])).toEqual([
+    expect(verdicts.map((row) => row.split(",")).map((row) => [row[0], row[8], row[12]])).toEqual([
       ["variant", "met", "failure"],
       ["horizon=3m", "true", "harmless"],
       ["horizon=3m", "false", "fatal"],

@@ -24,13 +24,10 @@ export function dataFacts(sources: FactSources): Fact[] {
   const of = missed ?? lost.findLast((one) => !isBounded(one)) ?? lost.at(-1);
   if (of !== undefined) {
     const sentence = `${lossClauses(results, of).join(". ")}.`;
-    const fact = {
-      severity: "problem",
-      of,
-      isEssential: true,
-      ...lossCause(results, of),
-    } as const;
-    if (isBounded(of)) return [{ ...fact, sentences: [sentence] }];
+    const fact = { severity: "problem", of, isEssential: true, ...lossCause(results, of) } as const;
+    if (of === missed) return [{ ...fact, severity: "answer", sentences: [sentence] }];
+    // A loss within its objective needs no remedy.
+    if (isBounded(of)) return [{ severity: "result", of, isEssential: true, sentences: [sentence] }];
     const sentences = [sentence, "No RPO objective covers that."];
     const number = of === "etcd" ? undefined : lossNumber(results, of);
     return [{ ...fact, sentences, number, warns: true, warnsAlways: true }];

@@ -92,7 +92,7 @@ export function worstNumber(
 ): FactNumber {
   const [text, usual] = [runValueText(worst, unit), runValueText(median, unit)];
   const number = { label, value: worst.value, unit, text };
-  if (runs === 1) return { ...number, notes: [] };
+  if (runs === 1) return { ...number, notes: failure === undefined ? [] : [`under ${failure}`] };
   if (failure !== undefined)
     return {
       ...number,

@@ -2,6 +2,7 @@
 
 import { listText, nameText } from "../../../base/words.js";
 import type { FailureOutcome } from "../../../outages/types.js";
+import { failureCount } from "../../failure-groups.js";
 import { incidentsOf } from "../../incidents.js";
 import { sharedText } from "../../recovery-text.js";
 import type { Fact, FactSources } from "./fact.js";
@@ -24,6 +25,9 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   return [{ severity: "answer", sentences: [sentence], warns: true, warnsAlways: true }];
 }
 
+/** The table names the failures too, so a long list would only lengthen the verdict. */
+const NAMED_MAX = 2;
+
 /** The sentences about the requests describe one failure. This names all from which the cluster did not recover. */
 export function manualActionFacts({ recovery, underFailures }: FactSources): Fact[] {
   const failures = recovery?.failures ?? [];
@@ -43,14 +47,16 @@ export function manualActionFacts({ recovery, underFailures }: FactSources): Fac
   const open = failures.filter((one) => !manual.includes(one) && one.rto?.end === "none");
   const absent = failures.filter(({ didNotOccur }) => didNotOccur);
   const shared = recovery?.sharedFailures ?? [];
-  const some = (part: readonly FailureOutcome[]): string => `${part.length} of ${failures.length} failures`;
-  const names = (part: readonly FailureOutcome[]): string => listText(part.map(({ failure }) => failure));
+  const some = (part: readonly FailureOutcome[]): string =>
+    `${failureCount(part)} of ${failureCount(failures)} failures`;
+  const names = (part: readonly FailureOutcome[]): string =>
+    part.length > NAMED_MAX ? "" : `: ${listText(part.map(({ failure }) => failure))}`;
   const sentences = [
     ...(manual.length === 0
       ? []
-      : [`${some(manual)} ${manual.length === 1 ? "needs" : "need"} manual action: ${names(manual)}.`]),
-    ...(open.length === 0 ? [] : [`The run ended before the recovery under ${some(open)}: ${names(open)}.`]),
-    ...(absent.length === 0 ? [] : [`${some(absent)} did not occur or found no target: ${names(absent)}.`]),
+      : [`${some(manual)} ${failureCount(manual) === 1 ? "needs" : "need"} manual action${names(manual)}.`]),
+    ...(open.length === 0 ? [] : [`The run ended before the recovery under ${some(open)}${names(open)}.`]),
+    ...(absent.length === 0 ? [] : [`${some(absent)} did not occur or found no target${names(absent)}.`]),
     ...(shared.length === 0 ? [] : [sharedText(shared)]),
   ];
   const warns = failures.some(

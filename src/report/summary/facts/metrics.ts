@@ -3,7 +3,7 @@
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../../base/metrics/ranking.js";
-import { durationText } from "../../../base/units/duration-text.js";
+import { durationText, secondsText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
@@ -12,7 +12,7 @@ import { type EvaluatedObjective, measuredText } from "../../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed, REQUEST_METRICS } from "../services.js";
 import { metricPhrase, metricTitle, metricTitleParts, runValueText } from "../spread.js";
-import type { KeyNumber } from "../types.js";
+import type { KeyNumber, Spread } from "../types.js";
 import { type Fact, type FactNumber, type FactSources, type Severity, worstNumber } from "./fact.js";
 import { replicaRecovery } from "./recovery.js";
 
@@ -133,21 +133,27 @@ function isSame(a: MetricRef, b: MetricRef): boolean {
   return a.metric === b.metric && a.of === b.of;
 }
 
+/** If objectives that name their failures are all met, it is the one under the failure with the worst value. */
 function objectiveOn({ input, results }: FactSources, name: MetricRef): EvaluatedObjective | undefined {
-  return worstVerdict(
-    input.objectives.filter(
-      ({ policy, of, objective }) =>
-        policy === results.policy && isSame({ metric: objective.metric, of }, name),
-    ),
+  const all = input.objectives.filter(
+    ({ policy, of, objective, untested }) =>
+      policy === results.policy && isSame({ metric: objective.metric, of }, name) && untested === undefined,
   );
+  const worst = worstVerdict(all);
+  if (worst?.objective.under === undefined || worst.missedRuns > 0) return worst;
+  const failure = results.spread(name)?.failure;
+  return worstVerdict(all.filter((one) => one.failure === failure)) ?? worst;
 }
 
 /** Returns nothing if the runs did not measure the metric. */
 function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, severity: Severity): Fact[] {
-  const [definition, spread] = [METRICS.Scenario.find(name), sources.results.spread({ metric: name, of })];
+  const verdict = objectiveOn(sources, { metric: name, of });
+  const [definition, spread] = [
+    METRICS.Scenario.find(name),
+    spreadFor(sources, { metric: name, of }, verdict),
+  ];
   if (definition === undefined || spread === null) return [];
   const { label, unit, better } = definition;
-  const verdict = objectiveOn(sources, { metric: name, of });
   const objective = verdict ? { bound: boundText(verdict.objective, unit), met: verdict.met } : null;
   const metric: KeyNumber = { metric: name, of, label: metricTitle(label, of), unit, ...spread, objective };
   const { median, runs } = spread;
@@ -162,7 +168,12 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
         }
       : worstNumber(label, spread, unit);
   const isTotalLoss = DATA_METRICS.includes(name) && spread.worst.censored;
-  const number = { ...value, ...(isTotalLoss && { text: "all" }), ...titleOf(sources, metric, label) };
+  const number = {
+    ...value,
+    ...(isTotalLoss && { text: "all" }),
+    ...unendedOutage(sources, metric, value),
+    ...titleOf(sources, metric, label),
+  };
   return [
     {
       severity,
@@ -171,6 +182,33 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
       number: verdict ? withObjective(sources, number, verdict) : withHealth(number, metric),
     },
   ];
+}
+
+/** A figure beside an objective that names its failures must come from one of them. */
+function spreadFor(
+  { results, underFailures }: FactSources,
+  name: MetricRef,
+  verdict?: EvaluatedObjective,
+): Spread | null {
+  const failure = verdict?.objective.under && verdict.failure;
+  const own = underFailures?.find(({ input }) => input.failure === failure);
+  if (own === undefined || failure === undefined) return results.spread(name);
+  const spread = own.results.spread(name);
+  return spread && { ...spread, failure };
+}
+
+/** The length of the run is no recovery time. */
+function unendedOutage(
+  { recovery }: FactSources,
+  { metric, worst, failure: own }: KeyNumber,
+  { notes }: Pick<FactNumber, "notes">,
+): Partial<FactNumber> {
+  if (metric !== "rto" || !worst.censored) return {};
+  const outcome = recovery?.failures.find(({ failure }) => failure === (own ?? failure));
+  const isKnown = outcome?.rows.every(({ rto }) => rto?.course !== "unknown") === true;
+  return isKnown
+    ? { text: "until repair" }
+    : { text: "unknown", notes: [`after ${secondsText(worst.value)}`, ...notes] };
 }
 
 function titleOf(

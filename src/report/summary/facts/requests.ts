@@ -4,7 +4,7 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import { rankCauses } from "../../causes.js";
-import { harmSentences, mainCauseSentence } from "../harm.js";
+import { harmSentences } from "../harm.js";
 import { noHarmHeadline } from "../headline.js";
 import { decidingCause } from "../prose.js";
 import { isHarmed, isUnrecovered, serviceState } from "../services.js";
@@ -41,7 +41,7 @@ export function requestFacts(sources: FactSources): Fact[] {
       warns: services.some(isUnrecovered),
     },
     ...serviceTables(sources, "answer"),
-    ...causeFacts(sources, sentences),
+    ...causeFacts(sources),
   ];
 }
 
@@ -123,16 +123,11 @@ function serviceRow(service: ServiceRow): HighlightRow {
   return { label: name, value, health, selection: { kind: "service", name: of } };
 }
 
-/** The deciding cause and its remedy. The cause is left out if the sentences about the harm have it. */
-function causeFacts({ causes }: FactSources, stated: readonly string[]): Fact[] {
+/** The deciding cause and its remedy. */
+function causeFacts({ causes }: FactSources): Fact[] {
   const cause = decidingCause(causes);
   if (cause === undefined) return [];
-  const fix = cause.remedy === "" ? [] : [cause.remedy];
-  const [title, sentences] = stated.includes(mainCauseSentence(cause))
-    ? ["What to change", fix]
-    : [
-        `Cause of ${Math.round(100 * cause.share)} % of the failed requests`,
-        [cause.sentence, ...fix.map((remedy) => `Fix: ${remedy}`)],
-      ];
-  return sentences.length === 0 ? [] : [{ severity: "answer", highlight: { title, rows: [], sentences } }];
+  const title = `Cause of ${Math.round(100 * cause.share)} % of the failed requests`;
+  const sentences = [cause.sentence, ...(cause.remedy === "" ? [] : [`Fix: ${cause.remedy}`])];
+  return [{ severity: "answer", highlight: { title, rows: [], sentences } }];
 }

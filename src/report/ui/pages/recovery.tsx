@@ -16,17 +16,18 @@ interface TableProps {
 
 interface OpeningProps extends TableProps {
   readonly verdict: VerdictData;
+  readonly deciding?: string;
   readonly recovery: RecoveryData | null;
   readonly advice?: Advice;
 }
 
-export function Opening({ verdict, recovery, advice, replayOf }: OpeningProps) {
+export function Opening({ verdict, deciding, recovery, advice, replayOf }: OpeningProps) {
   // The table of one failure leaves room for the map, whose side panel then has the advice.
   const [first, second = first, third] = recovery?.failures ?? [];
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
   return (
     <div class={recovery ? "opening" : undefined} data-compact={isCompact}>
-      <Verdict {...verdict} />
+      <Verdict {...verdict} detail={[verdict.detail, deciding].join(" ").trim()} />
       {recovery && (
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
@@ -43,11 +44,11 @@ export function Opening({ verdict, recovery, advice, replayOf }: OpeningProps) {
 }
 
 export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {
-  const { columns, failures, shownCount, hidden, scope, yearly, notes } = data;
+  const { columns, failures, shown, hidden, scope, yearly, notes } = data;
   const [showsAll, setShowsAll] = useState(false);
-  const toggle = (hidden !== "" || failures.some(({ services }) => services.length > 0)) && (
+  const toggle = (shown.length < failures.length || failures.some(({ services }) => services.length > 0)) && (
     <button type="button" class="recovery-link no-print" onClick={() => setShowsAll(!showsAll)}>
-      {showsAll ? "Show the worst only" : "Show all rows"}
+      {showsAll ? "Show fewer rows" : "Show all rows"}
     </button>
   );
   return (
@@ -65,11 +66,11 @@ export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: R
             ))}
           </tr>
         </thead>
-        {(showsAll ? failures : failures.slice(0, shownCount)).map((row) => (
+        {(showsAll ? failures : shown).map((row) => (
           <tbody key={`${row.policy} ${row.failure}`}>
             {[row.cells, ...(showsAll ? row.services : [])].map((cells, line) => (
               <tr key={line}>
-                {line === 0 ? <FailureName name={row.failure} onReplay={replayOf?.(row)} /> : <td />}
+                {line === 0 ? <FailureName name={row.label} onReplay={replayOf?.(row)} /> : <td />}
                 {cells.map((cell, index) => (
                   <td key={index} data-title={columns[index]}>
                     <Value {...cell} isResult={index === cells.length - 1} />

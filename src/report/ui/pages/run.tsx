@@ -17,7 +17,7 @@ interface RunPageProps {
 }
 
 export function RunPage({
-  data: { name, verdict, recovery, advice, screen, sections },
+  data: { name, verdict, deciding, recovery, advice, screen, sections },
   controls,
 }: RunPageProps) {
   const [run, setRun] = useState(screen.runs[0]);
@@ -46,7 +46,7 @@ export function RunPage({
       }
     >
       <RunScreen
-        verdict={<Opening {...{ verdict, recovery, advice, replayOf }} />}
+        verdict={<Opening {...{ verdict, deciding, recovery, advice, replayOf }} />}
         data={screen}
         details={details}
         run={run}

@@ -1,0 +1,102 @@
+/** Condenses a recovery table for the first screen, on which every kind of failure has a row. */
+import { present } from "../base/assert.js";
+import type { FailureClass } from "../base/failures/failure-selectors.js";
+import { isDown } from "../base/metrics/down.js";
+import { type TopologyTerms, termFor } from "../base/topology-terms.js";
+import { groupedBy } from "../base/units/lists.js";
+import { importantStoreFirst, slowerRowFirst } from "../outages/recovery-table.js";
+import type { FailureOutcome, RecoveryRow, StoreOutcome, YearlyDowntime } from "../outages/types.js";
+import { resultCell, rpoCell } from "./recovery-text.js";
+
+/** Failures of one kind that end alike. */
+export interface FailureGroup {
+  /** The name of its only failure, or else their kind and number, such as `a node lost (6)`. */
+  readonly label: string;
+  /** Whether it is the first, and so the worst, group of its kind. */
+  readonly isFirstOfKind: boolean;
+  readonly members: readonly FailureOutcome[];
+  /** That of the slowest member, with the values of {@link shownOutcome}, the most failing requests and the total downtime. */
+  readonly outcome: FailureOutcome;
+}
+
+/** Up to this many failures keep a row and a name of their own. */
+const UNGROUPED_MAX = 8;
+
+/** `failures` and the result have the worst first. */
+export function failureGroups(failures: readonly FailureOutcome[], terms?: TopologyTerms): FailureGroup[] {
+  const shown = failures.map(shownOutcome);
+  const groups = groupedBy(shown, (one) => (shown.length > UNGROUPED_MAX ? endingOf(one) : one.failure));
+  const kinds = new Set<string>();
+  return Array.from(groups.values(), (members): FailureGroup => {
+    const slowest = present(members.toSorted(slowerRowFirst)[0], "a group has a member");
+    const isFirstOfKind = !kinds.has(kindOf(slowest));
+    kinds.add(kindOf(slowest));
+    const label =
+      members.length === 1 ? slowest.failure : `${kindText(slowest, terms)} (${failureCount(members)})`;
+    const failing = slowest.failing === null ? null : Math.max(...members.map((one) => one.failing ?? 0));
+    const downtimePerYear = totalDowntime(members);
+    return {
+      label,
+      isFirstOfKind,
+      members,
+      outcome: { ...slowest, failing, ...(downtimePerYear && { downtimePerYear }) },
+    };
+  });
+}
+
+/** Counts the equivalent machines too, for which a failure stands. */
+export function failureCount(failures: readonly FailureOutcome[]): number {
+  return failures.reduce((sum, { standsFor = 1 }) => sum + standsFor, 0);
+}
+
+/** Returns the worst result of each store under any failure, the most important store first. */
+export function worstStores(failures: readonly FailureOutcome[]): StoreOutcome[] {
+  const all = failures.flatMap(({ stores }) => stores).sort(importantStoreFirst);
+  return [...groupedBy(all, ({ store }) => store).values()].flatMap((own) => own.slice(0, 1));
+}
+
+/** The result must stand beside the figures that it is about, so the Service with an objective replaces the slowest one. */
+function shownOutcome(outcome: FailureOutcome): FailureOutcome {
+  const isDeciding = ({ rto, missed, bounded }: RecoveryRow): boolean =>
+    rto !== null && (outcome.result === "met" ? bounded : missed).includes("rto");
+  const [row] = outcome.rows.filter(isDeciding).sort(slowerRowFirst);
+  return row === undefined ? outcome : { ...outcome, of: row.of, rto: row.rto, failing: row.failing };
+}
+
+function kindOf(outcome: FailureOutcome): string {
+  return outcome.class ?? outcome.kind ?? "";
+}
+
+function endingOf(outcome: FailureOutcome): string {
+  const { rto, failing, wasDown, stores, noQuorum, manualAction } = outcome;
+  return JSON.stringify([
+    kindOf(outcome),
+    resultCell(outcome),
+    rto?.course,
+    wasDown,
+    isDown(1 - (failing ?? 0)),
+    stores.flatMap((one) => (one.isCache && !one.objective ? [] : `${one.store} ${rpoCell(one)}`)).sort(),
+    noQuorum?.censored,
+    manualAction,
+  ]);
+}
+
+function kindText({ class: own, kind }: FailureOutcome, terms: TopologyTerms | undefined): string {
+  const texts: Record<FailureClass, string> = {
+    anyNode: "a node lost",
+    anyRack: "a rack lost",
+    anyCentre: `a ${termFor("centre", terms)} lost`,
+    anySite: `a ${termFor("site", terms)} lost`,
+    anyLink: "a link down",
+    anyIsolation: "an isolation",
+    anyDrain: "a drain",
+  };
+  return own === undefined ? `${kind ?? "other"} failures` : texts[own];
+}
+
+function totalDowntime(members: readonly FailureOutcome[]): YearlyDowntime | undefined {
+  const all = members.flatMap(({ downtimePerYear }) => downtimePerYear ?? []);
+  if (all.length === 0) return undefined;
+  const certainty = all.find((one) => one.certainty !== "settled")?.certainty ?? "settled";
+  return { seconds: all.reduce((sum, { seconds }) => sum + seconds, 0), certainty };
+}
