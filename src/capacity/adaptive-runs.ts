@@ -1,4 +1,4 @@
-/** Evaluates objectives on a scenario's replications, and adds replications while the result is undecided. */
+/** Simulates and evaluates node counts for both searches, and adds replications while the result is undecided. */
 
 import type { ScenarioModel } from "../cluster/model/model.js";
 import {
@@ -15,7 +15,7 @@ import { rowsByFailure, separateFailuresOf } from "../experiments/statistics/fai
 import { replicationsFor } from "../scenario/compile/failures.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
-import type { PlanExecution } from "./plan-options.js";
+import { type PlanExecution, PlanStopped } from "./plan-options.js";
 
 export interface EvaluatedRuns {
   readonly result: ExperimentResult;
@@ -31,12 +31,45 @@ export interface EvaluatedRuns {
  */
 const REPLICATIONS_MAX = 5_000;
 
+export interface Batch extends Pick<ExperimentOptions, "repeatCommand"> {
+  readonly execution: PlanExecution;
+  /** The plan's results folder. */
+  readonly folder: string;
+  /** Names the batch in progress reports. */
+  readonly label: string;
+  readonly until: number | undefined;
+  /** Called with the runs, also if one of them failed. */
+  readonly save?: (result: ExperimentResult) => void;
+}
+
+/** Throws {@link PlanStopped} if it is aborted, or if a run ends in an error, which says nothing about the counts. */
+export async function simulateCounts(
+  scenario: ScenarioModel,
+  objectives: readonly Objective[],
+  { execution, folder, label, until, save, ...repeat }: Batch,
+): Promise<EvaluatedRuns> {
+  const { workers, workerHeapMiB, signal } = execution;
+  const onProgress = execution.onSimulating?.(label);
+  const runs = await runUntilDecided(scenario, objectives, until, {
+    workers,
+    ...repeat,
+    ...(workerHeapMiB !== undefined && { workerHeapMiB }),
+    ...(signal && { signal }),
+    ...(onProgress && { onProgress }),
+  });
+  if (signal?.aborted === true) throw new PlanStopped(folder);
+  execution.onFailedRuns?.(runs.result.failed);
+  save?.(runs.result);
+  if (runs.result.failed.length > 0) throw new PlanStopped(folder);
+  return runs;
+}
+
 /**
  * Runs a scenario with one policy and evaluates its objectives. An objective is undecided if the confidence
  * interval of its metric contains the objective's limit. If `until` is set, replications are added while an
  * undecided objective has an interval whose half-width is more than `until` times its midpoint.
  */
-export async function runUntilDecided(
+async function runUntilDecided(
   scenario: ScenarioModel,
   objectives: readonly Objective[],
   until: number | undefined,
@@ -94,19 +127,4 @@ function replicationsNeeded(undecided: readonly Undecided[], until: number, repl
   if (wide.length === 0) return 0;
   const needed = Math.max(...wide.map((one) => one.replications));
   return Math.min(needed, 2 * replications, REPLICATIONS_MAX);
-}
-
-/**
- * Returns the runner's options for one batch of a capacity plan's simulations. `label` names the batch in
- * progress reports.
- */
-export function batchOptions(execution: PlanExecution, label: string): ExperimentOptions {
-  const { workers, workerHeapMiB, signal } = execution;
-  const onProgress = execution.onSimulating?.(label);
-  return {
-    workers,
-    ...(workerHeapMiB === undefined ? {} : { workerHeapMiB }),
-    ...(signal === undefined ? {} : { signal }),
-    ...(onProgress === undefined ? {} : { onProgress }),
-  };
 }

@@ -17,9 +17,9 @@ import type { Loss, Survival } from "../outages/survivals.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import type { Topology } from "../topology/topology.js";
-import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
+import { simulateCounts } from "./adaptive-runs.js";
 import { type Findings, findingsOf } from "./findings.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import type { PlanExecution, PlanOptions } from "./plan-options.js";
 import { scenarioText } from "./scenario-file.js";
 import { type Sizing, sizingOf } from "./sizing.js";
 import { lossUs, plannedScenario, withScenario } from "./variant.js";
@@ -118,16 +118,12 @@ export class LossSimulator {
       const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
       if (seed === 0 && isToday !== true) this.#simulations++;
       const label = `${loss ? `loss of ${loss.name}` : "no loss"}${isToday ? " today" : ""}`;
-      const runs = await runUntilDecided(
+      const until = loss?.failure.targetByRound ? undefined : opened.options.until;
+      const runs = await simulateCounts(
         { ...compiled, model, replications: loss?.rounds ?? compiled.replications },
         objectives,
-        loss?.failure.targetByRound ? undefined : opened.options.until,
-        batchOptions(execution, label),
+        { execution, folder: folder.path, label, until },
       );
-      if (execution.signal?.aborted === true) throw new PlanStopped(folder.path);
-      execution.onFailedRuns?.(runs.result.failed);
-      // A run that ended in an error says nothing about the node counts.
-      if (runs.result.failed.length > 0) throw new PlanStopped(folder.path);
       const allowPending = opened.parsed.scenario.spec.plan?.allowPending ?? [];
       return findingsOf(runs, model, { mustRun, allowPending });
     });

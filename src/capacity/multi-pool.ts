@@ -21,6 +21,7 @@ import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
 import { projectionOf } from "./months/projection.js";
+import { peakMonth } from "./months/resources.js";
 import { Timeline } from "./months/timeline.js";
 import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
@@ -182,7 +183,6 @@ export async function planMultiPool(
   };
 }
 
-/** A plan by month is tested in the month with the dearest nodes, and of those in the one with the highest load. */
 async function plannedOf(
   { plan, byMonth, unreachable = [] }: MultiPoolReport,
   setup: PlanSetup,
@@ -191,10 +191,7 @@ async function plannedOf(
 ): Promise<PlannedFile | undefined> {
   const { applyTo } = setup.sizing;
   const { counts } = plan.search;
-  const peak = byMonth?.months
-    .slice(1)
-    .sort((a, b) => a.cost - b.cost || a.requested - b.requested)
-    .at(-1);
+  const peak = timeline && byMonth?.months[peakMonth(timeline, byMonth.length)];
   if (byMonth === undefined || timeline === undefined || peak === undefined)
     return counts === null ? undefined : plannedPools(setup, { counts, unreachable }, folder, applyTo);
   const grown = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));

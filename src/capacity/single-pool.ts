@@ -21,20 +21,21 @@ import {
   withResultsFolder,
 } from "../experiments/results/results-folder.js";
 import { scenarioTableNames } from "../experiments/results/scenario-tables.js";
+import type { ExperimentResult } from "../experiments/runner/experiment.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { fileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { BindingConstraint } from "../remedies/constraints.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
-import { batchOptions, runUntilDecided } from "./adaptive-runs.js";
+import { simulateCounts } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
+import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
 
@@ -114,10 +115,14 @@ export async function planSinglePool(
     currency: currencyOf(opened, pools, prices),
     now: currentCounts(opened.parsed.scenario),
   };
-  const { name, terms } = base.compiled.model;
+  const { name, terms, seed } = base.compiled.model;
   const { path: folder } = planFolder.claim(name, opened.read);
   const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
   checkCountFolders(folder, range, claim);
+  if (opened.parsed.scenario.spec.plan?.survive?.length)
+    execution.onWarning?.(
+      `${opened.file}: warning: one pool is sized for spec.failures, and not for spec.plan.survive; pass --survive instead`,
+    );
   for (const line of base.warnings) execution.onWarning?.(line);
   execution.onSearch?.(range, base.compiled);
   const results = new Map<number, CountResults>();
@@ -127,11 +132,18 @@ export async function planSinglePool(
     evaluate: (count) => evaluateCount({ opened, pool, folder, claim, execution, results }, count),
     onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
   });
-  const { count, replications = opened.options.replications } = found.enough ?? {};
-  const asRun = { ...opened, options: { ...opened.options, ...(replications && { replications }) } };
+  const { enough } = found;
+  const run = { policy: opened.policies[0]?.name ?? "default", seed };
   return {
     kind: "singlePool",
-    planned: count === undefined ? undefined : await plannedPool(asRun, { pool, count }, folder),
+    planned:
+      enough === null
+        ? undefined
+        : await plannedPool(
+            withReplications(opened, enough.replications),
+            { pool, count: enough.count },
+            folder,
+          ),
     isFeasible: found.count !== null,
     folder,
     report: { name, ...range, policy: opened.policies[0]?.name, ...found },
@@ -139,7 +151,8 @@ export async function planSinglePool(
     priced,
     results,
     scenario: opened,
-    replayCommand: ({ count, replications }) => commandFor(opened, { pool, count }, replications),
+    replayCommand: ({ count, replications }) =>
+      replayCommand(withReplications(opened, replications), run, [{ pool, count }]),
   };
 }
 
@@ -177,30 +190,28 @@ async function evaluateCount(
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
   const { compiled, objectives } = await compileWithFailures(opened, nodes);
-  const { result, verdicts, undecided, summary } = await runUntilDecided(
-    compiled,
-    objectives,
-    opened.options.until,
-    {
-      ...batchOptions(execution, `${count} nodes`),
-      repeatCommand: (run) => repeatCommand(opened, run, nodes),
-    },
-  );
-  if (execution.signal?.aborted === true) throw new PlanStopped(folder);
-  execution.onFailedRuns?.(result.failed);
-  const { replications } = result.header;
-  const isExtended = replications > compiled.replications;
-  const asRun = isExtended ? { ...opened, options: { ...opened.options, replications } } : opened;
-  const inputs = inputsOfScenario(asRun, compiled, { nodes });
-  const countFolder = join(folder, `nodes-${count}`);
-  const { writeErrors } = writeCollectingErrors(countFolder, () => {
-    makeFolder(countFolder);
-    return withResultsFolder(countFolder, claim, (own) =>
-      writeRunFiles(own, result, { version: VERSION, inputs }),
-    );
+  const save = (result: ExperimentResult): void => {
+    const { replications } = result.header;
+    const asRun = replications > compiled.replications ? withReplications(opened, replications) : opened;
+    const inputs = inputsOfScenario(asRun, compiled, { nodes });
+    const countFolder = join(folder, `nodes-${count}`);
+    const { writeErrors } = writeCollectingErrors(countFolder, () => {
+      makeFolder(countFolder);
+      return withResultsFolder(countFolder, claim, (own) =>
+        writeRunFiles(own, result, { version: VERSION, inputs }),
+      );
+    });
+    for (const line of writeErrors) execution.onWriteError?.(line);
+  };
+  const { result, verdicts, undecided, summary } = await simulateCounts(compiled, objectives, {
+    execution,
+    folder,
+    label: `${count} nodes`,
+    until: opened.options.until,
+    repeatCommand: (run) => repeatCommand(opened, run, nodes),
+    save,
   });
-  for (const line of writeErrors) execution.onWriteError?.(line);
-  if (result.failed.length > 0) throw new PlanStopped(folder);
+  const { replications } = result.header;
   results.set(count, { replications, verdicts, summary });
   const missed = verdicts.filter(({ met }) => !met);
   const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];
@@ -208,18 +219,11 @@ async function evaluateCount(
     met: missed.length === 0,
     detail: objectivesText(missed.length > 0 ? missed : verdicts),
     ...(undecided.length === 0 ? {} : { undecided }),
-    ...(isExtended ? { replications } : {}),
+    ...(replications > compiled.replications ? { replications } : {}),
     ...(binding === undefined ? {} : { binding }),
   };
 }
 
-function commandFor(
-  opened: OpenedScenario,
-  nodes: { pool: string; count: number },
-  more: number | undefined,
-): string {
-  const seed = opened.options.seed ?? String(opened.parsed.scenario.spec.seed ?? "1");
-  const policy = opened.policies[0]?.name ?? "default";
-  const options = { ...opened.options, ...(more !== undefined && { replications: more }) };
-  return replayCommand({ ...opened, options }, { policy, seed }, [nodes]);
+function withReplications(opened: OpenedScenario, replications: number | undefined): OpenedScenario {
+  return replications === undefined ? opened : { ...opened, options: { ...opened.options, replications } };
 }

@@ -1,6 +1,6 @@
 /**
  * Plans the nodes of each month. Placement checks every month against every loss. Simulating them all would take
- * too long, so only the first and the last month are simulated, unless one of those needs more nodes.
+ * too long, so only the first, the last and the peak month are simulated, unless one of those needs more nodes.
  */
 import type { CalendarMonth } from "../../base/units/calendar.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -13,7 +13,7 @@ import { costOf, pointOf } from "../search/space.js";
 import type { PlanSetup } from "../setup.js";
 import { type KnownOutage, Verifier } from "../verifier.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import { type ResourceUse, scarcestResource, useOf } from "./resources.js";
+import { peakMonth, type ResourceUse, scarcestResource, useOf } from "./resources.js";
 import { cheapestSchedule, follow, poolsFrom, type Schedule, type Step } from "./schedule.js";
 import type { Growth, Timeline } from "./timeline.js";
 
@@ -171,7 +171,8 @@ async function simulate(timeline: Timeline, placed: Schedule, input: SimulatorSe
     return isRaised ? { limit: { ...shortfallOf(broken), left: [] }, ...step, counts } : step;
   };
   const { length } = placed.steps;
-  const ends = [...placed.steps.entries()].filter(([index]) => index === 0 || index === length - 1);
+  const months = [1, peakMonth(timeline, length), length];
+  const ends = [...placed.steps.entries()].filter(([index]) => months.includes(index + 1));
   for (const [index, step] of ends) {
     if ((await confirm(index + 1, step)) === step) continue;
     failure = undefined;

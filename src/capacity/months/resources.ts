@@ -3,6 +3,7 @@
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Demand } from "../../snapshot/pools/demand.js";
 import type { Planner } from "../plan.js";
+import type { Timeline } from "./timeline.js";
 
 /** In the units of {@link Demand}. DaemonSet pods are subtracted from the capacity instead of being requested. */
 export interface ResourceUse {
@@ -40,4 +41,12 @@ export function scarcestResource(planner: Planner, counts: Counts): string {
     return { resource, fraction: requested / Math.max(1, capacity) };
   });
   return fractions.sort((a, b) => b.fraction - a.fraction)[0]?.resource ?? "cpu";
+}
+
+/** Returns the month that needs most, from 1 to `length`. Each resource counts alike, and the last of equal months wins. */
+export function peakMonth(timeline: Timeline, length: number): number {
+  const totals = Array.from({ length }, (_, index) => totalRequests(timeline.plannerIn(index + 1).demand));
+  const most = (resource: string): number => Math.max(1, ...totals.map((own) => own.get(resource) ?? 0));
+  const loads = totals.map((own) => [...own].reduce((sum, [name, amount]) => sum + amount / most(name), 0));
+  return 1 + loads.lastIndexOf(Math.max(...loads));
 }

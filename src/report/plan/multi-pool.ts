@@ -102,11 +102,14 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
 function oneLessNotes({ plan, proofs }: MultiPoolReport, terms: Terms): Note[] {
   const simulated = proofs
     .filter(({ met }) => !met)
-    .map((proof) => ({ cause: proof.binding ?? proof.detail, note: failedProofNote(proof, terms) }));
+    .map((proof) => ({
+      cause: constraintsOf(proof.left)[0]?.reason ?? proof.detail,
+      note: failedProofNote(proof, terms),
+    }));
   const placed = plan.oneLess
     .filter(({ pool, answer }) => !answer.fits && !proofs.some((proof) => proof.pool === pool))
     .map(({ pool, answer }) => ({
-      cause: constraintsOf(answer.left)[0]?.text ?? shortfallText(answer, terms),
+      cause: constraintsOf(answer.left)[0]?.reason ?? shortfallText(answer, terms),
       note: {
         text: `With one node fewer in ${pool}, ${shortfallText(answer, terms)}.`,
         health: "down" as const,
