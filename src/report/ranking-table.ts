@@ -5,8 +5,8 @@ import { counted } from "../base/text-table.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
 import type { Fault, PolicyChoice, PolicyFigures } from "./policy-choice.js";
 import { rtoCell } from "./recovery-text.js";
-import { decidingRanking } from "./summary/choice-text.js";
-import { tieSentences } from "./summary/ranking-text.js";
+import { gainOf } from "./summary/choice-text.js";
+import { showsDifference, tieSentences } from "./summary/ranking-text.js";
 import { closeAmountText, metricTitle, runValueText } from "./summary/spread.js";
 import { differenceText, NONE, SIGNIFICANT, significanceNote } from "./terminal/estimates.js";
 
@@ -30,7 +30,7 @@ const TIES_MAX = 2;
 
 /** It starts with the metric that decided the `choice`, or else with the first. */
 export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice): RankingTable | undefined {
-  const first = (choice && decidingRanking(choice, rankings)) ?? rankings[0];
+  const first = (choice && gainOf(choice, rankings)?.ranking) ?? rankings[0];
   if (first === undefined) return undefined;
   const names = choice?.ranked ?? first.rows.map(({ name }) => name);
   const column = (
@@ -43,13 +43,14 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
     return { kind, title, cells: names.map((name) => byName.get(name) ?? NONE) };
   };
   const figures = figureColumns(choice?.figures ?? [], first);
-  const others = rankings.filter(
-    (one) => one !== first && !figures.some(({ metric }) => metric === one.metric),
-  );
+  const hasRto = figures.some(({ kind }) => kind === "rto");
+  // Beside the figures of a failure, a metric without a clear difference would only distract.
+  const others = rankings
+    .filter((one) => one !== first && !figures.some(({ metric }) => metric === one.metric))
+    .filter((one) => !hasRto || showsDifference(one));
   const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
   // For jobs, the p95 of the wait and the makespan say more.
-  const hasWorst =
-    !figures.some(({ kind }) => kind === "rto") && !(isJobMetric(first.metric) && others.length > 0);
+  const hasWorst = !hasRto && !(isJobMetric(first.metric) && others.length > 0);
   const runs = Math.max(...first.rows.map((row) => row.runs));
   const contenders = first.rows.filter(({ name }) => choice?.chosen.includes(name) ?? true);
   return {

@@ -3,6 +3,7 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
+import { type Criterion, choose } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -69,14 +70,30 @@ export function isCloser(before: Trial, after: Trial): boolean {
   return better.some(isMissed) && !worse.some(isMissed);
 }
 
-const RANKED_MEASURES: readonly Measure[] = ["objective", "manualAction", "yearlyDowntime", "rto", "rpo"];
+const RANKED_MEASURES: readonly Measure[] = ["manualAction", "yearlyDowntime", "rto", "rpo"];
 
-/** Orders by the net gain in each measure. Among equals, the change with less harm and fewer parts comes first. */
-export function betterFirst(a: Improvement, b: Improvement): number {
-  const net = ({ better, worse }: Improvement, measure: Measure): number =>
+/**
+ * Orders by the objectives that remain missed, and then by the net gain in each measure. Among equals, the change with
+ * less harm and fewer parts comes first.
+ */
+export function bestFirst<State extends { readonly improvement: Improvement }>(
+  states: readonly State[],
+): readonly State[] {
+  const by = (merit: string, cost: (one: Improvement) => number): Criterion<State, string> => ({
+    merit,
+    cost: ({ improvement }) => cost(improvement),
+  });
+  const netGain = ({ better, worse }: Improvement, measure: Measure): number =>
     [...better, ...worse].reduce((sum, one) => sum + (one.measure === measure ? gainOf(one) : 0), 0);
-  const difference = RANKED_MEASURES.map((measure) => net(b, measure) - net(a, measure)).find(Boolean);
-  return difference ?? (a.worse.length - b.worse.length || a.changes.length - b.changes.length);
+  return choose(
+    states,
+    [by("objectives", ({ missed }) => missed)],
+    [
+      ...RANKED_MEASURES.map((measure) => by(measure, (one) => -netGain(one, measure))),
+      by("harm", ({ worse }) => worse.length),
+      by("size", ({ changes }) => changes.length),
+    ],
+  ).ranked;
 }
 
 /** What a value without an end counts as, in seconds. It is longer than any outage that ends by itself. */

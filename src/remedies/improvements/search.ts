@@ -15,7 +15,7 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { ValidatedScenario } from "../../experiments/input/open-scenario.js";
 import { addedResources } from "../manifests/added-resources.js";
-import { betterFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";
+import { bestFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";
 import type { EditedFiles } from "./files.js";
 import { type Need, needsOf } from "./needs.js";
 import type { Change, Proposal } from "./remedies/remedy.js";
@@ -52,7 +52,7 @@ export async function findImprovements(
   const search = new Search(files, original, simulate);
   const singles: State[] = [];
   for (const need of needsOf(original)) singles.push(...(await search.tryRemedy([], need)));
-  for (const single of ranked(singles)) await extend(single, search);
+  for (const single of bestFirst(singles)) await extend(single, search);
   search.limit = CHANGES_MAX;
   await combine(search);
   return search.result();
@@ -69,13 +69,13 @@ async function extend({ moves, trial }: State, search: Search): Promise<void> {
 
 /** Starts with the simplest change that misses the fewest objectives, and adds whatever brings it closer to them. */
 async function combine(search: Search): Promise<void> {
-  const [first, ...others] = ranked(search.helpful()).sort(
+  const [first, ...others] = bestFirst(search.helpful()).toSorted(
     (a, b) => a.improvement.missed - b.improvement.missed || a.moves.length - b.moves.length,
   );
   if (first === undefined) return;
   let best = first;
   const adopt = (states: readonly State[]): void => {
-    best = ranked(states.filter(({ trial }) => isCloser(best.trial, trial)))[0] ?? best;
+    best = bestFirst(states.filter(({ trial }) => isCloser(best.trial, trial)))[0] ?? best;
   };
   const isWanted = ({ need }: Move): boolean =>
     needsOf(best.trial).some(({ remedy, isMissed }) => isMissed && remedy === need.remedy);
@@ -172,7 +172,7 @@ class Search {
   }
 
   result(): Improvements {
-    const helpful = ranked(this.helpful());
+    const helpful = bestFirst(this.helpful());
     const others = this.#simulated().flatMap((one) => (helpful.includes(one) ? [] : one.improvement));
     return {
       missed: missedIn(this.#original),
@@ -228,10 +228,6 @@ class Search {
 function missedFailures(trial: Trial): string[] {
   const missed = trial.table.failures.filter(({ result }) => result === "missed");
   return [...new Set(missed.map(({ failure }) => comparedAs(failure, trial)))];
-}
-
-function ranked(states: readonly State[]): State[] {
-  return states.toSorted((a, b) => betterFirst(a.improvement, b.improvement));
 }
 
 function hasRemedy(moves: readonly Move[], { remedy }: Need): boolean {

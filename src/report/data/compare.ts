@@ -4,7 +4,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { inputUnder, measuredText, type ReportInput } from "../report-input.js";
-import { decidingRanking, openingOf } from "../summary/choice-text.js";
+import { gainOf, openingOf } from "../summary/choice-text.js";
 import { areObjectivesAssumed } from "../summary/objectives.js";
 import { withPolicy } from "../summary/prose.js";
 import { showsDifference } from "../summary/ranking-text.js";
@@ -74,7 +74,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   }));
   const outcome = withPolicy(summary.policy, summary.baseline);
   const table = rankingTable(rankings, summary.choice);
-  const deciding = (summary.choice && decidingRanking(summary.choice, rankings)) ?? rankings[0];
+  const deciding = (summary.choice && gainOf(summary.choice, rankings)?.ranking) ?? rankings[0];
   const [first, ...others] = rankings
     .toSorted((a, b) => Number(b === deciding) - Number(a === deciding))
     .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));

@@ -59,7 +59,7 @@ export interface FailureDetails {
 export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   const ranking = rankLayouts(view);
   const { header, rows } = layoutsTable(view);
-  const { verdict, rest } = openingOf({ verdict: answer.verdict });
+  const { verdict, rest } = openingOf({ verdict: answer.verdict, unmodelled: answer.unmodelled ?? [] });
   const failures = failuresByInterest(ranking);
   return {
     kind: "layouts",
@@ -157,7 +157,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   const health = shortfall === null ? "ok" : HEALTH[shortfall];
   const pending = outcome?.capacity.pendingPods ?? 0;
   const notes = [
-    ...(isMissed ? ["misses an objective"] : []),
+    ...(isMissed && health !== "down" ? ["misses an objective"] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
   ];
   const losses = (outcome ? lossesOf(outcome) : []).map((one) => `${storeName(one)} RPO ${rpoCell(one)}`);

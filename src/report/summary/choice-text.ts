@@ -16,6 +16,7 @@ import { verdictOf } from "./prose.js";
 import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { Headline, Summary } from "./types.js";
+import { unmodelledSentences } from "./unmodelled.js";
 
 /** Follows "it" or "each". */
 const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> = {
@@ -35,8 +36,9 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
       : [],
   );
   if (!passes) return [nearestSentence(choice, chosen, "policy"), ...avoided];
-  const ranking = decidingRanking(choice, rankings);
-  if (ranking === undefined) {
+  if (steps.length === 0) return [];
+  const gain = gainOf(choice, rankings);
+  if (gain === undefined) {
     const merit = steps.map((step) => step.merit).findLast((one) => typeof one === "string");
     if (merit === undefined || merit === "finished") return [];
     const slowest = Math.max(
@@ -45,13 +47,8 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
     const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
     return [`${chooseText(chosen)} ${reason}.`, ...avoided];
   }
-  const { removed = [] } = steps.find(({ merit }) => typeof merit !== "string" && isOf(merit, ranking)) ?? {};
-  const rowsOf = (names: readonly string[]): RankedRow[] =>
-    names.flatMap((name) => ranking.rows.find((row) => row.name === name) ?? []);
-  const [[best], behind] = [rowsOf(chosen), rowsOf(removed)];
-  const rival = behind.find(({ isBaseline }) => isBaseline) ?? behind[0];
-  if (best === undefined || rival === undefined) return avoided;
-  const equal = rowsOf(chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
+  const { ranking, best, rival } = gain;
+  const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
   const names = equal.map(({ name }) => name);
   const close = chosen.filter((name) => !names.includes(name));
   const price = priceText(best.name, rival.name, choice, rankings, ranking);
@@ -65,17 +62,41 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
   ];
 }
 
-/** The metric by which the baseline lost, or else the last that separated the policies. */
-export function decidingRanking({ steps }: PolicyChoice, rankings: readonly Ranking[]): Ranking | undefined {
+interface Gain {
+  readonly ranking: Ranking;
+  readonly best: RankedRow;
+  readonly rival: RankedRow;
+}
+
+/**
+ * Finds the metric by which the baseline lost, or else the last that separated the policies. If only faults did, it is
+ * the first metric, provided that the chosen policy leads there too.
+ */
+export function gainOf({ chosen, steps }: PolicyChoice, rankings: readonly Ranking[]): Gain | undefined {
+  const against = (ranking: Ranking, behind: readonly RankedRow[]): Gain[] => {
+    const [best] = rowsOf(ranking, chosen);
+    const rival = behind.find(({ isBaseline }) => isBaseline) ?? behind[0];
+    return best && rival ? [{ ranking, best, rival }] : [];
+  };
   const decisive = steps.flatMap(({ merit, removed }) =>
-    rankings.flatMap((ranking) =>
-      typeof merit !== "string" && isOf(merit, ranking) ? { ranking, removed } : [],
-    ),
+    rankings
+      .filter((ranking) => typeof merit !== "string" && isOf(merit, ranking))
+      .flatMap((ranking) => against(ranking, rowsOf(ranking, removed))),
   );
-  const lost = decisive.find(({ ranking, removed }) =>
-    ranking.rows.some(({ name, isBaseline }) => isBaseline && removed.includes(name)),
-  );
-  return (lost ?? decisive.at(-1))?.ranking;
+  const [leading] = rankings
+    .slice(0, 1)
+    .filter(({ rows }) => rows[0]?.name === chosen[0])
+    .flatMap((ranking) =>
+      against(
+        ranking,
+        ranking.rows.filter((row) => row.isBehindBest && !chosen.includes(row.name)),
+      ),
+    );
+  return decisive.find(({ rival }) => rival.isBaseline) ?? decisive.at(-1) ?? leading;
+}
+
+function rowsOf({ rows }: Ranking, names: readonly string[]): RankedRow[] {
+  return names.flatMap((name) => rows.find((row) => row.name === name) ?? []);
 }
 
 /** For example `Choose a or b: each`. */
@@ -200,19 +221,25 @@ function figuresOf(policy: string | undefined, { figures }: PolicyChoice): Polic
 const VERDICT_SENTENCES = 2;
 
 /** Divides the sentences of a comparison between its verdict and the notes below its table. */
-export function openingOf({ verdict, choice }: Pick<Summary, "verdict" | "choice">): {
-  verdict: Headline;
-  rest: string[];
-} {
+export function openingOf({
+  verdict,
+  choice,
+  unmodelled = [],
+}: Pick<Summary, "verdict" | "choice" | "unmodelled">): { verdict: Headline; rest: string[] } {
   const { status, label, sentences } = verdict;
   const { figures = [] } = choice ?? {};
   const missing = figures.filter(({ missedObjectives }) => missedObjectives > 0).length;
+  // That something was not simulated qualifies the answer itself.
+  const opening = new Set([
+    ...sentences.slice(0, VERDICT_SENTENCES),
+    ...unmodelledSentences(unmodelled).slice(0, 1),
+  ]);
   return {
     verdict: {
-      ...verdictOf(status, sentences.slice(0, VERDICT_SENTENCES)),
+      ...verdictOf(status, [...opening]),
       ...(label === undefined ? failLabel(missing, figures.length) : { label }),
     },
-    rest: sentences.slice(VERDICT_SENTENCES),
+    rest: sentences.filter((text) => !opening.has(text)),
   };
 }
 

@@ -26,6 +26,8 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
+  /** Set if a policy leads the ranking, or ties, although it did less of the work. */
+  readonly warns?: boolean;
 }
 
 /** A comparison leads with the choice, or else says that the policies tie. */
@@ -52,7 +54,18 @@ export function comparisonAnswer(
     ...(areDeclared || baseline.services.length > 0 ? [] : noWaitSentences(policies)),
     ...(rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`]),
   ];
-  return { sentences, baseline: statedSentences(baseline.facts).join(" "), facts: baseline.facts, choice };
+  const idle = choice.steps.flatMap(({ merit, removed }) =>
+    merit === "placement" || merit === "jobs" ? removed : [],
+  );
+  const warns =
+    rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
+  return {
+    warns,
+    sentences,
+    baseline: statedSentences(baseline.facts).join(" "),
+    facts: baseline.facts,
+    choice,
+  };
 }
 
 /** A mean over jobs is not censored if only a few still wait at the end, but it then favours a policy that starves them. */

@@ -23,7 +23,7 @@ type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
 const OPENING_SENTENCES = 2;
 
 export function scenarioVerdict(
-  { sentences, choice }: ComparisonAnswer,
+  { sentences, choice, warns: isWorkLeft }: ComparisonAnswer,
   policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
 ): Pick<Summary, "verdict" | "opening" | "objectives"> {
@@ -33,7 +33,6 @@ export function scenarioVerdict(
   const warns =
     (measured === "pass" && (uncovered.length > 0 || facts.some((fact) => fact.warns))) ||
     (measured === "none" && facts.some((fact) => fact.warnsAlways));
-  const isWorkLeft = choice?.steps.some(({ merit }) => merit === "placement" || merit === "jobs") === true;
   const status = warns || (isWorkLeft && measured !== "fail") ? "warn" : measured;
   const stated: Statement[] = statedObjectives(objectives).map((objective) => ({
     text: objective.sentence,

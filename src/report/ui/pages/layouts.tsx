@@ -1,5 +1,6 @@
 /** The report that compares layouts: a matrix of layouts and failures, and the details of one of its cells. */
 import "./layouts.css";
+import { Fragment } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { HeatMapData } from "../../data/chart-types.js";
 import type { LayoutsReport } from "../../data/layouts.js";
@@ -11,7 +12,7 @@ import { Notes, NotesCard, PrintButton } from "./notes.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
 export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
-  const { name, verdict, findings, matrix, layouts } = data;
+  const { name, verdict, findings, layouts } = data;
   const [selected, setSelected] = useState(firstHarm(data));
   const details = useRef<HTMLDivElement>(null);
   const select = (cell: CellIndex): void => {
@@ -28,19 +29,22 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   return (
     <Page name={name} actions={<PrintButton />}>
       <Verdict {...verdict} />
-      {blocksOf(matrix).map(({ start, block }) => (
-        <HeatMap
-          key={start}
-          data={block}
-          selected={selected && { ...selected, column: selected.column - start }}
-          onSelect={({ row, column }) => select({ row, column: start + column })}
-          {...(start === 0 && width > 0 && { picture })}
-        />
+      {blocksOf(data).map(({ columns, block }, index) => (
+        <Fragment key={index}>
+          <HeatMap
+            data={block}
+            selected={selected && { ...selected, column: columns.indexOf(selected.column) }}
+            onSelect={({ row, column }) => select({ row, column: columns[column] ?? 0 })}
+            {...(index === 0 && width > 0 && { picture })}
+          />
+          {selected && columns.includes(selected.column) && (
+            <div class="layouts-details" ref={details} aria-live="polite">
+              <Details data={data} {...selected} />
+            </div>
+          )}
+        </Fragment>
       ))}
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
-      <div class="layouts-details" ref={details} aria-live="polite">
-        {selected && <Details data={data} {...selected} />}
-      </div>
     </Page>
   );
 }
@@ -48,18 +52,22 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
 /** These many columns fit a window of 1,280 pixels, in the first block beside the pictures. */
 const [FIRST_COLUMNS, FURTHER_COLUMNS] = [6, 8];
 
-function blocksOf(matrix: HeatMapData): { start: number; block: HeatMapData }[] {
-  const blocks = [];
-  for (
-    let start = 0, end = FIRST_COLUMNS;
-    start < matrix.columns.length;
-    start = end, end += FURTHER_COLUMNS
-  ) {
-    const rows = matrix.rows.map((row) => ({ ...row, cells: row.cells.slice(start, end) }));
-    const heading = start > 0 && { title: `${matrix.title}, continued`, note: "" };
-    blocks.push({ start, block: { ...matrix, ...heading, columns: matrix.columns.slice(start, end), rows } });
-  }
-  return blocks;
+/** The first block has the failures that matter most. The latencies and the prices precede the other failures. */
+function blocksOf({ matrix, layouts }: LayoutsReport): { columns: number[]; block: HeatMapData }[] {
+  const all = [...matrix.columns.keys()];
+  const figures = all.splice(layouts[0]?.failures.length ?? 0);
+  all.splice(FIRST_COLUMNS, 0, ...figures);
+  const groups = [all.splice(0, FIRST_COLUMNS)];
+  while (all.length > 0) groups.push(all.splice(0, FURTHER_COLUMNS));
+  return groups.map((columns, index) => {
+    const rows = matrix.rows.map((row) => ({
+      ...(index === 0 ? row : { name: row.name }),
+      cells: columns.map((column) => row.cells[column] ?? null),
+    }));
+    const heading = index > 0 && { title: `${matrix.title}, continued`, note: "" };
+    const titles = columns.map((column) => matrix.columns[column] ?? "");
+    return { columns, block: { ...matrix, ...heading, columns: titles, rows } };
+  });
 }
 
 /** The page opens on the first failure that the best layout does not survive. */
