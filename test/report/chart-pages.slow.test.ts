@@ -287,9 +287,9 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     expect(await scrollsSideways(page)).toBe(false);
   });
 
-  it("a comparison has its verdict, map, ranking and timeline on the first screen, and maps any policy", async () => {
+  it("a comparison has its verdict, table, map and ranking on the first screen, and maps any policy", async () => {
     const page = await open(fileOf("compare"));
-    for (const name of ["Verdict", "Topology", "Inspector", "Timeline"]) {
+    for (const name of ["Verdict", "Policies", "Topology", "Inspector"]) {
       const box = await page.getByRole("region", { name, exact: true }).boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(900);
     }
@@ -304,7 +304,7 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     const page = await open(fileOf("batch"));
     const regionOf = (name: string) => page.getByRole("region", { name, exact: true });
     const map = await regionOf("Topology").boundingBox();
-    for (const name of ["Job waiting time (mean)", "Distribution of waits", "Trade-off"]) {
+    for (const name of ["Policies", "Distribution of waits", "Trade-off"]) {
       const box = await regionOf(name).boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(Math.min(900, map?.y ?? 0));
     }
@@ -335,7 +335,7 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
 
   it("a cell of the layouts matrix shows its causes on Enter", async () => {
     const page = await open(fileOf("layouts"));
-    await page.getByRole("button", { name: /^one, a-lost: never/ }).press("Enter");
+    await page.getByRole("button", { name: /^one, a-lost: until repair/ }).press("Enter");
     expect(await page.getByRole("region", { name: "one: a-lost" }).textContent()).toContain(
       "Does one survive?",
     );

@@ -29,7 +29,7 @@ const USUAL = [60, 64, 58, 62, 61, 59];
 describe("a comparison in which requests failed", () => {
   it("chooses the policy that recovers clearly sooner", () => {
     expect(verdictWith({ default: USUAL, fast: [20, 25, 19, 21, 22, 18] }).headline).toBe(
-      "Choose fast: it recovers within 25s.",
+      "Choose fast: it has a 66 % shorter recovery time (RTO) of shop/cart than default.",
     );
   });
 

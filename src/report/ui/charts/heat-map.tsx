@@ -28,6 +28,9 @@ interface HeatMapProps {
 }
 
 const CELL_WIDTH_MIN = 92;
+/** A cell is widened up to this, so that its text is not cut. */
+const WIDENED_CELL_MAX = 124;
+const ICON_WIDTH = 22;
 const NAME_WIDTH_MAX = 260;
 const HEADER_LINE = 15;
 const NOTE_LINE = 14;
@@ -62,7 +65,20 @@ function Drawing({
   const picture =
     offered && nameWidth + offered.width + 2 * CELL_WIDTH_MIN <= available ? offered : undefined;
   const left = nameWidth + (picture ? picture.width + 10 : 0);
-  const cellWidth = Math.max(CELL_WIDTH_MIN, (available - left) / columns.length);
+  const textsWidth =
+    widestText(
+      cells.map((cell) => cell?.text ?? ""),
+      13,
+      600,
+    ) +
+    ICON_WIDTH +
+    2 * GAP +
+    4;
+  const cellWidth = Math.max(
+    CELL_WIDTH_MIN,
+    Math.min(textsWidth, WIDENED_CELL_MAX),
+    (available - left) / columns.length,
+  );
   const width = Math.floor(left + columns.length * cellWidth);
   const noteLinesMax = Math.max(...cells.map((cell) => noteLines(cell?.note, cellWidth - GAP).length));
   const rowHeight = Math.max(
@@ -172,7 +188,7 @@ function Cell({
   isSelected,
   onSelect,
 }: CellProps) {
-  const iconWidth = health ? 22 : 0;
+  const iconWidth = health ? ICON_WIDTH : 0;
   const shown = fittedText(text, width - iconWidth - 6, 13, 600);
   const start = (width - iconWidth - textWidth(shown, 13, 600)) / 2;
   const notes = noteLines(note, width);
