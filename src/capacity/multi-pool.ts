@@ -15,7 +15,7 @@ import { hasKueue } from "../kube/api/kueue.js";
 import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
 import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
-import type { Survival } from "../outages/survivals.js";
+import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
@@ -35,7 +35,7 @@ import { costOf, countsOf, pointOf } from "./search/space.js";
 import { type PlanSetup, setUpPlan } from "./setup.js";
 import { type SizeAnswer, sizesOf } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
-import { type KnownOutage, type Proof, Verifier } from "./verifier.js";
+import { type Proof, Verifier } from "./verifier.js";
 
 /** The cheapest nodes for a variation of the question, by placement only. */
 export interface Alternative {
@@ -240,7 +240,12 @@ async function verified(
   input: SimulatorSetup | undefined,
 ): Promise<Verification & { readonly search: SearchResult }> {
   const unverified = { search, proofs: [], simulated: false, settled: true };
-  if (input === undefined) return unverified;
+  if (input === undefined) {
+    const outagesAsToday = search.counts
+      ? planner.cluster.outages({ ...planner.task.now, ...search.counts })
+      : [];
+    return { ...unverified, ...(outagesAsToday.length > 0 && { outagesAsToday }) };
+  }
   const { execution } = input;
   if (search.counts === null || planner.cluster.nodes(search.counts).length === 0 || isAborted(execution))
     return unverified;

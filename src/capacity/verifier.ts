@@ -1,7 +1,7 @@
 /** Decides by simulation whether one set of node counts is enough. */
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
-import type { Outage } from "../outages/survivals.js";
+import type { KnownOutage, Outage } from "../outages/survivals.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
 import type { PendingPod } from "../snapshot/pools/plan-cluster.js";
@@ -44,11 +44,6 @@ export interface Proof {
   readonly gathering?: Gathering;
   /** The `namespace/name` of the workloads that lack nodes, as far as they are known. */
   readonly workloads?: readonly string[];
-}
-
-/** An outage that the planned nodes have, and today's nodes too. */
-export interface KnownOutage extends Outage {
-  readonly lost: string | undefined;
 }
 
 export interface Verification {

@@ -25,6 +25,11 @@ export interface Outage {
   readonly of: string;
 }
 
+/** An outage that the planned nodes have, and today's nodes too. */
+export interface KnownOutage extends Outage {
+  readonly lost: string | undefined;
+}
+
 const LABELS = { anyRack: LABEL_RACK, anyCentre: LABEL_ZONE, anySite: LABEL_REGION } as const;
 const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
 

@@ -4,6 +4,7 @@
  */
 import type { CalendarMonth } from "../../base/units/calendar.js";
 import type { Model } from "../../cluster/model/model.js";
+import type { KnownOutage } from "../../outages/survivals.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
@@ -11,7 +12,7 @@ import { Planner } from "../plan.js";
 import { prove, shortfallOf } from "../proof.js";
 import { costOf, pointOf } from "../search/space.js";
 import type { PlanSetup } from "../setup.js";
-import { type KnownOutage, Verifier } from "../verifier.js";
+import { Verifier } from "../verifier.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
 import { peakMonth, type ResourceUse, scarcestResource, useOf } from "./resources.js";
 import { cheapestSchedule, follow, poolsFrom, type Schedule, type Step } from "./schedule.js";
@@ -96,7 +97,7 @@ export async function planMonths(
   const { chosen, kept } = await cheapestSchedule(timeline, length);
   const { schedule, failure, ...simulation }: Simulation = simulator
     ? await simulate(timeline, chosen, simulator)
-    : { schedule: chosen, simulated: [], unreachable: [] };
+    : unsimulated(timeline, chosen);
   const steps = [{ counts: today.task.now }, ...schedule.steps];
   const cost = ({ counts }: Step): number => costOf(today.space, pointOf(today.space, counts));
   const resource = scarcestResource(timeline.plannerIn(steps.length - 1), steps.at(-1)?.counts ?? {});
@@ -135,6 +136,12 @@ export async function planMonths(
     ...(kept && schedule === chosen && { costsIfKept: kept.steps.map(cost) }),
     ...simulation,
   };
+}
+
+function unsimulated(timeline: Timeline, schedule: Schedule): Simulation {
+  const counts = schedule.steps.at(-1)?.counts;
+  const outagesAsToday = counts ? timeline.plannerIn(schedule.steps.length).cluster.outages(counts) : [];
+  return { schedule, simulated: [], unreachable: [], ...(outagesAsToday.length > 0 && { outagesAsToday }) };
 }
 
 async function simulate(timeline: Timeline, placed: Schedule, input: SimulatorSetup): Promise<Simulation> {

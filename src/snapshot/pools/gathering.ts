@@ -6,7 +6,7 @@
  * other, the planned ones may be worse by as much as chance explains, so that a plan buys no nodes for luck.
  */
 import { groupedBy } from "../../base/units/lists.js";
-import type { Loss } from "../../outages/survivals.js";
+import type { KnownOutage, Loss } from "../../outages/survivals.js";
 import type { ReplicaRule } from "./replica-rules.js";
 
 /** The pods that have a node. `pod` is the name without the namespace. */
@@ -84,7 +84,8 @@ export function gatheringOf(today: readonly Exposure[], planned: readonly Exposu
     const before = byRule
       .get(rule)
       ?.find((one) => one.scope === scope && one.isDrained === isDrained)?.samples;
-    if (before === undefined) continue;
+    // If the rule needs every pod, spreading them only makes more losses fatal.
+    if (before === undefined || rule.needed >= rule.size) continue;
     const fatal = samples.toSorted((a, b) => b.severity - a.severity)[0]?.fatal ?? [];
     // A StatefulSet that has shrunk cannot be in as many domains as today.
     if (rule.keeps === "spread" && samples.every((one) => one.fatal.length === 0)) continue;
@@ -121,5 +122,15 @@ function isWorse(planned: readonly Risk[], today: readonly Risk[]): boolean {
 export function domainsNeeded({ rule: { keeps, size, needed }, samples }: Exposure): number {
   const worst = Math.max(...samples.map(({ severity }) => severity));
   if (keeps === "spread") return size - worst;
-  return worst > 0 ? 0 : Math.ceil(size / (size - needed));
+  return worst > 0 || needed >= size ? 0 : Math.ceil(size / (size - needed));
+}
+
+/** Returns the applications that a loss stops in each of the placements. */
+export function outagesOf(exposures: readonly Exposure[]): KnownOutage[] {
+  const outages = exposures.flatMap(({ rule: { of, keeps }, isDrained, samples }): KnownOutage | [] => {
+    if (keeps === "spread" || keeps === "syncCopy" || isDrained) return [];
+    const lost = samples.every(({ fatal }) => fatal.length > 0) ? samples[0]?.fatal[0] : undefined;
+    return lost === undefined ? [] : { kind: keeps === "copy" ? "data" : "quorum", of, lost };
+  });
+  return outages.filter((one) => outages.find(({ kind, of }) => kind === one.kind && of === one.of) === one);
 }

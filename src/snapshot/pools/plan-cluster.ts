@@ -16,7 +16,13 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
-import { type Loss, lossesOf, type Outage, type Survival } from "../../outages/survivals.js";
+import {
+  type KnownOutage,
+  type Loss,
+  lossesOf,
+  type Outage,
+  type Survival,
+} from "../../outages/survivals.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { withObstacles } from "../../policies/framework/obstacles.js";
 import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
@@ -34,6 +40,7 @@ import {
   type Gathering,
   gatheringOf,
   type Layout,
+  outagesOf,
   type Sample,
 } from "./gathering.js";
 import type { ReplicaRule } from "./replica-rules.js";
@@ -183,9 +190,7 @@ export class PlanCluster {
         objects: objects.filter((one) => !isWorkload(one) || members.has(subjectOf(one))),
       });
     const samples = Math.max(1, Math.min(SAMPLES_MAX, Math.floor(SAMPLED_PODS_MAX / placed.podCount)));
-    const placements = Array.from({ length: TODAY_FACTOR * samples }, (_, index) =>
-      today.#sampleOf(today.#reshuffled(index).#place(now)),
-    );
+    const placements = today.#samples(now, TODAY_FACTOR * samples);
     return this.with({
       today: { rules, exposures: exposuresOf(rules, this.losses(now), placements), samples },
     });
@@ -194,6 +199,16 @@ export class PlanCluster {
   /** Says how well the placements keep the rules for replicas. */
   exposures(counts: Counts, samples: readonly Sample[]): Exposure[] {
     return exposuresOf(this.#options.today?.rules ?? [], this.losses(counts), samples);
+  }
+
+  /** Returns the applications that do not survive a loss on these counts, as far as placement shows it. */
+  outages(counts: Counts): KnownOutage[] {
+    const length = this.today.length === 0 ? 0 : (this.#options.today?.samples ?? 0);
+    return outagesOf(this.exposures(counts, this.#samples(counts, length)));
+  }
+
+  #samples(counts: Counts, length: number): Sample[] {
+    return Array.from({ length }, (_, index) => this.#sampleOf(this.#reshuffled(index).#place(counts)));
   }
 
   get objects(): readonly KubernetesObject[] {

@@ -32,7 +32,6 @@ export interface ReplicaRule {
   readonly needed: number;
 }
 
-/** It leaves out the rules that every loss of a pod breaks, wherever the pods run. */
 export function replicaRules({
   objects,
   applications = [],
@@ -41,13 +40,11 @@ export function replicaRules({
   const others = objects.flatMap((object): ReplicaRule | [] => {
     const size = managedBy("StatefulSet", object)?.replicas;
     const of = subjectOf(object);
-    return size === undefined || members.includes(of)
+    return size === undefined || size < 2 || members.includes(of)
       ? []
       : { of, keeps: "spread", workloads: [of], size, needed: 1 };
   });
-  return [...applications.flatMap(rulesOf), ...others].filter(
-    ({ size, needed }) => needed > 0 && needed < size,
-  );
+  return [...applications.flatMap(rulesOf), ...others].filter(({ size, needed }) => needed > 0 && size > 0);
 }
 
 function rulesOf(application: ApplicationModel): ReplicaRule[] {

@@ -1,0 +1,82 @@
+import { describe, expect, it } from "vitest";
+import { Baseline } from "../../src/capacity/baseline.js";
+import type { Findings, Harm } from "../../src/capacity/findings.js";
+import type { Case, TrialLoss } from "../../src/capacity/loss-simulator.js";
+
+const OBJECTIVE: Harm = { kind: "objective", key: "rto", replication: 0, name: "rto", detail: "" };
+const OUTAGE: Harm = { kind: "service", key: "web", replication: 0, of: "service/shop/web" };
+const LOSSES = ["a", "b", "c"].map(
+  (name): TrialLoss => ({
+    name,
+    scope: "centre",
+    rounds: 1,
+    failure: { name, kind: "power", targets: [], occurrence: { kind: "at", timesUs: [0] } },
+  }),
+);
+const NOTHING: Findings = {
+  replications: 1,
+  steps: 1,
+  left: [],
+  stranded: [],
+  replication: undefined,
+  harms: [],
+  detail: "",
+  binding: undefined,
+  cause: undefined,
+  isHopeless: false,
+  layouts: [],
+  arrangement: "",
+};
+
+/** The centres whose loss does the harm on each set of nodes. */
+interface Harmed {
+  readonly today: string;
+  readonly todayWithOtherSeeds?: string;
+  readonly planned: string;
+  readonly ample: string;
+}
+
+/** Asks about the loss of centre a. */
+function accepts(
+  harm: Harm,
+  { today, todayWithOtherSeeds = today, planned, ample }: Harmed,
+): Promise<boolean> {
+  const findings = async ({ counts, seed, isToday, loss }: Case): Promise<Findings> => {
+    const centres = isToday ? (seed === 0 ? today : todayWithOtherSeeds) : counts.p === 2 ? planned : ample;
+    return { ...NOTHING, harms: loss && centres.includes(loss.name) ? [harm] : [] };
+  };
+  const task = { now: { p: 3 }, pools: [{ name: "p", min: 0, max: 9, price: 1 }] };
+  const baseline = new Baseline({ losses: async () => LOSSES, findings }, task);
+  return baseline.accepts(harm, { counts: { p: 2 }, seed: 0, loss: LOSSES[0] }, 3);
+}
+
+describe("an objective that a plan misses", () => {
+  it.each([
+    ["is never set aside if today's nodes meet it", { today: "", planned: "a", ample: "a" }, false],
+    ["is not set aside if more nodes meet it", { today: "a", planned: "a", ample: "" }, false],
+    ["is set aside if today's and more nodes miss it", { today: "a", planned: "a", ample: "a" }, true],
+    [
+      "must hold under the losses under which it does today",
+      { today: "b", planned: "ab", ample: "ab" },
+      false,
+    ],
+    ["may move to another loss", { today: "b", planned: "a", ample: "c" }, true],
+    [
+      "is set aside if today's nodes met it there only by luck",
+      { today: "b", todayWithOtherSeeds: "a", planned: "ab", ample: "b" },
+      true,
+    ],
+  ])("%s", async (_, harmed, expected) => {
+    expect(await accepts(OBJECTIVE, harmed)).toBe(expected);
+  });
+});
+
+describe("an outage until the repair", () => {
+  it("is refused if the Service recovers today", async () => {
+    expect(await accepts(OUTAGE, { today: "", planned: "a", ample: "a" })).toBe(false);
+  });
+
+  it("is accepted if the loss of some centre causes it today", async () => {
+    expect(await accepts(OUTAGE, { today: "c", planned: "a", ample: "" })).toBe(true);
+  });
+});

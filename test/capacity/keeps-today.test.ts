@@ -1,0 +1,121 @@
+/** Plans small clusters whose cheapest nodes would give up something that works today. */
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { planAnswer } from "../../src/report/plan/answer.js";
+import { Workspace } from "../app/cli/harness.js";
+import { container, workload } from "./snapshots.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const app = (more: object = {}) => ({ containers: [container("app", 500)], ...more });
+const service = (name: string) => ({
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name },
+  spec: { selector: { app: name }, ports: [{ port: 80 }] },
+});
+const DB = workload("StatefulSet", "db", 3, app({ nodeSelector: { role: "data" } }));
+const profile = (name: string) => ({
+  applications: { rules: [{ of: "statefulset/default/db", profile: name }] },
+});
+let plans = 0;
+
+/** Each zone has one node of each pool. `planned` counts the nodes of the pool `data`. */
+async function planOf(objects: object[], fields: object, options: PlanOptions = {}, zones = ["a", "b", "c"]) {
+  const allocatable = { cpu: "8", memory: "32Gi" };
+  const nodePools = [
+    { name: "app", count: 1, price: 1, allocatable, labels: { role: "app" } },
+    { name: "data", count: 1, price: 4, allocatable, labels: { role: "data" } },
+  ];
+  const spec = {
+    horizon: "5m",
+    replications: 1,
+    controlPlane: { managed: true },
+    topology: { regions: [{ name: "r", zones: zones.map((name) => ({ name, nodePools })) }] },
+    workload: { objects, defaultTraffic: { rate: "10/s" } },
+    ...fields,
+  };
+  const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "s" }, spec };
+  const file = join(workspace.folder, workspace.write(`s-${++plans}.yaml`, JSON.stringify(scenario)));
+  const all = { simulate: false, survive: ["anyCentre"], out: `${file}-plan`, ...options } as const;
+  const plan = await findPlan(file, all, { workers: 0 });
+  if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
+  const { report } = plan;
+  const counts = report.byMonth?.months.at(-1)?.counts ?? report.plan.search.counts;
+  const planned = zones.reduce((sum, zone) => sum + (counts?.[`${zone}/data`] ?? 0), 0);
+  return { ...plan, planned, file: plan.planned?.text, answer: planAnswer(plan) };
+}
+
+describe("a plan by placement", () => {
+  it.each([
+    ["a Patroni cluster", profile("patroni"), {}, 2],
+    ["a quorum", profile("zookeeper"), {}, 3],
+    ["a quorum in each month", profile("zookeeper"), { months: 3, growth: 0.01 }, 3],
+    ["a StatefulSet without a profile", {}, {}, 3],
+    ["a StatefulSet under the loss of a node", {}, { survive: ["anyNode"] }, 3],
+    ["a StatefulSet without a loss", {}, { survive: [] }, 1],
+  ] as const)("has as many data nodes as %s needs", async (_, fields, options, nodes) => {
+    expect((await planOf([DB], fields, options)).planned).toBe(nodes);
+  });
+
+  it("says which rule decides the count, and confirms nothing", async () => {
+    const { answer } = await planOf([DB], profile("zookeeper"));
+    expect(answer.reasons[0]?.text).toMatch(
+      /fewer in a\/data, default\/db can lose its quorum in the loss of zone/,
+    );
+    expect(JSON.stringify(answer)).not.toMatch(/confirmed/i);
+  });
+
+  it("says that the limits would gather the replicas", async () => {
+    const pools = { "a/data": { max: 3 }, "b/data": { max: 3 }, "c/data": { max: 0 } };
+    const { answer } = await planOf([DB], { plan: { pools } });
+    expect(answer.verdict.join()).toContain(
+      "needs 3 zones that keep the replicas of default/db apart, as today",
+    );
+  });
+
+  it("names a quorum that today's nodes lose too", async () => {
+    const { report } = await planOf([DB], profile("zookeeper"), {}, ["a", "b"]);
+    expect(report.outagesAsToday).toMatchObject([{ kind: "quorum", of: "statefulset/default/db" }]);
+  });
+});
+
+describe("a simulated plan", () => {
+  const SIMULATED = { simulate: true };
+
+  it("keeps the spread that an objective needs, also if the objective names a failure of the file", async () => {
+    const web = workload("Deployment", "web", 2, app());
+    const fields = {
+      failures: [{ name: "node-lost", kind: "power", scope: { node: "a-app-0" }, at: "3m" }],
+      objectives: [{ metric: "rto", of: "deployment/default/web", atMost: "3m", under: "node-lost" }],
+    };
+    const { report, file } = await planOf([web, service("web")], fields, {
+      ...SIMULATED,
+      survive: ["anyNode"],
+    });
+    expect(report).toMatchObject({ settled: true });
+    expect(report.unreachable).toBeUndefined();
+    expect(file).toMatch(/under:[\s[-]+anyNode/);
+  });
+
+  it("waits for a long toleration", async () => {
+    const key = "node.kubernetes.io/unreachable";
+    const tolerations = [{ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1800 }];
+    const { answer } = await planOf([workload("Deployment", "web", 3, app({ tolerations }))], {}, SIMULATED);
+    expect(answer.label).toBe("CONFIRMED");
+  });
+
+  it("names the Service and the objective that today's nodes lose too", async () => {
+    const single = workload("StatefulSet", "one", 1, app());
+    const objectives = [{ metric: "rto", of: "statefulset/default/one", atMost: "3m" }];
+    const { report } = await planOf([single, service("one")], { objectives }, SIMULATED);
+    expect(report).toMatchObject({
+      settled: true,
+      unreachable: ["rto of statefulset/default/one"],
+      outagesAsToday: [{ kind: "service", of: "service/default/one" }],
+    });
+  });
+});
