@@ -15,7 +15,7 @@ export interface FailureGroup {
   /** Whether it is the first, and so the worst, group of its kind. */
   readonly isFirstOfKind: boolean;
   readonly members: readonly FailureOutcome[];
-  /** That of the slowest member, with the values of {@link shownOutcome}, the most failing requests and the total downtime. */
+  /** That of the slowest member, but with the worst of the other values and the total downtime. */
   readonly outcome: FailureOutcome;
 }
 
@@ -34,12 +34,19 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
     const label =
       members.length === 1 ? slowest.failure : `${kindText(slowest, terms)} (${failureCount(members)})`;
     const failing = slowest.failing === null ? null : Math.max(...members.map((one) => one.failing ?? 0));
+    const [noQuorum = null] = members.flatMap((one) => one.noQuorum ?? []).sort((a, b) => b.value - a.value);
     const downtimePerYear = totalDowntime(members);
     return {
       label,
       isFirstOfKind,
       members,
-      outcome: { ...slowest, failing, ...(downtimePerYear && { downtimePerYear }) },
+      outcome: {
+        ...slowest,
+        failing,
+        stores: worstStores(members),
+        noQuorum,
+        ...(downtimePerYear && { downtimePerYear }),
+      },
     };
   });
 }

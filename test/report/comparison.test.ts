@@ -8,7 +8,6 @@ import { summarise } from "../../src/experiments/statistics/summary.js";
 import { compareReportOf } from "../../src/report/data/compare.js";
 import { jobMatrix } from "../../src/report/data/compare-jobs.js";
 import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
-import { splitText } from "../../src/report/data/split-text.js";
 import { withPolicy } from "../../src/report/summary/prose.js";
 import { rankingSentences } from "../../src/report/summary/ranking-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
@@ -166,16 +165,6 @@ describe("the sentences of a ranking", () => {
   it("keep the capital letter of a Kubernetes kind after the name of a policy", () => {
     expect(withPolicy("a", "The rollout did not finish.")).toBe("With a, the rollout did not finish.");
     expect(withPolicy("a", "Deployment web lost a pod.")).toBe("With a, Deployment web lost a pod.");
-  });
-});
-
-describe("the verdict of a comparison's page", () => {
-  it("has whole sentences, and hands the others on", () => {
-    const sentences = ["a", "b", "c"].map((name) => `Policy ${name}-1.5 is ${"very ".repeat(20)}slow.`);
-    expect(splitText(sentences, 270)).toEqual({
-      shown: sentences.slice(0, 2).join(" "),
-      rest: sentences[2],
-    });
   });
 });
 

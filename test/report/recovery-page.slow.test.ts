@@ -76,7 +76,7 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     const page = await open(REPORT);
     const box = await page.locator(".advice").boundingBox();
     expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
-    expect(await page.innerText(".recovery")).toContain("… and 4 more failures");
+    expect(await page.innerText(".recovery")).toMatch(/a node lost \(\d+\)/);
     expect(await page.innerText(".recovery")).toMatch(/Downtime a year.*Expected availability of web: 99/s);
     const services = page.locator("section[aria-label=Services]");
     expect(await services.innerText()).toContain("not recovered");

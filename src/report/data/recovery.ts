@@ -131,7 +131,7 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
   const year: Column = { title: "Downtime a year", cell: (row) => ({ text: yearlyCell(row) }) };
   return [
     ...(tables.length > 1 ? [policy] : []),
-    { title: "Service", cell: serviceCell },
+    { title: "Service", cell: ({ of }) => ({ text: nameText(of) }) },
     { title: "Requests failing", cell: (row) => ({ text: failingCell(row) }) },
     { title: "RTO", cell: (row) => ({ text: rtoCell(row), health: rtoHealth(row) }) },
     ...storeColumns(tables),
@@ -143,11 +143,6 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
     ...(tables.some(({ yearly }) => yearly) ? [year] : []),
     { title: "Result", cell: (row) => objectivesCell(row, areAssumed) },
   ];
-}
-
-function serviceCell(row: RecoveryRow, outcome: FailureOutcome): RecoveryCell {
-  const others = row === outcome ? outcome.rows.length - 1 : 0;
-  return { text: nameText(row.of), note: others > 0 ? `and ${others} more` : undefined };
 }
 
 function rtoHealth({ rto, wasDown, missed }: RecoveryRow): Health | undefined {

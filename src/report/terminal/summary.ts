@@ -102,9 +102,14 @@ export function summaryParagraphs(
   }
   const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
   const findings = summary.facts.filter(
-    ({ isFinding, isStated, warns }) => isFinding && !isStated && (warns || !isBrief),
+    ({ isFinding, isStated, warns }) =>
+      isFinding && !isStated && (!isBrief || (warns && verdict.status === "warn")),
   );
-  const noteRanks = isBrief && verdict.status !== "warn" ? [2] : RANKS.notes;
+  // A note can be the reason for a WARN. Otherwise the causes of several failures matter more.
+  const areNotesLast = isBrief && verdict.status !== "warn";
+  const noted = showAll
+    ? []
+    : growing(areNotesLast ? [2] : RANKS.notes, notes.length, false, (count) => prose(notes.slice(0, count)));
   return [
     [whole(0, verdictLines(verdict, width))],
     ...caveats,
@@ -112,7 +117,7 @@ export function summaryParagraphs(
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
-    [showAll ? [] : growing(noteRanks, notes.length, false, (count) => prose(notes.slice(0, count)))],
+    [areNotesLast ? [] : noted],
     [whole(hasTable ? 9 : 1, services)],
     [
       whole(
@@ -125,6 +130,7 @@ export function summaryParagraphs(
     ],
     [causeSection(summary, line, showAll, isBrief)],
     [lossSection(summary, prose)],
+    [areNotesLast ? noted : []],
     [whole(7, prose([incident]))],
     ...findings
       .slice(0, showAll ? undefined : RANKS.findings.length)

@@ -133,16 +133,17 @@ function isSame(a: MetricRef, b: MetricRef): boolean {
   return a.metric === b.metric && a.of === b.of;
 }
 
-/** If objectives that name their failures are all met, it is the one under the failure with the worst value. */
+/** Of objectives that name their failures, it is the one under the failure with the worst value, unless only another is missed. */
 function objectiveOn({ input, results }: FactSources, name: MetricRef): EvaluatedObjective | undefined {
   const all = input.objectives.filter(
     ({ policy, of, objective, untested }) =>
       policy === results.policy && isSame({ metric: objective.metric, of }, name) && untested === undefined,
   );
   const worst = worstVerdict(all);
-  if (worst?.objective.under === undefined || worst.missedRuns > 0) return worst;
+  if (worst?.objective.under === undefined) return worst;
   const failure = results.spread(name)?.failure;
-  return worstVerdict(all.filter((one) => one.failure === failure)) ?? worst;
+  const own = worstVerdict(all.filter((one) => one.failure === failure));
+  return own !== undefined && own.met === worst.met ? own : worst;
 }
 
 /** Returns nothing if the runs did not measure the metric. */
