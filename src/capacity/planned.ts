@@ -48,7 +48,11 @@ export async function plannedPools(
     model.objects.some((one) => managedBy("Job", one));
   const isTested = all.some(({ metric }) => metric === NO_PENDING_PODS.metric);
   const objectives = mayWait || isTested ? own : [...own, NO_PENDING_PODS];
-  const reachable = withScenario(opened, { ...scenario, spec: { ...scenario.spec, objectives } });
+  // An ideal control plane does not notice a loss, so a scenario with one cannot have failures.
+  const { mode, ...settings } = scenario.spec.controlPlane ?? {};
+  const managed = mode === "ideal" &&
+    cluster.survive.length > 0 && { controlPlane: { ...settings, managed: true } };
+  const reachable = withScenario(opened, { ...scenario, spec: { ...scenario.spec, ...managed, objectives } });
   const planned = await plannedScenario(reachable, { ...task.now, ...counts }, cluster.survive);
   const unused = new Set(
     pools.flatMap(({ name, isCandidate }) => (isCandidate && !counts[name] ? name : [])),

@@ -63,6 +63,11 @@ describe("planned.yaml", () => {
     expect([nodes, model.seed, policies[0]?.name]).toEqual([4, "mine", "BestFit"]);
   });
 
+  it("has a control plane that notices the losses", async () => {
+    await plan("--survive anyZone", BUDGET.replace("managed: true", "mode: ideal"));
+    expect(planned().model.failures).toHaveLength(3);
+  });
+
   it("has no credential of an inline object", async () => {
     const objects = `      - { apiVersion: v1, kind: Secret, metadata: { name: db }, stringData: { password: hunter2 } }
       - { apiVersion: v1, kind: Pod, metadata: { name: lone }, spec: { containers: [{ name: a, image: a, env: [{ name: P, value: hunter2 }] }] } }\n`;

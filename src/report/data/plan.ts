@@ -36,7 +36,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
           ? []
           : [{ text: "", table }, ...(table.footnotes ?? []).map((text) => ({ text }))],
     },
-    { title: "What limits the result", notes: [...reasons, ...context] },
+    { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },
     ...questions,
   ].filter(({ notes }) => notes.length > 0);
   const { name, policy = "default" } = plan.report;

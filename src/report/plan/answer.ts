@@ -40,7 +40,8 @@ export interface PlanAnswer
   readonly questions: readonly PlanBlock[];
 }
 
-const NOT_SIMULATED = "This result is based on placement only; nothing was simulated.";
+const NOT_SIMULATED =
+  "This result is based on placement only. No objective was checked, because nothing was simulated.";
 
 export function planAnswer(plan: CapacityPlan): PlanAnswer {
   const answer = searchAnswer(plan);

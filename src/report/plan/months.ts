@@ -105,10 +105,11 @@ function headlines(report: MultiPoolReport, plan: MonthlyPlan, money: Money, ter
   }
   if (last === undefined || last.month === 0) return lines;
   const from = 1 + months.findLastIndex(({ counts }) => !isDeepEqual(counts, last.counts));
-  const need = `${nodesText(report, last.counts, terms)} from ${monthName(plan, from)}`;
+  const nodes = nodesText(report, last.counts, terms);
+  const need = from === 0 ? `keeps ${nodes}` : `has ${nodes} from ${monthName(plan, from)}`;
   const period = last.month === 12 ? "the year" : `the ${counted(last.month, "month")}`;
   const total = money.isMonthly ? `: ${money.format(totalOf(months.slice(1), money))} for ${period}` : "";
-  return [...lines, `${obstacle === undefined ? "The" : "Before that, the"} plan has ${need}${total}.`];
+  return [...lines, `${obstacle === undefined ? "The" : "Before that, the"} plan ${need}${total}.`];
 }
 
 function todayLine(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string {

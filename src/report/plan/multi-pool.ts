@@ -145,13 +145,14 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): PlanT
     .filter(({ name }) => (now[name] ?? 0) + (counts[name] ?? 0) > 0)
     .sort((a, b) => Number(!counts[a.name]) - Number(!counts[b.name]));
   const hasTypes = pools.some(({ type }) => type !== undefined);
-  const hasAlone = pools.length > 1 && Object.values(plan.alone).some((count) => count !== null);
-  const row = (name: string, type: string, today: string, planned: string, alone = ""): string[] => [
+  const alone = Object.values(plan.alone);
+  const hasAlone = pools.length > 1 && alone.length > 0 && !alone.includes(null);
+  const row = (name: string, type: string, today: string, planned: string, least = ""): string[] => [
     name,
     ...(hasTypes ? [type] : []),
     today,
     planned,
-    ...(hasAlone ? [alone] : []),
+    ...(hasAlone ? [least] : []),
   ];
   const today = costToday(report);
   const costRow = (name: string, months: number): string[] => {
