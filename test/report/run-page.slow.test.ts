@@ -53,7 +53,7 @@ describe("report.html", () => {
     expect(body).toMatch(/<h1>FAIL: The success rate of web is .*\n.* requests to web failed/);
     expect(body).toContain("Node a-w-1 lost its power at 2m, permanently.");
     expect(body).toMatch(/Objective availability of web at least 99.99 %: missed \([\d.]+ % on average/);
-    expect(body).toContain("Failure plug. Service: web; RTO: 50s;");
+    expect(body).toContain("Failure plug. Service: web; Requests failing: 17 %; RTO: 50s;");
     expect(page).toContain("default-src 'none'");
   });
 
