@@ -42,8 +42,16 @@ function harmsOf(outcomes: readonly FailureOutcome[]): Set<string> {
   return new Set(harms);
 }
 
+function pendingIn(outcomes: readonly FailureOutcome[], workloads: readonly string[]): string[] {
+  return outcomes.flatMap(({ failure, capacity }) =>
+    capacity.workloads.flatMap(({ of, pendingPods }) =>
+      pendingPods > 0 && workloads.includes(of) ? `${failure}: ${of}` : [],
+    ),
+  );
+}
+
 describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
-  const { scenario, manifests, survive } = generateOutageScenario(seed);
+  const { scenario, manifests, survive, movable } = generateOutageScenario(seed);
   const file = join(workspace.folder, workspace.write(`${seed}/scenario.yaml`, JSON.stringify(scenario)));
 
   it("has settled when the standard failures end, so that longer runs change no outcome", async () => {
@@ -56,36 +64,49 @@ describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
 
   it("gets a plan that `run` confirms with another seed, and that keeps what works today", async () => {
     const out = join(workspace.folder, `${seed}/plan`);
-    const quietly = (...args: string[]) => workspace.inProcess(...args, "--workers=0", "--quiet");
-    const run = (path: string, ...flags: string[]) => quietly("run", path, "--out", `${seed}/run`, ...flags);
-    const plan = await quietly("plan", file, `--survive=${survive}`, `--out=${out}`);
-    const kinds = survive.replace("anyZone", "anyCentre").split(",");
-    const failures = kinds.map((kind) => {
+    const plan = await workspace.inProcess(
+      "plan",
+      file,
+      "--survive",
+      ...survive,
+      "--workers=0",
+      `--out=${out}`,
+    );
+    const failures = survive.map((kind) => {
       const scope = { [kind.replace("any", "each")]: true };
-      return { name: kind, kind: "power", scope, at: "27m", separateRuns: true };
+      return { kind: "power", scope, at: "27m", separateRuns: true };
     });
-    const objectives = scenario.spec.objectives ?? [{ metric: "podsPendingAtEnd", atMost: 0 }];
-    const spec = { ...scenario.spec, horizon: "2h", failures, objectives };
+    const spec = { ...scenario.spec, horizon: "2h", failures };
     const today = join(
       workspace.folder,
       workspace.write(`${seed}/today.yaml`, JSON.stringify({ ...scenario, spec })),
     );
+    const triedIn = async (path: string, runSeed: string) =>
+      outcomesOf(await compiled(path, { seed: runSeed }));
     if (plan.code !== 0) {
+      // If no nodes are enough, today's are not either.
       expect(plan.code, plan.stderr).toBe(1);
-      expect((await run(today, "--replications=3")).code, plan.stdout).toBe(1);
+      expect(pendingIn(await triedIn(today, "1"), movable), plan.stdout).not.toEqual([]);
       return;
     }
     const planned = join(out, "planned.yaml");
-    for (const flags of [[], ["--seed=another"]]) {
-      const { code, stdout } = await run(planned, ...flags);
-      expect(code, `${plan.stdout}\n${stdout}`).toBe(0);
+    for (const runSeed of ["1", "another"]) {
+      const run = await workspace.inProcess(
+        "run",
+        planned,
+        `--seed=${runSeed}`,
+        "--workers=0",
+        "--out",
+        `${seed}/run`,
+      );
+      expect(run.code, `${plan.stdout}\n${run.stdout}${run.stderr}`).toBe(0);
     }
-    const harmedIn = async (path: string, runSeed: string) =>
-      harmsOf(outcomesOf(await compiled(path, { seed: runSeed })));
-    const harms = await harmedIn(planned, "another");
+    const outcomes = await triedIn(planned, "another");
+    expect(pendingIn(outcomes, movable), plan.stdout).toEqual([]);
+    const harms = harmsOf(outcomes);
     // Today's nodes may be spared by the luck of one placement.
     for (const runSeed of ["another", "1", "third"])
-      if (harms.size > 0) for (const harm of await harmedIn(today, runSeed)) harms.delete(harm);
+      if (harms.size > 0) for (const harm of harmsOf(await triedIn(today, runSeed))) harms.delete(harm);
     expect([...harms], plan.stdout).toEqual([]);
   });
 

@@ -43,7 +43,12 @@ describe("the time to settle", () => {
         kind: "StatefulSet",
         spec: {
           actors: [
-            { name: "on-call", when: { nodeNotReadyFor: "1m" }, after: "40m", do: [{ deleteNode: "observed" }] },
+            {
+              name: "on-call",
+              when: { nodeNotReadyFor: "1m" },
+              after: "40m",
+              do: [{ deleteNode: "observed" }],
+            },
           ],
         },
       },

@@ -3,6 +3,7 @@
  * a tainted pool, long tolerations and slow starts.
  */
 import { type RandomStream, RandomStreams } from "../../src/engine/random.js";
+import type { Survival } from "../../src/outages/survivals.js";
 import { LABEL_ZONE } from "../../src/topology/topology.js";
 import { pick } from "./applications.js";
 
@@ -12,8 +13,9 @@ export interface OutageScenario {
   /** The whole scenario file, without failures. */
   readonly scenario: Manifest & { readonly spec: Manifest };
   readonly manifests: readonly Manifest[];
-  /** The value of `--survive`. */
-  readonly survive: string;
+  readonly survive: readonly Survival[];
+  /** The Deployments that must get all their pods back after a loss. */
+  readonly movable: readonly string[];
 }
 
 interface Workload {
@@ -23,6 +25,7 @@ interface Workload {
   readonly cpu: string;
   readonly hasVolume: boolean;
   readonly isOnDataPool: boolean;
+  readonly whenUnsatisfiable: string | undefined;
   readonly application?: string | undefined;
 }
 
@@ -40,6 +43,7 @@ const CONTROL_PLANE = {
   },
 };
 
+const SPREADS = [undefined, "ScheduleAnyway", "DoNotSchedule"];
 const STORAGE_CLASS = {
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
@@ -65,6 +69,7 @@ export function generateOutageScenario(seed: string): OutageScenario {
       cpu: pick(random, ["500m", "1"]),
       hasVolume: random.below(2) === 0,
       isOnDataPool: hasDataPool,
+      whenUnsatisfiable: pick(random, SPREADS),
       application,
     };
   });
@@ -72,8 +77,27 @@ export function generateOutageScenario(seed: string): OutageScenario {
     const replicas = pick(random, [1, 2, 4, 6]);
     const hasVolume = replicas === 1 && random.below(2) === 0;
     const cpu = pick(random, ["500m", "1", "1500m"]);
-    return { kind: "Deployment", name: `web-${index}`, replicas, cpu, hasVolume, isOnDataPool: false };
+    const whenUnsatisfiable = pick(random, SPREADS);
+    return {
+      kind: "Deployment",
+      name: `web-${index}`,
+      replicas,
+      cpu,
+      hasVolume,
+      isOnDataPool: false,
+      whenUnsatisfiable,
+    };
   });
+  const survive = pick<Survival[]>(random, [
+    ["anyCentre"],
+    ["anyCentre"],
+    ["anyNode"],
+    ["anyNode", "anyCentre"],
+  ]);
+  // No number of nodes brings these pods back from a lost zone, so a plan asks the user to list them.
+  const pinned = services.filter(
+    (one) => survive.includes("anyCentre") && (one.hasVolume || one.whenUnsatisfiable === "DoNotSchedule"),
+  );
   const manifests = [
     STORAGE_CLASS,
     ...[...databases, ...services].flatMap((one) => manifestsOf(one, random)),
@@ -114,6 +138,7 @@ export function generateOutageScenario(seed: string): OutageScenario {
       ...(random.below(2) === 0 && { calls: [{ from: "deployment/default/web-0", to: "default/db-0" }] }),
     },
     ...(random.below(2) === 0 && { objectives: [rto] }),
+    plan: { allowPending: pinned.map(({ name }) => `default/${name}-*`) },
   };
   return {
     scenario: {
@@ -123,7 +148,8 @@ export function generateOutageScenario(seed: string): OutageScenario {
       spec,
     },
     manifests,
-    survive: pick(random, ["anyZone", "anyZone", "anyNode", "anyNode,anyZone"]),
+    survive,
+    movable: services.filter((one) => !pinned.includes(one)).map(({ name }) => `deployment/default/${name}`),
   };
 }
 
@@ -153,10 +179,12 @@ function manifestsOf(workload: Workload, random: RandomStream): Manifest[] {
   ];
 }
 
-function podSpecOf({ kind, name, cpu, isOnDataPool }: Workload, random: RandomStream): Manifest {
+function podSpecOf(
+  { kind, name, cpu, isOnDataPool, whenUnsatisfiable }: Workload,
+  random: RandomStream,
+): Manifest {
   const tolerationSeconds = pick(random, [300, 300, 30, 900, 2400]);
   const initialDelaySeconds = pick(random, kind === "StatefulSet" ? [0, 0, 200] : [0, 0, 200, 900]);
-  const whenUnsatisfiable = pick(random, [undefined, "ScheduleAnyway", "DoNotSchedule"]);
   const spread = {
     maxSkew: 1,
     topologyKey: LABEL_ZONE,
