@@ -117,13 +117,15 @@ function outagesIn({ quorums, stores, rows }: FailureOutcome): Harm[] {
 
 /**
  * A lost pod that gets no replacement leaves no Pending pod. That is normal for a StatefulSet, which waits for the node.
+ * Nor does any number of nodes free a volume that is attached to the lost one.
  * The `allowPending` patterns match pod names, so they are tested against the workload's name with `-0` appended.
  */
 function strandedIn(outcome: FailureOutcome | undefined, allowPending: readonly string[]): Shortfall[] {
   const patterns = allowPending.map(namePattern);
-  return (outcome?.capacity.workloads ?? []).filter(({ of, missingPods, pendingPods }) => {
+  return (outcome?.capacity.workloads ?? []).filter(({ of, missingPods, pendingPods, cause }) => {
     const controller = workloadKindOfSubject(of)?.controller;
-    const mayWait = patterns.some((pattern) => pattern.test(`${qualifiedName(of)}-0`));
+    const mayWait =
+      cause === "silentNode" || patterns.some((pattern) => pattern.test(`${qualifiedName(of)}-0`));
     return (
       (controller === "Deployment" || controller === "ReplicaSet") && missingPods > pendingPods && !mayWait
     );

@@ -1,7 +1,9 @@
 /** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
+
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import { loadPolicy } from "../policies/load.js";
 import { registryWith } from "../policies/registry.js";
@@ -79,6 +81,9 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       `${flag}: expected a workload with a HorizontalPodAutoscaler, but ${given.file} has none${hint}`,
     ]);
   }
+  const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model).objects;
+  const used = new Set(model.traffic.map(({ namespace, service }) => `service/${namespace}/${service}`));
+  const services = today.filter((one) => one.kind === "Service").filter((one) => used.has(subjectOf(one)));
   const cluster = new PlanCluster(sizing.applyTo(model), {
     profiles: policy.profiles,
     registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file)]),
@@ -86,11 +91,9 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     survive,
     allowPending,
     drained: options.drained ?? 0,
-  }).keepingToday(
-    replicaRules(model),
-    now,
-    sizingOf(model.objects, policy.profiles, {}).applyTo(model).objects,
-  );
+  })
+    .keepingToday(replicaRules(model), now, today)
+    .keepingServices(services, now, today);
   const isKeepingZones = options.pool === undefined && keepsZones(scenario, survive);
   return {
     opened,

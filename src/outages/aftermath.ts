@@ -76,6 +76,7 @@ function shortfallsIn({ failures, conditions = [] }: OutageRun): Shortfall[] {
   for (const { of, condition, amount } of conditions)
     if (condition === "unscheduled") change(of, ({ pendingPods }) => ({ pendingPods: pendingPods + amount }));
   for (const { of, condition, cause, untilUs } of conditions)
-    if (condition === "notReplaced" && untilUs === null && found.has(of)) change(of, () => ({ cause }));
+    if ((condition === "notReplaced" || condition === "volume") && untilUs === null && found.has(of))
+      change(of, () => ({ cause }));
   return [...found.values()];
 }

@@ -119,3 +119,48 @@ describe("a simulated plan", () => {
     });
   });
 });
+
+describe("a pod that no number of nodes brings back", () => {
+  const onApp = { nodeSelector: { role: "app" } };
+
+  it("keeps its node while nothing fails, although it may stay Pending", async () => {
+    const objects = [DB, workload("Deployment", "web", 2, app(onApp))];
+    const appNodes = async (all: object[]) => {
+      const { report } = await planOf(all, { plan: { allowPending: ["default/web-*"] } });
+      return ["a", "b", "c"].reduce(
+        (sum, zone) => sum + (report.plan.search.counts?.[`${zone}/app`] ?? 0),
+        0,
+      );
+    };
+    expect(await appNodes([...objects, service("web")])).toBeGreaterThan(0);
+    expect(await appNodes(objects)).toBe(0);
+  });
+
+  it("does not raise the counts if its volume stays attached to the lost node", async () => {
+    const resources = { requests: { storage: "1Gi" } };
+    const objects = [
+      {
+        apiVersion: "storage.k8s.io/v1",
+        kind: "StorageClass",
+        metadata: { name: "disk" },
+        provisioner: "ebs.csi.aws.com",
+        volumeBindingMode: "WaitForFirstConsumer",
+      },
+      {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: "files" },
+        spec: { accessModes: ["ReadWriteOnce"], storageClassName: "disk", resources },
+      },
+      workload(
+        "Deployment",
+        "web",
+        1,
+        app({ volumes: [{ name: "f", persistentVolumeClaim: { claimName: "files" } }] }),
+      ),
+      service("web"),
+    ];
+    const { report } = await planOf(objects, {}, { simulate: true, survive: ["anyNode"] }, ["a"]);
+    expect(report).toMatchObject({ settled: true, outagesAsToday: [{ of: "service/default/web" }] });
+  });
+});

@@ -12,6 +12,7 @@ import { newMetadata } from "../../kube/api/metadata.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
+import type { Service } from "../../kube/api/services.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
@@ -87,6 +88,8 @@ export interface PlanClusterOptions extends ClusterOptions {
    * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
    */
   readonly allowPending?: readonly string[];
+  /** Their pods may stay Pending only after a loss. `keepingServices` sets it. */
+  readonly served?: readonly Service[];
   /**
    * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
    */
@@ -196,6 +199,22 @@ export class PlanCluster {
     });
   }
 
+  /**
+   * Returns a copy on which the Services whose pods all run on `now` keep them while nothing fails. Otherwise
+   * `allowPending`, which a pod that is tied to a zone needs, would let a plan remove all the nodes of a Service.
+   */
+  keepingServices(
+    services: readonly Service[],
+    now: Counts,
+    objects: readonly KubernetesObject[],
+  ): PlanCluster {
+    if (this.#allowPending.length === 0 || services.length === 0) return this;
+    const pending = [...this.with({ objects }).place(now).pods].filter(({ node }) => node === undefined);
+    return this.with({
+      served: services.filter((one) => !pending.some(({ object }) => selects(one, object))),
+    });
+  }
+
   /** Says how well the placements keep the rules for replicas. */
   exposures(counts: Counts, samples: readonly Sample[]): Exposure[] {
     return exposuresOf(this.#options.today?.rules ?? [], this.losses(counts), samples);
@@ -275,8 +294,9 @@ export class PlanCluster {
       cluster.nodes.map((node) => [poolOfNode.get(node.metadata.name) ?? node.metadata.name, node]),
     );
     return demandOf(cluster, nodes, {
-      mayStayPending: ({ key, object }) => this.#mayStayPending(key, object),
-      isReplaced: ({ object }) => fateOnFailedNode(object, this.#objectAt) === "replaced",
+      mayStayPending: ({ key, object }) => this.#mayStayPending(key, object) && !this.#isServed(object),
+      isReplaced: ({ key, object }) =>
+        !this.#mayStayPending(key, object) && fateOnFailedNode(object, this.#objectAt) === "replaced",
     });
   }
 
@@ -367,7 +387,7 @@ export class PlanCluster {
 
   /** Returns the first state in which pods stay Pending. */
   #shortfall(counts: Counts, { placed, objects }: Placed, first: string | undefined): FitResult | undefined {
-    const now = this.left(placed);
+    const now = this.left(placed, true);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };
     const { drained: count = 0 } = this.#options;
     for (const nodes of count === 0 ? [] : drainSets(placed, count)) {
@@ -423,13 +443,19 @@ export class PlanCluster {
     return lossesOf(this.nodes(counts), this.#options.survive);
   }
 
-  /** Returns the Pending pods that are not allowed to wait. */
-  left(cluster: PlacementCluster): PendingPod[] {
+  /** Returns the Pending pods that are not allowed to wait. `isIntact` means that no node is lost or drained. */
+  left(cluster: PlacementCluster, isIntact = false): PendingPod[] {
     const pods = [...cluster.pods].filter(
       ({ key, object, info, node }) =>
-        node === undefined && !info.terminating && !this.#mayStayPending(key, object),
+        node === undefined &&
+        !info.terminating &&
+        (!this.#mayStayPending(key, object) || (isIntact && this.#isServed(object))),
     );
     return pendingPods(cluster, pods);
+  }
+
+  #isServed(pod: Pod): boolean {
+    return this.#options.served?.some((service) => selects(service, pod)) === true;
   }
 
   #mayStayPending(key: string, { metadata }: Pod): boolean {
@@ -437,6 +463,15 @@ export class PlanCluster {
     if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
     return this.#allowPending.some((pattern) => pattern.test(key));
   }
+}
+
+function selects({ metadata, selector = {} }: Service, { metadata: { namespace, labels } }: Pod): boolean {
+  const wanted = Object.entries(selector);
+  return (
+    namespace === metadata.namespace &&
+    wanted.length > 0 &&
+    wanted.every(([key, value]) => labels[key] === value)
+  );
 }
 
 /** A preempted pod without a controller is gone and not Pending. It is added again, so that it still needs a node. */
