@@ -42,11 +42,16 @@ export function placingAsMuch(
       // To place less CPU and more GPUs is a trade, and not less work.
       return isBelow(resource, policy, most) && !resources.some((other) => isBelow(other, most, policy, 0));
     });
+  const unallocated = (policy: string): number =>
+    Math.max(
+      Number.EPSILON,
+      ...resources.map((own) => (own.at(-1)?.mean ?? 0) - (rowOf(own, policy)?.mean ?? 0)),
+    );
   const short = new Map(
     pending
       .filter((own) => own.mean !== 0)
       .filter((own) => (!hasPlaceholders && leavesMorePods(own)) || allocatesLess(own.policy))
-      .map(({ policy, mean }) => [policy, mean]),
+      .map(({ policy, mean }) => [policy, resources.length > 0 ? unallocated(policy) : mean]),
   );
   return { merit: "placement", cost: (name) => short.get(name) ?? 0 };
 }

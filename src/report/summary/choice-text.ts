@@ -180,12 +180,15 @@ function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyCho
   const avoid = `Avoid ${listText(names)}`;
   const verb = (singular: string, plural: string): string => (names.length === 1 ? singular : plural);
   const count = (value: number | null | undefined): string => amountText(value ?? 0, "times");
-  const upTo = names.length === 1 ? "" : "up to ";
   switch (fault) {
     case "finished":
       return `No run finished with ${listText(names)}.`;
-    case "placement":
-      return `${avoid}, which ${verb("places", "place")} less of the workload: ${upTo}${count(worst?.pendingPods)} Pending at the end, against ${count(best?.pendingPods)} with ${best?.policy}.`;
+    case "placement": {
+      // A policy can leave fewer pods Pending, but larger ones.
+      const hasMore = names.length === 1 && (worst?.pendingPods ?? 0) > (best?.pendingPods ?? 0);
+      const pending = `: ${count(worst?.pendingPods)} Pending at the end, against ${count(best?.pendingPods)} with ${best?.policy}`;
+      return `${avoid}, which ${verb("places", "place")} less of the workload${hasMore ? pending : ""}.`;
+    }
     case "jobs":
       return `${avoid}, which ${verb("completes", "complete")} fewer jobs: ${count(worst?.completedJobs)}, against ${count(best?.completedJobs)} with ${best?.policy}.`;
     case "objectives":
