@@ -44,6 +44,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     short === undefined && metric
       ? metricPhrase(metric, worst.of)
       : metricTitle(short ?? objective.metric, worst.of);
+  if (worst.untested) return `An objective on the ${short ?? title} was ${untestedText(verdicts)}.`;
   if (worst.runs === 0)
     return `The objective on the ${title} ${met || worst.sharedWith ? "was" : "is missed:"} ${untestedText(verdicts)}.`;
   const untested = verdicts.group.find((one) => one.untested);
