@@ -59,8 +59,12 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
   const runs = result.replications;
   const [policy = ""] = result.header.policies;
   const outcome = recoveryTable({ ...trialFactsOf(model), runs, verdicts }, policy)?.failures[0];
-  const isLeft = ({ outcome, workload }: PodRow): boolean =>
-    outcome === "Pending" && rules.mustRun.has(qualifiedName(workload));
+  // The pods of a Service must run while nothing fails, even if they may wait after a loss.
+  const waiting = outcome === undefined ? [] : rules.allowPending.map(namePattern);
+  const isLeft = ({ outcome, workload, pod }: PodRow): boolean =>
+    outcome === "Pending" &&
+    rules.mustRun.has(qualifiedName(workload)) &&
+    !waiting.some((one) => one.test(pod));
   const shortfalls = strandedIn(outcome, rules.allowPending);
   const stranded = shortfalls.map(
     ({ of, missingPods, pendingPods }) => [of, missingPods - pendingPods] as const,

@@ -136,6 +136,18 @@ describe("a pod that no number of nodes brings back", () => {
     expect(await appNodes(objects)).toBe(0);
   });
 
+  it("may stay Pending in the simulation of a loss", async () => {
+    const pinned = workload(
+      "Deployment",
+      "web",
+      1,
+      app({ nodeSelector: { "topology.kubernetes.io/zone": "a" } }),
+    );
+    const fields = { plan: { allowPending: ["default/web-*"] } };
+    const { report } = await planOf([pinned, service("web")], fields, { simulate: true });
+    expect(report).toMatchObject({ settled: true, outagesAsToday: [{ of: "service/default/web" }] });
+  });
+
   it("does not raise the counts if its volume stays attached to the lost node", async () => {
     const resources = { requests: { storage: "1Gi" } };
     const objects = [

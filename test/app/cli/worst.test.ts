@@ -40,7 +40,15 @@ describe("seatrial worst", () => {
         .replace("mode: full", "managed: true")
         .replace("horizon: 1m", "horizon: 4m");
       workspace.write(file, text.replace("  workload:", `${second}  workload:`));
-      return workspace.inProcess("worst", file, "--out=early.yaml", "--tries=8", "--most=1", "--workers=0");
+      return workspace.inProcess(
+        "worst",
+        file,
+        "--out",
+        "early.yaml",
+        "--tries=8",
+        "--most=1",
+        "--workers=0",
+      );
     };
     expect(await search("1h")).toMatchObject({ code: 0 });
     expect(await search("5m")).toMatchObject({ code: 1 });
