@@ -2,8 +2,10 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
-import { runTrials } from "../../src/check/trials/run-trials.js";
+import { bestPlacement } from "../../src/check/trials/placement.js";
+import { setupOf } from "../../src/check/trials/setup.js";
 import { Simulator } from "../../src/check/trials/simulator.js";
+import { Trials } from "../../src/check/trials/trials.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
@@ -115,11 +117,11 @@ describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
     let compared = 0;
     for (const job of jobsFor(manifests).map((pending) => pending.job())) {
       const simulator = new Simulator(job);
-      const { observations } = runTrials({ ...job, parts: 1 }, 0);
+      const setup = setupOf(job, simulator);
+      const { observations } = new Trials(setup, simulator).failures(bestPlacement(setup, simulator));
       const known = new Map<string, FailureOutcome | undefined>();
       for (const { trial, service, figures, replay } of observations) {
-        if (service === undefined || !["zoneOutage", "zonePartition", "nodeFailure"].includes(trial.kind))
-          continue;
+        if (service === undefined) continue;
         const key = JSON.stringify(replay);
         if (!known.has(key))
           known.set(key, outcomesOf({ model: simulator.compile(replay), policies, replications: 1 })[0]);
