@@ -18,11 +18,12 @@ import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
 import { objectivesText, webhookText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
+import { objectiveKey, type SetAside } from "./set-aside.js";
 
 /** A harm that today's nodes may have too. `key` identifies it in the runs of other nodes. */
 export type Harm = { readonly key: string; readonly replication: number } & (
   | Outage
-  | { readonly kind: "objective"; readonly name: string; readonly detail: string }
+  | ({ readonly kind: "objective"; readonly detail: string } & SetAside)
 );
 
 export interface Findings {
@@ -81,7 +82,7 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
     left: failing?.pods.filter(isLeft) ?? [],
     stranded,
     replication: failing?.replication,
-    harms: [...verdicts.filter(isMissed).map(harmOf), ...(outcome ? outagesIn(outcome) : [])],
+    harms: [...missesIn(verdicts), ...(outcome ? outagesIn(outcome) : [])],
     detail: objectivesText(verdicts.filter(({ met }) => met)),
     binding: bindingOfRuns(runs)[0]?.text,
     cause: lasting ?? (webhook && webhookText(webhook)),
@@ -96,9 +97,21 @@ function isMissed({ met, runs, objective }: Verdict): boolean {
   return !met && (runs > 0 || METRICS.Scenario.find(objective.metric)?.onlyAfterFailure !== true);
 }
 
-function harmOf({ objective: { metric, of: pattern, atLeast, atMost }, of, detail }: Verdict): Harm {
-  const name = pattern === "cluster" ? metric : `${metric} of ${pattern}`;
-  return { kind: "objective", key: [name, of, atLeast, atMost].join(), replication: 0, name, detail };
+function missesIn(verdicts: readonly Verdict[]): Harm[] {
+  return [...groupedBy(verdicts, ({ objective }) => objectiveKey(objective))].flatMap(([key, own]) => {
+    const metBy = own.flatMap(({ met, of, objective }) => (met && of !== objective.of ? of : []));
+    return own.filter(isMissed).map(({ objective, of, detail }): Harm => {
+      return {
+        kind: "objective",
+        key: `${key} ${of}`,
+        replication: 0,
+        detail,
+        objective,
+        missedBy: [of],
+        metBy,
+      };
+    });
+  });
 }
 
 function outagesIn({ quorums, stores, rows }: FailureOutcome): Harm[] {

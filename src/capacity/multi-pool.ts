@@ -32,6 +32,7 @@ import { prove } from "./proof.js";
 import { answerQuestions, type PlanAnswers } from "./questions.js";
 import type { SearchResult } from "./search/search.js";
 import { costOf, countsOf, pointOf } from "./search/space.js";
+import { type SetAside, setAsideFields } from "./set-aside.js";
 import { type PlanSetup, setUpPlan } from "./setup.js";
 import { type SizeAnswer, sizesOf } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
@@ -54,6 +55,7 @@ interface Verification {
   readonly losses?: number;
   /** The objectives that today's nodes miss, and twice the planned nodes too. */
   readonly unreachable?: readonly string[];
+  readonly setAside?: readonly SetAside[];
   /** What does not survive a loss on the planned nodes, and does not today either. */
   readonly outagesAsToday?: readonly KnownOutage[];
   /** The number of other seeds with which the simulations were repeated. */
@@ -184,7 +186,7 @@ export async function planMultiPool(
 }
 
 async function plannedOf(
-  { plan, byMonth, unreachable = [] }: MultiPoolReport,
+  { plan, byMonth, setAside }: MultiPoolReport,
   setup: PlanSetup,
   timeline: Timeline | undefined,
   folder: string,
@@ -193,7 +195,7 @@ async function plannedOf(
   const { counts } = plan.search;
   const peak = timeline && byMonth?.months[peakMonth(timeline, byMonth.length)];
   if (byMonth === undefined || timeline === undefined || peak === undefined)
-    return counts === null ? undefined : plannedPools(setup, { counts, unreachable }, folder, applyTo);
+    return counts === null ? undefined : plannedPools(setup, { counts, setAside }, folder, applyTo);
   const grown = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
   return { ...(await plannedPools(setup, { ...byMonth, ...peak }, folder, grown)), month: peak.month };
 }
@@ -250,7 +252,7 @@ async function verified(
   if (search.counts === null || planner.cluster.nodes(search.counts).length === 0 || isAborted(execution))
     return unverified;
   try {
-    const { counts, unreachable, outagesAsToday, ...proof } = await prove(
+    const { counts, setAside, outagesAsToday, ...proof } = await prove(
       search.counts,
       search,
       planner,
@@ -266,7 +268,7 @@ async function verified(
       simulated: true,
       search: { ...search, counts: countsOf(planner.space, point), cost, proven: search.proven && !isRaised },
       losses: planner.cluster.losses(counts).length,
-      ...(unreachable.length > 0 && { unreachable }),
+      ...(setAside.length > 0 && setAsideFields(setAside)),
       ...(outagesAsToday.length > 0 && { outagesAsToday }),
       ...(isRaised ? { byPlacement: { nodes: workersIn(pools, search.counts), cost: search.cost } } : {}),
     };

@@ -15,6 +15,7 @@ import { overridesBetween } from "./overrides.js";
 import { PLAN_FILES } from "./plan-folder.js";
 import type { PlanExecution } from "./plan-options.js";
 import { scenarioText } from "./scenario-file.js";
+import { type SetAside, withoutSetAside } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
 import { plannedScenario, withScenario } from "./variant.js";
 
@@ -32,28 +33,29 @@ const NO_PENDING_PODS = { metric: "podsPendingAtEnd", atMost: 0 };
 /** Tests the counts against the losses to survive, without the objectives that no number of nodes meets. */
 export async function plannedPools(
   { opened, cluster, model, pools, task }: PlanSetup,
-  { counts, unreachable }: { readonly counts: Counts; readonly unreachable: readonly string[] },
+  { counts, setAside = [] }: { readonly counts: Counts; readonly setAside?: readonly SetAside[] | undefined },
   folder: string,
   resize: (model: Model) => Model,
 ): Promise<PlannedFile> {
   const { scenario } = opened.parsed;
-  const { objectives: all = [], plan } = scenario.spec;
-  const own = all.filter(
-    ({ metric, of = "cluster" }) => !unreachable.includes(of === "cluster" ? metric : `${metric} of ${of}`),
-  );
+  const { objectives: own = [], plan } = scenario.spec;
   // The plan has a node for every pod, which objectives on requests alone would not test.
   const mayWait =
     plan?.allowPending?.length ||
     model.arrivals.length > 0 ||
     model.objects.some((one) => managedBy("Job", one));
-  const isTested = all.some(({ metric }) => metric === NO_PENDING_PODS.metric);
+  const isTested = own.some(({ metric }) => metric === NO_PENDING_PODS.metric);
   const objectives = mayWait || isTested ? own : [...own, NO_PENDING_PODS];
   // An ideal control plane does not notice a loss, so a scenario with one cannot have failures.
   const { mode, ...settings } = scenario.spec.controlPlane ?? {};
   const managed = mode === "ideal" &&
     cluster.survive.length > 0 && { controlPlane: { ...settings, managed: true } };
-  const reachable = withScenario(opened, { ...scenario, spec: { ...scenario.spec, ...managed, objectives } });
-  const planned = await plannedScenario(reachable, { ...task.now, ...counts }, cluster.survive);
+  const tested = withScenario(opened, { ...scenario, spec: { ...scenario.spec, ...managed, objectives } });
+  const { spec, ...head } = await plannedScenario(tested, { ...task.now, ...counts }, cluster.survive);
+  const planned = {
+    ...head,
+    spec: { ...spec, objectives: withoutSetAside(spec.objectives ?? [], setAside) },
+  };
   const unused = new Set(
     pools.flatMap(({ name, isCandidate }) => (isCandidate && !counts[name] ? name : [])),
   );

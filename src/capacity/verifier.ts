@@ -10,6 +10,7 @@ import { gatheringText, objectivesText, outagesText, strandedText } from "./deta
 import type { Findings, Harm } from "./findings.js";
 import { type Candidate, type Case, LossSimulator, type SimulatorSetup } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
+import { objectiveName, type SetAside } from "./set-aside.js";
 
 /** The result of simulating one set of node counts, with one power failure or with none. */
 export interface Proof {
@@ -51,8 +52,7 @@ export interface Verification {
   readonly proofs: readonly Proof[];
   /** The number of other seeds with which everything was simulated again. */
   readonly otherSeeds: number;
-  /** The objectives that today's nodes miss, and twice these nodes too. */
-  readonly unreachable: readonly string[];
+  readonly setAside: readonly SetAside[];
   readonly outagesAsToday: readonly KnownOutage[];
 }
 
@@ -81,12 +81,12 @@ export class Verifier {
    */
   async verify(counts: Counts, first?: string, isQuick = false): Promise<Verification> {
     const proofs: Proof[] = [];
-    const unreachable = new Set<string>();
+    const setAside: SetAside[] = [];
     const outages = new Map<string, KnownOutage>();
     const result = (otherSeeds: number, failed?: Proof): Verification => ({
       proofs: failed ? [...proofs, failed] : proofs,
       otherSeeds,
-      unreachable: [...unreachable],
+      setAside,
       outagesAsToday: [...outages.values()],
     });
     const arrangements = new Set<string>();
@@ -101,7 +101,7 @@ export class Verifier {
         const fresh: Harm[] = [];
         for (const harm of findings.harms) {
           if (lacksPods(findings) || !(await this.#baseline.accepts(harm, one, seeds))) fresh.push(harm);
-          else if (harm.kind === "objective") unreachable.add(harm.name);
+          else if (harm.kind === "objective") setAside.push(harm);
           else if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: one.loss?.name });
         }
         if (lacksPods(findings) || fresh.length > 0)
@@ -182,7 +182,9 @@ export class Verifier {
       workloads: [...new Set(subjects.map(qualifiedName))],
       ...(binding !== undefined && { binding }),
       ...(isHopeless && one.loss && { hopeless: `with ${one.loss.name} lost, ${cause}` }),
-      ...(findings.replication === undefined && { missed: [...new Set(missed.map(({ name }) => name))] }),
+      ...(findings.replication === undefined && {
+        missed: [...new Set(missed.map(({ objective }) => objectiveName(objective)))],
+      }),
       ...(outages.length > 0 && { outages }),
       ...(replay !== undefined && { replay }),
     };

@@ -3,7 +3,15 @@ import { Baseline } from "../../src/capacity/baseline.js";
 import type { Findings, Harm } from "../../src/capacity/findings.js";
 import type { Case, TrialLoss } from "../../src/capacity/loss-simulator.js";
 
-const OBJECTIVE: Harm = { kind: "objective", key: "rto", replication: 0, name: "rto", detail: "" };
+const OBJECTIVE: Harm = {
+  kind: "objective",
+  key: "rto",
+  replication: 0,
+  detail: "",
+  objective: { metric: "rto", of: "*", atMost: 1 },
+  missedBy: [],
+  metBy: [],
+};
 const OUTAGE: Harm = { kind: "service", key: "web", replication: 0, of: "service/shop/web" };
 const LOSSES = ["a", "b", "c"].map(
   (name): TrialLoss => ({

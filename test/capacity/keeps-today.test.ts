@@ -1,6 +1,7 @@
 /** Plans small clusters whose cheapest nodes would give up something that works today. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
@@ -117,6 +118,21 @@ describe("a simulated plan", () => {
       unreachable: ["rto of statefulset/default/one"],
       outagesAsToday: [{ kind: "service", of: "service/default/one" }],
     });
+  });
+
+  it("sets an objective aside only for the workloads that miss it, and keeps a looser one", async () => {
+    const objects = [workload("Deployment", "one", 1, app()), service("one"), DB, service("db")];
+    const looser = { metric: "rto", of: "*", atMost: "10m" };
+    const objectives = [{ ...looser, atMost: "3m" }, looser];
+    const { file = "", answer } = await planOf(objects, { objectives }, SIMULATED);
+    expect(parse(file).spec.objectives).toEqual([
+      { metric: "rto", of: "statefulset/default/db", atMost: "3m" },
+      looser,
+      { metric: "podsPendingAtEnd", atMost: 0 },
+    ]);
+    expect(answer.warnings.join()).toContain(
+      "misses the objective for recovery time (RTO) of one (at most 3m).",
+    );
   });
 });
 

@@ -11,6 +11,7 @@ import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
 import { prove, shortfallOf } from "../proof.js";
 import { costOf, pointOf } from "../search/space.js";
+import { type SetAside, setAsideFields } from "../set-aside.js";
 import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
@@ -66,6 +67,7 @@ interface Simulation {
   readonly simulated: readonly number[];
   /** The objectives that today's nodes miss, and twice the planned nodes too. */
   readonly unreachable: readonly string[];
+  readonly setAside?: readonly SetAside[];
   /** What does not survive a loss on the planned nodes, and does not today either. */
   readonly outagesAsToday?: readonly KnownOutage[];
   readonly failure?: string | FitResult | undefined;
@@ -145,11 +147,11 @@ function unsimulated(timeline: Timeline, schedule: Schedule): Simulation {
 }
 
 async function simulate(timeline: Timeline, placed: Schedule, input: SimulatorSetup): Promise<Simulation> {
-  const unreachable = new Set<string>();
+  const setAside: SetAside[] = [];
   const outages = new Map<string, KnownOutage>();
   const accepted = new Set<string>();
   const harms = () => ({
-    unreachable: [...unreachable],
+    ...setAsideFields(setAside),
     ...(outages.size > 0 && { outagesAsToday: [...outages.values()] }),
   });
   let failure: Simulation["failure"];
@@ -168,7 +170,7 @@ async function simulate(timeline: Timeline, placed: Schedule, input: SimulatorSe
       planner,
       verifier,
     );
-    for (const objective of result.unreachable) unreachable.add(objective);
+    setAside.push(...result.setAside);
     for (const outage of result.outagesAsToday) outages.set(`${outage.kind} ${outage.of}`, outage);
     const broken = result.proofs.find(({ met }) => !met);
     failure = hopeless ?? (settled ? undefined : shortfallOf(broken));

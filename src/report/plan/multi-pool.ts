@@ -1,5 +1,8 @@
 /** Puts the result of `seatrial plan` for several node pools into words, for the terminal and the report. */
 
+import { selectorsText } from "../../base/failures/failure-selectors.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { boundText } from "../../base/metrics/metric-text.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -8,10 +11,13 @@ import { capitalised, listText } from "../../base/words.js";
 import { outagesText } from "../../capacity/detail-text.js";
 import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool.js";
 import { workersIn } from "../../capacity/pools.js";
+import type { SetAside } from "../../capacity/set-aside.js";
 import type { Proof } from "../../capacity/verifier.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
+import { objectiveSubject } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";
+import { lowerCased } from "../summary/spread.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
 import { growthText, lastingText } from "./growth.js";
 import { costSentence, costToday, type Money, moneyOf } from "./money.js";
@@ -80,7 +86,7 @@ export function claimText({ survive, drained = 0 }: MultiPoolReport, subjects: n
 /** The warnings that a plan for today and a plan by month have in common. */
 export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
   const { uncounted = [], blockedDrains: [blocked, ...others] = [], byRequests } = report;
-  const { unreachable = [], outagesAsToday = [] } = report.byMonth ?? report;
+  const { setAside = [], outagesAsToday = [] } = report.byMonth ?? report;
   const outages = [...groupedBy(outagesAsToday, ({ lost }) => lost)].map(
     ([lost, own]) =>
       `As on today's nodes, ${outagesText(own)}${lost === undefined ? "" : ` when ${inTerms(lost, terms)} fails`}.`,
@@ -89,13 +95,24 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
   return [
     uncounted.length > 0 && `The plan may be too small, because it counts ${uncounted.join("; and ")}.`,
     ...outages,
-    unreachable.length > 0 &&
-      `The plan misses the objective for ${listText(unreachable)}. Today's nodes and twice the nodes miss it too; seatrial run shows why.`,
+    setAside.length > 0 &&
+      `The plan misses ${setAsideText(setAside, terms)}. Today's nodes and twice the nodes miss it too; seatrial run --each-failure shows why.`,
     blocked !== undefined &&
       `However, kubectl drain would never finish on some nodes, whatever their number: ${blocked}${more}.`,
     byRequests !== undefined &&
       `The plan holds only if the requests are lowered to the measured use. Today's requests take ${alternativeText(byRequests, moneyOf(report))}.`,
   ].filter((line) => line !== false);
+}
+
+/** For example `the objective for RTO of shop/web (at most 2m under any zone)`. */
+function setAsideText(setAside: readonly SetAside[], terms: Terms): string {
+  const texts = setAside.flatMap(({ objective, missedBy }) => {
+    const { metric, under } = objective;
+    const bound = boundText(objective, METRICS.Scenario.find(metric)?.unit ?? "");
+    const when = under === undefined ? "" : ` under ${selectorsText(under, terms)}`;
+    return missedBy.map((of) => `${lowerCased(objectiveSubject({ metric, of }))} (${bound}${when})`);
+  });
+  return `the objective for ${listText(texts, 2)}`;
 }
 
 /** Pools are often limited in the same way, so each cause is given once, from a simulation if there is one. */

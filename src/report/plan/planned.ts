@@ -33,11 +33,11 @@ export function plannedComment(plan: CapacityPlan, planned: PlannedFile): string
 function subjectText(plan: CapacityPlan, { month, isResized }: PlannedFile): string {
   if (plan.kind === "singlePool") return "the plan";
   const { drained = 0, growth, byMonth } = plan.report;
-  const { unreachable = [] } = byMonth ?? plan.report;
+  const { setAside = [] } = byMonth ?? plan.report;
   const omitted = [
     ...(drained > 0 ? ["the drain"] : []),
     ...(growth === undefined ? [] : ["growth"]),
-    ...unreachable.map((name) => `the objective for ${name}`),
+    ...(setAside.length > 0 ? ["the objectives that it misses"] : []),
   ];
   const without = omitted.length === 0 ? "" : `, without ${listText(omitted)}`;
   if (byMonth === undefined || month === undefined)
