@@ -10,6 +10,7 @@ import type { FailureTarget } from "../base/failures/targets.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
+import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
@@ -21,6 +22,7 @@ import { simulateCounts } from "./adaptive-runs.js";
 import { type Findings, findingsOf } from "./findings.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
 import { scenarioText } from "./scenario-file.js";
+import { countsText } from "./search/space.js";
 import { type Sizing, sizingOf } from "./sizing.js";
 import { lossUs, plannedScenario, withScenario } from "./variant.js";
 
@@ -164,7 +166,10 @@ export class LossSimulator {
 
   #compile(candidate: Candidate, hasLosses: boolean): Promise<Compiled> {
     const key = `${keyOf(candidate)} ${hasLosses}`;
-    if (this.#compiled?.key !== key) this.#compiled = { key, value: this.#compileAnew(candidate, hasLosses) };
+    if (this.#compiled?.key !== key) {
+      const value = this.#compileAnew(candidate, hasLosses).catch((error) => rethrowFor(candidate, error));
+      this.#compiled = { key, value };
+    }
     return this.#compiled.value;
   }
 
@@ -187,6 +192,15 @@ export class LossSimulator {
       : this.#input.sizing;
     return { ...rest, opened, compiled: { ...compiled, model: sizing.applyTo(compiled.model) } };
   }
+}
+
+/** The scenario is valid with today's nodes, so the error would make no sense without the counts. */
+function rethrowFor({ counts }: Candidate, error: unknown): never {
+  if (!(error instanceof BadInput)) throw error;
+  throw new BadInput([
+    ...error.lines,
+    `The plan tried ${countsText(counts)}. To keep a node that the scenario names, list the pools in spec.plan.pools, and give its pool a min.`,
+  ]);
 }
 
 function keyOf({ counts, seed, isToday = false }: Candidate): string {

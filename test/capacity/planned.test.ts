@@ -86,6 +86,34 @@ describe("planned.yaml", () => {
   });
 });
 
+describe("a plan that cannot be confirmed", () => {
+  const FLAGS = "--survive anyZone --replications 1";
+  const SMALL = BUDGET.replace("replicas: 48", "replicas: 6");
+
+  it("fails and writes no file if the counts within its limits miss an objective that is met today", async () => {
+    const objectives = "  objectives: [{ metric: nodesUsed, atLeast: 4 }]\n";
+    const { code, stdout } = await plan(`${FLAGS} --max 1`, SMALL + objectives);
+    expect([code, workspace.has("out/planned.yaml")]).toEqual([1, false]);
+    expect(stdout).toContain("None of the node counts tried passed the simulation.");
+  });
+
+  it("says that it removed a node that the scenario names", async () => {
+    const actors = "  actors: [{ name: ops, at: 4m, do: [{ drain: { node: a-apps-3 } }] }]\n";
+    const { code, stderr } = await plan(FLAGS, SMALL + actors);
+    expect(code).toBe(2);
+    expect(stderr).toContain("The plan tried a/apps=1, b/apps=1, c/apps=1. To keep a node");
+  });
+});
+
+describe("a plan for one pool", () => {
+  it("prints the command that sizes all pools for the widest loss of the scenario", async () => {
+    const more = `  failures: [{ kind: power, scope: { zone: b }, at: 2m }]
+  objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]\n`;
+    const { stdout } = await plan("--pool a/apps --min 4 --max 4 --replications 1", BUDGET + more);
+    expect(stdout).toMatch(/seatrial plan .*scenario\.yaml.? --survive anyZone$/m);
+  });
+});
+
 describe("workload.overrides", () => {
   it.each([
     ["{ of: deployment/shop/wep, replicas: 1 }", 'did you mean "deployment/shop/web"?'],

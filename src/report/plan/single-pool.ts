@@ -1,7 +1,10 @@
 /** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
 
+import { commandLine } from "../../base/command-line.js";
 import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
+import { termFor } from "../../base/topology-terms.js";
+import { capitalised } from "../../base/words.js";
 import { rowOf, type Undecided } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
@@ -58,8 +61,20 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
       ? `The objectives were met in ${counted(runsOf(enough), "simulated run")} of the scenario.`
       : undefined,
     reasons: missed === undefined ? [] : limitNotes(plan, missed),
-    context: replay ? [replay] : [],
+    context: [...(replay ? [replay] : []), ...allPoolsNotes(plan)],
   };
+}
+
+/** If the scenario loses a failure domain, it can be cheaper to change the other pools too. */
+function allPoolsNotes({ scenario: { file, parsed, options }, priced, terms }: SinglePoolPlan): Note[] {
+  const { failures = [] } = parsed.scenario.spec;
+  const scopes = failures.flatMap(({ kind, scope }) => (kind === "power" ? Object.keys(scope) : []));
+  const widest = ["site", "centre", "rack", "node"].find((scope) => scopes.includes(scope));
+  if (widest === undefined || Object.keys(priced.now).length < 2) return [];
+  const domain = termFor(widest, terms);
+  const policy = [options.policy ?? []].flat().flatMap((one) => ["--policy", one]);
+  const command = commandLine(["plan", file, "--survive", `any${capitalised(domain)}`, ...policy]);
+  return [{ text: `To size all pools for the loss of any ${domain}:`, command }];
 }
 
 /** In the order of the scenario's objectives. */
