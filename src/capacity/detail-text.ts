@@ -46,6 +46,7 @@ const OUTAGES: Readonly<Record<Outage["kind"], (names: string) => string>> = {
   data: (names) => `no copy of ${names} is left`,
   quorum: (names) => `there is no quorum or primary of ${names} until the repair`,
   service: (names) => `requests to ${names} fail until the repair`,
+  down: (names) => `requests to ${names} are already failing`,
 };
 
 /** An application without a copy has no quorum either, so each name appears once. */

@@ -129,6 +129,7 @@ function outagesIn({ quorums, stores, rows }: FailureOutcome): Harm[] {
     ...rows.flatMap(({ of, rto }) =>
       rto === null || rto.course === "recovers" ? [] : harm("service", of, rto),
     ),
+    ...rows.flatMap(({ of, wasDown }) => (wasDown ? harm("down", of, { replication: 0 }) : [])),
   ];
 }
 

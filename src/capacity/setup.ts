@@ -82,7 +82,8 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     ]);
   }
   const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model).objects;
-  const used = new Set(model.traffic.map(({ namespace, service }) => `service/${namespace}/${service}`));
+  const requests = [...model.traffic, ...(model.discovery?.calls ?? [])];
+  const used = new Set(requests.map(({ namespace, service }) => `service/${namespace}/${service}`));
   const services = today.filter((one) => one.kind === "Service").filter((one) => used.has(subjectOf(one)));
   const cluster = new PlanCluster(sizing.applyTo(model), {
     profiles: policy.profiles,

@@ -19,9 +19,12 @@ export interface Loss {
   readonly nodes: readonly string[];
 }
 
-/** What does not work again before a loss is repaired: a Service, an application's quorum or primary, or its data. */
+/**
+ * What does not work again before a loss is repaired: a Service, an application's quorum or primary, or its data. A
+ * Service that is `down` did not work before the loss either.
+ */
 export interface Outage {
-  readonly kind: "service" | "quorum" | "data";
+  readonly kind: "service" | "quorum" | "data" | "down";
   readonly of: string;
 }
 

@@ -109,6 +109,16 @@ describe("a simulated plan", () => {
     expect(answer.label).toBe("CONFIRMED");
   });
 
+  it("does not claim the survival of a Service that has not started at the time of the loss", async () => {
+    const readinessProbe = { tcpSocket: { port: 80 }, initialDelaySeconds: 400 };
+    const web = workload("Deployment", "web", 3, {
+      containers: [{ ...container("app", 500), readinessProbe }],
+    });
+    const { answer } = await planOf([web, service("web")], {}, SIMULATED);
+    expect(answer.verdict[0]).toContain("except for default/web");
+    expect(answer.warnings.join()).toContain("requests to default/web are already failing");
+  });
+
   it("names the Service and the objective that today's nodes lose too", async () => {
     const single = workload("StatefulSet", "one", 1, app());
     const objectives = [{ metric: "rto", of: "statefulset/default/one", atMost: "3m" }];
@@ -162,6 +172,18 @@ describe("a pod that no number of nodes brings back", () => {
     const fields = { plan: { allowPending: ["default/web-*"] } };
     const { report } = await planOf([pinned, service("web")], fields, { simulate: true });
     expect(report).toMatchObject({ settled: true, outagesAsToday: [{ of: "service/default/web" }] });
+  });
+
+  it("keeps its node if only other pods call it", async () => {
+    const objects = [DB, service("db"), workload("Deployment", "api", 2, app(onApp)), service("api")];
+    const traffic = [{ service: "default/db", from: { r: "10/s" } }];
+    const calls = [{ from: "statefulset/default/db", to: "default/api" }];
+    const { report, planned } = await planOf([], {
+      workload: { objects, traffic, calls },
+      plan: { allowPending: ["default/api-*"] },
+    });
+    const total = Object.values(report.plan.search.counts ?? {}).reduce((sum, count) => sum + count, 0);
+    expect(total).toBeGreaterThan(planned);
   });
 
   it("does not raise the counts if its volume stays attached to the lost node", async () => {
