@@ -202,7 +202,11 @@ export class Conditions {
    */
   rows(histories: ReadonlyMap<string, SuccessHistory>): ConditionRow[] {
     const { horizonUs } = this.#model;
-    const quorum = this.#leaderless;
+    const open = this.#leaderless;
+    // If enough members are running, the run may only have ended during an election.
+    const mayBeElecting =
+      open?.reason.cause !== "quorumLost" && horizonUs - (open?.sinceUs ?? 0) < LEADERLESS_MIN_US;
+    const quorum = mayBeElecting ? undefined : open;
     const falseNotReady = [...this.#falseNotReady].map(
       ([
         during,

@@ -202,6 +202,21 @@ describe("conditions", () => {
     expect(rows.find(({ condition }) => condition === "unanswered")?.amount).toBeGreaterThan(0.2);
   });
 
+  it("do not take an election at the end of the run for a lost quorum", () => {
+    const centres = ["a", "b", "c"];
+    // One of these centres has the leader.
+    const rows = centres.flatMap((centre) =>
+      conditions({
+        centres: centres
+          .map((name) => `{ name: ${name}, nodePools: [{ name: w, count: 1, ${NODES} }] }`)
+          .join(),
+        controlPlane: "  controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } }",
+        more: `  failures: [{ kind: power, scope: { centre: ${centre} }, at: 899500ms }]`,
+      }),
+    );
+    expect(rows.filter(({ condition }) => condition === "noLeader")).toEqual([]);
+  });
+
   it("report that evictions are stopped if most nodes of a small zone are lost", () => {
     const failures = [0, 1, 2, 3].map((node) => `{ kind: power, scope: { node: a-w-${node} }, at: 3m }`);
     const rows = conditions({
