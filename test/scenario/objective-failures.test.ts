@@ -124,7 +124,7 @@ describe("an objective that names its failures", () => {
     ["[anyNodes]", /^s.yaml:5:.*under\[0\]: expected anyNode, .*"anyNodes".*did you mean "anyNode"/],
     ["city", /^s.yaml:5:.*under: expected .*\{ site: city \}/],
     ["[{ centre: c }]", /^s.yaml:5:.*expected a centre \(a, b, far\)/],
-    ["[{ rack: a-r1 }]", /^s.yaml:5:.*expected/],
+    ["[{ rack: a-r1 }]", /^s.yaml:5:.*expected a class such as anyNode .*\{ site: NAME \}/],
   ])("refuses %s with its line", (under, message) => {
     const { problems } = load(`of: ${STORE}, under: ${under}`);
     expect(problems.list().map(formatProblem).join("\n")).toMatch(message);

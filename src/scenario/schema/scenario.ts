@@ -115,7 +115,7 @@ const SELECTOR_EXPECTED =
   "expected a class such as anyNode or anyCentre, { centre: NAME }, { site: NAME } or the name of a failure";
 
 const failureSelectors = [
-  z.enum(FAILURE_CLASSES),
+  z.enum(FAILURE_CLASSES, { error: SELECTOR_EXPECTED }),
   z.string().min(1),
   z.strictObject({ centre: locationName.describe("The loss of this centre.") }),
   z.strictObject({ site: locationName.describe("The loss of this site.") }),
