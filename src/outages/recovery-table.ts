@@ -17,11 +17,13 @@ import {
   OUTAGE_ENDS,
   type OutageRun,
   recoveryTimeOf,
+  settledAtUs,
   slowerFirst,
   wasDownBefore,
 } from "./recovery-time.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
 import {
+  type Course,
   type FailureOutcome,
   type ManualAction,
   type Measured,
@@ -98,6 +100,22 @@ export function hasLostData({
   );
 }
 
+/** Whether objectives are not met, but only because the runs ended within their RTO, and a recovery may still come. */
+export function isUndecided(
+  verdicts: readonly Pick<Verdict, "objective" | "met" | "worst">[],
+  course: Course | undefined,
+): boolean {
+  const missed = verdicts.filter(({ met }) => !met);
+  return (
+    course === "unknown" &&
+    missed.length > 0 &&
+    missed.every(
+      ({ objective: { metric, atMost = 0 }, worst }) =>
+        metric === "rto" && worst?.censored && worst.value <= atMost,
+    )
+  );
+}
+
 /** The runs and the verdicts of one failure. */
 interface FailureSources extends RecoverySources {
   /** The objectives that apply, with their subjects. One that the failure did not affect meets its objective. */
@@ -122,6 +140,14 @@ function outcomeOf(
   const [slowest = first] = rows.toSorted(slowerRowFirst);
   const [data = NO_DATA] = stores;
   const downtime = rows.find(({ of }) => of === yearlyService)?.downtimePerYear;
+  const course = worstCourse([
+    ...rows.flatMap(({ rto }) => rto?.course ?? []),
+    ...quorums.map(({ lostFor }) => lostFor.course),
+  ]);
+  const undecided = isUndecided(verdicts, course) && ({ isUndecided: true } as const);
+  const settledUs = rows.some(({ rto }) => rto?.course === "unknown")
+    ? runs.reduce((last, run) => Math.max(last, settledAtUs(run, sources)), 0)
+    : 0;
   return {
     failure,
     ...(facts?.kind && { kind: facts.kind }),
@@ -141,14 +167,13 @@ function outcomeOf(
     manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
     ...resultOf(verdicts, first.result === "warn", bounded),
     ...(downtime && { downtimePerYear: downtime }),
-    course: worstCourse([
-      ...rows.flatMap(({ rto }) => rto?.course ?? []),
-      ...quorums.map(({ lostFor }) => lostFor.course),
-    ]),
+    ...undecided,
+    course,
+    ...(settledUs > horizonUs && { settlingHorizon: settledUs / SECOND }),
     quorums,
     stores,
     capacity: capacityLeft(runs, sources),
-    rows,
+    rows: rows.map((row) => (row.result === "missed" ? { ...row, ...undecided } : row)),
   };
 }
 

@@ -130,6 +130,14 @@ export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean)
   return isSettled && awaitsRepair ? "untilRepair" : "unknown";
 }
 
+/** Returns when the last failure of the run, or its repair, has settled. */
+export function settledAtUs({ failures, unfelt = [] }: OutageRun, facts: TrialFacts): Micros {
+  return [...failures, ...unfelt].reduce((last, { failure, atUs, endedUs }) => {
+    const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
+    return Math.max(last, (endedUs ?? atUs) + (own?.settlingUs ?? 0));
+  }, 0);
+}
+
 function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Course {
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";

@@ -144,6 +144,8 @@ export interface RecoveryRow {
   readonly lostWrites: Measured | null;
   readonly manualAction: ManualAction;
   readonly result: RecoveryResult;
+  /** Set if the result is `missed` only because the run ended before the time that an RTO objective allows. */
+  readonly isUndecided?: true;
   /** The metrics whose objectives were missed. */
   readonly missed: readonly string[];
   /** The metrics that have an objective under this failure. */
@@ -167,6 +169,8 @@ export interface FailureOutcome extends RecoveryRow {
   readonly noQuorum: Measured | null;
   /** The worst course of the Services and the quorums. */
   readonly course: Course;
+  /** If the run ended first: the horizon at which the failure has settled, if that is later. */
+  readonly settlingHorizon?: number;
   readonly quorums: readonly QuorumOutcome[];
   /** One that misses an objective comes first, then those that have one, and caches last. */
   readonly stores: readonly StoreOutcome[];

@@ -6,7 +6,7 @@ import { contestOf } from "../experiments/results/rankings.js";
 import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
 import { completingAsMany, PENDING_METRIC, placingAsMuch } from "../experiments/statistics/placed-work.js";
 import { bestMean } from "../experiments/statistics/ranking.js";
-import type { RecoveryRow } from "../outages/types.js";
+import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
 import { inputUnder, type ReportInput } from "./report-input.js";
 import { isJobFailure } from "./summary/facts/conditions.js";
 import { isolationRules } from "./summary/facts/isolation.js";
@@ -31,6 +31,10 @@ export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
 export interface PolicyFigures {
   readonly policy: string;
   readonly missedObjectives: number;
+  /** Whether it misses them only because its runs were too short. */
+  readonly isUndecided: boolean;
+  /** Whether an objective, or a failure that it names, was not tested. */
+  readonly hasUntested: boolean;
   /** The slowest recovery of any Service, under any failure and in any run. It is null without failures or traffic. */
   readonly slowest: (RecoveryRow & { readonly failure: string }) | null;
   /** These are means over the runs that are ranked. They are null if nothing was measured. */
@@ -78,10 +82,19 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
     const mean = (metric: string): number | null =>
       summary.find((row) => row.policy === policy && row.metric === metric && row.of === "cluster")?.mean ??
       null;
-    const missed = input.objectives.filter((one) => one.policy === policy && isMissed(one));
+    const verdicts = input.objectives.filter((one) => one.policy === policy);
+    const missed = verdicts.filter(isMissed);
+    const missing = failuresOf(input, policy).filter(({ result }) => result === "missed");
+    const tested = new Set(
+      verdicts.flatMap(({ objective, runs }) => (runs > 0 ? JSON.stringify(objective) : [])),
+    );
     return {
       policy,
       missedObjectives: new Set(missed.map(({ objective }) => JSON.stringify(objective))).size,
+      isUndecided: missing.length > 0 && missing.every(({ isUndecided }) => isUndecided),
+      hasUntested: verdicts.some(
+        ({ objective, untested }) => untested || !tested.has(JSON.stringify(objective)),
+      ),
       slowest: slowestOf(input, policy),
       successRate: mean("availability"),
       pendingPods: mean(PENDING_METRIC),
@@ -99,8 +112,12 @@ export function recoverySeconds(slowest: PolicyFigures["slowest"]): number {
     : Number.POSITIVE_INFINITY;
 }
 
-function slowestOf({ recovery = [] }: ReportInput, policy: string): PolicyFigures["slowest"] {
-  const [slowest = null] = (recovery.find((table) => table.policy === policy)?.failures ?? [])
+function failuresOf({ recovery = [] }: ReportInput, policy: string): readonly FailureOutcome[] {
+  return recovery.find((table) => table.policy === policy)?.failures ?? [];
+}
+
+function slowestOf(input: ReportInput, policy: string): PolicyFigures["slowest"] {
+  const [slowest = null] = failuresOf(input, policy)
     .flatMap(({ failure, rows }) => rows.map((row) => ({ ...row, failure })))
     .filter(({ rto, wasDown }) => rto !== null || wasDown)
     .sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);

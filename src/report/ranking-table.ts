@@ -24,6 +24,8 @@ export interface RankingColumn {
   readonly cells: readonly string[];
   /** The fault that this figure shows. */
   readonly fault?: Fault | undefined;
+  /** The one of the table's notes that explains these cells, and is left out with them. */
+  readonly note?: string | undefined;
 }
 
 const TIES_MAX = 2;
@@ -53,26 +55,27 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   const hasWorst = !hasRto && !(isJobMetric(first.metric) && others.length > 0);
   const runs = Math.max(...first.rows.map((row) => row.runs));
   const contenders = first.rows.filter(({ name }) => choice?.chosen.includes(name) ?? true);
+  const marks = significanceNote(first.comparisons);
+  const columns = [
+    column("deciding", metricTitle(first.label, first.of), first, (row) => meanCell(row, first)),
+    { ...column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)), note: marks },
+    ...(hasWorst && runs > 1 ? [column("optional", "Worst run", first, (row) => worstCell(row, first))] : []),
+    ...figures,
+    ...others.map((ranking) =>
+      column("optional", metricTitle(ranking.label, ranking.of), ranking, (row) =>
+        withMark(meanCell(row, ranking), row),
+      ),
+    ),
+  ];
+  const pending = figures.some(({ fault }) => fault === "placement")
+    ? "; Pending pods are counted at the end"
+    : "";
   return {
     names,
-    columns: [
-      column("deciding", metricTitle(first.label, first.of), first, (row) => meanCell(row, first)),
-      column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)),
-      ...(hasWorst && runs > 1
-        ? [column("optional", "Worst run", first, (row) => worstCell(row, first))]
-        : []),
-      ...figures,
-      ...others.map((ranking) =>
-        column("optional", metricTitle(ranking.label, ranking.of), ranking, (row) =>
-          withMark(meanCell(row, ranking), row),
-        ),
-      ),
-    ],
+    columns,
     notes: [
-      runs > 1
-        ? `Means of ${counted(runs, "paired run")}${figures.some(({ fault }) => fault === "placement") ? "; Pending pods are counted at the end" : ""}. ${significanceNote(first.comparisons)}`
-        : "One run each.",
-      ...(rankings.some(({ rows }) => rows.some(({ censored }) => censored > 0))
+      ...(runs > 1 ? [`Means of ${counted(runs, "paired run")}${pending}.`, marks] : ["One run each."]),
+      ...([first, ...others].some(({ rows }) => rows.some(({ censored }) => censored > 0))
         ? ["> is a lower bound: the runs in parentheses ended too early."]
         : []),
       ...tieSentences({ ...first, rows: contenders }).slice(0, TIES_MAX),
@@ -114,7 +117,9 @@ function figureColumns(
       title: "Objectives missed",
       metric: "",
       fault: "objectives",
-      cells: cellsOf(({ missedObjectives }) => (hasMisses ? String(missedObjectives) : null)),
+      cells: cellsOf(({ missedObjectives, isUndecided }) =>
+        isUndecided ? "unknown" : hasMisses ? String(missedObjectives) : null,
+      ),
     },
   ];
   return columns

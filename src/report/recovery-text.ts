@@ -36,6 +36,15 @@ export function hiddenText(hidden: readonly RecoveryRow[], noun: string): string
   return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }
 
+/** Says how long to run if an RTO is unknown, or returns "". */
+export function horizonText(failures: readonly FailureOutcome[]): string {
+  const open = failures.filter(({ rows }) => rows.some(({ rto }) => rto?.course === "unknown"));
+  if (open.length === 0) return "";
+  const seconds = open.reduce((longest, { settlingHorizon = 0 }) => Math.max(longest, settlingHorizon), 0);
+  const horizon = seconds === 0 ? "a longer --horizon" : `--horizon ${Math.ceil(seconds / 60)}m`;
+  return `Where the RTO is unknown, the run ended first; try ${horizon}.`;
+}
+
 export function sharedText(failures: readonly string[]): string {
   return `Every run also has the ${failures.length === 1 ? "failure" : "failures"} ${listText(failures)}.`;
 }
@@ -84,10 +93,19 @@ export function manualActionCell({ rto, manualAction }: RecoveryRow): string {
   return rto === null && manualAction === "no" ? NOT_MEASURED : manualAction;
 }
 
-const METRIC_NAMES: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO", writesLost: "RPO" };
+export const METRIC_NAMES: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO", writesLost: "RPO" };
 
 /** A bare "met" is about all of the row's figures. Otherwise the cell says which objective was met. */
-export function resultCell({ result, missed, bounded, rto, store, isCache }: RecoveryRow): string {
+export function resultCell({
+  result,
+  missed,
+  bounded,
+  rto,
+  store,
+  isCache,
+  isUndecided,
+}: RecoveryRow): string {
+  if (isUndecided) return "not decided";
   if (result === "none") return "no objective";
   if (result === "warn") return "warning";
   if (result === "met") {

@@ -81,6 +81,7 @@ describe("the outcome of a failure", () => {
     expect(outcomeOf({ pod: IN_CENTRE_A }, centreLost("a"), "5m")).toMatchObject({
       course: "unknown",
       manualAction: "unknown",
+      settlingHorizon: 18 * 60,
       capacity: { course: "unknown", missingPods: 1, pendingPods: 0 },
     });
   });

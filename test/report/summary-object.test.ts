@@ -177,6 +177,30 @@ describe("the summary of one policy", () => {
     });
   });
 
+  it("does not call an objective missed if the run ended before the time that it allows", () => {
+    const separateFailures = ["zone-a", "zone-b"];
+    const screenAfter = (seconds: number): string => {
+      const runs = separateFailures.map((_, index) =>
+        runOf(index, [{ name: "db", seconds, isLasting: index === 0 }]),
+      );
+      return screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures })).join("\n");
+    };
+    expect(screenAfter(20)).toMatch(
+      /^FAIL .*too short to decide 1 of 2 failures.*20s +not decided.*--horizon/s,
+    );
+    expect(screenAfter(300)).toMatch(/unknown after 5m +RTO missed/);
+  });
+
+  it("says that no objective is missed if several failures have only a warning", () => {
+    const separateFailures = ["zone-a", "zone-b"];
+    const runs = separateFailures.map((_, index) => {
+      const run = runOf(index, [{ name: "db", seconds: 50 }]);
+      return { ...run, metrics: [...run.metrics, ...LOST_WRITES] };
+    });
+    const screen = screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures }));
+    expect(screen.join("\n")).toMatch(/^WARN .*No objective is missed\./s);
+  });
+
   it("does not mix failures that take turns, neither in a median nor in the headline", () => {
     const runs = [300, 10, 310, 12, 320, 14].map((seconds, replication) =>
       runOf(replication, [{ name: "db", seconds, low: seconds > 100 ? 0.9 : 0 }]),
@@ -371,6 +395,7 @@ describe("the summary of a comparison", () => {
     expect(opening({ met: true, missedRuns: 0 })).toMatch(
       /^Choose default: it meets every objective\. Avoid packing, which misses an objective\./,
     );
+    expect(opening({ met: true, missedRuns: 0, runs: 0 })).toContain("every objective that was tested.");
     expect(opening({ value: 0.9998 })).toMatch(/^No policy meets every objective; default comes nearest\./);
   });
 

@@ -210,7 +210,8 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
     atLeast === undefined && worstFirst.length < runs ? { value: 0, censored: false } : undefined;
   const deciding = worstFirst[allowed] ?? unaffected ?? worstFirst.at(-1);
   const value = deciding === undefined || deciding.censored ? null : deciding.value;
-  const detail = `${metric} of ${of}: missed in ${missedRuns} of ${runs} runs, ${expected}`;
+  const open = metric === "rto" && censored > 0 ? `; ${censored} ended before the recovery` : "";
+  const detail = `${metric} of ${of}: missed in ${missedRuns} of ${runs} runs, ${expected}${open}`;
   return { objective, policy, of, met: missedRuns <= allowed, value, ...counts, unit, detail };
 }
 

@@ -9,6 +9,7 @@ import {
   failingCell,
   hasNoValues,
   hiddenText,
+  horizonText,
   lostWritesCell,
   quorumCell,
   RESULT_HEALTH,
@@ -107,7 +108,8 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
         ? ["A row with a count has the worst values of its failures."]
         : []),
       ...notesOf(outcomes.flatMap(({ outcome }) => outcome.rows)),
-    ],
+      horizonText(outcomes.map(({ outcome }) => outcome)),
+    ].filter(Boolean),
   };
 }
 
@@ -145,8 +147,8 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
   ];
 }
 
-function rtoHealth({ rto, wasDown, missed }: RecoveryRow): Health | undefined {
-  if (missed.includes("rto")) return "down";
+function rtoHealth({ rto, wasDown, missed, isUndecided }: RecoveryRow): Health | undefined {
+  if (missed.includes("rto") && !isUndecided) return "down";
   return wasDown || rto?.end === "repair" || rto?.end === "none" ? "degraded" : undefined;
 }
 
@@ -180,7 +182,7 @@ function etcdCell(outcome: FailureOutcome): RecoveryCell {
 /** Meeting objectives that the user did not choose is no pass. */
 function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
   if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
-  return { text: resultCell(row), health: RESULT_HEALTH[row.result] };
+  return { text: resultCell(row), health: row.isUndecided ? "unknown" : RESULT_HEALTH[row.result] };
 }
 
 function yearlyText(tables: readonly RecoveryTable[]): string {
@@ -197,10 +199,6 @@ function notesOf(rows: readonly RecoveryRow[]): string[] {
     [
       rows.some(({ rto }) => rto?.course === "untilRepair"),
       "Until repair: the outage lasts as long as the failure.",
-    ],
-    [
-      rows.some(({ rto }) => rto?.course === "unknown"),
-      "Unknown: the run ended first; a longer horizon may show a recovery.",
     ],
     [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],

@@ -35,17 +35,20 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
       ? avoidSentence(merit, removed, choice)
       : [],
   );
-  if (!passes) return [nearestSentence(choice, chosen, "policy"), ...avoided];
+  const figures = chosen.flatMap((name) => figuresOf(name, choice) ?? []);
+  if (!passes) {
+    const isOpen = choice.figures.some(({ isUndecided }) => isUndecided);
+    return [isOpen ? undecidedSentence("policy") : nearestSentence(choice, chosen, "policy"), ...avoided];
+  }
   if (steps.length === 0) return [];
   const gain = gainOf(choice, rankings);
   if (gain === undefined) {
     const merit = steps.map((step) => step.merit).findLast((one) => typeof one === "string");
     if (merit === undefined || merit === "finished") return [];
-    const slowest = Math.max(
-      ...chosen.map((name) => recoverySeconds(figuresOf(name, choice)?.slowest ?? null)),
-    );
+    const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
+    const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
     const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
-    return [`${chooseText(chosen)} ${reason}.`, ...avoided];
+    return [`${chooseText(chosen)} ${reason}${tested}.`, ...avoided];
   }
   const { ranking, best, rival } = gain;
   const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
@@ -112,6 +115,13 @@ export function alternativesText(all: readonly string[]): string {
       ? [...all.slice(0, NAMES_MAX - 1), `one of ${all.length - NAMES_MAX + 1} more`]
       : all;
   return names.length === 1 ? names.join() : `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
+}
+
+/** Follows "every objective". */
+export const TESTED = " that was tested";
+
+export function undecidedSentence(noun: string): string {
+  return `The runs are too short to show that any ${noun} meets every objective.`;
 }
 
 export function nearestSentence(
@@ -191,8 +201,12 @@ function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyCho
     }
     case "jobs":
       return `${avoid}, which ${verb("completes", "complete")} fewer jobs: ${count(worst?.completedJobs)}, against ${count(best?.completedJobs)} with ${best?.policy}.`;
-    case "objectives":
-      return `${avoid}, which ${verb("misses", "miss")} an objective.`;
+    case "objectives": {
+      const missing = names.filter((name) => !figuresOf(name, choice)?.isUndecided);
+      return missing.length === 0
+        ? `The runs are too short to decide the objectives of ${listText(names)}.`
+        : `Avoid ${listText(missing)}, which ${missing.length === 1 ? "misses" : "miss"} an objective.`;
+    }
     case "isolation":
       return `${avoid}, which ${verb("breaks", "break")} more isolation rules.`;
     case "failedJobs":

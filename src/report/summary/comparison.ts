@@ -4,6 +4,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import { describedConditions } from "../condition-sentences.js";
 import { choosePolicy, type PolicyChoice } from "../policy-choice.js";
+import { horizonText } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
 import { choiceSentences } from "./choice-text.js";
 import { isJobFailure } from "./facts/conditions.js";
@@ -51,6 +52,7 @@ export function comparisonAnswer(
     ...failedJobSentences(policies),
     ...(isOutageNamed ? [] : worsePolicySentences(baseline, policies)),
     ...jobSentences(policies),
+    ...[horizonText(input.recovery?.flatMap(({ failures }) => failures) ?? [])].filter(Boolean),
     ...(areDeclared || baseline.services.length > 0 ? [] : noWaitSentences(policies)),
     ...(rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`]),
   ];

@@ -4,6 +4,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
+import { isUndecided } from "../../outages/recovery-table.js";
 import type { Health } from "../data/report.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { measuredText, objectiveSentence } from "./objective-text.js";
@@ -103,10 +104,14 @@ function resultOf(
       group.flatMap(({ judged, sharedWith, policy }) => (judged === false && !sharedWith ? policy : [])),
     ),
   ];
-  const rows = recovery
-    .find(({ policy }) => policy === worst.policy)
-    ?.failures.find(({ failure }) => failure === (worst.failure ?? failure))?.rows;
-  const unrecovered = rows?.filter((row) => row.rto?.censored && row.missed.includes("rto")) ?? [];
+  const outcomeOf = (verdict: EvaluatedObjective) =>
+    recovery
+      .find(({ policy }) => policy === verdict.policy)
+      ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
+  const fails = missed.length > 0 || worst.sharedWith !== undefined;
+  const isOpen = fails && missed.every((one) => isUndecided([one], outcomeOf(one)?.course));
+  const unrecovered =
+    outcomeOf(worst)?.rows.filter((row) => row.rto?.censored && row.missed.includes("rto")) ?? [];
   const needsRepair = unrecovered.length > 0 && unrecovered.every(({ rto }) => rto?.course === "untilRepair");
   const words = {
     worst,
@@ -126,7 +131,8 @@ function resultOf(
     ...(untested ? [`not tested for ${selectorsText(untested, terms)}`] : []),
   ];
   const measured = [measuredText(words), ...notes].join("; ");
-  const outcome = worst.runs === 0 ? measured : `${missed.length > 0 ? "missed" : "met"} (${measured})`;
+  const outcome =
+    worst.runs === 0 ? measured : `${isOpen ? "not decided" : fails ? "missed" : "met"} (${measured})`;
   const isDoubtful = worst.missedRuns > 0 || worst.runs === 0 || notes.length > 0;
   const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
   return [
@@ -134,7 +140,8 @@ function resultOf(
       metric,
       of,
       bound,
-      status: missed.length > 0 || worst.sharedWith ? "fail" : isDoubtful ? "warn" : "pass",
+      status: fails ? "fail" : isDoubtful ? "warn" : "pass",
+      ...(isOpen && { isUndecided: true }),
       title,
       measured,
       outcome,

@@ -57,7 +57,13 @@ export function scenarioVerdict(
   const place = Math.min(policies.length, 2);
   const reasons = (texts: readonly string[]): Statement[] => texts.map((text) => ({ text }));
   const all = [...reasons(lead), ...outcome.toSpliced(place, 0, ...reasons(note)), ...stated];
-  return verdictFrom(status, all, objectives);
+  // The table of several failures shows only "warning" where an objective is met, too.
+  const met = measured === "pass" && only?.underFailures ? ["No objective is missed."] : [];
+  return verdictFrom(
+    status,
+    all.toSpliced(lead.length + note.length > 0 ? OPENING_SENTENCES : 1, 0, ...reasons(met)),
+    objectives,
+  );
 }
 
 function verdictFrom(
@@ -95,8 +101,11 @@ function factStatements({ facts, underFailures }: PolicyFacts): Statement[] {
 function countStatements(failures: readonly FailureOutcome[]): Statement[] {
   const countOf = (wanted: RecoveryResult): number =>
     failureCount(failures.filter(({ result }) => result === wanted));
-  const [total, met, missed] = [failureCount(failures), countOf("met"), countOf("missed")];
-  if (failures.length < 2 || met + missed === 0) return [];
+  const undecided = failureCount(failures.filter(({ isUndecided }) => isUndecided));
+  const [total, met, missed] = [failureCount(failures), countOf("met"), countOf("missed") - undecided];
+  if (failures.length < 2 || met + missed + undecided === 0) return [];
+  if (missed === 0 && undecided > 0)
+    return [{ text: `The runs are too short to decide ${undecided} of ${total} failures.` }];
   const meet = met === 1 ? "meets its objectives" : "meet their objectives";
   const all = total === 2 ? "Both" : `All ${total}`;
   if (met === total) return [{ text: `${all} failures ${meet}.` }];

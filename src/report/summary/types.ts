@@ -167,6 +167,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly outcome: string;
   /** The same in plain words, for the verdict. */
   readonly sentence: string;
+  /** Set if it fails without being shown to be missed, because the runs were too short or had other failures too. */
+  readonly isUndecided?: true;
   /** Set if `sentence` opens the verdict. */
   readonly isStated?: true;
   /** The objective and its result, as a sentence. */

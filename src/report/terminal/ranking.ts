@@ -23,9 +23,10 @@ export function rankingLines(
       columns = columns.filter((one) => one !== spare);
   const lines = linesOf(columns);
   const more = table.names.length - names.length;
+  const leftOut = table.columns.filter((one) => !columns.includes(one)).map(({ note }) => note);
   const notes = [
     ...(more > 0 ? [`… and ${more} more in summary.csv`] : []),
-    ...wrapped(table.notes.join(" "), width),
+    ...wrapped(table.notes.filter((note) => !leftOut.includes(note)).join(" "), width),
   ];
   return [
     ...styledLines(lines.slice(0, -names.length), "dim"),

@@ -9,6 +9,7 @@ import {
   failingCell,
   hasNoValues,
   hiddenText,
+  horizonText,
   lostWritesCell,
   manualActionCell,
   NOT_MEASURED,
@@ -82,6 +83,7 @@ export function recoverySection(
     objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
   const result = hasObjectives ? [RESULT] : [];
   const scope = [
+    horizonText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "",
     recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",

@@ -272,8 +272,11 @@ function objectiveSections(
     isBrief && status !== "warn" && (metric === "rto" || metric === "rpo");
   return objectives
     .filter((one) => showAll || !(one.isStated || isInTable(one)))
-    .map(({ status, title, measured }) => {
-      const label = { text: OBJECTIVE_LABELS[status].padEnd(8), style: STATUS_STYLES[status] };
+    .map(({ status, title, measured, isUndecided }) => {
+      const label = {
+        text: (isUndecided ? "UNKNOWN" : OBJECTIVE_LABELS[status]).padEnd(8),
+        style: STATUS_STYLES[status],
+      };
       return whole(OBJECTIVE_RANKS[status], labelledLines(label, { text: `${title}: ${measured}.` }, width));
     });
 }
