@@ -10,6 +10,7 @@ import {
 } from "../experiments/statistics/choice.js";
 import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
 import { commonCurrency } from "../kube/machines/currencies.js";
+import { isUndecided } from "../outages/recovery-table.js";
 import type { FailureOutcome, ServiceYear } from "../outages/types.js";
 import { yearlyAvailability } from "../outages/yearly.js";
 import {
@@ -32,6 +33,8 @@ export interface RatedLayout extends LayoutView {
   readonly outcomes: readonly FailureOutcome[];
   /** The number of shared failures from which it recovers by itself, with its quorums. */
   readonly recovered: number;
+  /** Whether its file leaves out objectives or failures by which another layout is judged. */
+  readonly isLessTested: boolean;
   /** The worst Service under the rated failures, and under all of the layout's own failures that have rates. */
   readonly year: ServiceYear | undefined;
   readonly ownYear: ServiceYear | undefined;
@@ -40,6 +43,7 @@ export interface RatedLayout extends LayoutView {
 export type Merit =
   | "placement"
   | "objectives"
+  | "tested"
   | "capacity"
   | "price"
   | "survival"
@@ -55,7 +59,7 @@ export interface LayoutRanking extends Choice<RatedLayout, Merit> {
   readonly unshared: readonly string[];
   /** The failures that the availability covers. No layout lacks their rates, or lacks them by omission. */
   readonly rated: readonly string[];
-  /** Whether every ranked layout has objectives that were evaluated. */
+  /** Whether the best layouts have objectives that were evaluated. */
   readonly hasObjectives: boolean;
 }
 
@@ -69,14 +73,17 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
       cellOf(layout, failure) ? worstYear(layout, [failure]) : view.isExhaustive,
     ),
   );
-  const all = view.layouts.map((layout) => rate(layout, shared, rated));
+  const all = view.layouts.map((layout) => rate(layout, view, shared, rated));
   const finished = all.filter(({ isFinished }) => isFinished && shared.length + rated.length > 0);
-  const hasObjectives = finished.every(({ cells }) => cells.some(hasVerdicts));
   const required = requirements(finished, shared);
+  const tested: LayoutCriterion = { merit: "tested", cost: ({ isLessTested }) => Number(isLessTested) };
+  const eligible = choose(finished, required, [tested]);
+  const hasObjectives = eligible.chosen.every(({ cells }) => cells.some(hasVerdicts));
   const price = priceCriteria(finished);
   // Of the layouts that do what the user asked for, the cheapest is the best. Otherwise the price only breaks ties.
-  const isPriceFirst = hasObjectives && choose(finished, required, []).passes;
+  const isPriceFirst = hasObjectives && eligible.passes;
   const choice = choose(finished, required, [
+    tested,
     ...(isPriceFirst ? [capacity(finished), ...price] : []),
     // A failure without rates has no weight in the availability, so a layout must not gain by omitting them.
     fewest(OUTAGES, (failure) => !rated.includes(failure)),
@@ -129,6 +136,30 @@ export function isMissedIn(cell: LayoutCell): boolean {
   const shortfall = shortfallOf(outcomeOf(cell));
   const isOpen = shortfall === "unknown" || shortfall === "notRun" || shortfall === "wasDown";
   return cell.result.objectives.some(({ met }) => !met || isOpen);
+}
+
+/** Whether the objectives are not shown to hold, but not shown to be missed either, because the run ended first. */
+export function isUndecidedIn(cell: LayoutCell): boolean {
+  const { objectives } = cell.result;
+  return objectives.every(({ met }) => met)
+    ? isMissedIn(cell)
+    : isUndecided(objectives, outcomeOf(cell)?.course);
+}
+
+/** Returns the objectives that are known to be missed. */
+export function missedIn(cell: LayoutCell | undefined): LayoutCell["result"]["objectives"] {
+  return cell === undefined || isUndecidedIn(cell) ? [] : cell.result.objectives.filter(({ met }) => !met);
+}
+
+/** A layout may lack a particular failure, such as that of a third centre, but not a whole class, such as the loss of a site. */
+function isLessTested(layout: LayoutView, { layouts, isEachFailure }: LayoutsView): boolean {
+  const judged = layouts.flatMap(({ cells }) => cells.filter(hasVerdicts));
+  if (!layout.cells.some(hasVerdicts)) return judged.length > 0;
+  // The standard failures lack only what the topology cannot have.
+  if (isEachFailure) return false;
+  const classOf = (cell: LayoutCell): string => outcomeOf(cell)?.class ?? cell.failure;
+  const classes = new Set(layout.cells.map(classOf));
+  return judged.some((cell) => !cellOf(layout, cell.failure) && !classes.has(classOf(cell)));
 }
 
 function hasVerdicts({ result }: LayoutCell): boolean {
@@ -204,13 +235,19 @@ function isOneOf(shortfalls: readonly Shortfall[], outcome: FailureOutcome): boo
   return shortfalls.some((one) => one === shortfallOf(outcome));
 }
 
-function rate(layout: LayoutView, shared: readonly string[], rated: readonly string[]): RatedLayout {
+function rate(
+  layout: LayoutView,
+  view: LayoutsView,
+  shared: readonly string[],
+  rated: readonly string[],
+): RatedLayout {
   const cells = layout.cells.filter(({ failure }) => shared.includes(failure));
   const outcomes = cells.flatMap((cell) => outcomeOf(cell) ?? []);
   return {
     ...layout,
     isFinished: outcomes.length === cells.length,
     outcomes,
+    isLessTested: isLessTested(layout, view),
     recovered: outcomes.filter((one) => one.rto !== null && !isOneOf([...OUTAGES, "noQuorum", "manual"], one))
       .length,
     year: worstYear(layout, rated),

@@ -51,6 +51,8 @@ export interface LayoutCell {
 export interface LayoutsView {
   readonly layouts: readonly LayoutView[];
   readonly replications: number;
+  /** Whether each layout has the standard failures of its topology. */
+  readonly isEachFailure?: boolean;
   /** Whether the failures and their rates follow from each topology, so that a missing failure cannot happen there. */
   readonly isExhaustive?: boolean;
 }

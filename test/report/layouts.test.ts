@@ -77,7 +77,7 @@ describe("a failure that a layout does not survive", () => {
     ["requests fail until the repair", [repaired], "until repair", "down"],
     ["the recovery needs manual action", [helped], "8m (manual)", "degraded"],
     ["a Service was already down", [changed(recovers(0), { preShare: 0 })], "was down", "down"],
-    ["the run ended before the recovery", [recovers(60, 1), NEVER], "15m", "unknown"],
+    ["the run ended before the recovery", [recovers(60, 1), NEVER], "unknown", "unknown"],
     ["data is lost", [losing(recovers(), 2)], "1m", "degraded"],
     ["pods stay Pending", [pending(recovers(), 21)], "1m", "degraded"],
     [
@@ -129,6 +129,39 @@ describe("layouts with objectives", () => {
     expect(compared(priced("far", 1, recovers(900)), priced("near", 3, recovers(300))).text).toMatch(
       /^No layout meets every objective; near comes nearest\./,
     );
+  });
+
+  it("are not won by leaving out the objectives, or a failure that they cover", () => {
+    const tested = { ...dear, cells: layout("", { zone: [recovers()], site: [recovers()] }, 4, [RTO]).cells };
+    expect(compared(cheap, tested).text).toMatch(
+      /^Choose dear: it meets every objective, .* cheap lacks objectives or failures that another layout/,
+    );
+    const free = { ...cheap, name: "free", cells: layout("", { zone: [recovers(10)] }).cells };
+    expect(compared(free, dear, cheap).chosen).toEqual(["cheap"]);
+  });
+
+  it("are not called missed if the run ended before the time that they allow", () => {
+    const early = (name: string) =>
+      priced(name, 1, runOf(0, [{ name: "web", seconds: 20, isLasting: true }]));
+    const { text, lines, rows } = compared(early("a"), early("b"));
+    expect(rows()[0]?.cells[0]).toMatchObject({ text: "unknown", note: "after 20s" });
+    expect(text).toMatch(
+      /^The runs are too short to show that any layout meets every objective\..*--horizon/,
+    );
+    expect(lines().join()).not.toContain("!");
+    expect(compared(early("a"), dear).text).toMatch(
+      /^Choose dear: .* too short to decide the objectives of a\./,
+    );
+  });
+
+  it("mark the figure that misses one", () => {
+    const rpo = { metric: "rpo", of: "*", atMost: 0 };
+    const { text, lines } = compared(
+      priced("a", 1, losing(recovers(), 5), rpo),
+      priced("b", 2, losing(recovers(), 0), rpo),
+    );
+    expect(text).toContain("Avoid a: under zone, it misses its RPO objective.");
+    expect(lines().join("\n")).toMatch(/^zone +1m +1m\n {2}db RPO +0s +! 5s$/m);
   });
 
   it.each([
@@ -230,7 +263,7 @@ describe("the matrix of layouts in the terminal", () => {
   it("shows the worst run, with the RPO as a duration", () => {
     const runs = [losing(recovers(30), 2), losing(recovers(90, 1), 1)];
     const { lines } = compared(layout("a", { zone: runs }), layout("b", { zone: [NEVER] }));
-    expect(lines().join("\n")).toMatch(/^zone +1m 30s .*\n {2}db RPO +2s +0$/m);
+    expect(lines().join("\n")).toMatch(/^zone +1m 30s .*\n {2}db RPO +2s +–$/m);
   });
 
   it("fits one screen with the best layouts, and counts the others", () => {

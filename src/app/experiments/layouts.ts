@@ -78,6 +78,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
     const view: LayoutsView = {
       replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
+      isEachFailure: "each-failure" in inputs.overrides,
       isExhaustive: "published-rates" in inputs.overrides,
       layouts: evaluated.map(({ view: layout }) => layout),
     };

@@ -1,10 +1,17 @@
 /** The data of the report that compares layouts. */
 
+import { amountText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText, nameText } from "../../base/words.js";
 import type { LayoutsDetails } from "../experiment-details.js";
-import { failuresByInterest, type LayoutRanking, type RatedLayout, rankLayouts } from "../layout-ranking.js";
+import {
+  failuresByInterest,
+  type LayoutRanking,
+  missedIn,
+  type RatedLayout,
+  rankLayouts,
+} from "../layout-ranking.js";
 import {
   applicationLatencies,
   cellOf,
@@ -153,16 +160,19 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   if (cell === undefined) return { text: NO_VALUE, note: "not tried" };
   const outcome = outcomeOf(cell);
   const shortfall = shortfallOf(outcome);
-  const isMissed = cell.result.objectives.some(({ met }) => !met);
+  const isMissed = missedIn(cell).length > 0;
   const health = shortfall === null ? "ok" : HEALTH[shortfall];
   const pending = outcome?.capacity.pendingPods ?? 0;
+  // The whole text would not fit into a cell.
+  const isUnknown = shortfall === "unknown" && outcome?.rto?.course === "unknown";
   const notes = [
+    ...(isUnknown ? [`after ${amountText(outcome.rto.value, "s")}`] : []),
     ...(isMissed && health !== "down" ? ["misses an objective"] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
   ];
   const losses = (outcome ? lossesOf(outcome) : []).map((one) => `${storeName(one)} RPO ${rpoCell(one)}`);
   return {
-    text: timeText(outcome),
+    text: isUnknown ? "unknown" : timeText(outcome),
     value: outcome?.rto?.course === "recovers" ? outcome.rto.value : null,
     note:
       [notes, losses]

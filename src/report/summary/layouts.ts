@@ -3,8 +3,10 @@ import { listText } from "../../base/words.js";
 import { choose } from "../../experiments/statistics/choice.js";
 import {
   isMissedIn,
+  isUndecidedIn,
   type LayoutRanking,
   type Merit,
+  missedIn,
   type RatedLayout,
   severityOf,
   writeCriteria,
@@ -22,8 +24,8 @@ import {
   type Shortfall,
   shortfallOf,
 } from "../layouts.js";
-import { availabilityText } from "../recovery-text.js";
-import { chooseText, nearestSentence } from "./choice-text.js";
+import { availabilityText, horizonText, METRIC_NAMES } from "../recovery-text.js";
+import { chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
 
 const CLAUSES: Readonly<Record<Shortfall, string>> = {
   notRun: "nothing was tested",
@@ -52,9 +54,12 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     ];
   const listed = (label: string, names: readonly string[]): string[] =>
     names.length === 0 ? [] : [`${label}: ${listText(names)}.`];
+  const outcomes = ranked.flatMap(({ cells }) => cells.flatMap((cell) => outcomeOf(cell) ?? []));
   return [
     choiceSentence(ranking),
+    ...lessTestedSentences(ranking),
     ...avoidSentences(ranking),
+    ...[horizonText(outcomes)].filter(Boolean),
     ...shortfallSentences(chosen),
     ...yearSentences(ranking),
     ...tradeOff(ranking),
@@ -69,6 +74,16 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
   ];
 }
 
+function lessTestedSentences({ ranked }: LayoutRanking): string[] {
+  const names = ranked
+    .filter(({ isFinished, isLessTested }) => isFinished && isLessTested)
+    .map(({ name }) => name);
+  const verb = names.length === 1 ? "lacks" : "lack";
+  return names.length === 0
+    ? []
+    : [`${listText(names)} ${verb} objectives or failures that another layout was tested with.`];
+}
+
 /** Whether the choice is a recommendation. It is none if all tie, or if the best recovers from nothing and is no more available. */
 export function isRecommended({ chosen: [best], passes, steps, hasObjectives }: LayoutRanking): boolean {
   const works =
@@ -79,12 +94,15 @@ export function isRecommended({ chosen: [best], passes, steps, hasObjectives }: 
 function choiceSentence(ranking: LayoutRanking): string {
   const { shared, unshared, chosen, passes, steps, hasObjectives } = ranking;
   const names = chosen.map(({ name }) => name);
-  if (!passes) return nearestSentence(ranking, names, "layout");
+  if (!passes)
+    return ranking.ranked.some(isOpen)
+      ? undecidedSentence("layout")
+      : nearestSentence(ranking, names, "layout");
   const [best] = chosen;
   const failures = `${unshared.length > 0 ? "shared " : ""}failure${shared.length === 1 ? "" : "s"}`;
   const recovers = `recovers by itself from ${best?.recovered} of ${shared.length} ${failures}`;
   const ground = hasObjectives
-    ? `meets every objective${best?.hasUntested ? " that was tested" : ""}`
+    ? `meets every objective${chosen.some((one) => one.hasUntested || one.isLessTested) ? TESTED : ""}`
     : recovers;
   if (best === undefined || !isRecommended(ranking))
     return hasObjectives || best?.recovered !== 0
@@ -105,12 +123,23 @@ function choiceSentence(ranking: LayoutRanking): string {
   return `${chooseText(names)} ${reason}${price && chosen.length === 1 ? `, for ${price} a month` : ""}.`;
 }
 
+/** Whether it may still meet every objective in longer runs. */
+function isOpen({ cells }: RatedLayout): boolean {
+  const missed = cells.filter(isMissedIn);
+  return (
+    missed.length > 0 && missed.every((cell) => isUndecidedIn(cell) && outcomeOf(cell)?.course === "unknown")
+  );
+}
+
 const AVOIDED_MAX = 2;
 
 /** Names the worst layouts, each with the failure under which it falls furthest behind the chosen one. */
 function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
   const sentences = steps.flatMap(({ merit, removed }) =>
-    removed.toReversed().flatMap(({ name, cells }) => {
+    removed.toReversed().flatMap((layout) => {
+      const { name, cells } = layout;
+      if (merit === "objectives" && isOpen(layout))
+        return `The runs are too short to decide the objectives of ${name}.`;
       if (merit === "placement") return `Avoid ${name}, which leaves pods Pending without any failure.`;
       if (best === undefined || !["objectives", "survival", "availability", "capacity"].includes(merit))
         return [];
@@ -123,7 +152,11 @@ function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
       if (worst === undefined) return [];
       const shortfall = shortfallOf(outcomeOf(worst));
       const isMiss = isMissedIn(worst) && !OUTAGES.some((one) => one === shortfall);
-      return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? "it misses an objective" : CLAUSES[shortfall]}.`;
+      const [missed] = missedIn(worst);
+      const objective = missed
+        ? `its ${METRIC_NAMES[missed.objective.metric] ?? missed.objective.metric}`
+        : "an";
+      return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? `it misses ${objective} objective` : CLAUSES[shortfall]}.`;
     }),
   );
   return sentences.slice(0, AVOIDED_MAX);

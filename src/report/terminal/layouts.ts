@@ -1,7 +1,8 @@
 /** The terminal's matrix of layouts and failures. The best layouts and the failures that separate them come first. */
 
 import { counted, tableLines } from "../../base/text-table.js";
-import { failuresByInterest, isMissedIn, type RatedLayout, rankLayouts } from "../layout-ranking.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { failuresByInterest, missedIn, type RatedLayout, rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
   cellOf,
@@ -24,8 +25,13 @@ import { headedBlocks, wrapped } from "./wrap.js";
 interface Figure {
   readonly header: string;
   readonly texts: readonly string[];
-  /** For a failure: the lost data and the Pending pods. A text is "" if there are none. */
-  readonly details?: readonly Figure[];
+  /** For a failure: the lost data and the Pending pods. */
+  readonly details?: readonly Detail[];
+}
+
+interface Detail extends Figure {
+  /** For each layout, whether its text tells of any harm. */
+  readonly isHarm: readonly boolean[];
 }
 
 const MISSED = "!";
@@ -33,7 +39,7 @@ const MISSED = "!";
 export function layoutTables(view: LayoutsView, width: number): VariantTables {
   const ranking = rankLayouts(view);
   const { ranked } = ranking;
-  const hasMisses = ranked.some(({ cells }) => cells.some(isMissedIn));
+  const hasMisses = ranked.some(({ cells }) => cells.some((cell) => missedIn(cell).length > 0));
   const failures = failuresByInterest(ranking).map((failure) => failureFigure(failure, ranked));
   const latencies = [
     ...applicationLatencies(ranked).filter(({ of }) => isReplicatedDifferently(of, ranked)),
@@ -80,7 +86,7 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
 function rowPerFigure(names: readonly string[], figures: readonly Figure[]): string[] {
   const rows = figures.flatMap(({ header, texts, details = [] }) => [
     [header, ...texts],
-    ...details.map((detail) => [`  ${detail.header}`, ...detail.texts.map((text) => text || "0")]),
+    ...details.map((detail) => [`  ${detail.header}`, ...detail.texts]),
   ]);
   return tableLines({ header: ["", ...names], rows, gap: 2 });
 }
@@ -89,28 +95,40 @@ function rowPerLayout(names: readonly string[], figures: readonly Figure[], widt
   const cellText = ({ texts, details = [] }: Figure, row: number): string =>
     [
       texts[row],
-      ...details.flatMap(({ header, texts: own }) => (own[row] ? `${header} ${own[row]}` : [])),
+      ...details.flatMap(({ header, texts: own, isHarm }) => (isHarm[row] ? `${header} ${own[row]}` : [])),
     ].join(", ");
   const rows = names.map((name, row) => [name, ...figures.map((figure) => cellText(figure, row))]);
   return headedBlocks({ header: ["", ...figures.map(({ header }) => header)], rows }, width);
 }
 
+/** A mark stands beside the figure that misses its objective. That of the RTO also stands for any figure without a row. */
 function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure {
   const cells = layouts.map((layout) => cellOf(layout, failure));
   const outcomes = cells.map((cell) => cell && outcomeOf(cell));
-  const losses = outcomes.map((outcome) => (outcome ? lossesOf(outcome) : []));
+  const losses = outcomes.map((outcome) => (outcome ? lossesOf(outcome).map(({ store }) => store) : []));
+  const stores = [...new Set(losses.flat())];
+  const marked = (index: number, store: string | undefined, text: string): string => {
+    const isMissed = missedIn(cells[index]).some(({ of, objective }) => {
+      const hasRow = DATA_METRICS.includes(objective.metric) && losses[index]?.includes(of);
+      return store === (hasRow ? of : undefined);
+    });
+    return isMissed ? `${MISSED} ${text}` : text;
+  };
+  const pending = outcomes.map((outcome) => outcome?.capacity.pendingPods);
   const details = [
-    ...[...new Set(losses.flat().map(({ store }) => store))].map((store) => ({
+    ...stores.map((store) => ({
       header: `${storeName({ store })} RPO`,
-      texts: losses.map((own) => own.flatMap((one) => (one.store === store ? rpoCell(one) : [])).join()),
+      texts: outcomes.map((outcome, index) => {
+        const own = outcome?.stores.find((one) => one.store === store);
+        return own ? marked(index, store, rpoCell(own)) : NONE;
+      }),
+      isHarm: losses.map((own) => own.includes(store)),
     })),
-    { header: "Pending", texts: outcomes.map((outcome) => String(outcome?.capacity.pendingPods || "")) },
+    { header: "Pending", texts: pending.map((count) => String(count ?? NONE)), isHarm: pending.map(Boolean) },
   ];
   return {
     header: failure,
-    texts: cells.map((cell) =>
-      cell ? `${isMissedIn(cell) ? `${MISSED} ` : ""}${timeText(outcomeOf(cell))}` : NONE,
-    ),
-    details: details.filter(({ texts }) => texts.some((text) => text !== "")),
+    texts: cells.map((cell, index) => (cell ? marked(index, undefined, timeText(outcomes[index])) : NONE)),
+    details: details.filter(({ isHarm }) => isHarm.includes(true)),
   };
 }
