@@ -50,23 +50,29 @@ export class Baseline {
     if (await this.#has(harm, today, loss)) return true;
     const elsewhere = await this.#lossesWith(harm, today, loss);
     if (elsewhere === 0 && one.seed === 0) return false;
-    if (elsewhere > 0 && harm.kind !== "objective") return true;
+    // Without other seeds, an outage under more losses cannot be told from an unlucky placement of single pods.
+    const isMovedOutage = elsewhere > 0 && harm.kind !== "objective";
+    if (isMovedOutage && seeds === 0) return true;
     if (elsewhere > 0 && (await this.#lossesWith(harm, one, loss)) <= elsewhere) return true;
     for (let seed = 1; seed <= seeds; seed++)
       if (await this.#has(harm, { ...today, seed }, loss)) return true;
-    return false;
+    const ample = { counts: this.#ample(one.counts), seed: 0 };
+    return isMovedOutage && (await this.#lossesWith(harm, ample, loss)) > elsewhere;
   }
 
-  /** It tries twice the nodes, and at least today's. */
-  async #doMoreNodesHelp(harm: Harm, { counts, seed: own, loss }: Case, seeds: number): Promise<boolean> {
+  /** Twice the nodes, and at least today's. */
+  #ample(counts: Counts): Counts {
     const { now, pools } = this.#task;
     const doubled = pools.map(({ name, min, max }) => [
       name,
       min === max ? max : Math.max(2 * (counts[name] ?? 0), now[name] ?? 0),
     ]);
-    const ample: Counts = { ...counts, ...Object.fromEntries(doubled) };
+    return { ...counts, ...Object.fromEntries(doubled) };
+  }
+
+  async #doMoreNodesHelp(harm: Harm, { counts, seed: own, loss }: Case, seeds: number): Promise<boolean> {
     for (let seed = 0; seed <= (own === 0 ? 0 : seeds); seed++) {
-      const candidate = { counts: ample, seed };
+      const candidate = { counts: this.#ample(counts), seed };
       if (await this.#has(harm, candidate, loss)) return false;
       if ((await this.#lossesWith(harm, candidate, loss)) > 0) return false;
     }

@@ -84,6 +84,11 @@ describe("an outage until the repair", () => {
     expect(await accepts(OUTAGE, { today: "", planned: "a", ample: "a" })).toBe(false);
   });
 
+  it("is refused under more losses than today, unless more nodes have as many", async () => {
+    expect(await accepts(OUTAGE, { today: "c", planned: "ac", ample: "c" })).toBe(false);
+    expect(await accepts(OUTAGE, { today: "c", planned: "ac", ample: "bc" })).toBe(true);
+  });
+
   it("is accepted if the loss of some centre causes it today", async () => {
     expect(await accepts(OUTAGE, { today: "c", planned: "a", ample: "" })).toBe(true);
   });
