@@ -55,7 +55,7 @@ async function planIn(
   return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
 }
 
-/** The options that need placement, which the search of a single pool does not use. */
+/** The released plan.json of these options has the keys of the search over all pools. */
 const ALL_POOLS_OPTIONS = [
   "survive",
   "growth",
@@ -71,6 +71,8 @@ const ALL_POOLS_OPTIONS = [
   "withoutRules",
   "replica",
   "types",
+  "prices",
+  "currency",
   "hpaMax",
   "load",
   "utilisation",
@@ -78,12 +80,9 @@ const ALL_POOLS_OPTIONS = [
 ] as const;
 
 function needsAllPools(options: PlanOptions, { spec }: Scenario): boolean {
-  if (ALL_POOLS_OPTIONS.some((option) => options[option] !== undefined)) return true;
-  const { pool = spec.plan?.pool, max = spec.plan?.max, prices, currency } = options;
-  if (pool !== undefined && max !== undefined && spec.objectives?.length) return false;
-  // The search of a single pool says what it lacks. With prices, the released versions size the pools by placement.
+  const isAsked = ALL_POOLS_OPTIONS.some((option) => options[option] !== undefined);
   const hasRange = spec.plan === undefined && (options.min ?? options.max) !== undefined;
-  return (prices ?? currency) !== undefined || (pool === undefined && !hasRange);
+  return isAsked || ((spec.plan?.pool ?? options.pool) === undefined && !hasRange);
 }
 
 /** The two searches answer different questions, so an option must not change the question silently. */

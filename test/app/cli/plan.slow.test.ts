@@ -160,11 +160,13 @@ describe("plan", () => {
     );
   });
 
-  it("gives the same answer with a currency, and its cost", async () => {
+  it("gives the cost, and keeps the keys of plan.json that a currency selects", async () => {
     const file = writeCase("priced", { replicas: 13, cpu: "1", objective: PENDING });
     workspace.write(file, workspace.read(file).replace("name: web, count:", "name: web, price: 1, count:"));
-    const { stdout } = await workspace.inProcess("plan", file, "--currency", "EUR", "--out", "priced/out");
-    expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.\nThat costs €2,920 a month/);
+    const { stdout } = await workspace.inProcess("plan", file, "--out", "priced/out");
+    expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.\nThat costs 2,920 a month/);
+    await workspace.inProcess("plan", file, "--currency", "EUR", "--out", "priced/euro");
+    expect(JSON.parse(workspace.read("priced/euro/plan.json")).plan.search.counts).toEqual({ "one/web": 4 });
   });
 
   it("requires objectives", async () => {
