@@ -100,7 +100,9 @@ describe("the yearly availability", () => {
     expect(table.yearly?.overlapSeconds).toBeCloseTo(20 * 60 * (1.25 / 876), 6);
     expect(yearlySentences(table)).toEqual([
       "Expected availability of app: 99.88 % (10h 05m a year), mostly from long.",
-      "Outages of over 30m are assumed to last until the repair. Overlapping failures could add up to 2s. Not included: unrated.",
+      "Outages of over 30m are assumed to last until the repair.",
+      "Overlapping failures could add up to 2s.",
+      "Not included: unrated.",
     ]);
   });
 

@@ -111,7 +111,9 @@ describe.each([
     if (missed === undefined) expect(texts("whole")).not.toHaveProperty(["objectives.csv"]);
     else {
       expect(whole).toContain(`MISSED  ${missed}`);
-      expect(texts("whole")["objectives.csv"]).toMatch(/,true(,\d*){3},[\w-]*\n.*,false(,\d*){3},[\w-]*\n$/s);
+      expect(texts("whole")["objectives.csv"]).toMatch(
+        /,true(,\d*){3},[\w-]*,\n.*,false(,\d*){3},[\w-]*,\n$/s,
+      );
     }
   });
 
