@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { describeCluster } from "../../src/check/cluster.js";
+import { readCheckConfig } from "../../src/check/config.js";
 import { simulate } from "../../src/cluster/simulate.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { generateApplication, manifestText } from "../../tools/generators/applications.js";
@@ -173,6 +175,19 @@ describe("a finding", () => {
       "warning objective-missed:deployment/shop/cart",
     ]);
     expect(verdicts(await assessed(web("cart"), { objectives: objective(120) }))).toEqual([]);
+  });
+
+  it.each([
+    ["anyRollout", []],
+    ["[anyRollout, anyZone]", ["warning objective-missed:deployment/shop/cart"]],
+  ])("applies an objective under %s only to those trials", async (under, expected) => {
+    const objective = `{ metric: rto, atMost: 20s, under: ${under}, severity: warning }`;
+    const text = `apiVersion: seatrial.dev/v1alpha1\nkind: Check\nspec: { objectives: [${objective}] }\n`;
+    const problems = new Problems();
+    const files = withTexts(NO_FILES, "", [{ path: "seatrial.yaml", text }]);
+    const { objectives = [] } = readCheckConfig("seatrial.yaml", files, problems)?.settings ?? {};
+    expect(problems.list()).toEqual([]);
+    expect(verdicts(await assessed(web("cart"), { objectives }))).toEqual(expected);
   });
 });
 
