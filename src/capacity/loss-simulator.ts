@@ -63,9 +63,12 @@ interface Compiled extends ValidatedScenario {
   readonly opened: OpenedScenario<PlanOptions>;
 }
 
-/** The losses of nodes and racks share the runs of this many losses of centres. Each gets at least one. */
+/** All losses of nodes and racks together get this many times the scenario's replications, and each at least one run. */
 const MACHINE_SHARES = 3;
-/** The losses of different nodes and racks that are simulated, times pods, and at least. Placement checks all. */
+/**
+ * The number of node or rack losses that are simulated is the first value divided by the number of pods, and at least
+ * the second. Placement checks all of them.
+ */
 const [MACHINE_PODS_MAX, MACHINES_MIN] = [5_000, 3];
 
 export class LossSimulator {

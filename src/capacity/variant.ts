@@ -4,10 +4,10 @@
  */
 import { type ClassifiedFailure, type FailureSelector, selects } from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
-import { formatDuration, MINUTE, type Micros } from "../base/units/time.js";
+import { formatDuration, type Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import { settlingUs } from "../outages/settling.js";
+import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { selectorsOf } from "../scenario/objectives.js";
@@ -57,7 +57,7 @@ export function machineOf(plan: PlanInput | undefined, pool: string) {
 
 /** The time at which the losses happen. */
 export function lossUs({ warmUpUs }: Pick<Model, "warmUpUs">): Micros {
-  return warmUpUs + 2 * MINUTE;
+  return warmUpUs + BEFORE_FAILURE_US;
 }
 
 /**

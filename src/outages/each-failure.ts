@@ -2,7 +2,7 @@
 import type { FailureTarget } from "../base/failures/targets.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
-import { HOUR, MINUTE, type Micros } from "../base/units/time.js";
+import { HOUR, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
@@ -13,15 +13,13 @@ import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { type ClusterState, stateOf } from "./equivalent-machines.js";
-import { settlingUs } from "./settling.js";
+import { BEFORE_FAILURE_US, settlingUs } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
 
 /** With more failures, the table is too long to read, and the runs take hours on a cluster of that size. */
 const FAILURES_MAX = 200;
 const RUNS_PER_FAILURE = 3;
-/** The time from the end of the warm-up to the failures, unless the file's own failures show another. */
-const BEFORE_FAILURE_US = 2 * MINUTE;
 
 /** `recompile` compiles the scenario again with another horizon. */
 export async function withEachFailure(

@@ -23,6 +23,8 @@ import type { KubernetesObject } from "../kube/api/objects.js";
 import { unreachableToleratedUs } from "../kube/rules/taint-eviction.js";
 import { managedBy, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
 
+/** The time from the end of the warm-up to a failure that a command injects. */
+export const BEFORE_FAILURE_US = 2 * MINUTE;
 /** With the default timers, the chain takes 13m. The rest is a margin for the short timers that are not added up. */
 const SETTLING_MIN_US = 15 * MINUTE;
 /** The time for the control plane to elect its leaders, and for the proxies to follow. */

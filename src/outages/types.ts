@@ -61,7 +61,7 @@ export interface Shortfall {
   readonly missingPods: number;
   /** They include the pods that would be Pending without the failure. */
   readonly pendingPods: number;
-  /** Why lost pods got no replacement, or why that cannot attach its volume. */
+  /** Why lost pods got no replacement, or why their replacements cannot attach a volume. */
   readonly cause: CauseName | null;
 }
 
