@@ -111,9 +111,9 @@ export function resultCell({
   if (result === "met") {
     const met = bounded.map((metric) => METRIC_NAMES[metric] ?? metric);
     const figures = [...(rto === null ? [] : ["RTO"]), ...(store === null || isCache ? [] : ["RPO"])];
-    return figures.every((name) => met.includes(name))
-      ? "met"
-      : `${figures.find((name) => met.includes(name)) ?? "others"} met`;
+    if (figures.every((name) => met.includes(name))) return "met";
+    const figure = figures.find((name) => met.includes(name));
+    return figure === undefined ? "no objective" : `${figure} met`;
   }
   const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
   if (names.has(undefined)) return "missed";
