@@ -255,7 +255,7 @@ export class Cluster extends ClusterBase {
       this.options.pendingReasons,
     );
     const end = model.finishJobs && { endUs: model.horizonUs };
-    const results = components.appendResults({ ...run, ...end }, model.horizonUs);
+    const results = components.appendResults({ ...run, ...end, etcdSteps: this.etcd.steps }, model.horizonUs);
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

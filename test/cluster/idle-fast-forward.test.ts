@@ -49,7 +49,11 @@ describe("a cluster with idle fast-forward", () => {
       const fast = simulate(model, policy, 0, { events: true });
       const reference = simulate(model, policy, 0, { events: true, literal: true });
       expect(fast.events, `run ${run}`).toEqual(reference.events);
-      expect({ ...fast, steps: 0 }, `run ${run}`).toEqual({ ...reference, steps: 0 });
+      expect({ ...fast, steps: 0, etcdSteps: 0 }, `run ${run}`).toEqual({
+        ...reference,
+        steps: 0,
+        etcdSteps: 0,
+      });
       expect(fast.steps, `run ${run} takes fewer events`).toBeLessThan(reference.steps);
       elections += fast.events.filter(({ subject }) => subject === "etcd").length;
     }

@@ -288,8 +288,13 @@ export interface Replication {
    * reproducible.
    */
   readonly digest: string;
-  /** The number of simulation events that were handled. */
+  /** The number of simulation events that were handled, apart from those of etcd. */
   readonly steps: number;
+  /**
+   * The number of events inside etcd, such as Raft ticks, packets and fsyncs. A run that version 0.3.0 or earlier
+   * stored does not have it.
+   */
+  readonly etcdSteps?: number;
   readonly warnings: readonly string[];
 }
 

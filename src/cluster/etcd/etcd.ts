@@ -79,12 +79,9 @@ export class EtcdMembers implements Etcd, NestedSimulation {
   #leaderMember = -1;
   /** The time at which etcd lost its leader, or undefined while it has one. */
   #leaderlessUs: Micros | undefined;
+  #recoveries = 0;
 
-  /**
-   * If `unoptimised` is true, every tick and heartbeat is simulated as an event. That is slower and gives the
-   * same results.
-   */ #recoveries = 0;
-
+  /** If `unoptimised` is true, every tick and heartbeat is simulated as an event. */
   constructor(core: ClusterCore, network: NetworkState, log: () => AppliedLog, unoptimised = false) {
     this.#core = core;
     this.#network = network;
@@ -210,6 +207,11 @@ export class EtcdMembers implements Etcd, NestedSimulation {
    */
   observe(callback: () => void): void {
     this.#sim.observe(callback);
+  }
+
+  /** The number of events that the members have handled, including those of their first election. */
+  get steps(): number {
+    return this.#sim.steps;
   }
 
   /** How often the cluster has been replaced by a new one, from a backup or from one member's data. */

@@ -243,5 +243,6 @@ function runEntry(policies: readonly string[], outcome: ScenarioOutcome<CompactR
   const { policyIndex, replication } = outcome.cell;
   const head = { policy: policies[policyIndex], replication, status: outcome.status };
   if (outcome.status !== "done") return head;
-  return { ...head, digest: outcome.replication.digest, steps: outcome.replication.steps };
+  const { digest, steps, etcdSteps } = outcome.replication;
+  return { ...head, digest, steps, etcdSteps };
 }

@@ -64,7 +64,7 @@ function simulateBoth({ model, policies: [policy] }: ScenarioModel, run: number)
   if (policy === undefined) throw new Error("a study has a policy");
   const fast = simulate(model, policy, run, { events: true });
   const reference = simulate(model, policy, run, { events: true, reference: true });
-  expect({ ...fast, steps: 0 }, `run ${run}`).toEqual({ ...reference, steps: 0 });
+  expect({ ...fast, steps: 0, etcdSteps: 0 }, `run ${run}`).toEqual({ ...reference, steps: 0, etcdSteps: 0 });
   return fast;
 }
 

@@ -31,6 +31,7 @@ export function replicationOf(
     events: [],
     digest: "0123456789abcdef",
     steps: 10,
+    etcdSteps: 25,
     warnings: [],
     ...parts,
   };

@@ -380,9 +380,30 @@ default,0,0.000042,bind,shop/web-1,web-7
       warnings: ["Ingress shop/front is not simulated"],
     });
     expect(manifest.cells).toEqual([
-      { policy: "default", replication: 0, status: "done", digest: "0123456789abcdef", steps: 10 },
-      { policy: "default", replication: 1, status: "done", digest: "0123456789abcdef", steps: 10 },
-      { policy: "spread", replication: 0, status: "done", digest: "0123456789abcdef", steps: 10 },
+      {
+        policy: "default",
+        replication: 0,
+        status: "done",
+        digest: "0123456789abcdef",
+        steps: 10,
+        etcdSteps: 25,
+      },
+      {
+        policy: "default",
+        replication: 1,
+        status: "done",
+        digest: "0123456789abcdef",
+        steps: 10,
+        etcdSteps: 25,
+      },
+      {
+        policy: "spread",
+        replication: 0,
+        status: "done",
+        digest: "0123456789abcdef",
+        steps: 10,
+        etcdSteps: 25,
+      },
       { policy: "spread", replication: 1, status: "skipped" },
     ]);
     expect(manifest.files).not.toContain("events.csv");
