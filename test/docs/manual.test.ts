@@ -1,15 +1,17 @@
 /** Checks that the manual covers every command, shipped scenario and page. */
-import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { describe, expect, it } from "vitest";
+import { main } from "../../src/app/cli/program.js";
 import { captures, GUIDES, markdownFiles, ROOT, readPage } from "./pages.js";
 
 describe("the manual", () => {
-  it("shows an example of every command that --help lists", () => {
-    const help = execFileSync(process.execPath, [join(ROOT, "dist/cli/main.js"), "--help"], {
-      encoding: "utf8",
-    });
+  it("shows an example of every command that --help lists", async () => {
+    let help = "";
+    const out = (text: string): void => {
+      help += text;
+    };
+    await main(["--help"], { out, styled() {}, err() {}, status() {}, width: 80 });
     const list = help.split("Examples:")[0] ?? "";
     const commands = captures(list, /^ {2}(\w+)/gm).filter((name) => name !== "help");
     const shown = captures(GUIDES.map(readPage).join("\n"), /^(?:\$ | *)seatrial (\w+)/gm);

@@ -10,13 +10,11 @@
  * - `paragraphs: 2 3` quotes only these paragraphs of the output, counted from 1.
  * - `file: PATH` quotes a file of the repository.
  */
-import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "vitest";
-import { WORKER_COMMANDS } from "../worker-commands.js";
 import { ROOT } from "./pages.js";
+import { Shell } from "./shell.js";
 
 const BLOCK = /^(?: *<!-- ([^\n]*) -->\n)?( *)```(\w+)\n(.*?)^\2```$/gms;
 
@@ -32,10 +30,12 @@ export async function expectPageToMatchCommands(page: string): Promise<void> {
     // If the page tells the reader to run `npm link`, that step alone must make `seatrial` available. For
     // other pages, the test puts the command on the PATH itself.
     if (!text.includes("```sh\nnpm link\n```")) shell.installCommand();
-    const updated = text.replace(BLOCK, (block, comment = "", indent, language, body) => {
+    const blocks: string[] = [];
+    for (const [block, comment = "", indent, language = "", body = ""] of text.matchAll(BLOCK)) {
       const opening = block.slice(0, block.length - `${body}${indent}\`\`\``.length);
-      return `${opening}${runBlock(shell, language, body, parseOptions(comment))}${indent}\`\`\``;
-    });
+      blocks.push(`${opening}${await runBlock(shell, language, body, parseOptions(comment))}${indent}\`\`\``);
+    }
+    const updated = text.replace(BLOCK, () => blocks.shift() ?? "");
     await expect(updated).toMatchFileSnapshot(file);
   } finally {
     shell.remove();
@@ -56,20 +56,20 @@ function parseOptions(comment: string): Options {
 /**
  * Runs a code block of the page, if it holds commands, and returns the text that the block should contain.
  */
-function runBlock(shell: Shell, language: string, body: string, options: Options): string {
+async function runBlock(shell: Shell, language: string, body: string, options: Options): Promise<string> {
   const file = options.get("file");
   if (file !== undefined) return readFileSync(join(ROOT, file), "utf8");
   if (options.has("not run")) return body;
   const exitCode = Number(options.get("exit") ?? 0);
-  if (language === "sh") shell.run(body, exitCode);
+  if (language === "sh") await shell.run(body, exitCode);
   if (body === "npm link\n") {
     // Once the link is known to work, the later commands need not pay for workers.
-    expect(shell.run("command -v seatrial && seatrial --version", 0)).toContain("npm-prefix");
+    expect(await shell.run("command -v seatrial && seatrial --version", 0)).toContain("npm-prefix");
     shell.installCommand();
   }
   if (language !== "console") return body;
   const command = body.slice("$ ".length, body.indexOf("\n"));
-  return `$ ${command}\n${excerpt(shell.run(command, exitCode), options.get("paragraphs"))}\n`;
+  return `$ ${command}\n${excerpt(await shell.outputOf(command, exitCode), options.get("paragraphs"))}\n`;
 }
 
 /**
@@ -85,50 +85,4 @@ function excerpt(output: string, list: string | undefined): string {
     .map((paragraph, index) => (kept.includes(index + 1) ? paragraph : "..."))
     .filter((paragraph, index, all) => paragraph !== "..." || all[index - 1] !== "...")
     .join("\n\n");
-}
-
-/** A temporary working folder with its own npm prefix, so that `npm link` does not change the machine. */
-class Shell {
-  readonly #folder = mkdtempSync(join(tmpdir(), "seatrial-manual-"));
-  readonly #prefix = join(this.#folder, "npm-prefix");
-  readonly #bin = join(this.#prefix, "bin");
-
-  constructor() {
-    mkdirSync(this.#bin, { recursive: true });
-    for (const name of ["docs", "scenarios"]) symlinkSync(join(ROOT, name), join(this.#folder, name));
-  }
-
-  installCommand(): void {
-    const script = `#!/bin/sh
-case $1 in ${WORKER_COMMANDS.join("|")}) name=$1; shift; set -- "$name" --workers=0 "$@";; esac
-exec '${join(ROOT, "dist/cli/main.js")}' "$@"
-`;
-    // Writing through the link of `npm link` would overwrite the build.
-    rmSync(join(this.#bin, "seatrial"), { force: true });
-    writeFileSync(join(this.#bin, "seatrial"), script, { mode: 0o755 });
-  }
-
-  /** Runs a shell script, checks its exit code and returns its standard output. */
-  run(script: string, exitCode: number): string {
-    const { status, stdout, stderr } = spawnSync("sh", ["-ec", script], {
-      cwd: script.startsWith("npm link") ? ROOT : this.#folder,
-      encoding: "utf8",
-      env: {
-        ...process.env,
-        PATH: `${this.#bin}${delimiter}${process.env.PATH}`,
-        SEATRIAL_CACHE_DIR: join(this.#prefix, "cache"),
-        npm_config_prefix: this.#prefix,
-        npm_config_offline: "true",
-        // `npm link` would run the `prepare` script and replace the build while other tests use it. With
-        // `true` as npm's shell, package scripts do nothing.
-        npm_config_script_shell: "true",
-      },
-    });
-    expect(status, `${script}\n${stdout}${stderr}`).toBe(exitCode);
-    return stdout.trimEnd();
-  }
-
-  remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
-  }
 }

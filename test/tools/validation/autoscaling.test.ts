@@ -1,5 +1,5 @@
-/** Compares the autoscalers' decisions with recordings of the real Kubernetes 1.36 controllers. */
-import { readdirSync, readFileSync } from "node:fs";
+/** Tests the comparison with the autoscalers of Kubernetes 1.36. CI runs `npm run conformance` on all recordings. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -8,10 +8,6 @@ import { formatDifference } from "../../../tools/validation/decisions/difference
 import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
 
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/", import.meta.url));
-const filesOf = (folder: string) =>
-  readdirSync(join(RECORDINGS, folder)).filter((name) => name.endsWith(".json.gz"));
-const HORIZONTAL = filesOf("hpa-1.36");
-const CLUSTER = filesOf("cluster-autoscaler-1.36");
 const read = (folder: string, name: string) => readObject(readFileSync(join(RECORDINGS, folder, name)));
 const replay = (data: Json) => {
   const found = autoscalingReplayOf(data);
@@ -19,20 +15,9 @@ const replay = (data: Json) => {
   return found.run();
 };
 
-/**
- * Selects the HorizontalPodAutoscaler recordings to replay here: all that test a single rule (`h-*`), and the
- * first of each group whose file names differ only in the `r<number>-` prefix. `npm run conformance` also
- * replays the rest.
- */
-const seen = new Set<string>();
-const QUICK = HORIZONTAL.filter((name) => {
-  const family = name.replace(/^r\d+-|\.json\.gz$/g, "");
-  return name.startsWith("h-") || (!seen.has(family) && seen.add(family) !== undefined);
-});
-
 describe("conformance with the HorizontalPodAutoscaler controller", () => {
-  it.each(QUICK)("matches every reconcile pass of %s", (name) => {
-    const differences = replay(read("hpa-1.36", name));
+  it("compares every reconcile pass", () => {
+    const differences = replay(read("hpa-1.36", "h-scale-up-limit.json.gz"));
     expect(differences.all.map(formatDifference)).toEqual([]);
     expect(differences.compared).toBeGreaterThanOrEqual(6 * 12);
   });
@@ -50,8 +35,8 @@ describe("conformance with the HorizontalPodAutoscaler controller", () => {
 });
 
 describe("conformance with the Cluster Autoscaler", () => {
-  it.each(CLUSTER.filter((name) => !name.startsWith("large")))("matches %s", (name) => {
-    const differences = replay(read("cluster-autoscaler-1.36", name));
+  it.each(["shapes-03", "utilization-02"])("compares the decisions of %s", (name) => {
+    const differences = replay(read("cluster-autoscaler-1.36", `${name}.json.gz`));
     expect(differences.all.map(formatDifference)).toEqual([]);
     expect(differences.compared).toBeGreaterThanOrEqual(8);
   });

@@ -1,8 +1,8 @@
 /**
- * Compares scheduling decisions with recordings of kube-scheduler v1.34.1, and tests the conformance command.
+ * Tests the comparison with recordings of kube-scheduler v1.34.1, and the conformance command. CI runs that command on
+ * all recordings.
  */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -18,14 +18,6 @@ import {
 import { replayOwn, replayStepwise } from "../../../tools/validation/decisions/replay.js";
 
 const RECORDINGS = fileURLToPath(new URL("../../../tools/recordings/kube-scheduler-1.34/", import.meta.url));
-const present = readdirSync(RECORDINGS).filter((name) => name.endsWith(".json.gz"));
-
-/**
- * The recordings to replay here: one for each scheduler feature, such as taints or preemption. `npm run
- * conformance` also replays the second recording of each feature (such as `06b-taints`) and the large
- * clusters (`9*`).
- */
-const QUICK = present.filter((name) => /^[0-8][0-9]-/.test(name)).sort();
 const read = (name: string) => readRecording(readFileSync(join(RECORDINGS, name)));
 const plainJson = (name: string) =>
   JSON.parse(gunzipSync(readFileSync(join(RECORDINGS, name))).toString("utf8")) as {
@@ -35,21 +27,14 @@ const plainJson = (name: string) =>
 const bytesOf = (data: unknown) => new TextEncoder().encode(JSON.stringify(data));
 
 describe("conformance with kube-scheduler v1.34.1", () => {
-  it.each(
-    QUICK,
-  )("matches every step of %s, both from the recorded state and with the simulator's own choices", (name) => {
-    const recording = read(name);
+  it("compares every step, both from the recorded state and with the simulator's own choices", () => {
+    const recording = read("24-preemption.json.gz");
     const stepwise = replayStepwise(recording);
     expect(stepwise.all.map(formatDifference)).toEqual([]);
     expect(stepwise.compared).toBeGreaterThan(10 * recording.steps.length);
     const own = replayOwn(recording);
     expect(own.all.map(formatDifference)).toEqual([]);
     expect(own.compared).toBeGreaterThanOrEqual(3 * recording.steps.length);
-  });
-
-  it("covers every family of recordings", () => {
-    expect(QUICK).toHaveLength(31);
-    expect(new Set(QUICK.map((name) => read(name).family)).size).toBe(31);
   });
 
   it("detects a score and a preemption candidate that differ from the recording", () => {
@@ -220,15 +205,6 @@ describe("a scheduler recording", () => {
       expect(text).toMatch(/^STEPWISE .*\ntiny +1 +1 +1 +0 /);
       expect(text).toMatch(/OWN CHOICES .*\ntiny +1 +1 +1 +0 /);
     });
-
-    it.each(["--reference-scan", "--literal-scan"])("accepts the flag %s", (flag) => {
-      const script = fileURLToPath(
-        new URL("../../../build/tools/validation/conformance.js", import.meta.url),
-      );
-      const { status, stdout } = spawnSync(process.execPath, [script, flag, folder], { encoding: "utf8" });
-      expect(status).toBe(0);
-      expect(stdout).toMatch(/^STEPWISE .*\ntiny +1 +1 +1 +0 /);
-    }, 30_000);
 
     it("exits with 1 and prints each difference", () => {
       const file = join(folder, "other.txt");

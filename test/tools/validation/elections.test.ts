@@ -1,8 +1,8 @@
-/** Reproduces Raft's published election experiments with fewer trials than `npm run validate:raft-paper`. */
+/** Tests the comparison with Raft's published election experiments. CI makes it with `npm run validate:raft-paper`. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { checkRow, checkSplit, isPlausible } from "../../../tools/validation/elections/checks.js";
+import { checkRow, isPlausible } from "../../../tools/validation/elections/checks.js";
 import {
   type ElectionSetting,
   simulateElection,
@@ -89,21 +89,10 @@ describe("an election", () => {
 });
 
 describe("figure 16 of the Raft paper", () => {
-  it.each([
-    "150-155",
-    "150-300",
-    "12-24",
-    "50-100",
-  ])("%s ms approximately matches the published result", (name) => {
+  it.each(["150-155", "150-300"])("%s ms approximately matches the published result", (name) => {
     const { checks } = checkRow(row(FIGURE_16, name), 600, LOOSE);
     expect(checks).toHaveLength(2);
     expect(checks.filter((check) => !check.pass)).toEqual([]);
-  });
-
-  it("150-150 ms has a median above ten seconds", () => {
-    expect(checkRow(row(FIGURE_16, "150-150"), 10, LOOSE).checks).toMatchObject([
-      { statistic: "median", pass: true },
-    ]);
   });
 
   it("a disk that is twice as fast is detected", () => {
@@ -121,26 +110,9 @@ describe("figure 16 of the Raft paper", () => {
   });
 });
 
-describe("the WAN experiment of the Raft dissertation", () => {
-  it.each([
-    "0 of 5 failed",
-    "1 of 5 failed",
-    "2 of 5 failed",
-  ])("%s: the mean approximately matches the published result", (name) => {
-    const [mean] = checkRow(row(WAN, name), 1000, { mean: 0.06, tail: 1 }).checks;
-    expect(mean).toMatchObject({ statistic: "mean", pass: true });
-  });
-});
-
 describe("split votes", () => {
   it.each(SPLIT_VOTES)("the formula gives the published rate for n=$servers s=$alive l=$latency", (split) => {
     expect(Math.abs(splitVoteProbability(split) - split.published)).toBeLessThan(0.0006);
-  });
-
-  it.each(
-    SPLIT_VOTES,
-  )("n=$servers s=$alive l=$latency: the simulated split-vote rate matches the formula", (split) => {
-    expect(checkSplit(split, 1000)).toMatchObject({ pass: true });
   });
 
   it("the plausibility interval accepts likely counts and rejects unlikely ones", () => {

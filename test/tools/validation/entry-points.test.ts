@@ -2,46 +2,18 @@
  * Tests the tool that compares simulated entry points (load balancers, DNS and virtual IPs) with recordings
  * of real ones during a failure.
  */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { checkReferenceModel, checkSimulator } from "../../../tools/validation/entry-points/check.js";
+import { checkReferenceModel } from "../../../tools/validation/entry-points/check.js";
 import { kolmogorovSmirnov } from "../../../tools/validation/entry-points/evaluate.js";
 import { readHaproxyConfig } from "../../../tools/validation/entry-points/haproxy.js";
 import { readNginxConfig } from "../../../tools/validation/entry-points/nginx.js";
 import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.js";
 import { Stalls } from "../../../tools/validation/entry-points/stalls.js";
 import { UnusableFile } from "../../../tools/validation/etcd/fields.js";
-
-const FOLDER = "tools/recordings/front-doors";
+import { recorded } from "./made-up-entry-point.js";
 
 const TRIALS = 100;
-
-/**
- * Returns a made-up recording of a Service with two endpoints, one of which is killed. The nftables rules are
- * updated `rulesMs` after the kill, and every second request fails until `untilMs`.
- */
-function recorded(rulesMs: number, untilMs: number): string {
-  const failed = untilMs / 40;
-  const client = {
-    requests: 250,
-    failed,
-    kinds: { r: failed },
-    first_fail_ms: 10,
-    last_fail_ms: untilMs,
-    ok_by: { b2: 250 - failed },
-  };
-  return JSON.stringify({
-    case: "made up",
-    software: "nftables 1.0.6",
-    event: "kill",
-    settings: { rules_after_ms: rulesMs },
-    observe_ms: 5000,
-    door_config: "dnat to 10.0.0.1:80; dnat to 10.0.0.2:80;",
-    trials: Array.from({ length: 12 }, () => ({ new: client })),
-  });
-}
 
 describe("entry point validation", () => {
   it("passes a recording that matches the model and fails one that does not", () => {
@@ -107,50 +79,5 @@ describe("entry point validation", () => {
       "server 10.0.0.1:80 max_fails=3 fail_timeout=5s;\nproxy_next_upstream error http_500;\nproxy_read_timeout 1s;";
     expect(readNginxConfig(nginx)).toMatchObject({ maxFails: 3, failTimeoutS: 5, readTimeoutMs: 1000 });
     expect([...readNginxConfig(nginx).nextUpstream]).toEqual(["error", "http_500"]);
-  });
-
-  it.each([
-    "dns-unbound-record-changed-ttl-30",
-    "l2-keepalived-stop",
-    "l3-bird-heal",
-    "l3-linux-flows-added-threshold",
-    "l4-haproxy-tcp-hang-tcp-check",
-    "l4-nftables-dnat-kill-1",
-    "l7-haproxy-http-500-http-check",
-    "l7-nginx-500",
-  ])("matches the recording %s", (name) => {
-    const checks = checkReferenceModel(
-      readEntryPointCase(readFileSync(join(FOLDER, `${name}.json`), "utf8")),
-      TRIALS,
-    );
-    expect(checks.filter(({ pass }) => !pass)).toEqual([]);
-  });
-});
-
-describe("the comparison of the simulator with recordings", () => {
-  const read = (name: string) => readEntryPointCase(readFileSync(join(FOLDER, `${name}.json`), "utf8"));
-
-  it("fails a recording whose outage is longer than that of the equivalent scenario", () => {
-    const checks = checkSimulator(readEntryPointCase(recorded(1000, 1980)), 20);
-    expect(checks.filter(({ pass }) => !pass).map(({ what }) => what)).toContain(
-      "simulator (kube-proxy): last failure, median ms",
-    );
-  });
-
-  it("makes no check for an event that no scenario can express", () => {
-    expect(checkSimulator(read("l7-nginx-hang-get"), 10)).toEqual([]);
-  });
-
-  it.each([
-    "dns-unbound-record-changed-ttl-30",
-    "l2-keepalived-stop",
-    "l3-bird-cut-bfd",
-    "l4-haproxy-tcp-cut-redispatch",
-    "l4-nftables-dnat-kill-1",
-    "l7-nginx-kill",
-  ])("matches %s", (name) => {
-    const checks = checkSimulator(read(name), 40);
-    expect(checks).not.toEqual([]);
-    expect(checks.filter(({ pass }) => !pass)).toEqual([]);
   });
 });

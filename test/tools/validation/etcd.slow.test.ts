@@ -168,24 +168,12 @@ describe("reading an etcd recording", () => {
   });
 });
 
+// CI runs `npm run validate:etcd` on the unchanged recordings.
 describe("comparison with a real etcd", () => {
-  it("matches a kill -9 of the leader", async () => {
-    const report = await compared(recorded("leader-kill-a-hb100-el1000"), 100);
-    expect(missedNames(report)).toEqual([]);
-    expect(report.simulatedTrials).toBe(100);
-  }, 60_000);
-
-  it("matches the latencies near and far from the leader", async () => {
-    expect(missedNames(await compared(recorded("latency-a-leader-m1"), 120))).toEqual([]);
-  }, 60_000);
-
-  it("matches the acknowledged writes that are lost with the quorum", async () => {
-    expect(missedNames(await compared(recorded("quorum-loss-b-PM-force-new-cluster"), 60))).toEqual([]);
-  }, 60_000);
-
   it("detects a different election timeout", async () => {
     const report = await compared({ ...recorded("leader-kill-a-hb100-el1000"), election_ms: 1500 }, 75);
     expect(missedNames(report)).toContain("first pre-candidate");
+    expect(report.simulatedTrials).toBe(75);
   }, 60_000);
 
   it("detects a different network latency", async () => {

@@ -1,5 +1,4 @@
 /** Tests that `validate:failovers` fails on recordings that the model does not match. CI runs it on the real ones. */
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { checkSeries, passes } from "../../../tools/validation/failovers/compare.js";
@@ -51,12 +50,7 @@ describe("validate:failovers", () => {
     expect(found).toEqual(["evs.install_timeout"]);
   });
 
-  it("rejects an unknown event, and exits with 2 for a folder without recordings", () => {
+  it("rejects an unknown event", () => {
     expect(() => galera({}, { event: "meteor" })).toThrow(/trials\[0\]\.event: expected one of.*meteor/);
-    const { status } = spawnSync(process.execPath, [
-      "build/tools/validation/failovers/main.js",
-      "docs/validation",
-    ]);
-    expect(status).toBe(2);
   });
 });

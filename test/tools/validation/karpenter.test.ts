@@ -1,5 +1,5 @@
-/** Compares the model with the recordings of Karpenter, and checks that the comparison can fail. */
-import { readdirSync, readFileSync } from "node:fs";
+/** Checks that the comparison with Karpenter can fail. CI runs `npm run conformance` on all recordings. */
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { packageFile } from "../../../src/base/package-files.js";
 import { autoscalingReplayOf } from "../../../tools/validation/autoscaling/replay.js";
@@ -12,17 +12,12 @@ const differencesOf = (text: string) =>
     .all.map(({ what }) => what);
 
 describe("the Karpenter recordings", () => {
-  it("are all matched", () => {
-    const names = readdirSync(packageFile(FOLDER)).filter((name) => name.endsWith(".json"));
-    expect(names.length).toBeGreaterThan(100);
-    expect(names.filter((name) => differencesOf(textOf(name))?.length !== 0)).toEqual([]);
-  });
-
   it.each([
     ["disrupt-spot-01.json", /("spotToSpotConsolidation": ?)false/, "$1true", "stays"],
     ["disrupt-pdb-01.json", /("disruptionsAllowed": ?)0/, "$1 1", "command"],
     ["provision-affinity-08.json", /Respect/, "Ignore", "newNodeClaims"],
   ])("differ if the input of %s is changed", (name, pattern, replacement, field) => {
+    expect(differencesOf(textOf(name))).toEqual([]);
     expect(differencesOf(textOf(name).replace(pattern, replacement))).toContain(field);
   });
 

@@ -1,5 +1,5 @@
-/** Replays the first recording of each family. `npm run conformance` replays all of them. */
-import { readdirSync, readFileSync } from "node:fs";
+/** Checks that the comparison with Kueue can fail. CI runs `npm run conformance` on all recordings. */
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { formatDifference } from "../../../tools/validation/decisions/differences.js";
@@ -11,13 +11,8 @@ const read = (name: string) =>
   present(kueueRecordingOf(readObject(readFileSync(new URL(name, FOLDER)))), "it is a recording of Kueue");
 
 describe("conformance with Kueue", () => {
-  it.each(
-    readdirSync(FOLDER).filter((name) => name.endsWith("-01.json")),
-  )("matches every step of %s", (name) => {
-    expect(replayKueue(read(name)).all.map(formatDifference)).toEqual([]);
-  });
-
   it("detects the difference if fair sharing is switched off", () => {
+    expect(replayKueue(read("fair-01.json")).all.map(formatDifference)).toEqual([]);
     expect(replayKueue({ ...read("fair-01.json"), config: {} }).differingSteps).toBeGreaterThan(0);
   });
 });

@@ -1,8 +1,8 @@
 /**
- * Compares scheduling decisions with recordings of a running kube-scheduler, made by `npm run
- * record:scheduler`.
+ * Tests the comparison with recordings of a running kube-scheduler, made by `npm run record:scheduler`. CI runs
+ * `npm run conformance` on all of them.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatDifference } from "../../../tools/validation/decisions/differences.js";
 import { type Json, readObject, UnreadableRecording } from "../../../tools/validation/decisions/recording.js";
@@ -15,14 +15,11 @@ import { replayRunning } from "../../../tools/validation/running-scheduler/repla
 import { withoutTaintNames } from "../../../tools/validation/running-scheduler/wording.js";
 
 const FOLDER = new URL("../../../tools/recordings/kube-scheduler-1.34-running/", import.meta.url);
-const FILES = readdirSync(FOLDER)
-  .filter((name) => name.endsWith(".json.gz"))
-  .sort();
 const read = (file: string) => readObject(readFileSync(new URL(file, FOLDER)));
 
 describe("conformance with a running kube-scheduler v1.34.3", () => {
-  it.each(FILES)("matches every pod and every event of %s", (file) => {
-    const recording = runningRecordingOf(read(file));
+  it("compares every step", () => {
+    const recording = runningRecordingOf(read("migrated-volumes.json.gz"));
     const { all, compared } = replayRunning(recording);
     expect(all.map(formatDifference)).toEqual([]);
     const steps = recording.cases.reduce((sum, one) => sum + one.steps.length, 0);

@@ -1,39 +1,35 @@
-/** Reproduces one run of the published GPU packing experiment. A separate CI step reproduces the others. */
-import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+/** Checks that the comparison with the published GPU packing experiment can fail. A step of CI reproduces its runs. */
+import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../../../src/kube/read/problems.js";
-import { readOpenbNodes, readOpenbPods } from "../../../../src/kube/traces/openb.js";
 import { checkRun } from "../../../../tools/validation/gpu-packing/check.js";
 import { readPackingRecording } from "../../../../tools/validation/gpu-packing/recording.js";
 
-const shared = fileURLToPath(new URL("../../../../../shared", import.meta.url));
-const golden = `${shared}/golden/fgd-openb/default`;
-const traces = `${shared}/traces/openb-2023`;
-const hasData = existsSync(golden) && existsSync(traces);
-if (!hasData) console.log("skipped: recorded GPU packing runs, ../shared is not there");
+const NODE = { name: "a", cpuMilli: 8000, memoryMib: 8192, gpus: 1, model: "T4" };
+const POD = { name: "p", cpuMilli: 1000, memoryMib: 1024, gpus: 1, gpuMilli: 600, models: [] };
 
 describe("recorded runs of the GPU packing experiment", () => {
-  it.skipIf(!hasData)("FGD places every pod of the trace on the recorded node and GPU", () => {
-    const problems = new Problems();
-    const text = (path: string) => readFileSync(path, "utf8");
-    const trace = {
-      nodes: readOpenbNodes(text(`${traces}/openb_node_list_gpu_node.csv`), "nodes", problems),
-      pods: readOpenbPods(text(`${traces}/openb_pod_list_default.csv`), "pods", problems),
+  it.each([
+    ["0:0\n-1:\n", true],
+    ["0:0\n0:0\n", false],
+  ])("two pods that do not fit on one GPU are compared with the placements %j", (placements, isEqual) => {
+    const sha256 = createHash("sha256").update(placements).digest("hex");
+    const run = {
+      trace: "t",
+      policy: "FGD",
+      seed: "1",
+      scheduled: 1,
+      unscheduled: 1,
+      usedGpuMilli: 600,
+      sha256,
     };
-    const files = {
-      arrivalOrder: text(`${golden}/arrival_order.csv`),
-      nodeRank: text(`${golden}/node_rank.csv`),
-      checkpoints: text(`${golden}/checkpoints.csv`),
-    };
-    const recording = readPackingRecording(files, "default", problems);
-    expect(problems.list().map(formatProblem)).toEqual([]);
-    const run = recording.checkpoints.find(({ policy, seed }) => policy === "FGD" && seed === "42");
-    expect(run).toBeDefined();
-    if (run === undefined) return;
-    const { equal, ours } = checkRun(run, recording, trace);
-    expect(ours).toEqual({ scheduled: 8334, usedGpuMilli: 5_919_410, sha256: run.sha256 });
-    expect(equal).toBe(true);
+    const { equal, ours } = checkRun(
+      run,
+      { checkpoints: [run], orders: new Map([["1", [0, 0]]]), ranks: new Map([["1", { a: 0 }]]) },
+      { nodes: [NODE], pods: [{ ...POD, creationSeconds: 0, deletionSeconds: 1 }] },
+    );
+    expect(ours).toMatchObject({ scheduled: 1, usedGpuMilli: 600 });
+    expect(equal).toBe(isEqual);
   });
 
   it("a missing column is reported with its file", () => {

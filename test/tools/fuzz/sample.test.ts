@@ -1,0 +1,10 @@
+import { expect, it } from "vitest";
+import { runBatch } from "../../../tools/fuzz/task.js";
+
+// The slow tests run the seeds before these.
+it("the etcd fuzzer finds no violation in eight runs", () => {
+  const result = runBatch({}, { from: 61, to: 69 });
+  expect(result.findings).toEqual([]);
+  expect(result.undecided).toBe(0);
+  expect(result.operationsFewest).toBeGreaterThanOrEqual(200);
+});
