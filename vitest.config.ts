@@ -1,6 +1,6 @@
 import { devNull } from "node:os";
 import { defineConfig } from "vitest/config";
-import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vitest/node";
 import { compiledModules } from "./test/compiled-modules.js";
 
 /** Tests that use the built package: the CLI, worker threads and the library. */
@@ -12,13 +12,13 @@ const BUILT = [
 ];
 
 /** Tests that mock a module, for example to inject a bug, and therefore need their own copies of the modules. */
-const MOCKING = [
-  "test/raft/injected-bug-*.test.ts",
-  "test/cluster/autoscaling/elasticity-differential.test.ts",
-  "test/app/upgraded-build.test.ts",
+const MOCKING = ["test/raft/injected-bug-commit.test.ts", "test/app/upgraded-build.test.ts"];
+const SLOW_MOCKING = [
+  "test/raft/injected-bug-reads.slow.test.ts",
+  "test/cluster/autoscaling/elasticity-differential.slow.test.ts",
 ];
 
-/** Tests that take tens of seconds. `npm test` leaves them to `npm run test:slow`. */
+/** `npm test` leaves these to `npm run test:slow`. CONTRIBUTING.md says which tests belong here. */
 const SLOW = ["test/**/*.slow.test.ts"];
 
 /** A short file that runs for minutes. Vitest starts the largest files first, so it would end alone on one core. */
@@ -31,46 +31,42 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const COMMON: ProjectConfig = {
+  // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
+  testTimeout: 180_000,
+  hookTimeout: 180_000,
+  // No folder can be made there, so a test never reads the results of the user or of another test.
+  env: { SEATRIAL_CACHE_DIR: devNull },
+};
+
 export default defineConfig(({ mode }) => {
   // The npm scripts use `--mode compiled`, which is faster. Without it, tests load the source, so that watch mode
   // works, stack traces name the TypeScript files, and most tests need no build.
   const compiled = mode === "compiled";
-  const plugins = () => (compiled ? [compiledModules()] : []);
   const globalSetup = "test/build.ts";
+  // Modules hold no state between tests. Loading them once per worker saves a third of the time.
+  const sharingModules = (test: ProjectConfig) => ({
+    plugins: compiled ? [compiledModules()] : [],
+    test: { ...COMMON, ...test, isolate: false },
+  });
+  const quick = { name: "quick", include: ["test/**/*.test.ts"], exclude: [...SLOW, ...MOCKING] };
+  // Each project starts its own workers, so the quick tests are divided only if some of them need no build.
+  const quickProjects = compiled
+    ? [{ ...quick, globalSetup }]
+    : [
+        { ...quick, exclude: [...quick.exclude, ...BUILT] },
+        { name: "built", include: BUILT, exclude: SLOW, globalSetup },
+      ];
   return {
     test: {
-      // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
-      testTimeout: 180_000,
-      hookTimeout: 180_000,
       // Use every core. On two cores the default would leave one idle.
       maxWorkers: "100%",
-      // No folder can be made there, so a test never reads the results of the user or of another test.
-      env: { SEATRIAL_CACHE_DIR: devNull },
       sequence: { sequencer: LongestFirst },
       projects: [
-        {
-          extends: true,
-          plugins: plugins(),
-          // Modules hold no state between tests. Loading them once per worker saves a third of the time.
-          test: {
-            name: "source",
-            include: ["test/**/*.test.ts"],
-            exclude: [...SLOW, ...BUILT, ...MOCKING],
-            globalSetup: compiled ? globalSetup : [],
-            isolate: false,
-          },
-        },
-        { extends: true, test: { name: "mocking", include: MOCKING } },
-        {
-          extends: true,
-          plugins: plugins(),
-          test: { name: "built", include: BUILT, exclude: SLOW, globalSetup, isolate: false },
-        },
-        {
-          extends: true,
-          plugins: plugins(),
-          test: { name: "slow", include: SLOW, globalSetup, isolate: false },
-        },
+        ...quickProjects.map(sharingModules),
+        { test: { ...COMMON, name: "mocking", include: MOCKING } },
+        sharingModules({ name: "slow", include: SLOW, exclude: SLOW_MOCKING, globalSetup }),
+        { test: { ...COMMON, name: "slow-mocking", include: SLOW_MOCKING } },
       ],
     },
   };

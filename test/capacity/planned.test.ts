@@ -30,11 +30,11 @@ function planned() {
 describe("planned.yaml", () => {
   it("passes the printed command, and fails it with fewer nodes", async () => {
     const { stdout } = await plan("--survive anyZone --load 50% --scale-fixed --no-simulate");
-    const command = `${/^ +seatrial run .*planned\.yaml$/m.exec(stdout)?.[0]} --workers 0 --quiet`;
+    const args = present(/^ +seatrial (run) (.*planned\.yaml)$/m.exec(stdout), stdout).slice(1);
     expect(planned()).toMatchObject({ nodes: 5, sizes: [24] });
     expect(planned().model.failures).toHaveLength(3);
-    expect((await workspace.runPrinted(command)).code).toBe(0);
-    expect((await workspace.runPrinted(`${command} --nodes a/apps=1`)).code).toBe(1);
+    expect((await workspace.inFolder(...args)).code).toBe(0);
+    expect((await workspace.inFolder(...args, "--nodes", "a/apps=1")).code).toBe(1);
   });
 
   it("has the month that needs most, without the quota that would hide its pods", async () => {

@@ -1,4 +1,5 @@
-/** Compares the scheduling queue's heap with a list that is sorted before each removal. */
+/** Compares the scheduling queue's heap with a sorted list. */
+import { equal } from "node:assert/strict";
 import { expect, it } from "vitest";
 import { Heap } from "../../src/cluster/scheduler/heap.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -19,21 +20,21 @@ it.each([
   const expected: Entry[] = [];
   for (let id = 0; id < 12_000; id++) {
     const rank = random.uniform() < fraction ? random.below(id + 1) : id;
-    heap.push({ rank, id });
-    expected.push({ rank, id });
+    const entry = { rank, id };
+    heap.push(entry);
+    expected.splice(expected.findLastIndex((other) => compare(other, entry) < 0) + 1, 0, entry);
     if (id === 7_000) {
       isReversed = true;
       heap.reorder();
+      expected.sort(compare);
     }
     // Pop 0.5 entries per push on average in the first half of the test and 1.5 in the second, so that the
     // heap first grows and then shrinks.
     for (let i = random.below(id < 6_000 ? 2 : 4); i > 0; i--) {
-      expected.sort(compare);
-      expect(heap.peek()).toEqual(expected[0]);
-      expect(heap.pop()).toEqual(expected.shift());
+      equal(heap.peek(), expected[0]);
+      equal(heap.pop(), expected.shift());
     }
   }
-  expected.sort(compare);
-  for (const entry of expected) expect(heap.pop()).toEqual(entry);
+  for (const entry of expected) equal(heap.pop(), entry);
   expect(heap.pop()).toBeUndefined();
 });

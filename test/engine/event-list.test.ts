@@ -1,3 +1,4 @@
+import { deepEqual } from "node:assert/strict";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventList, type PoppedEvent } from "../../src/engine/event-list.js";
@@ -53,10 +54,10 @@ describe("EventList", () => {
           if (step !== "pop") {
             list.push(step.time, step.kind, ++count, -count);
             reference.push(step.time, step.kind, count, -count);
-          } else if (reference.size > 0) expect(popped(list)).toEqual(reference.pop());
-          expect([list.size, list.nextTime]).toEqual([reference.size, reference.nextTime]);
+          } else if (reference.size > 0) deepEqual(popped(list), reference.pop());
+          deepEqual([list.size, list.nextTime], [reference.size, reference.nextTime]);
         }
-        while (reference.size > 0) expect(popped(list)).toEqual(reference.pop());
+        while (reference.size > 0) deepEqual(popped(list), reference.pop());
         expect(list.nextTime).toBe(Number.POSITIVE_INFINITY);
       }),
       { numRuns: 200 },

@@ -1,3 +1,4 @@
+import { equal } from "node:assert/strict";
 import { expect, it } from "vitest";
 import { IdMap } from "../../src/engine/id-map.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -8,8 +9,8 @@ it("IdMap behaves like a Map", () => {
   const expected = new Map<number, number>();
   for (let step = 0; step < 20_000; step++) {
     const id = random.below(step < 10_000 ? 100 : 5_000);
-    expect(values.get(id)).toBe(expected.get(id));
-    expect(values.has(id)).toBe(expected.has(id));
+    equal(values.get(id), expected.get(id));
+    equal(values.has(id), expected.has(id));
     if (random.below(2) === 0) {
       values.delete(id);
       expected.delete(id);

@@ -1,3 +1,4 @@
+import { equal } from "node:assert/strict";
 import { expect, it } from "vitest";
 import { IdSet } from "../../src/engine/id-set.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -8,10 +9,10 @@ it("IdSet behaves like a Set", () => {
   const expected = new Set<number>();
   for (let step = 0; step < 20_000; step++) {
     const id = random.below(step < 10_000 ? 100 : 5_000);
-    expect(ids.has(id)).toBe(expected.has(id));
-    if (random.below(2) === 0) expect(ids.delete(id)).toBe(expected.delete(id));
+    equal(ids.has(id), expected.has(id));
+    if (random.below(2) === 0) equal(ids.delete(id), expected.delete(id));
     else {
-      expect(ids.add(id)).toBe(!expected.has(id));
+      equal(ids.add(id), !expected.has(id));
       expected.add(id);
     }
   }

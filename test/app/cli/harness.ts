@@ -203,3 +203,19 @@ spec:
           resources: { requests: { cpu: "${cpu}", memory: 256Mi } }
 `;
 }
+
+/** The files that `run` and `compare` write for `PLACEMENT`. */
+export const RESULT_FILES = [
+  "causes.csv",
+  "comparison.csv",
+  "conditions.csv",
+  "failures.csv",
+  "ledgers.csv",
+  "manifest.json",
+  "nodes.csv",
+  "pods.csv",
+  "replications.csv",
+  "report.html",
+  "summary.csv",
+  "timeseries.csv",
+];

@@ -77,7 +77,7 @@ function mongo(name: string): string {
 /** The type makes the compiler name a remedy that has no case. */
 const CASES: Readonly<Record<keyof typeof REMEDIES, Cases>> = {
   oneAtATime: [two, (name) => two(name) + budget(name, { minAvailable: 2 })],
-  // It applies only to the broken pods of a snapshot. present-state.test.ts tests its patch.
+  // It applies only to the broken pods of a snapshot. present-state.slow.test.ts tests its patch.
   evictUnhealthy: [],
   surgeFirst: [
     plain({ spec: { strategy: { type: "Recreate" } } }),

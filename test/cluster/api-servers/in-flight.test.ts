@@ -21,9 +21,9 @@ function referenceCompletionUs(limit: number, count: number, withinUs: number, l
   const tries = Array.from({ length: count }, (_, nth) => (nth * withinUs) / count);
   const busy: number[] = [];
   let lastUs = 0;
-  while (tries.length > 0) {
-    tries.sort((a, b) => b - a);
-    const now = tries.pop() ?? 0;
+  // All first tries come before the first retry, so appending the retries keeps the times in order.
+  expect(withinUs).toBeLessThan(RETRY_AFTER_US);
+  for (const now of tries) {
     for (let seat = busy.length - 1; seat >= 0; seat--) if ((busy[seat] ?? 0) <= now) busy.splice(seat, 1);
     if (busy.length < limit) {
       busy.push(now + listUs);

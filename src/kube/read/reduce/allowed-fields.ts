@@ -2,7 +2,7 @@
  * The fields of a manifest that the simulation reads. Nothing else is copied into a result or quoted in a message.
  *
  * A name allows its field at any depth, but only below fields that are allowed too: `name` does not reach into `env`.
- * test/kube/reduce.test.ts fails if a reader asks for a field that is missing here.
+ * test/kube/reduce.slow.test.ts fails if a reader asks for a field that is missing here.
  */
 import { OPERATORS } from "../operators/registry.js";
 

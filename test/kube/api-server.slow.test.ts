@@ -4,7 +4,7 @@
  * temporary namespaces.
  *
  *   kubectl proxy --port 8001 &
- *   SEATRIAL_API_SERVER=http://127.0.0.1:8001 npx vitest run test/kube/api-server.test.ts
+ *   SEATRIAL_API_SERVER=http://127.0.0.1:8001 npx vitest run test/kube/api-server.slow.test.ts
  */
 import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-/** Tests `seatrial plan` over several months. months-property.test.ts checks its plans against the scheduler. */
+/** Tests `seatrial plan` over several months. months-property.slow.test.ts checks its plans against the scheduler. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";

@@ -1,0 +1,55 @@
+/** Checks determinism across commits: the shipped scenarios must give the digests recorded in test/digests.json. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect } from "vitest";
+import { simulate } from "../src/cluster/simulate.js";
+import { runEtcdVariant } from "../src/etcd/standalone/run.js";
+import { fileSource } from "../src/kube/read/files.js";
+import { loadScenario } from "../src/scenario/compile/compile.js";
+import { loadEtcdStudy } from "../src/scenario/etcd-study/etcd-study.js";
+import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "../tools/digests/cases.mjs";
+
+const root = fileURLToPath(new URL("..", import.meta.url));
+const library = { loadScenario, loadEtcdStudy, fileSource, simulate, runEtcdVariant };
+export const REGENERATE =
+  "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write";
+
+export const RECORDED = JSON.parse(readFileSync(join(root, "test/digests.json"), "utf8")) as Record<
+  string,
+  { digest: string; tables: string }
+>;
+
+const studies = shippedStudies(root);
+
+/** The names of the shipped scenarios and EtcdStudy files. */
+export const SHIPPED = [...shippedScenarios(root), ...studies];
+
+/** Those that `npm test` runs. They are cheap, and together they use most kinds of failure and of result. */
+export const QUICK = [
+  "addresses-used-up",
+  "cascade",
+  "container-networks",
+  "dns-zone-lost",
+  "etcd-flapping-link",
+  "etcd-quorum-loss",
+  "front-doors",
+  "gpu-lifetimes",
+  "late-service",
+  "link-cut",
+  "node-failure-defaults",
+  "production-centre-lost",
+  "retry-storm",
+  "scale-down-in-outage",
+];
+
+export function expectRecordedDigests(name: string): void {
+  const rows = studies.includes(name)
+    ? studyDigestRows(library, root, name)
+    : digestRows(library, root, name);
+  const now = Object.fromEntries(
+    rows.map(({ policy, digest, tables }) => [`${name}/${policy}`, { digest, tables }]),
+  );
+  const before = Object.fromEntries(Object.entries(RECORDED).filter(([run]) => run.startsWith(`${name}/`)));
+  expect(now, REGENERATE).toEqual(before);
+}
