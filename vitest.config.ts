@@ -17,6 +17,11 @@ const SLOW_MOCKING = [
   "test/raft/injected-bug-reads.slow.test.ts",
   "test/cluster/autoscaling/elasticity-differential.slow.test.ts",
 ];
+/** A mock takes effect only if vitest loads every module between the test and the mocked one. */
+const ABOVE_SLOW_MOCKS = [
+  /\/build\/src\/raft\//,
+  /\/build\/src\/cluster\/(?:simulate\.js|cluster\.js|load\/)/,
+];
 
 /** `npm test` leaves these to `npm run test:slow`. CONTRIBUTING.md says which tests belong here. */
 const SLOW = ["test/**/*.slow.test.ts"];
@@ -31,7 +36,25 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/**
+ * The tests keep every core busy and run most code only briefly, so V8's helper threads and its eager optimisation
+ * cost more than they gain. Node.js refuses to start with a flag that it does not know, hence the versions.
+ */
+const FRUGAL_V8 = [
+  "--min-semi-space-size=32",
+  "--max-semi-space-size=32",
+  "--single-threaded-gc",
+  "--no-flush-bytecode",
+  "--max-inlined-bytecode-size-cumulative=150",
+];
+const V8_FLAGS: Readonly<Record<number, string[]>> = {
+  20: [...FRUGAL_V8, "--interrupt-budget=400000"],
+  22: FRUGAL_V8,
+  24: FRUGAL_V8,
+};
+
 const COMMON: ProjectConfig = {
+  execArgv: V8_FLAGS[Number.parseInt(process.versions.node, 10)] ?? [],
   // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
   testTimeout: 180_000,
   hookTimeout: 180_000,
@@ -43,10 +66,11 @@ export default defineConfig(({ mode }) => {
   // The npm scripts use `--mode compiled`, which is faster. Without it, tests load the source, so that watch mode
   // works, stack traces name the TypeScript files, and most tests need no build.
   const compiled = mode === "compiled";
+  const plugins = () => (compiled ? [compiledModules()] : []);
   const globalSetup = "test/build.ts";
   // Modules hold no state between tests. Loading them once per worker saves a third of the time.
   const sharingModules = (test: ProjectConfig) => ({
-    plugins: compiled ? [compiledModules()] : [],
+    plugins: plugins(),
     test: { ...COMMON, ...test, isolate: false },
   });
   const quick = { name: "quick", include: ["test/**/*.test.ts"], exclude: [...SLOW, ...MOCKING] };
@@ -66,7 +90,16 @@ export default defineConfig(({ mode }) => {
         ...quickProjects.map(sharingModules),
         { test: { ...COMMON, name: "mocking", include: MOCKING } },
         sharingModules({ name: "slow", include: SLOW, exclude: SLOW_MOCKING, globalSetup }),
-        { test: { ...COMMON, name: "slow-mocking", include: SLOW_MOCKING } },
+        {
+          plugins: plugins(),
+          test: {
+            ...COMMON,
+            name: "slow-mocking",
+            include: SLOW_MOCKING,
+            globalSetup,
+            server: { deps: { inline: ABOVE_SLOW_MOCKS } },
+          },
+        },
       ],
     },
   };
