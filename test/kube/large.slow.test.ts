@@ -8,11 +8,12 @@ import { readYaml } from "../../src/kube/read/yaml-reader.js";
  * The number of items in the test list. It makes the text longer than a million characters, which is the size
  * above which a YAML list is parsed item by item.
  */
-const COUNT = 9_000;
+const COUNT = 1_000;
+const LONG_TEXT = "x".repeat(1_000);
 
 function item(n: number, change: (text: string) => string = (text) => text): string {
   return change(
-    `- kind: Pod\n  metadata:\n    name: pod-${n}\n    labels:\n      app: web\n  spec:\n    nodeName: node-${n % 10}\n    priority: 0\n    text: something of length\n`,
+    `- kind: Pod\n  metadata:\n    name: pod-${n}\n    labels:\n      app: web\n  spec:\n    nodeName: node-${n % 10}\n    priority: 0\n    text: ${LONG_TEXT}\n`,
   );
 }
 

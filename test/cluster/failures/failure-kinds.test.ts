@@ -39,13 +39,16 @@ const PARAMETERS: Readonly<Record<keyof FailureParameters, string>> = {
 describe("the table of failure kinds", () => {
   it.each(FAILURE_KIND_NAMES)("injects, repairs and describes %s in each of its scopes", (kind) => {
     const { scopes, parameters } = FAILURE_KINDS[kind];
-    for (const scope of scopes) {
-      const settings = parameters === undefined ? "" : PARAMETERS[parameters];
-      const run = runOf(`kind: ${kind}, scope: { ${scope}: ${SCOPES[scope]} }${settings}`);
-      const [row] = [...run.failures, ...(run.unfelt ?? [])];
-      expect(row, scope).toMatchObject({ atUs: 70 * SECOND, endedUs: 75 * SECOND });
+    const settings = parameters === undefined ? "" : PARAMETERS[parameters];
+    const run = runOf(
+      ...scopes.map((scope) => `kind: ${kind}, scope: { ${scope}: ${SCOPES[scope]} }${settings}`),
+    );
+    for (const [index, scope] of scopes.entries()) {
+      const atUs = startSeconds(index) * SECOND;
+      const row = [...run.failures, ...(run.unfelt ?? [])].find((one) => one.atUs === atUs);
+      expect(row, scope).toMatchObject({ endedUs: atUs + 5 * SECOND });
       const sentence = incidentSentence(row === undefined ? [] : [{ ...row, kind, name: row.failure }]);
-      expect(sentence, scope).toMatch(/^\w.* at 1m.*, (for|renewed after) 5.*\.$/);
+      expect(sentence, scope).toMatch(new RegExp(`^\\w.* at ${1 + index}m.*, (for|renewed after) 5.*\\.$`));
     }
   });
 
@@ -73,19 +76,24 @@ describe("the table of failure kinds", () => {
   });
 });
 
-function scenarioWith(failure: string) {
-  const text = threeCentres(`    - { ${failure}, at: 70s, for: 5s }`, {
-    nodes: 2,
-    replicas: 3,
-    horizon: "90s",
-  });
+/** The failures of a run are a minute apart, so that the cluster recovers between them. */
+function startSeconds(index: number): number {
+  return 70 + 60 * index;
+}
+
+function scenarioWith(...failures: string[]) {
+  const lines = failures.map(
+    (failure, index) => `    - { ${failure}, at: ${startSeconds(index)}s, for: 5s }`,
+  );
+  const horizon = `${startSeconds(failures.length - 1) + 20}s`;
+  const text = threeCentres(lines.join("\n"), { nodes: 2, replicas: 3, horizon });
   const [scenario = "", manifests = ""] = text.split("---FILE---\n");
   const network = "  network:\n    doors: [{ name: lb, kind: vrrp, in: [production, local-dr] }]\n";
   return compiledOf(scenario + network, { "web.yaml": manifests });
 }
 
-function runOf(failure: string) {
-  const { model, policies } = scenarioWith(failure);
+function runOf(...failures: string[]) {
+  const { model, policies } = scenarioWith(...failures);
   if (policies[0] === undefined) throw new Error("a scenario has a policy");
   return simulate(model, policies[0], 0, { checkInvariants: true });
 }
