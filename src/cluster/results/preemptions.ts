@@ -1,5 +1,7 @@
 /** Reports the preempted pods and the workloads that preempted them. */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Micros } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
@@ -7,11 +9,9 @@ import type { ClusterStore } from "../store/store.js";
 export function preemptionRows({ pods }: Pick<ClusterStore, "pods">): ConditionRow[] {
   const preempted = pods.filter(({ disruptionReason }) => disruptionReason === "PreemptionByScheduler");
   if (preempted.length === 0) return [];
-  const onNodes = groupsOf(pods, ({ node }) => node);
-  return [...groupsOf(preempted, ({ workload }) => workload)].map(([of, victims]): ConditionRow => {
-    const times = victims
-      .map((pod) => (pod.deletingUs >= 0 ? pod.deletingUs : pod.endedUs))
-      .sort((a, b) => a - b);
+  const onNodes = groupedBy(pods, ({ node }) => node);
+  return [...groupedBy(preempted, ({ workload }) => workload)].map(([of, victims]): ConditionRow => {
+    const times = victims.map(preemptedUs).sort((a, b) => a - b);
     const preemptors = new Set(
       victims.flatMap((pod) => preemptorOf(pod, onNodes.get(pod.node) ?? [])?.workload ?? []),
     );
@@ -29,17 +29,9 @@ export function preemptionRows({ pods }: Pick<ClusterStore, "pods">): ConditionR
   });
 }
 
-function groupsOf<Key>(
-  pods: readonly PodRecord[],
-  keyOf: (pod: PodRecord) => Key,
-): ReadonlyMap<Key, readonly PodRecord[]> {
-  const groups = new Map<Key, PodRecord[]>();
-  for (const pod of pods) {
-    const group = groups.get(keyOf(pod));
-    if (group === undefined) groups.set(keyOf(pod), [pod]);
-    else group.push(pod);
-  }
-  return groups;
+/** A pod without a grace period is removed without first being marked for deletion. */
+function preemptedUs({ deletingUs, endedUs }: PodRecord): Micros {
+  return deletingUs >= 0 ? deletingUs : endedUs;
 }
 
 /**
@@ -49,7 +41,7 @@ function groupsOf<Key>(
 function preemptorOf(victim: PodRecord, others: readonly PodRecord[]): PodRecord | undefined {
   const priorityOf = ({ template }: PodRecord): number => template.spec.priority ?? 0;
   const later = others.filter(
-    (pod) => pod.boundUs >= victim.deletingUs && priorityOf(pod) > priorityOf(victim),
+    (pod) => pod.boundUs >= preemptedUs(victim) && priorityOf(pod) > priorityOf(victim),
   );
   return later.reduce<PodRecord | undefined>(
     (first, pod) => (first === undefined || pod.boundUs < first.boundUs ? pod : first),

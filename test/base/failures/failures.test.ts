@@ -1,0 +1,121 @@
+import { describe, expect, it } from "vitest";
+import {
+  FAILURE_KINDS,
+  type FailureKindName,
+  kindOfRecorded,
+  recordedKind,
+  targetsAtRisk,
+} from "../../../src/base/failures/failure-kinds.js";
+import {
+  type FailureSelector,
+  selectorsText,
+  selectorWord,
+  selects,
+} from "../../../src/base/failures/failure-selectors.js";
+import type { FaultInjector } from "../../../src/base/failures/fault-injector.js";
+import { scopeText, type TargetName, targetsOfScope } from "../../../src/base/failures/target-names.js";
+import { type FailureTarget, isMachine } from "../../../src/base/failures/targets.js";
+
+const NODE: FailureTarget = { kind: "node", node: 0 };
+const MEMBER: FailureTarget = { kind: "etcdMember", member: 0 };
+
+describe("a kind of failure", () => {
+  it.each<[FailureKindName, FailureTarget, string, string]>([
+    ["power", NODE, "powerOff", "powerOn"],
+    ["crash", NODE, "powerOff", "powerOn"],
+    ["crash", MEMBER, "kill", "restart"],
+    ["certificate", NODE, "blockApi", "unblockApi"],
+    ["certificate", MEMBER, "expireCertificate", "renewCertificate"],
+    ["notReady", NODE, "reportReady false", "reportReady true"],
+    ["terminateInstance", NODE, "terminateInstances 0", "replaceInstances"],
+    ["spotInterruption", NODE, "terminateInstances 120", "replaceInstances"],
+  ])("%s of %j is injected by %s and repaired by %s", (kind, target, ...expected) => {
+    const calls: string[] = [];
+    const faults = new Proxy({} as FaultInjector, {
+      get:
+        (_, method) =>
+        (__: FailureTarget, ...rest: unknown[]) =>
+          calls.push([method, ...rest].join(" ")),
+    });
+    FAILURE_KINDS[kind].inject(faults, target, { spot: { noticeUs: 120 } });
+    FAILURE_KINDS[kind].repair(faults, target, {});
+    expect(calls).toEqual(expected);
+  });
+
+  it.each<[FailureKindName, FailureTarget["kind"][], string]>([
+    ["power", ["node"], "X lost its power"],
+    ["power", ["node", "node"], "X lost their power"],
+    ["slow", ["etcdMember"], "the disk of X was slow"],
+    ["slow", ["etcdMember", "etcdMember"], "the disks of X were slow"],
+    ["slow", ["etcdMember", "link"], "X were slow or lost packets"],
+    ["certificate", ["apiServer"], "the serving certificate of X expired"],
+    ["certificate", ["etcdMember", "etcdMember"], "the peer certificates of X expired"],
+    ["certificate", ["scheduler", "controllerManager"], "the client certificates of X expired"],
+    ["certificate", ["rack"], "the client certificates of the kubelets of X expired"],
+    ["certificate", ["rack", "apiServer"], "the certificates of X expired"],
+  ])("%s of %j is summarised as: %s", (kind, kinds, text) => {
+    expect(FAILURE_KINDS[kind].summary({ text: "X", isPlural: kinds.length > 1, kinds })).toBe(text);
+  });
+
+  it.each([
+    ["linkDown", "cut"],
+    ["apiUnreachable", "loseApi"],
+    ["power", "power"],
+  ] as const)("%s keeps its released name %s in the results", (kind, recorded) => {
+    expect([recordedKind(kind), kindOfRecorded(recorded)]).toEqual([recorded, kind]);
+  });
+
+  it("puts no machine at risk if it only degrades the network", () => {
+    expect(targetsAtRisk("slow", [NODE, MEMBER])).toEqual([MEMBER]);
+    expect(targetsAtRisk("crash", [NODE, MEMBER])).toEqual([NODE, MEMBER]);
+  });
+});
+
+describe("the targets of a failure", () => {
+  it("are machines if they consist of nodes", () => {
+    const kinds = ["node", "nodeOf", "rack", "centre", "site", "link", "scheduler", "podsOf"];
+    expect(kinds.filter((kind) => isMachine({ kind } as FailureTarget))).toEqual(kinds.slice(0, 5));
+  });
+
+  it("are written to a scope and read from it again", () => {
+    const scope = "centre/a link/a>b node of/deployment/shop/web etcd/x>y";
+    const targets: TargetName[] = [
+      { kind: "centre", name: "a" },
+      { kind: "link", name: "a", to: "b" },
+      { kind: "nodeOf", name: "deployment/shop/web" },
+      { kind: "etcdMember", name: "x>y" },
+    ];
+    expect(scopeText(targets)).toBe(scope);
+    expect(targetsOfScope(scope)).toEqual(targets);
+    expect(targetsOfScope("")).toEqual([]);
+  });
+});
+
+describe("a selector of failures", () => {
+  const failure = { name: "zones/a", key: "k", classes: ["anyCentre"], centre: "a", site: "s" } as const;
+
+  it.each<[FailureSelector, boolean]>([
+    ["anyCentre", true],
+    ["anySite", false],
+    [{ centre: "a" }, true],
+    [{ centre: "s" }, false],
+    [{ site: "s" }, true],
+    [{ site: "a" }, false],
+    [{ name: "zones" }, true],
+    [{ name: "zones/a" }, true],
+    [{ name: "zone" }, false],
+    [{ name: "renamed", keys: ["j", "k"] }, true],
+    [{ name: "renamed", keys: ["j"] }, false],
+  ])("%j selects the loss of centre a: %s", (selector, expected) => {
+    expect(selects(selector, failure)).toBe(expected);
+  });
+
+  it("is written as one word, or as a phrase in the user's terms", () => {
+    const all: FailureSelector[] = ["anyNode", "anyCentre", "anySite", { centre: "a" }, { site: "s" }, { name: "n" }];
+    expect(all.map(selectorWord)).toEqual(["anyNode", "anyCentre", "anySite", "centre=a", "site=s", "n"]);
+    expect(selectorsText(all, { centre: "zone", site: "region" })).toBe(
+      "any node, any zone, any region, zone a, region s or n",
+    );
+    expect(selectorsText(["anyLink"])).toBe("any link");
+  });
+});

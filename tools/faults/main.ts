@@ -1,0 +1,94 @@
+/**
+ * `npm run faults` measures `npm test` by mutation testing. It plants random faults in a temporary copy of the
+ * repository, and prints which of them make a test fail.
+ */
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Command, InvalidArgumentError } from "commander";
+import { groupedBy } from "../../src/base/units/lists.js";
+import { type Fault, faultsIn, sample } from "./faults.js";
+import { type PlantedFault, withSwitches } from "./plant.js";
+import { catchFaults } from "./search.js";
+import { Suite } from "./suite.js";
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+
+const FOLDERS = [
+  "src/engine",
+  "src/raft",
+  "src/topology",
+  "src/base/failures",
+  "src/cluster/failures",
+  "src/cluster/results",
+  "src/outages",
+  "src/capacity",
+];
+
+const program = new Command("npm run faults --")
+  .description("Plants random faults in a copy of the source, and prints which of them `npm test` catches.")
+  .argument("[tests...]", "run only the test files whose paths contain one of these")
+  .option("--seed <text>", "selects the faults", "1")
+  .option("--count <n>", "number of faults", positiveInteger, 100)
+  .option("--in <places...>", "folders, files or FILE:LINE from which to draw", FOLDERS)
+  .parse();
+const { seed, count, in: places } = program.opts<{ seed: string; count: number; in: string[] }>();
+
+const paths = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { cwd: ROOT })
+  .toString()
+  .split("\0")
+  .filter((path) => path !== "" && existsSync(join(ROOT, path)));
+const possible = paths.flatMap(possibleFaults);
+if (possible.length === 0) program.error(`No fault can be planted in ${places.join(", ")}.`);
+const faults = sample(possible, seed, count).map((fault, id) => ({ ...fault, id }));
+console.log(`Drew ${faults.length} of ${possible.length} possible faults.`);
+
+const copy = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-faults-")));
+process.on("exit", () => rmSync(copy, { recursive: true, force: true }));
+process.chdir(copy);
+buildCopy();
+
+const suite = await Suite.open(program.args);
+const files = await suite.record((path, reason) => console.log(`Left out ${path}, which fails without a fault: ${reason}`));
+if (files.length === 0) program.error("No test file passes without a fault.");
+console.log(`${files.length} test files pass without a fault.`);
+const survivors = await catchFaults(faults, files, suite.run, (fault, { file, reason }) =>
+  console.log(`caught    ${describe(fault)}\n          by ${file.path}: ${reason}`),
+);
+await suite.close();
+for (const fault of survivors) {
+  const affected = files.filter(({ affectedBy }) => affectedBy.has(fault.id)).length;
+  console.log(`survived  ${describe(fault)}\n          although it affects ${affected} of the test files`);
+}
+console.log(`The tests caught ${faults.length - survivors.length} of ${faults.length} faults.`);
+// Vitest sets the exit code whenever a test fails, which is the purpose here.
+process.exitCode = 0;
+
+function possibleFaults(path: string): Fault[] {
+  const isWhole = places.some((place) => path === place || path.startsWith(join(place, "/")));
+  if (!path.endsWith(".ts") || !(isWhole || places.some((place) => place.startsWith(`${path}:`)))) return [];
+  const all = faultsIn(path, readFileSync(join(ROOT, path), "utf8"));
+  return all.filter(({ line }) => isWhole || places.includes(`${path}:${line}`));
+}
+
+function buildCopy(): void {
+  for (const path of paths) cpSync(join(ROOT, path), path, { verbatimSymlinks: true });
+  symlinkSync(join(ROOT, "node_modules"), "node_modules", "junction");
+  for (const [path, own] of groupedBy(faults, ({ path }) => path))
+    writeFileSync(path, withSwitches(readFileSync(path, "utf8"), own));
+  // A fault need not be well typed.
+  execFileSync("node_modules/.bin/tsc", ["-p", "tsconfig.build.json", "--noCheck"], { stdio: "inherit" });
+  execFileSync(process.execPath, ["tools/build/main.mjs"], { stdio: "inherit" });
+}
+
+function describe({ path, line, original, faulty }: PlantedFault): string {
+  const change = faulty === "undefined" ? `removed ${original}` : `${original}  ->  ${faulty}`;
+  return `${path}:${line}  ${change.replace(/\s*\n\s*/g, " ")}`;
+}
+
+function positiveInteger(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("It must be a positive integer.");
+  return Number(text);
+}
