@@ -4,6 +4,7 @@ import { type FailureKindName, hasTrait } from "../../base/failures/failure-kind
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
+import { majority } from "../../raft/quorum.js";
 import { locationsOf } from "../failures/failure-targets.js";
 import type { Model } from "../model/model.js";
 import { locationName, nodeAt } from "../network/rules/locations.js";
@@ -21,7 +22,7 @@ export function whyEtcdHasNoLeader(
 ): Reason {
   const affected = membersDown(model, activeFailures);
   const down = voters.filter((id) => affected.has(id));
-  const needed = Math.floor(voters.length / 2) + 1;
+  const needed = majority(voters.length);
   if (voters.length - down.length >= needed) {
     const slow = slowMembers(model, activeFailures);
     if (slow.length > 0) return { cause: "slowDisk", detail: formatNames(slow) };

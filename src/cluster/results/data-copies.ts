@@ -8,6 +8,7 @@
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { majority } from "../../raft/quorum.js";
 import type { Topology } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { DataModel } from "../model/data.js";
@@ -121,7 +122,7 @@ export class DataCopies {
   #hasQuorum(): boolean {
     const { etcd } = this.#core;
     const voters = etcd.voters();
-    return voters.filter((member) => etcd.memberUp(member)).length > voters.length / 2;
+    return voters.filter((member) => etcd.memberUp(member)).length >= majority(voters.length);
   }
 
   /**
