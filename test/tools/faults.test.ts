@@ -20,7 +20,9 @@ describe("the possible faults", () => {
   });
 
   test("a fault is located correctly after a character of several bytes", () => {
-    expect(planted("// µs\nconst x = a - b;")).toMatchObject([{ line: 2, original: "a - b", faulty: "a + b" }]);
+    expect(planted("// µs\nconst x = a - b;")).toMatchObject([
+      { line: 2, original: "a - b", faulty: "a + b" },
+    ]);
   });
 
   test("the seed decides the sample", () => {
@@ -66,7 +68,9 @@ test("a fault is caught only if it fails a test file by itself", async () => {
     return { passed: some.slice(0, some.indexOf(failed)), failure: { file: failed, reason: "" } };
   };
   const caught: string[] = [];
-  const survivors = await catchFaults(faults, files, run, ({ id }, { file }) => caught.push(`${id} ${file.path}`));
+  const survivors = await catchFaults(faults, files, run, ({ id }, { file }) =>
+    caught.push(`${id} ${file.path}`),
+  );
   expect(caught).toEqual(["0 near", "1 far", "5 far"]);
   expect(survivors.map(({ id }) => id)).toEqual([2, 3, 4]);
 });

@@ -77,7 +77,10 @@ export function faultsIn(path: string, source: string): Fault[] {
       const { property } = node.callee;
       const opposite = METHODS.get(textOf(property));
       if (opposite === undefined) return;
-      replace(node, source.slice(node.start, property.start) + opposite + source.slice(property.end, node.end));
+      replace(
+        node,
+        source.slice(node.start, property.start) + opposite + source.slice(property.end, node.end),
+      );
     },
     ExpressionStatement({ expression }) {
       if (!textOf(expression).startsWith("super(")) replace(expression, "undefined");

@@ -3,7 +3,16 @@
  * repository, and prints which of them make a test fail.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -36,7 +45,9 @@ const program = new Command("npm run faults --")
   .parse();
 const { seed, count, in: places } = program.opts<{ seed: string; count: number; in: string[] }>();
 
-const paths = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { cwd: ROOT })
+const paths = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
+  cwd: ROOT,
+})
   .toString()
   .split("\0")
   .filter((path) => path !== "" && existsSync(join(ROOT, path)));
@@ -51,7 +62,9 @@ process.chdir(copy);
 buildCopy();
 
 const suite = await Suite.open(program.args);
-const files = await suite.record((path, reason) => console.log(`Left out ${path}, which fails without a fault: ${reason}`));
+const files = await suite.record((path, reason) =>
+  console.log(`Left out ${path}, which fails without a fault: ${reason}`),
+);
 if (files.length === 0) program.error("No test file passes without a fault.");
 console.log(`${files.length} test files pass without a fault.`);
 const survivors = await catchFaults(faults, files, suite.run, (fault, { file, reason }) =>

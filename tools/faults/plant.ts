@@ -7,7 +7,8 @@ export interface PlantedFault extends Fault {
 }
 
 /** Calls, assignments and the like. An expression that has none of them can safely be evaluated twice. */
-const SIDE_EFFECT = /(?<!Math\.\w*)[\w>\])]\(|\?\.\(|\+\+|--|[^=!<>]=[^=>]|(<<|>>)=|\b(await|yield|new|delete)\b/;
+const SIDE_EFFECT =
+  /(?<!Math\.\w*)[\w>\])]\(|\?\.\(|\+\+|--|[^=!<>]=[^=>]|(<<|>>)=|\b(await|yield|new|delete)\b/;
 
 export function withSwitches(source: string, faults: readonly PlantedFault[]): string {
   const outermostFirst = faults.toSorted((a, b) => a.start - b.start || b.end - a.end);

@@ -32,11 +32,19 @@ export class Suite {
         if (begun.has(path)) begun.set(path, module);
       },
     };
-    const vitest = await createVitest("test", { ...options, watch: false, cache: false, reporters: [reporter] });
+    const vitest = await createVitest("test", {
+      ...options,
+      watch: false,
+      cache: false,
+      reporters: [reporter],
+    });
     for (const { config } of vitest.projects) {
       Object.assign(config, { bail: 1, maxWorkers: 1 });
       config.setupFiles.push(resolve("tools/faults/before-each-file.ts"));
-      config.env = { ...config.env, NODE_OPTIONS: `--import=${pathToFileURL("build/tools/faults/switches.js")}` };
+      config.env = {
+        ...config.env,
+        NODE_OPTIONS: `--import=${pathToFileURL("build/tools/faults/switches.js")}`,
+      };
     }
     await vitest.standalone();
     return new Suite(vitest, await vitest.globTestSpecifications([...filters]), begun);
@@ -84,7 +92,10 @@ export class Suite {
     const { passed, failure } = await this.#runOnce(paths, { on: faults.map(({ id }) => id), limit });
     const file = files.find(({ path }) => path === failure?.path);
     const reason = existsSync(limit.file) ? "(timed out)" : (failure?.reason ?? "");
-    return { passed: files.filter(({ path }) => passed.has(path)), ...(file && { failure: { file, reason } }) };
+    return {
+      passed: files.filter(({ path }) => passed.has(path)),
+      ...(file && { failure: { file, reason } }),
+    };
   };
 
   close(): Promise<void> {
