@@ -6,11 +6,33 @@ import type { UserStage } from "../../src/base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { capacityLeft, quorumOutcomes } from "../../src/outages/aftermath.js";
 import { recoveryCsv } from "../../src/outages/recovery-csv.js";
-import { hasLostData, isUndecided, type RecoverySources, recoveryTable, worstTable } from "../../src/outages/recovery-table.js";
-import { failingFractionOf, manualActionFor, type OutageRun, recoveryTimeOf, wasDownBefore } from "../../src/outages/recovery-time.js";
+import {
+  hasLostData,
+  isUndecided,
+  type RecoverySources,
+  recoveryTable,
+  worstTable,
+} from "../../src/outages/recovery-table.js";
+import {
+  failingFractionOf,
+  manualActionFor,
+  type OutageRun,
+  recoveryTimeOf,
+  wasDownBefore,
+} from "../../src/outages/recovery-time.js";
 import type { TrialFacts } from "../../src/outages/trial-facts.js";
 import { yearlyAvailability } from "../../src/outages/yearly.js";
-import { causeRow, conditionRow, DB, failureRow, type Partly, SERVICE, seconds, spansEndingAt, WEB } from "../hand-made.js";
+import {
+  causeRow,
+  conditionRow,
+  DB,
+  failureRow,
+  type Partly,
+  SERVICE,
+  seconds,
+  spansEndingAt,
+  WEB,
+} from "../hand-made.js";
 
 /** The cluster settles `settling` seconds after the failure or its repair. */
 function factsOf(settling = 900, getsHelp = false, fields: Partial<TrialFacts> = {}): TrialFacts {
@@ -19,49 +41,135 @@ function factsOf(settling = 900, getsHelp = false, fields: Partial<TrialFacts> =
 }
 
 function runOf(row: Partial<FailureRow> = {}, fields: Partial<OutageRun> = {}): OutageRun {
-  return { policy: "default", replication: 0, metrics: [], failures: [failureRow(row)], backends: { [SERVICE]: [WEB] }, ...fields };
+  return {
+    policy: "default",
+    replication: 0,
+    metrics: [],
+    failures: [failureRow(row)],
+    backends: { [SERVICE]: [WEB] },
+    ...fields,
+  };
 }
 
 const LASTING = { rtoUs: null, censored: true, rtoAtLeastUs: seconds(900) };
-const noLeader = (from: number, until: number | null) => conditionRow("etcd", "noLeader", from, until, { cause: "quorumLost" });
+const noLeader = (from: number, until: number | null) =>
+  conditionRow("etcd", "noLeader", from, until, { cause: "quorumLost" });
 const helpedAt = (time: number) => ({ facts: { interventionsUs: [seconds(time)] } });
-const through = (...stages: UserStage[]) => ({ users: spansEndingAt(...stages.map((stage, index) => [stage, 50 - stages.length + index + 1] as const)) });
+const through = (...stages: UserStage[]) => ({
+  users: spansEndingAt(...stages.map((stage, index) => [stage, 50 - stages.length + index + 1] as const)),
+});
 const repairedAt = (time: number) => ({ endedUs: seconds(time) });
 
 describe("what ended an outage that lasted from 100s to 150s", () => {
-  const partition = (from: number, until: number, of = SERVICE) => ({ causes: [causeRow("partition", from, until, { of })] });
-  const withOther = (row: Partial<FailureRow>, ended: number | null = null) => ({
-    failures: [failureRow(row), failureRow({ failure: "other", workload: DB, endedUs: ended && seconds(ended) })],
+  const partition = (from: number, until: number, of = SERVICE) => ({
+    causes: [causeRow("partition", from, until, { of })],
   });
-  const processRow = (scope: string, ...stages: UserStage[]) => withOther({ scope, ...repairedAt(140), ...through("repaired", ...stages) });
+  const withOther = (row: Partial<FailureRow>, ended: number | null = null) => ({
+    failures: [
+      failureRow(row),
+      failureRow({ failure: "other", workload: DB, endedUs: ended && seconds(ended) }),
+    ],
+  });
+  const processRow = (scope: string, ...stages: UserStage[]) =>
+    withOther({ scope, ...repairedAt(140), ...through("repaired", ...stages) });
 
   it.each<[string, string, Partial<FailureRow>, Partial<OutageRun>]>([
     ["automatic", "a timer, whatever an operator did", through("noticed"), helpedAt(120)],
     ["automatic", "no outage, even at the end of the run", { ...LASTING, rtoAtLeastUs: 0 }, {}],
     ["none", "the end of the run", LASTING, {}],
     ["repair", "the repair", { ...repairedAt(140), ...through("repaired") }, {}],
-    ["automatic", "a provider's repair", { ...repairedAt(140), ...through("repaired") }, { conditions: [conditionRow("node/x", "nodeRepair", 140, 140)] }],
-    ["repair", "a repair beside a provider's", { ...repairedAt(140), ...through("repaired") }, { conditions: [conditionRow("node/x", "nodeRepair", 130, 130)] }],
-    ["automatic", "a Service that recovered before its workload's repair", { users: spansEndingAt(["repaired", 51]) }, {}],
+    [
+      "automatic",
+      "a provider's repair",
+      { ...repairedAt(140), ...through("repaired") },
+      { conditions: [conditionRow("node/x", "nodeRepair", 140, 140)] },
+    ],
+    [
+      "repair",
+      "a repair beside a provider's",
+      { ...repairedAt(140), ...through("repaired") },
+      { conditions: [conditionRow("node/x", "nodeRepair", 130, 130)] },
+    ],
+    [
+      "automatic",
+      "a Service that recovered before its workload's repair",
+      { users: spansEndingAt(["repaired", 51]) },
+      {},
+    ],
     ["repair", "the repair of a partition", repairedAt(150), partition(100, 150)],
-    ["automatic", "a partition that was worked around before its repair", repairedAt(150), partition(100, 149)],
-    ["automatic", "the repair of another Service's partition", repairedAt(150), partition(100, 150, "service/shop/db")],
+    [
+      "automatic",
+      "a partition that was worked around before its repair",
+      repairedAt(150),
+      partition(100, 149),
+    ],
+    [
+      "automatic",
+      "the repair of another Service's partition",
+      repairedAt(150),
+      partition(100, 150, "service/shop/db"),
+    ],
     ["automatic", "a partition that was repaired later", repairedAt(151), partition(100, 200)],
     ["operator", "an operator who got the pods started", through("podsReady"), helpedAt(100)],
     ["operator", "an operator who shifted the traffic", through("shifted"), helpedAt(150)],
     ["operator", "an operator who relieved the load", through("load"), helpedAt(120)],
     ["automatic", "new pods, if the operator came later", through("podsReady"), helpedAt(151)],
     ["automatic", "new pods, if the operator came earlier", through("podsReady"), helpedAt(99)],
-    ["automatic", "a failover, after which a replica is Ready", through("failover", "podsReady"), helpedAt(120)],
-    ["operator", "a quorum that an operator restored", through("controlPlane"), { conditions: [noLeader(100, 150)], ...helpedAt(120) }],
-    ["repair", "a quorum that another repair restored", {}, { ...withOther(through("controlPlane"), 130), conditions: [noLeader(100, 130)] }],
-    ["automatic", "a quorum that nothing waited for", {}, { ...withOther(through("noticed"), 130), conditions: [noLeader(100, 130)] }],
-    ["automatic", "a quorum that came back later", through("controlPlane"), { conditions: [noLeader(100, 151)], ...helpedAt(120) }],
-    ["automatic", "the repair of an etcd member during another failure", {}, processRow("etcd/x", "podsReady")],
-    ["automatic", "the repair of a scheduler that nothing needed", {}, processRow("kube-scheduler/a", "controlPlane")],
+    [
+      "automatic",
+      "a failover, after which a replica is Ready",
+      through("failover", "podsReady"),
+      helpedAt(120),
+    ],
+    [
+      "operator",
+      "a quorum that an operator restored",
+      through("controlPlane"),
+      { conditions: [noLeader(100, 150)], ...helpedAt(120) },
+    ],
+    [
+      "repair",
+      "a quorum that another repair restored",
+      {},
+      { ...withOther(through("controlPlane"), 130), conditions: [noLeader(100, 130)] },
+    ],
+    [
+      "automatic",
+      "a quorum that nothing waited for",
+      {},
+      { ...withOther(through("noticed"), 130), conditions: [noLeader(100, 130)] },
+    ],
+    [
+      "automatic",
+      "a quorum that came back later",
+      through("controlPlane"),
+      { conditions: [noLeader(100, 151)], ...helpedAt(120) },
+    ],
+    [
+      "automatic",
+      "the repair of an etcd member during another failure",
+      {},
+      processRow("etcd/x", "podsReady"),
+    ],
+    [
+      "automatic",
+      "the repair of a scheduler that nothing needed",
+      {},
+      processRow("kube-scheduler/a", "controlPlane"),
+    ],
     ["repair", "the repair of a scheduler that pods needed", {}, processRow("kube-scheduler/a", "podsReady")],
-    ["repair", "the repair of a controller manager that was needed", {}, processRow("kube-controller-manager/a", "controlPlane")],
-    ["repair", "the repair of an API server that was needed", {}, processRow("kube-apiserver/a", "podsReady")],
+    [
+      "repair",
+      "the repair of a controller manager that was needed",
+      {},
+      processRow("kube-controller-manager/a", "controlPlane"),
+    ],
+    [
+      "repair",
+      "the repair of an API server that was needed",
+      {},
+      processRow("kube-apiserver/a", "podsReady"),
+    ],
     ["repair", "the repair of a process and a node", {}, processRow("etcd/x node/y")],
   ])("is %s for %s", (end, _, row, fields) => {
     expect(recoveryTimeOf(runOf(row, fields), SERVICE, factsOf()).end).toBe(end);
@@ -69,8 +177,13 @@ describe("what ended an outage that lasted from 100s to 150s", () => {
 });
 
 describe("an outage that lasts at the end of the run", () => {
-  const ongoing = (kind: Parameters<typeof causeRow>[0], from = 100, fields = {}) => ({ causes: [causeRow(kind, from, 1000, { ongoing: true, ...fields })] });
-  const waiting = (of: string, until: number | null) => ({ ...ongoing("nodeFailure"), conditions: [conditionRow(of, "notReplaced", 400, until, { cause: "waitsForNode" })] });
+  const ongoing = (kind: Parameters<typeof causeRow>[0], from = 100, fields = {}) => ({
+    causes: [causeRow(kind, from, 1000, { ongoing: true, ...fields })],
+  });
+  const waiting = (of: string, until: number | null) => ({
+    ...ongoing("nodeFailure"),
+    conditions: [conditionRow(of, "notReplaced", 400, until, { cause: "waitsForNode" })],
+  });
   const [SETTLED, EARLY] = [factsOf(900), factsOf(901)];
 
   it.each<[string, Partial<OutageRun>, TrialFacts, string]>([
@@ -78,19 +191,49 @@ describe("an outage that lasts at the end of the run", () => {
     ["before that", {}, EARLY, "unknown unknown"],
     ["in a run that ended early", { endUs: seconds(999) }, SETTLED, "unknown unknown"],
     ["of an unknown failure", {}, { ...SETTLED, failures: [] }, "unknown unknown"],
-    ["after its repair", { failures: [failureRow({ ...LASTING, ...repairedAt(200) })] }, factsOf(10), "unknown unknown"],
+    [
+      "after its repair",
+      { failures: [failureRow({ ...LASTING, ...repairedAt(200) })] },
+      factsOf(10),
+      "unknown unknown",
+    ],
     ["without a quorum", { conditions: [noLeader(100, null)] }, EARLY, "untilRepair yes"],
-    ["without a quorum, if a runbook may still help", { conditions: [noLeader(100, null)] }, factsOf(901, true), "unknown yes"],
+    [
+      "without a quorum, if a runbook may still help",
+      { conditions: [noLeader(100, null)] },
+      factsOf(901, true),
+      "unknown yes",
+    ],
     ["without a centre", ongoing("noCentreLeft"), EARLY, "untilRepair yes"],
-    ["of another Service without a centre", ongoing("noCentreLeft", 100, { of: "service/shop/db" }), EARLY, "unknown unknown"],
-    ["in a partition that outlasts the grace period and 2m", ongoing("partition", 839), EARLY, "untilRepair yes"],
+    [
+      "of another Service without a centre",
+      ongoing("noCentreLeft", 100, { of: "service/shop/db" }),
+      EARLY,
+      "unknown unknown",
+    ],
+    [
+      "in a partition that outlasts the grace period and 2m",
+      ongoing("partition", 839),
+      EARLY,
+      "untilRepair yes",
+    ],
     ["in a shorter partition", ongoing("partition", 840), EARLY, "unknown unknown"],
     ["whose workload waits for its node", waiting(WEB, null), EARLY, "untilRepair yes"],
     ["whose workload has stopped waiting", waiting(WEB, 900), EARLY, "unknown unknown"],
     ["while another workload waits", waiting(DB, null), EARLY, "unknown unknown"],
     ["with Pending pods", ongoing("unschedulable"), SETTLED, "untilRepair yes"],
-    ["with Pending pods, if jobs can free capacity", ongoing("unschedulable"), { ...SETTLED, hasArrivals: true }, "unknown unknown"],
-    ["without Pending pods, if jobs arrive", ongoing("nodeFailure"), { ...SETTLED, hasArrivals: true }, "untilRepair yes"],
+    [
+      "with Pending pods, if jobs can free capacity",
+      ongoing("unschedulable"),
+      { ...SETTLED, hasArrivals: true },
+      "unknown unknown",
+    ],
+    [
+      "without Pending pods, if jobs arrive",
+      ongoing("nodeFailure"),
+      { ...SETTLED, hasArrivals: true },
+      "untilRepair yes",
+    ],
   ])("%s has its course and its need for a manual action", (_, fields, facts, expected) => {
     const run = runOf(LASTING, fields);
     const rto = recoveryTimeOf(run, SERVICE, facts);
@@ -111,13 +254,19 @@ describe("an outage that lasts at the end of the run", () => {
 });
 
 describe("a Service was down before the failure", () => {
-  const unanswered = (from: number, amount: number) => ({ conditions: [conditionRow(SERVICE, "unanswered", from, null, { amount })] });
+  const unanswered = (from: number, amount: number) => ({
+    conditions: [conditionRow(SERVICE, "unanswered", from, null, { amount })],
+  });
   const down = failureRow({ preShare: 0 });
 
   it.each<[string, Partial<OutageRun>, boolean]>([
     ["if it answered nothing then", { failures: [down] }, true],
     ["not if one of its workloads answered", { failures: [down, failureRow()] }, false],
-    ["not if only a later failure found it down", { failures: [failureRow(), { ...down, atUs: seconds(200) }] }, false],
+    [
+      "not if only a later failure found it down",
+      { failures: [failureRow(), { ...down, atUs: seconds(200) }] },
+      false,
+    ],
     ["if it has no row, and answers nothing since earlier", { backends: {}, ...unanswered(99, 1) }, true],
     ["not if that began with the failure", { backends: {}, ...unanswered(100, 1) }, false],
     ["not if it answers a part", { backends: {}, ...unanswered(99, 0.9) }, false],
@@ -128,9 +277,21 @@ describe("a Service was down before the failure", () => {
 
 describe("the aftermath of a failure", () => {
   it.each([
-    ["no loss of a quorum", [noLeader(20, 100), conditionRow("etcd", "dataLost", 100, 200)], { value: 0, censored: false, course: "recovers" }],
-    ["the periods after the failure", [noLeader(90, 110), noLeader(200, 230)], { value: 40, censored: false, end: "automatic" }],
-    ["a period that the repair ended", [noLeader(100, 110), noLeader(200, 300)], { value: 110, end: "repair", course: "untilRepair" }],
+    [
+      "no loss of a quorum",
+      [noLeader(20, 100), conditionRow("etcd", "dataLost", 100, 200)],
+      { value: 0, censored: false, course: "recovers" },
+    ],
+    [
+      "the periods after the failure",
+      [noLeader(90, 110), noLeader(200, 230)],
+      { value: 40, censored: false, end: "automatic" },
+    ],
+    [
+      "a period that the repair ended",
+      [noLeader(100, 110), noLeader(200, 300)],
+      { value: 110, end: "repair", course: "untilRepair" },
+    ],
     ["no repair at the start of a period", [noLeader(300, 310)], { end: "automatic" }],
     ["a period without an end", [noLeader(400, null)], { value: 600, censored: true, course: "untilRepair" }],
   ])("has %s", (_, conditions, lostFor) => {
@@ -139,21 +300,29 @@ describe("the aftermath of a failure", () => {
   });
 
   it("has the time for which an application had no quorum or primary, and the last cause", () => {
-    const conditions = [conditionRow(DB, "noQuorum", 100, 110), conditionRow(DB, "noPrimary", 110, 130, { cause: "noFailover" }), noLeader(100, 500)];
+    const conditions = [
+      conditionRow(DB, "noQuorum", 100, 110),
+      conditionRow(DB, "noPrimary", 110, 130, { cause: "noFailover" }),
+      noLeader(100, 500),
+    ];
     const facts = factsOf(900, false, { hasEtcd: false, applications: [DB] });
-    expect(quorumOutcomes([runOf({}, { conditions })], facts)).toMatchObject([{ of: DB, lostFor: { value: 30 }, cause: "noFailover" }]);
+    expect(quorumOutcomes([runOf({}, { conditions })], facts)).toMatchObject([
+      { of: DB, lostFor: { value: 30 }, cause: "noFailover" },
+    ]);
   });
 
   it("has the capacity of the first run with the most Pending pods, and then with the most missing ones", () => {
-    const missing = (missingPods: number) => failureRow({ capacity: { lostPods: 9, missingPods, fullUs: null, spans: [] } });
+    const missing = (missingPods: number) =>
+      failureRow({ capacity: { lostPods: 9, missingPods, fullUs: null, spans: [] } });
     const conditions = [
       ...[1, 2].map((amount) => conditionRow(DB, "unscheduled", 0, null, { amount })),
       conditionRow(WEB, "volume", 0, null, { cause: "silentNode" }),
       conditionRow(WEB, "notReplaced", 0, 5, { cause: "tolerated" }),
       conditionRow("job/shop/other", "notReplaced", 0, null),
     ];
-    const runs = [[missing(9)], [missing(1)], [missing(1), missing(3)], [missing(4)]].map((failures, replication) =>
-      runOf({}, { replication, failures, conditions: replication === 0 ? [] : conditions }),
+    const runs = [[missing(9)], [missing(1)], [missing(1), missing(3)], [missing(4)]].map(
+      (failures, replication) =>
+        runOf({}, { replication, failures, conditions: replication === 0 ? [] : conditions }),
     );
     expect(capacityLeft(runs, factsOf())).toEqual({
       replication: 2,
@@ -172,15 +341,28 @@ describe("the aftermath of a failure", () => {
 type RowVerdict = RecoverySources["verdicts"][number];
 
 function verdict(metric: string, of: string, met: boolean, fields: Partly<RowVerdict> = {}): RowVerdict {
-  return { policy: "default", of, objective: { metric, of, atMost: 900 }, met, runs: 1, missedRuns: 0, worst: null, ...fields } as RowVerdict;
+  return {
+    policy: "default",
+    of,
+    objective: { metric, of, atMost: 900 },
+    met,
+    runs: 1,
+    missedRuns: 0,
+    worst: null,
+    ...fields,
+  } as RowVerdict;
 }
 
 function tableOf(runs: OutageRun[], verdicts: RowVerdict[] = [], facts: Partial<TrialFacts> = {}) {
   return present(recoveryTable({ ...factsOf(), ...facts, runs, verdicts }, "default"), "a table");
 }
 
-const outcomeOf = (...args: Parameters<typeof tableOf>) => present(tableOf(...args).failures[0], "an outcome");
-const lost = (of: string, rpo: number, censored = false) => [measurement("rpo", of, rpo, censored), measurement("writesLost", of, 10 * rpo, censored)];
+const outcomeOf = (...args: Parameters<typeof tableOf>) =>
+  present(tableOf(...args).failures[0], "an outcome");
+const lost = (of: string, rpo: number, censored = false) => [
+  measurement("rpo", of, rpo, censored),
+  measurement("writesLost", of, 10 * rpo, censored),
+];
 
 describe("the result of a failure", () => {
   const loses = runOf({}, { metrics: lost(WEB, 2) });
@@ -188,18 +370,40 @@ describe("the result of a failure", () => {
   it.each<[string, string, OutageRun, RowVerdict[]]>([
     ["none", "no objective", runOf(), []],
     ["met", "a met objective", runOf(), [verdict("rto", WEB, true)]],
-    ["missed", "one missed objective", runOf(), [verdict("rto", WEB, true), verdict("availability", SERVICE, false)]],
+    [
+      "missed",
+      "one missed objective",
+      runOf(),
+      [verdict("rto", WEB, true), verdict("availability", SERVICE, false)],
+    ],
     ["missed", "an objective without a value", runOf(), [verdict("rto", WEB, false, { runs: 0 })]],
     ["none", "an objective that no run tested", runOf(), [verdict("rto", WEB, true, { runs: 0 })]],
-    ["none", "verdicts that do not count", runOf(), [{ policy: "other" }, { judged: false as const }, { untested: [] }].map((one) => verdict("rto", WEB, false, one))],
-    ["warn", "a run that misses a bound on the mean", runOf(), [verdict("rto", WEB, true, { missedRuns: 1 })]],
+    [
+      "none",
+      "verdicts that do not count",
+      runOf(),
+      [{ policy: "other" }, { judged: false as const }, { untested: [] }].map((one) =>
+        verdict("rto", WEB, false, one),
+      ),
+    ],
+    [
+      "warn",
+      "a run that misses a bound on the mean",
+      runOf(),
+      [verdict("rto", WEB, true, { missedRuns: 1 })],
+    ],
     ["warn", "an outage that lasts", runOf(LASTING), []],
     ["warn", "an outage that the repair ended", runOf(through("repaired")), []],
     ["warn", "a lasting loss of the quorum", runOf({}, { conditions: [noLeader(100, null)] }), []],
     ["warn", "a Service that was down", runOf({ preShare: 0 }), []],
     ["warn", "lost writes without an objective on them", loses, [verdict("rto", WEB, true)]],
     ["met", "lost writes within their objective", loses, [verdict("rpo", WEB, true)]],
-    ["warn", "a store that took no write", runOf({}, { metrics: [{ ...measurement("rpo", WEB, 0), untouched: true }] }), []],
+    [
+      "warn",
+      "a store that took no write",
+      runOf({}, { metrics: [{ ...measurement("rpo", WEB, 0), untouched: true }] }),
+      [],
+    ],
   ])("is %s for %s", (result, _, run, verdicts) => {
     const { result: overall, rows } = outcomeOf([run], verdicts);
     expect([overall, ...rows.map((row) => row.result)]).toEqual([result, result]);
@@ -225,7 +429,9 @@ describe("the result of a failure", () => {
   ] as const)("with a missed %s of %d (a lower bound: %s) and the course %s is undecided: %s", (metric, value, censored, course, expected) => {
     const met = verdict("availability", SERVICE, true);
     const open = verdict("rto", DB, false, { worst: { value: 1, censored: true } });
-    expect(isUndecided([met, open, verdict(metric, WEB, false, { worst: { value, censored } })], course)).toBe(expected);
+    expect(
+      isUndecided([met, open, verdict(metric, WEB, false, { worst: { value, censored } })], course),
+    ).toBe(expected);
     expect(isUndecided([met], course)).toBe(false);
   });
 });
@@ -234,15 +440,46 @@ describe("the recovery table", () => {
   /** Each Service has a workload of the same name. */
   function runWith(rows: Record<string, Partial<FailureRow>>, fields: Partial<OutageRun> = {}): OutageRun {
     const failures = Object.entries(rows).map(([workload, row]) => failureRow({ workload, ...row }));
-    return runOf({}, { failures, backends: Object.fromEntries(Object.keys(rows).map((name) => [`service/${name}`, [name]])), ...fields });
+    return runOf(
+      {},
+      {
+        failures,
+        backends: Object.fromEntries(Object.keys(rows).map((name) => [`service/${name}`, [name]])),
+        ...fields,
+      },
+    );
   }
 
   it("orders rows by result, missed objectives, the end of the outage, lost data and the recovery time", () => {
-    const rows = { fast: {}, slow: { rtoUs: seconds(60) }, loses: {}, repaired: through("repaired"), lasts: LASTING, missed: {}, twice: {} };
-    const verdicts = [verdict("rto", "missed", false), verdict("rto", "twice", false), verdict("availability", "service/twice", false), verdict("rpo", "loses", true)];
-    const outcome = outcomeOf([runWith(rows, { metrics: [...lost("loses", 1), ...lost("idle", 0)] })], verdicts);
-    expect(outcome.rows.map(({ of }) => of.replace("service/", "")).join(" ")).toBe("twice missed lasts repaired loses slow fast idle");
-    expect(outcome).toMatchObject({ of: "service/lasts", missed: ["rto", "availability"], manualAction: "yes", course: "untilRepair", wasDown: false });
+    const rows = {
+      fast: {},
+      slow: { rtoUs: seconds(60) },
+      loses: {},
+      repaired: through("repaired"),
+      lasts: LASTING,
+      missed: {},
+      twice: {},
+    };
+    const verdicts = [
+      verdict("rto", "missed", false),
+      verdict("rto", "twice", false),
+      verdict("availability", "service/twice", false),
+      verdict("rpo", "loses", true),
+    ];
+    const outcome = outcomeOf(
+      [runWith(rows, { metrics: [...lost("loses", 1), ...lost("idle", 0)] })],
+      verdicts,
+    );
+    expect(outcome.rows.map(({ of }) => of.replace("service/", "")).join(" ")).toBe(
+      "twice missed lasts repaired loses slow fast idle",
+    );
+    expect(outcome).toMatchObject({
+      of: "service/lasts",
+      missed: ["rto", "availability"],
+      manualAction: "yes",
+      course: "untilRepair",
+      wasDown: false,
+    });
   });
 
   it("has the worst run of each value", () => {
@@ -259,28 +496,70 @@ describe("the recovery table", () => {
       manualAction: "no",
     });
     expect(recoveryCsv([tableOf(runs)])[0]?.rows).toEqual([
-      ["default", "outage", SERVICE, 2, 70, "automatic", WEB, null, null, true, 30, false, "no", false, "warn", "", null, null],
+      [
+        "default",
+        "outage",
+        SERVICE,
+        2,
+        70,
+        "automatic",
+        WEB,
+        null,
+        null,
+        true,
+        30,
+        false,
+        "no",
+        false,
+        "warn",
+        "",
+        null,
+        null,
+      ],
     ]);
     expect([recoveryCsv([]), outcomeOf(runs, [], { hasEtcd: false }).noQuorum]).toEqual([[], null]);
   });
 
   it("orders stores by their objective, puts caches last, and has no values for one that is untested", () => {
-    const metrics = Object.entries({ cache: 9, small: 1, untested: 0, large: 5, met: 0, missed: 0 }).flatMap(([of, rpo]) => lost(of, rpo));
-    const failures = [{ name: "outage", settlingUs: 0, getsHelp: false, untestedStores: ["untested", "large"] }];
-    const verdicts = [verdict("rpo", "met", true), verdict("writesLost", "missed", false), verdict("rto", "small", false)];
+    const metrics = Object.entries({ cache: 9, small: 1, untested: 0, large: 5, met: 0, missed: 0 }).flatMap(
+      ([of, rpo]) => lost(of, rpo),
+    );
+    const failures = [
+      { name: "outage", settlingUs: 0, getsHelp: false, untestedStores: ["untested", "large"] },
+    ];
+    const verdicts = [
+      verdict("rpo", "met", true),
+      verdict("writesLost", "missed", false),
+      verdict("rto", "small", false),
+    ];
     const { stores, store } = outcomeOf([runOf({}, { metrics })], verdicts, { caches: ["cache"], failures });
-    expect(stores.map((one) => `${one.store} ${one.rpo?.value}`)).toEqual(["missed 0", "met 0", "large 5", "small 1", "untested undefined", "cache 9"]);
+    expect(stores.map((one) => `${one.store} ${one.rpo?.value}`)).toEqual([
+      "missed 0",
+      "met 0",
+      "large 5",
+      "small 1",
+      "untested undefined",
+      "cache 9",
+    ]);
     expect(store).toBe("missed");
   });
 
   it("has a row for the cluster or for the subject of a missed objective if there is no traffic", () => {
-    const subjects = (...verdicts: RowVerdict[]) => outcomeOf([runOf({}, { backends: {} })], verdicts).rows.map(({ of }) => of);
-    expect([subjects(verdict("rto", DB, true)), subjects(verdict("fullCapacity", DB, false))]).toEqual([["cluster"], [DB]]);
+    const subjects = (...verdicts: RowVerdict[]) =>
+      outcomeOf([runOf({}, { backends: {} })], verdicts).rows.map(({ of }) => of);
+    expect([subjects(verdict("rto", DB, true)), subjects(verdict("fullCapacity", DB, false))]).toEqual([
+      ["cluster"],
+      [DB],
+    ]);
   });
 
   it("names the horizon at which a failure would have settled, and marks the rows that wait for it", () => {
     const open = verdict("rto", WEB, false, { worst: { value: 900, censored: true } });
-    expect(outcomeOf([runOf(LASTING)], [open], factsOf(950))).toMatchObject({ settlingHorizon: 1050, isUndecided: true, rows: [{ isUndecided: true }] });
+    expect(outcomeOf([runOf(LASTING)], [open], factsOf(950))).toMatchObject({
+      settlingHorizon: 1050,
+      isUndecided: true,
+      rows: [{ isUndecided: true }],
+    });
     expect(outcomeOf([runOf()], [], factsOf(950))).not.toHaveProperty("settlingHorizon");
   });
 
@@ -292,7 +571,9 @@ describe("the recovery table", () => {
       runOf({}, { replication: 2, failures: [shared] }),
       runOf({ failure: "d" }, { replication: 3 }),
     ];
-    const table = tableOf(runs, [verdict("rto", WEB, false, { failure: "d" })], { separateFailures: [..."abcd"] });
+    const table = tableOf(runs, [verdict("rto", WEB, false, { failure: "d" })], {
+      separateFailures: [..."abcd"],
+    });
     expect(table.failures.map(({ failure, result, didNotOccur }) => [failure, result, didNotOccur])).toEqual([
       ["d", "missed", undefined],
       ["c", "warn", true],
@@ -316,7 +597,13 @@ describe("the yearly availability", () => {
       leftOut: ["shared"],
       services: [
         { of: "idle", downtimeUs: 0, certainty: "settled" as const, failingAnyway: 0 },
-        { of: SERVICE, downtimeUs: seconds(downtime), certainty: "settled" as const, failingAnyway: 0.25, ...fields },
+        {
+          of: SERVICE,
+          downtimeUs: seconds(downtime),
+          certainty: "settled" as const,
+          failingAnyway: 0.25,
+          ...fields,
+        },
       ],
     },
   });
@@ -330,7 +617,12 @@ describe("the yearly availability", () => {
     const yearly = present(yearlyAvailability(runs, ["zone", "rack"]), "rates");
     expect(yearly).toMatchObject({
       services: [
-        { of: SERVICE, downtime: { seconds: 160, certainty: "lowerBound" }, dominant: { failure: "node", fraction: 0.75 }, failingAnyway: 0.25 },
+        {
+          of: SERVICE,
+          downtime: { seconds: 160, certainty: "lowerBound" },
+          dominant: { failure: "node", fraction: 0.75 },
+          failingAnyway: 0.25,
+        },
         { of: "idle", availability: 1, dominant: null },
       ],
       notIncluded: ["rack", "shared"],

@@ -21,14 +21,26 @@ function pool(name: string, count: number, fields: Partial<NodePoolSpec> = {}): 
   return { name, count, allocatable: {}, labels: {}, taints: [], ...fields };
 }
 
-function placed(name: string, centre: string, rack: number, fields: Partial<PlacedNodeSpec> = {}): PlacedNodeSpec {
+function placed(
+  name: string,
+  centre: string,
+  rack: number,
+  fields: Partial<PlacedNodeSpec> = {},
+): PlacedNodeSpec {
   return { name, centre, rack, labels: {}, taints: [], unschedulable: false, allocatable: {}, ...fields };
 }
 
 function topologyOf(centres: readonly CentreSpec[], fields: Partial<TopologySpec> = {}) {
   const defaultLinkUs = { sameSite: constant(1), otherSite: constant(2) };
   const sites = [{ name: "metro", centres }];
-  return layOutTopology({ sites, links: [], defaultLinkUs, withinCentreUs: constant(0), nodes: [], ...fields });
+  return layOutTopology({
+    sites,
+    links: [],
+    defaultLinkUs,
+    withinCentreUs: constant(0),
+    nodes: [],
+    ...fields,
+  });
 }
 
 describe("the layout of a topology", () => {
@@ -37,7 +49,11 @@ describe("the layout of a topology", () => {
       { id: 0, name: "metro" },
       { id: 1, name: "far" },
     ]);
-    expect(TOPOLOGY.centres.map(({ id, name, site }) => `${id} ${name} ${site}`)).toEqual(["0 a 0", "1 b 0", "2 c 1"]);
+    expect(TOPOLOGY.centres.map(({ id, name, site }) => `${id} ${name} ${site}`)).toEqual([
+      "0 a 0",
+      "1 b 0",
+      "2 c 1",
+    ]);
     expect(TOPOLOGY.racks.map(({ id, name, centre }) => `${id} ${name} ${centre}`)).toEqual([
       "0 a-r1 0",
       "1 a-r2 0",
@@ -127,9 +143,13 @@ describe("the links", () => {
 
   it("use an explicit latency and loss for that direction only", () => {
     const centres = ["a", "b", "c"].map((name) => ({ name, racks: 1, nodePools: [] }));
-    const { links } = topologyOf(centres, { links: [{ from: "a", to: "c", oneWayUs: constant(7), loss: 0.5 }] });
+    const { links } = topologyOf(centres, {
+      links: [{ from: "a", to: "c", oneWayUs: constant(7), loss: 0.5 }],
+    });
     expect(links).toHaveLength(6);
-    expect(links.filter(({ loss }) => loss > 0)).toEqual([{ from: 0, to: 2, oneWayUs: constant(7), loss: 0.5 }]);
+    expect(links.filter(({ loss }) => loss > 0)).toEqual([
+      { from: 0, to: 2, oneWayUs: constant(7), loss: 0.5 },
+    ]);
   });
 
   it("do not lead from a centre to itself", () => {
@@ -169,7 +189,9 @@ describe("nodes that are added later", () => {
 
   it("are schedulable spare copies with unique names in a surge upgrade", () => {
     const nodes = [placed("x", "a", 0, { unschedulable: true }), placed("x-new", "a", 0)];
-    const spares = withSurgeNodes(topologyOf([{ name: "a", racks: 1, nodePools: [] }], { nodes })).nodes.slice(2);
+    const spares = withSurgeNodes(
+      topologyOf([{ name: "a", racks: 1, nodePools: [] }], { nodes }),
+    ).nodes.slice(2);
     const spare = { unschedulable: false, joinsAtUs: Number.POSITIVE_INFINITY, rack: 0 };
     expect(spares).toMatchObject([
       { id: 2, name: "x-new-new", replaces: 0, labels: { [LABEL_HOSTNAME]: "x-new-new" }, ...spare },

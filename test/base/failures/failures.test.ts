@@ -111,7 +111,14 @@ describe("a selector of failures", () => {
   });
 
   it("is written as one word, or as a phrase in the user's terms", () => {
-    const all: FailureSelector[] = ["anyNode", "anyCentre", "anySite", { centre: "a" }, { site: "s" }, { name: "n" }];
+    const all: FailureSelector[] = [
+      "anyNode",
+      "anyCentre",
+      "anySite",
+      { centre: "a" },
+      { site: "s" },
+      { name: "n" },
+    ];
     expect(all.map(selectorWord)).toEqual(["anyNode", "anyCentre", "anySite", "centre=a", "site=s", "n"]);
     expect(selectorsText(all, { centre: "zone", site: "region" })).toBe(
       "any node, any zone, any region, zone a, region s or n",

@@ -38,13 +38,16 @@ function fakeCluster(fields: Partly<Model> = {}, livePods: readonly PodRecord[] 
             const name = `${part}.${String(method)}`;
             const given = args.filter((arg): arg is Callback => typeof arg === "function");
             callbacks.set(name, [...(callbacks.get(name) ?? []), ...given]);
-            calls.push([name, ...args.filter((arg) => typeof arg !== "function" && typeof arg !== "object")].join(" "));
+            calls.push(
+              [name, ...args.filter((arg) => typeof arg !== "function" && typeof arg !== "object")].join(" "),
+            );
             return !refusing.has(name);
           },
       },
     );
   const parts = new Proxy({}, { get: (_, part) => fake(String(part)) }) as FallibleParts;
-  const schedule = (atUs: number, kind: string, ...args: number[]) => calls.push(`at ${atUs} ${kind} ${args}`);
+  const schedule = (atUs: number, kind: string, ...args: number[]) =>
+    calls.push(`at ${atUs} ${kind} ${args}`);
   const sim = { now: 0, schedule, kinds: { "failure-begin": "begin", "failure-end": "end" } };
   const core = {
     model: modelWith(fields),
@@ -126,7 +129,11 @@ describe("a fault", () => {
   const slowed = (verb: string, ...links: string[]) => links.map((ends) => `network.${verb} ${ends}`);
 
   it.each<[string, (faults: ClusterFaults) => void, string[]]>([
-    ["powers off a centre", (faults) => faults.powerOff(CENTRE), ["network.powerOffCentre 2", "etcd.crash 2", ...POWER_OFF]],
+    [
+      "powers off a centre",
+      (faults) => faults.powerOff(CENTRE),
+      ["network.powerOffCentre 2", "etcd.crash 2", ...POWER_OFF],
+    ],
     ["isolates a node", (faults) => faults.isolate(NODE), ["network.isolateNode 4", "kubelets.isolate 4"]],
     ["rejoins a node", (faults) => faults.rejoin(NODE), ["network.rejoinNode 4", "kubelets.reconnect 4"]],
     ["isolates a centre by its links", (faults) => faults.isolate(CENTRE), cut("cut")],
@@ -153,7 +160,11 @@ describe("a fault", () => {
     ["reports NotReady", (faults) => faults.reportReady(NODE, false), ["kubelets.setHealthy 4 false"]],
     ["skews a clock", (faults) => faults.skewClocks(NODE, SKEW), ["leases.addClockFault 4"]],
     ["corrects a clock", (faults) => faults.correctClocks(NODE, SKEW), ["leases.removeClockFault 4"]],
-    ["expires a certificate", (faults) => faults.expireCertificate({ kind: "apiServer", instance: 1 }), ["api.expire 1"]],
+    [
+      "expires a certificate",
+      (faults) => faults.expireCertificate({ kind: "apiServer", instance: 1 }),
+      ["api.expire 1"],
+    ],
     ["renews a certificate", (faults) => faults.renewCertificate(MEMBER), ["etcd.renew 1"]],
     ["replaces an instance", (faults) => faults.replaceInstances(NODE), ["instances.replace 4"]],
     ["terminates an etcd member by killing it", (faults) => faults.terminate(MEMBER), ["etcd.crash 1"]],
@@ -180,11 +191,17 @@ describe("a fault", () => {
   it("restarts the processes of a centre with its power", () => {
     const { faults, callsOf } = faultsOf();
     faults.powerOff(CENTRE);
-    expect(callsOf(() => faults.powerOn(CENTRE))).toEqual(["network.powerOnCentre 2", "etcd.restart 2", ...POWER_ON]);
+    expect(callsOf(() => faults.powerOn(CENTRE))).toEqual([
+      "network.powerOnCentre 2",
+      "etcd.restart 2",
+      ...POWER_ON,
+    ]);
   });
 
   it("isolates a site from the other site and from a managed control plane, but not its centres from each other", () => {
-    const { faults, callsOf } = faultsOf({ controlPlane: { ...CONTROL_PLANE, hosts: [{ name: "cloud", node: -1 }] } });
+    const { faults, callsOf } = faultsOf({
+      controlPlane: { ...CONTROL_PLANE, hosts: [{ name: "cloud", node: -1 }] },
+    });
     expect(callsOf(() => faults.isolate({ kind: "site", site: 0 }))).toEqual(
       ["0 2", "2 0", "1 2", "2 1", "0 3", "3 0", "1 3", "3 1"].map((ends) => `network.cut ${ends}`),
     );
@@ -271,10 +288,15 @@ function failuresOf(fields: Partly<Model>) {
 }
 
 describe("the times of a failure", () => {
-  const random = (us: number) => ({ kind: "random", timeToFailureUs: constant(us), notBeforeUs: 100 }) as const;
+  const random = (us: number) =>
+    ({ kind: "random", timeToFailureUs: constant(us), notBeforeUs: 100 }) as const;
 
   it.each([
-    ["are those that it lists", { kind: "at", timesUs: [5, 9] } as const, ["at 5 begin 0,0", "at 9 begin 0,1"]],
+    [
+      "are those that it lists",
+      { kind: "at", timesUs: [5, 9] } as const,
+      ["at 5 begin 0,0", "at 9 begin 0,1"],
+    ],
     ["are at least 1 µs after the start", random(0), ["at 101 begin 0,0"]],
     ["can be at the horizon", random(900), ["at 1000 begin 0,0"]],
     ["are not after the horizon", random(901), []],
@@ -290,7 +312,12 @@ describe("the times of a failure", () => {
     const failure = failureModel("linkDown", [LINK], { occurrence: random(200), repairUs: constant(30) });
     const { sim, begin, end } = failuresOf({ failures: [failure] });
     sim.now = 300;
-    expect(begin()).toEqual(["observer.failure begin 0 0 330", "network.cut 2 0", "changed", "at 330 end 0,0"]);
+    expect(begin()).toEqual([
+      "observer.failure begin 0 0 330",
+      "network.cut 2 0",
+      "changed",
+      "at 330 end 0,0",
+    ]);
     sim.now = 330;
     expect(end()).toEqual(["network.heal 2 0", "observer.failure end 0 0", "changed", "at 530 begin 0,1"]);
     expect(end()).toEqual([]);
@@ -314,10 +341,17 @@ describe("the times of a failure", () => {
 });
 
 describe("a provider's repair of a node", () => {
-  const reported = ["network.isCentrePowered 2", "observer.condition repair/4", "observer.condition repair/4 "];
+  const reported = [
+    "network.isCentrePowered 2",
+    "observer.condition repair/4",
+    "observer.condition repair/4 ",
+  ];
 
   it("counts from the failure, or from the time at which the node is NotReady", () => {
-    expect(repairOf(modelWith({ provider: "gke" }), 4)).toMatchObject({ action: "restart", afterUs: seconds(330) });
+    expect(repairOf(modelWith({ provider: "gke" }), 4)).toMatchObject({
+      action: "restart",
+      afterUs: seconds(330),
+    });
     expect(repairOf(modelWith({ provider: "aks" }), 4)?.afterUs).toBe(seconds(40 + 300));
     expect(repairOf(modelWith(), 4)).toBeUndefined();
     const controlPlane = { ...CONTROL_PLANE, hosts: [{ name: "cp", node: 4 }] };
@@ -328,7 +362,11 @@ describe("a provider's repair of a node", () => {
     ["a rack", failureModel("power", [{ kind: "rack", rack: 3 }])],
     ["an isolated node", failureModel("isolate", [NODE])],
   ])("is not attempted for %s", (_, failure) => {
-    expect(failuresOf({ provider: "gke", failures: [failure] }).begin().join()).not.toContain("kubectl.wait");
+    expect(
+      failuresOf({ provider: "gke", failures: [failure] })
+        .begin()
+        .join(),
+    ).not.toContain("kubectl.wait");
   });
 
   it("waits while the centre has no power, and then ends the failure", () => {

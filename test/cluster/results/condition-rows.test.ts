@@ -12,8 +12,17 @@ import { preemptionRows } from "../../../src/cluster/results/preemptions.js";
 import type { ActiveFailure, RecoveryTracker } from "../../../src/cluster/results/recovery.js";
 import { SplitBrains } from "../../../src/cluster/results/split-brains.js";
 import { unprobedRows } from "../../../src/cluster/results/unprobed.js";
-import { blockedJobRows, delayedReplacementRows, formatNames } from "../../../src/cluster/results/waiting-owners.js";
-import type { JobRecord, NodeRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
+import {
+  blockedJobRows,
+  delayedReplacementRows,
+  formatNames,
+} from "../../../src/cluster/results/waiting-owners.js";
+import type {
+  JobRecord,
+  NodeRecord,
+  PodRecord,
+  StatefulSetRecord,
+} from "../../../src/cluster/store/records.js";
 import type { ClusterStore } from "../../../src/cluster/store/store.js";
 import {
   CONTROL_PLANE,
@@ -34,7 +43,11 @@ import {
 } from "../../hand-made.js";
 
 /** The nodes in `lost` are not Ready. */
-function storeOf(fields: Partly<ClusterStore> = {}, lost: readonly number[] = [], taints: NodeRecord["taints"] = []) {
+function storeOf(
+  fields: Partly<ClusterStore> = {},
+  lost: readonly number[] = [],
+  taints: NodeRecord["taints"] = [],
+) {
   const nodes = TOPOLOGY.nodes.map(({ id }) =>
     partly<NodeRecord>({ id, exists: true, ready: lost.includes(id) ? "Unknown" : "True", taints }),
   );
@@ -52,7 +65,9 @@ function storeOf(fields: Partly<ClusterStore> = {}, lost: readonly number[] = []
 /** Writes a row as `condition cause amount from-until detail`, with times in seconds. */
 function textOf({ condition, cause, amount, fromUs, untilUs, detail }: ConditionRow): string {
   const period = `${fromUs / 1e6}-${untilUs === null ? "end" : untilUs / 1e6}`;
-  return [condition, cause, Number(amount.toFixed(4)), period, detail].filter((one) => one !== null && one !== "").join(" ");
+  return [condition, cause, Number(amount.toFixed(4)), period, detail]
+    .filter((one) => one !== null && one !== "")
+    .join(" ");
 }
 
 const STATEFUL = { workload: DB, owner: { kind: "StatefulSet", id: 0 } } as const;
@@ -70,11 +85,31 @@ describe("the pods that are stuck at the end", () => {
 
   it.each<[string, Partly<PodRecord>, string | undefined]>([
     ["a pod that tolerates its lost node", {}, "notReplaced tolerated 1 100-end a-web-0"],
-    ["one that was marked later", { ready: false, readyChangedUs: seconds(140) }, "notReplaced tolerated 1 140-end a-web-0"],
-    ["one that is Ready by a stale status", { readyChangedUs: seconds(140) }, "notReplaced tolerated 1 100-end a-web-0"],
-    ["a terminating pod of a StatefulSet", { ...STATEFUL, ...EVICTED }, "notReplaced waitsForNode 1 400-end a-web-0"],
-    ["an evicted bare pod", { owner: { kind: "None" }, ...EVICTED, removed: true }, "notReplaced noOwner 1 400-end a-web-0"],
-    ["a Pending pod", { ...PENDING, createdUs: seconds(7), message: "full" }, "unscheduled message 1 7-end full"],
+    [
+      "one that was marked later",
+      { ready: false, readyChangedUs: seconds(140) },
+      "notReplaced tolerated 1 140-end a-web-0",
+    ],
+    [
+      "one that is Ready by a stale status",
+      { readyChangedUs: seconds(140) },
+      "notReplaced tolerated 1 100-end a-web-0",
+    ],
+    [
+      "a terminating pod of a StatefulSet",
+      { ...STATEFUL, ...EVICTED },
+      "notReplaced waitsForNode 1 400-end a-web-0",
+    ],
+    [
+      "an evicted bare pod",
+      { owner: { kind: "None" }, ...EVICTED, removed: true },
+      "notReplaced noOwner 1 400-end a-web-0",
+    ],
+    [
+      "a Pending pod",
+      { ...PENDING, createdUs: seconds(7), message: "full" },
+      "unscheduled message 1 7-end full",
+    ],
     ["no terminating pod of a ReplicaSet", EVICTED, undefined],
     ["no Pending pod that is being deleted", { ...PENDING, deletingUs: 0 }, undefined],
     ["no finished pod", { phase: "Succeeded" }, undefined],
@@ -83,11 +118,15 @@ describe("the pods that are stuck at the end", () => {
     ["no pod on a Ready node", { node: 1 }, undefined],
     ["no pod on a node that no failure affects", { node: 2 }, undefined],
   ])("include %s", (_, pod, expected) => {
-    expect(rowsOf(storeOf({ pods: [podRecord(0, pod)] }, [0, 2], NO_EXECUTE))).toEqual(expected ? [expected] : []);
+    expect(rowsOf(storeOf({ pods: [podRecord(0, pod)] }, [0, 2], NO_EXECUTE))).toEqual(
+      expected ? [expected] : [],
+    );
   });
 
   it("share a row with the earliest time and the most frequent message, of which the first wins a tie", () => {
-    const pods = ["x", "y", "y", "z", "z"].map((message, id) => podRecord(id, { ...PENDING, message, createdUs: seconds(9 - id) }));
+    const pods = ["x", "y", "y", "z", "z"].map((message, id) =>
+      podRecord(id, { ...PENDING, message, createdUs: seconds(9 - id) }),
+    );
     expect(rowsOf(storeOf({ pods }))).toEqual(["unscheduled message 5 5-end y"]);
   });
 
@@ -106,7 +145,9 @@ describe("the pods that are stuck at the end", () => {
   ])("in an unhealthy zone of 5 nodes, if up to %d are a small cluster and the taints are %j: %s", (size, taints, text) => {
     const model = modelWith({
       topology: { ...TOPOLOGY, nodes: TOPOLOGY.nodes.map((node) => ({ ...node, centre: 0 })) },
-      controlPlane: { controllerManager: { ...CONTROL_PLANE.controllerManager, largeClusterSizeThreshold: size } },
+      controlPlane: {
+        controllerManager: { ...CONTROL_PLANE.controllerManager, largeClusterSizeThreshold: size },
+      },
     });
     expect(rowsOf(storeOf({ pods: [podRecord(0)] }, [0, 1, 3], taints), false, model)[0]).toContain(text);
   });
@@ -130,7 +171,10 @@ describe("a controller that waits for an old pod", () => {
   });
 
   it("has one row from the first eviction to the last removal", () => {
-    const pods = [podRecord(0, gone), podRecord(1, { ...gone, deletingUs: seconds(410), endedUs: seconds(600) })];
+    const pods = [
+      podRecord(0, gone),
+      podRecord(1, { ...gone, deletingUs: seconds(410), endedUs: seconds(600) }),
+    ];
     expect(delayedReplacementRows(modelWith(), storeOf({ pods })).map(textOf)).toEqual([
       "notReplaced waitsForNode 2 400-600 a-web-0",
     ]);
@@ -144,9 +188,20 @@ describe("a controller that waits for an old pod", () => {
     [{ pods: new Set() }, []],
   ])("keeps a Job with %j from completing: %j", (fields, expected) => {
     const succeeded = [200, 300].map((at) => podRecord(at, { phase: "Succeeded", endedUs: seconds(at) }));
-    const others = [podRecord(3, { phase: "Failed", endedUs: seconds(400) }), podRecord(4, PENDING), podRecord(5, { node: 1 })];
+    const others = [
+      podRecord(3, { phase: "Failed", endedUs: seconds(400) }),
+      podRecord(4, PENDING),
+      podRecord(5, { node: 1 }),
+    ];
     const pods = [podRecord(0), ...succeeded, ...others];
-    const job = { finished: "", completions: 2, succeeded: 2, workload: WEB, pods: new Set(pods), ...fields } as const;
+    const job = {
+      finished: "",
+      completions: 2,
+      succeeded: 2,
+      workload: WEB,
+      pods: new Set(pods),
+      ...fields,
+    } as const;
     expect(blockedJobRows(modelWith(), storeOf({ jobs: [job], pods }, [0])).map(textOf)).toEqual(expected);
   });
 
@@ -156,26 +211,71 @@ describe("a controller that waits for an old pod", () => {
 });
 
 describe("a rollout at 100s", () => {
-  const rollout = { atUs: seconds(100), kind: "StatefulSet", namespace: "shop", name: "db", change: { kind: "template" } } as const;
+  const rollout = {
+    atUs: seconds(100),
+    kind: "StatefulSet",
+    namespace: "shop",
+    name: "db",
+    change: { kind: "template" },
+  } as const;
   const old = (id: number, fields: Partly<PodRecord> = {}) => podRecord(id, { ordinal: id, ...fields });
-  const replaced = (id: number, at: number) => old(id, { deletingUs: seconds(at), endedUs: seconds(at + 90), removed: true });
-  const updated = (id: number, at: number) => podRecord(id, { revision: 2, createdUs: seconds(101), readyUs: seconds(at) });
+  const replaced = (id: number, at: number) =>
+    old(id, { deletingUs: seconds(at), endedUs: seconds(at + 90), removed: true });
+  const updated = (id: number, at: number) =>
+    podRecord(id, { revision: 2, createdUs: seconds(101), readyUs: seconds(at) });
 
   function rowsOf(pods: PodRecord[], set: Partly<StatefulSetRecord> = {}, fields: Partly<Model> = {}) {
     const statefulSets = [{ namespace: "shop", name: "db", workload: DB, revision: 2, replicas: 2, ...set }];
     const store = storeOf({ statefulSets, faults: { of: () => undefined } }, [4]);
-    return rolloutRows(modelWith({ rollouts: [rollout], ...fields }), store, new Map([[DB, pods]])).map(textOf);
+    return rolloutRows(modelWith({ rollouts: [rollout], ...fields }), store, new Map([[DB, pods]])).map(
+      textOf,
+    );
   }
 
   it.each<[string, PodRecord[], Partly<StatefulSetRecord>, string[]]>([
-    ["ends when the last new pod is Ready", [replaced(0, 110), replaced(1, 120), updated(2, 150), updated(3, 130), updated(4, 900)], {}, ["rollOut 2 100-150"]],
+    [
+      "ends when the last new pod is Ready",
+      [replaced(0, 110), replaced(1, 120), updated(2, 150), updated(3, 130), updated(4, 900)],
+      {},
+      ["rollOut 2 100-150"],
+    ],
     ["ends when the last old pod is deleted", [replaced(0, 170), updated(2, 150)], {}, ["rollOut 1 100-170"]],
-    ["ends when the last old pod has ended", [old(0, { endedUs: seconds(180) }), updated(2, 150)], {}, ["rollOut 1 100-180"]],
-    ["leaves out pods below the partition", [old(0), replaced(1, 110), updated(2, 150)], { partition: 1 }, ["rollOut 1 100-150"]],
-    ["has no row without pods to update", [old(0, { endedUs: seconds(100) }), old(1, { createdUs: seconds(101) })], {}, []],
-    ["is under way while an old pod runs", [old(0), replaced(1, 110), updated(2, 150), updated(3, 160)], {}, ["rollOut underWay 2 100-end 2 of 2"]],
-    ["counts only Ready pods as updated", [old(0), { ...updated(2, 150), ready: false }], {}, ["rollOut underWay 0 100-end 0 of 1"]],
-    ["is blocked by a pod on a lost node", [old(0, { node: 4 }), old(1, PENDING)], {}, ["rollOut lostPods 0 100-end 0 of 2; c-web-0"]],
+    [
+      "ends when the last old pod has ended",
+      [old(0, { endedUs: seconds(180) }), updated(2, 150)],
+      {},
+      ["rollOut 1 100-180"],
+    ],
+    [
+      "leaves out pods below the partition",
+      [old(0), replaced(1, 110), updated(2, 150)],
+      { partition: 1 },
+      ["rollOut 1 100-150"],
+    ],
+    [
+      "has no row without pods to update",
+      [old(0, { endedUs: seconds(100) }), old(1, { createdUs: seconds(101) })],
+      {},
+      [],
+    ],
+    [
+      "is under way while an old pod runs",
+      [old(0), replaced(1, 110), updated(2, 150), updated(3, 160)],
+      {},
+      ["rollOut underWay 2 100-end 2 of 2"],
+    ],
+    [
+      "counts only Ready pods as updated",
+      [old(0), { ...updated(2, 150), ready: false }],
+      {},
+      ["rollOut underWay 0 100-end 0 of 1"],
+    ],
+    [
+      "is blocked by a pod on a lost node",
+      [old(0, { node: 4 }), old(1, PENDING)],
+      {},
+      ["rollOut lostPods 0 100-end 0 of 2; c-web-0"],
+    ],
   ])("%s", (_, pods, set, expected) => {
     expect(rowsOf(pods, set)).toEqual(expected);
   });
@@ -195,7 +295,9 @@ describe("a rollout at 100s", () => {
     [{ kind: "ReplicaSet" }, 2, [100]],
   ])("is superseded only by a later one of the same workload within the run: %j", (next, revision, starts) => {
     const rollouts = [rollout, { ...rollout, atUs: seconds(200), ...next }];
-    expect(rowsOf([old(0)], { revision }, { rollouts })).toEqual(starts.map((at) => `rollOut underWay 0 ${at}-end 0 of 1`));
+    expect(rowsOf([old(0)], { revision }, { rollouts })).toEqual(
+      starts.map((at) => `rollOut underWay 0 ${at}-end 0 of 1`),
+    );
   });
 
   it.each([
@@ -203,25 +305,97 @@ describe("a rollout at 100s", () => {
     ["a probe in one container", [{}, { readinessProbe: {} }], "db", []],
     ["no traffic", [{}], "other", []],
   ])("with %s has the rows %#", (_, containers, service, expected) => {
-    const object = (name: string) => ({ kind: "StatefulSet", metadata: { namespace: "shop", name }, template: { spec: { containers } } }) as const;
-    const model = modelWith({ rollouts: [rollout], objects: [object("other"), object("db")], traffic: [{ namespace: "shop", service }] });
-    const pods = [old(0), updated(1, 150), { ...updated(2, 120), createdUs: seconds(100) }, updated(3, -1)].map((pod) => ({ ...pod, services: [1, 0] }));
-    const store = storeOf({ services: [{ namespace: "shop", name: "db" }, { namespace: "elsewhere", name: "other" }] });
+    const object = (name: string) =>
+      ({
+        kind: "StatefulSet",
+        metadata: { namespace: "shop", name },
+        template: { spec: { containers } },
+      }) as const;
+    const model = modelWith({
+      rollouts: [rollout],
+      objects: [object("other"), object("db")],
+      traffic: [{ namespace: "shop", service }],
+    });
+    const pods = [
+      old(0),
+      updated(1, 150),
+      { ...updated(2, 120), createdUs: seconds(100) },
+      updated(3, -1),
+    ].map((pod) => ({ ...pod, services: [1, 0] }));
+    const store = storeOf({
+      services: [
+        { namespace: "shop", name: "db" },
+        { namespace: "elsewhere", name: "other" },
+      ],
+    });
     expect(unprobedRows(model, store, new Map([[DB, pods]])).map(textOf)).toEqual(expected);
   });
 });
 
 describe("the requests to a Service", () => {
   it.each<[string, [number, number][], Partly<Model>, string[]]>([
-    ["succeed from the end of the warm-up", [[0, 0], [60, 0.99]], {}, []],
-    ["start late", [[0, 0], [80, 0.5], [100, 1]], {}, ["notStarted 0.75 60-100"]],
-    ["fail at the end", [[0, 1], [800, 0], [900, 0.5]], {}, ["unanswered 0.75 800-end"]],
-    ["fail since a recovery that held", [[0, 1], [800, 0], [890, 1], [900, 0]], {}, ["unanswered 1 900-end"]],
-    ["fail since before one that did not", [[0, 1], [800, 0], [892, 1], [900, 0]], {}, ["unanswered 0.96 800-end"]],
-    ["fail from the first step of the load model", [[5, 0]], { load: { stepUs: seconds(5) } }, ["unanswered 1 0-end"]],
+    [
+      "succeed from the end of the warm-up",
+      [
+        [0, 0],
+        [60, 0.99],
+      ],
+      {},
+      [],
+    ],
+    [
+      "start late",
+      [
+        [0, 0],
+        [80, 0.5],
+        [100, 1],
+      ],
+      {},
+      ["notStarted 0.75 60-100"],
+    ],
+    [
+      "fail at the end",
+      [
+        [0, 1],
+        [800, 0],
+        [900, 0.5],
+      ],
+      {},
+      ["unanswered 0.75 800-end"],
+    ],
+    [
+      "fail since a recovery that held",
+      [
+        [0, 1],
+        [800, 0],
+        [890, 1],
+        [900, 0],
+      ],
+      {},
+      ["unanswered 1 900-end"],
+    ],
+    [
+      "fail since before one that did not",
+      [
+        [0, 1],
+        [800, 0],
+        [892, 1],
+        [900, 0],
+      ],
+      {},
+      ["unanswered 0.96 800-end"],
+    ],
+    [
+      "fail from the first step of the load model",
+      [[5, 0]],
+      { load: { stepUs: seconds(5) } },
+      ["unanswered 1 0-end"],
+    ],
   ])("%s", (_, steps, fields, expected) => {
     const model = modelWith({ warmUpUs: seconds(60), ...fields });
-    expect(failingServiceRows(model, storeOf(), "shop/web", successHistory(...steps)).map(textOf)).toEqual(expected);
+    expect(failingServiceRows(model, storeOf(), "shop/web", successHistory(...steps)).map(textOf)).toEqual(
+      expected,
+    );
   });
 
   it.each([
@@ -229,7 +403,11 @@ describe("the requests to a Service", () => {
     [{ db: 80, cache: 100 }, "shop/cache at 1m40s"],
     [{ db: 101, cache: 60, unused: 90 }, ""],
   ])("wait for the last needed Service of %j", (times, detail) => {
-    const later = Object.entries(times).map(([service, at]) => ({ namespace: "shop", service, atUs: seconds(at) }));
+    const later = Object.entries(times).map(([service, at]) => ({
+      namespace: "shop",
+      service,
+      atUs: seconds(at),
+    }));
     const calls = [
       { from: DB, namespace: "shop", service: "cache" },
       { from: WEB, namespace: "shop", service: "db", by: "environment" },
@@ -240,12 +418,21 @@ describe("the requests to a Service", () => {
       pods: [podRecord(0, { services: [0] }), podRecord(1, { workload: DB, services: [1] })],
     });
     const model = modelWith({ warmUpUs: seconds(60), discovery: { later, calls } });
-    expect(failingServiceRows(model, store, "shop/web", successHistory([0, 0], [100, 1]))).toMatchObject([{ of: SERVICE, detail }]);
+    expect(failingServiceRows(model, store, "shop/web", successHistory([0, 0], [100, 1]))).toMatchObject([
+      { of: SERVICE, detail },
+    ]);
   });
 
   it("that are lost to early exits are reported by workload, from one whole request", () => {
-    const early = (from: number, failedRequests: number, object = WEB) => causeRow("exitedEarly", from, from + 1, { failedRequests, object });
-    const causes = [early(20, 0.25), early(30, 0.25), early(10, 0.5), early(10, 0.9, DB), causeRow("crash", 0, 99)];
+    const early = (from: number, failedRequests: number, object = WEB) =>
+      causeRow("exitedEarly", from, from + 1, { failedRequests, object });
+    const causes = [
+      early(20, 0.25),
+      early(30, 0.25),
+      early(10, 0.5),
+      early(10, 0.9, DB),
+      causeRow("crash", 0, 99),
+    ];
     expect(earlyStopRows(causes, () => 3).map(textOf)).toEqual(["stoppedEarly 1 10-31 3"]);
   });
 });
@@ -261,16 +448,34 @@ describe("Jobs", () => {
     ["Forbid", [200, 940], "missedRuns noControllers 2 200-940 3"],
   ] as const)("of a CronJob with %s, and without controllers at %j, give: %s", (concurrencyPolicy, gaps, expected) => {
     const jobs = runs.map(({ job }) => ({ namespace: "shop", name: job, suspended: job !== "run-100" }));
-    const model = modelWith({ cronJobs: [{ ...cronJob, concurrencyPolicy }, { ...cronJob, runs: [] }] });
+    const model = modelWith({
+      cronJobs: [
+        { ...cronJob, concurrencyPolicy },
+        { ...cronJob, runs: [] },
+      ],
+    });
     const rows = missedRunRows(model, storeOf({ jobs }), (atUs) => gaps.some((at) => seconds(at) === atUs));
     expect(rows.map(textOf)).toEqual([expected]);
   });
 
   it("fail by disruptions only if those alone exceed the backoffLimit, and share a row with the same cause", () => {
     const failed = (id: number, name: string, at: number, fields: Partly<JobRecord> = {}) =>
-      ({ id, namespace: "shop", name, backoffLimit: 1, failure: { reason: "BackoffLimitExceeded", atUs: seconds(at) }, ...fields }) as const;
-    const jobs = [failed(0, "run-100", 300, { onDisruption: "Ignore" }), failed(1, "run-200", 250), failed(2, "run-940", 950), { id: 3 }];
-    const ofJob = (id: number, disruptionReason: string) => podRecord(0, { owner: { kind: "Job", id }, disruptionReason });
+      ({
+        id,
+        namespace: "shop",
+        name,
+        backoffLimit: 1,
+        failure: { reason: "BackoffLimitExceeded", atUs: seconds(at) },
+        ...fields,
+      }) as const;
+    const jobs = [
+      failed(0, "run-100", 300, { onDisruption: "Ignore" }),
+      failed(1, "run-200", 250),
+      failed(2, "run-940", 950),
+      { id: 3 },
+    ];
+    const ofJob = (id: number, disruptionReason: string) =>
+      podRecord(0, { owner: { kind: "Job", id }, disruptionReason });
     const pods = [...[0, 0, 1, 2, 2].map((id) => ofJob(id, "EvictionByEvictionAPI")), ofJob(1, "")];
     expect(failedJobRows(modelWith({ cronJobs: [cronJob] }), storeOf({ jobs, pods })).map(textOf)).toEqual([
       "jobFailed backoffLimit 2 250-300",
@@ -282,14 +487,24 @@ describe("Jobs", () => {
 describe("a preemption", () => {
   const bound = (workload: string, at: number, priority: number, node = 0) =>
     podRecord(at, { workload, node, boundUs: seconds(at), template: { spec: { priority } } });
-  const others = [bound("daemon", 0, 9), bound("later", 120, 5), bound("first", 100, 1), bound("equal", 100, 0), bound("elsewhere", 100, 5, 1)];
+  const others = [
+    bound("daemon", 0, 9),
+    bound("later", 120, 5),
+    bound("first", 100, 1),
+    bound("equal", 100, 0),
+    bound("elsewhere", 100, 5, 1),
+  ];
 
   it.each([
     ["a grace period", { deletingUs: seconds(100), endedUs: seconds(130) }],
     ["no grace period", { endedUs: seconds(100) }],
   ])("of a pod with %s is blamed on the next pod of higher priority on its node", (_, times) => {
     const victim = { disruptionReason: "PreemptionByScheduler", ...times };
-    const pods = [podRecord(1, { ...victim, node: 2, deletingUs: seconds(300) }), podRecord(0, victim), ...others.toReversed()];
+    const pods = [
+      podRecord(1, { ...victim, node: 2, deletingUs: seconds(300) }),
+      podRecord(0, victim),
+      ...others.toReversed(),
+    ];
     expect(preemptionRows({ pods }).map(textOf)).toEqual(["preempted 2 100-300 first"]);
   });
 });
@@ -301,13 +516,24 @@ describe("two pods with one name", () => {
     [STATEFUL, undefined, ["ranTwice 1 100-end db-0"]],
     [{}, 160, []],
   ])("of %j, of which the old one stops at %s, give %j", (owner, stop, expected) => {
-    const [old, replacement] = [podRecord(0, { ...owner, name: "db-0" }), podRecord(1, { ...owner, name: "db-0" })];
-    const others = [podRecord(2, { ...owner, name: "db-1" }), podRecord(3, { ...owner, name: "db-0", namespace: "other" })];
+    const [old, replacement] = [
+      podRecord(0, { ...owner, name: "db-0" }),
+      podRecord(1, { ...owner, name: "db-0" }),
+    ];
+    const others = [
+      podRecord(2, { ...owner, name: "db-1" }),
+      podRecord(3, { ...owner, name: "db-0", namespace: "other" }),
+    ];
     const brains = new SplitBrains();
     for (const pod of [old, old, ...others]) brains.started(pod, 0);
     brains.started(replacement, seconds(100));
     for (const pod of others) brains.stopped(pod, seconds(110));
-    if (stop !== undefined) for (const [pod, at] of [[old, stop], [replacement, 900]] as const) brains.stopped(pod, seconds(at));
+    if (stop !== undefined)
+      for (const [pod, at] of [
+        [old, stop],
+        [replacement, 900],
+      ] as const)
+        brains.stopped(pod, seconds(at));
     expect(brains.rows(seconds(1000)).map(textOf)).toEqual(expected);
   });
 });
@@ -329,14 +555,25 @@ describe("the conditions that are recorded during a run", () => {
       activeFailures.push({ model: failureModel("power", targets), targets, atUs: seconds(50) });
       conditions.failureBegan();
     };
-    return { conditions, powerOff, rows: () => conditions.rows(new Map()).map((row) => textOf({ ...row, detail: row.condition === "notReady" ? row.detail : "" })) };
+    return {
+      conditions,
+      powerOff,
+      rows: () =>
+        conditions
+          .rows(new Map())
+          .map((row) => textOf({ ...row, detail: row.condition === "notReady" ? row.detail : "" })),
+    };
   }
 
   it.each([
     ["leave out the first election", [], []],
     ["leave out an election of less than 10s", [100, 109.9], []],
     ["report one of 10s", [100, 110], ["noLeader cutOff 1 100-110"]],
-    ["merge those less than 60s apart", [100, 110, 169, 180, 240, 250], ["noLeader cutOff 2 100-180", "noLeader cutOff 1 240-250"]],
+    [
+      "merge those less than 60s apart",
+      [100, 110, 169, 180, 240, 250],
+      ["noLeader cutOff 2 100-180", "noLeader cutOff 1 240-250"],
+    ],
     ["leave out an election at the end of the run", [990.1], []],
     ["report one of 10s at the end", [990], ["noLeader cutOff 1 990-end"]],
   ])("%s", (_, changes, expected) => {
@@ -357,11 +594,14 @@ describe("the conditions that are recorded during a run", () => {
   });
 
   it("report a component whose processes are all down only once", () => {
-    const { conditions, powerOff, rows } = conditionsOf({ controlPlane: { ...CONTROL_PLANE, scheduler: { instances: [0] } } });
+    const { conditions, powerOff, rows } = conditionsOf({
+      controlPlane: { ...CONTROL_PLANE, scheduler: { instances: [0] } },
+    });
     conditions.leader("kube-scheduler", 0, 0);
     conditions.leader("kube-controller-manager", 0, 0);
     powerOff(0);
-    for (const name of ["kube-scheduler/a", "kube-controller-manager/a"]) conditions.processEnded(name, seconds(60));
+    for (const name of ["kube-scheduler/a", "kube-controller-manager/a"])
+      conditions.processEnded(name, seconds(60));
     expect(rows()).toEqual(["noLeader processesLost 1 50-end", "noLeader noApi 1 60-end"]);
   });
 
@@ -384,7 +624,12 @@ describe("the conditions that are recorded during a run", () => {
     ["clock", [3], {}, []],
     ["allUnheard", [0], {}, [0, 1, 2, 3, 4]],
     ["unheard", [0], { kubelet: { leaseRenewUs: seconds(20) } }, []],
-    ["shortGrace", [0], { actors: [{ steps: [{ kind: "reconfigure", nodeMonitorGracePeriodUs: seconds(19) }] }] }, []],
+    [
+      "shortGrace",
+      [0],
+      { actors: [{ steps: [{ kind: "reconfigure", nodeMonitorGracePeriodUs: seconds(19) }] }] },
+      [],
+    ],
   ])("give healthy nodes that are marked NotReady the cause %s in case %#", (cause, nodes, fields, lost) => {
     const { conditions, rows } = conditionsOf(fields, lost);
     for (const node of nodes) conditions.nodeReady(node, "Unknown", seconds(100));

@@ -3,19 +3,23 @@ import type { ClusterCore } from "../../../src/cluster/core.js";
 import type { DataCopyModel, DataModel } from "../../../src/cluster/model/data.js";
 import { DataCopies } from "../../../src/cluster/results/data-copies.js";
 import { EtcdLosses } from "../../../src/cluster/results/etcd-losses.js";
-import { modelWith, partly, seconds, valuesOf } from "../../hand-made.js";
+import { partly, seconds, TOPOLOGY, valuesOf } from "../../hand-made.js";
 
 /** At this second, exactly these centres have no power, and these cannot be reached. */
 type Change = readonly [at: number, down: readonly number[], unreachable?: readonly number[]];
 
 /** The store takes 10 writes per second. The warm-up ends at 50s, and the run at 1000s. */
-function lossOf(source: Pick<DataModel, "source">, changes: readonly Change[], memberCentres: readonly number[] = []) {
+function lossOf(
+  source: Pick<DataModel, "source">,
+  changes: readonly Change[],
+  memberCentres: readonly number[] = [],
+) {
   const sim = { now: 0 };
   let [down, unreachable]: (readonly number[])[] = [[], []];
   const isPowered = (centre: number): boolean => !down?.includes(centre);
   const memberCentre = (member: number): number => memberCentres[member] ?? -1;
   const core = partly<ClusterCore>({
-    model: modelWith({ warmUpUs: seconds(50) }),
+    model: { topology: TOPOLOGY, warmUpUs: seconds(50) },
     sim,
     api: { onAvailability: () => {} },
     network: {
@@ -45,26 +49,93 @@ describe("the RPO, the lost writes and the time without writes", () => {
     lagUs: seconds(lag),
     timeoutUs: mode === "semiSync" ? seconds(30) : 0,
   });
-  const partitionThenLoss: Change[] = [[100, [], [1]], [120, [], [1]], [200, [0], [1]], [300, []]];
+  const partitionThenLoss: Change[] = [
+    [100, [], [1]],
+    [120, [], [1]],
+    [200, [0], [1]],
+    [300, []],
+  ];
 
   it.each<[string, DataCopyModel[], Change[], (number | string)[]]>([
     ["are 0 without a failure", [copy("async")], [], [0, 0, 0]],
-    ["follow from the lag of an asynchronous replica", [copy("async")], [[100, [0]], [150, [0]]], [2, 20, 900]],
+    [
+      "follow from the lag of an asynchronous replica",
+      [copy("async")],
+      [
+        [100, [0]],
+        [150, [0]],
+      ],
+      [2, 20, 900],
+    ],
     ["include the time for which it was unreachable", [copy("async")], partitionThenLoss, [102, 1020, 100]],
-    ["do not include a partition that has ended", [copy("async")], [[100, [], [1]], [120, []], [900, [0]]], [2, 20, 100]],
-    ["lose nothing with a synchronous one, which blocks writes", [copy("sync")], partitionThenLoss, [0, 0, 200]],
-    ["block until the timeout of a semi-synchronous one, and lose the rest", [copy("semiSync")], partitionThenLoss, [72, 720, 130]],
-    ["leave out the warm-up, and lose no more than was written", [copy("async")], [[1, [0]], [60, []]], [1, 10, 10]],
-    ["take the worst of several outages", [copy("async")], [[60, [0]], [70, []], ...partitionThenLoss], [102, 1020, 110]],
-    ["are lower bounds if the replica goes down at the same instant", [copy("async")], [[100, [0]], [100, [0, 1]]], [">= 100", ">= 1000", 900]],
-    ["are not if it goes down later", [copy("async")], [[100, [0]], [101, [0, 1]]], [2, 20, 900]],
+    [
+      "do not include a partition that has ended",
+      [copy("async")],
+      [
+        [100, [], [1]],
+        [120, []],
+        [900, [0]],
+      ],
+      [2, 20, 100],
+    ],
+    [
+      "lose nothing with a synchronous one, which blocks writes",
+      [copy("sync")],
+      partitionThenLoss,
+      [0, 0, 200],
+    ],
+    [
+      "block until the timeout of a semi-synchronous one, and lose the rest",
+      [copy("semiSync")],
+      partitionThenLoss,
+      [72, 720, 130],
+    ],
+    [
+      "leave out the warm-up, and lose no more than was written",
+      [copy("async")],
+      [
+        [1, [0]],
+        [60, []],
+      ],
+      [1, 10, 10],
+    ],
+    [
+      "take the worst of several outages",
+      [copy("async")],
+      [[60, [0]], [70, []], ...partitionThenLoss],
+      [102, 1020, 110],
+    ],
+    [
+      "are lower bounds if the replica goes down at the same instant",
+      [copy("async")],
+      [
+        [100, [0]],
+        [100, [0, 1]],
+      ],
+      [">= 100", ">= 1000", 900],
+    ],
+    [
+      "are not if it goes down later",
+      [copy("async")],
+      [
+        [100, [0]],
+        [101, [0, 1]],
+      ],
+      [2, 20, 900],
+    ],
   ])("%s", (_, copies, changes, expected) => {
     expect(lossOf({ source: { centre: 0, copies } }, changes).values).toEqual(expected);
   });
 
   it("name the most up-to-date replica that is left, and the first of equal ones", () => {
     const copies = [copy("async", 1, 5), copy("async", 2, 3), copy("async", 1, 3)];
-    const changes: Change[] = [[100, [0]], [200, []], [300, [0, 2]], [400, []], [500, [0, 1, 2]]];
+    const changes: Change[] = [
+      [100, [0]],
+      [200, []],
+      [300, [0, 2]],
+      [400, []],
+      [500, [0, 1, 2]],
+    ];
     expect(lossOf({ source: { centre: 0, copies } }, changes).rows).toMatchObject([
       { cause: null, amount: 30, detail: "c", fromUs: seconds(100), untilUs: seconds(200) },
       { cause: null, amount: 30, detail: "b" },
@@ -87,9 +158,17 @@ describe("the data in etcd", () => {
   it("loses the writes of every restore, and has the longest period with any as its RPO", () => {
     const losses = new EtcdLosses();
     expect(losses.metrics()).toEqual([]);
-    for (const [since, writes] of [[70, 5], [90, 2], [10, 0]] as const)
+    for (const [since, writes] of [
+      [70, 5],
+      [90, 2],
+      [10, 0],
+    ] as const)
       losses.etcdRestored({ atUs: seconds(200), sinceUs: seconds(since), untilUs: seconds(100), writes });
     expect(valuesOf(losses.metrics())).toEqual({ "rpo etcd/objects": 30, "writesLost etcd/objects": 7 });
-    expect(losses.conditions().map(({ amount, detail }) => `${amount} ${detail}`)).toEqual(["5 30", "2 10", "0 0"]);
+    expect(losses.conditions().map(({ amount, detail }) => `${amount} ${detail}`)).toEqual([
+      "5 30",
+      "2 10",
+      "0 0",
+    ]);
   });
 });

@@ -64,11 +64,16 @@ describe("why the scheduler has no leader", () => {
   });
 
   it("is reported from the first failure of the last instance, except for an ideal control plane", () => {
-    const failures = [active("crash", [scheduler(0)], 1), ...[5, 9].map((at) => active("crash", [scheduler(1)], at))];
+    const failures = [
+      active("crash", [scheduler(0)], 1),
+      ...[5, 9].map((at) => active("crash", [scheduler(1)], at)),
+    ];
     expect(lostProcessRows(modelWith(), failures)).toMatchObject([
       { of: "kube-scheduler", amount: 1, fromUs: 5, untilUs: null },
     ]);
-    expect(lostProcessRows(modelWith({ controlPlane: { ...CONTROL_PLANE, mode: "ideal" } }), failures)).toEqual([]);
+    expect(
+      lostProcessRows(modelWith({ controlPlane: { ...CONTROL_PLANE, mode: "ideal" } }), failures),
+    ).toEqual([]);
   });
 });
 

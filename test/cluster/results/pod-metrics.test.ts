@@ -7,7 +7,16 @@ import { Usage } from "../../../src/cluster/results/usage.js";
 import { schedulingWaitMetrics, type Wait, waitHistograms } from "../../../src/cluster/results/waits.js";
 import type { JobRecord, NodeRecord, PodRecord } from "../../../src/cluster/store/records.js";
 import type { ClusterStore } from "../../../src/cluster/store/store.js";
-import { modelWith, type Partly, PENDING, partly, podRecord, seconds, TOPOLOGY, valuesOf } from "../../hand-made.js";
+import {
+  modelWith,
+  type Partly,
+  PENDING,
+  partly,
+  podRecord,
+  seconds,
+  TOPOLOGY,
+  valuesOf,
+} from "../../hand-made.js";
 import { objectOf } from "../../kube/helpers.js";
 
 const warmedUp = (fields: Partly<Model> = {}): Model => modelWith({ warmUpUs: seconds(100), ...fields });
@@ -15,7 +24,11 @@ const storeOf = (pods: PodRecord[], jobs: Partly<JobRecord>[] = []) => partly<Cl
 
 /** Times are in seconds, and -1 means never. */
 function podAt(created: number, bound: number, ended = -1, fields: Partly<PodRecord> = {}): PodRecord {
-  const times = { createdUs: seconds(created), boundUs: bound < 0 ? -1 : seconds(bound), endedUs: ended < 0 ? -1 : seconds(ended) };
+  const times = {
+    createdUs: seconds(created),
+    boundUs: bound < 0 ? -1 : seconds(bound),
+    endedUs: ended < 0 ? -1 : seconds(ended),
+  };
   return podRecord(created, { ...(bound < 0 && PENDING), ...times, ...fields });
 }
 
@@ -52,25 +65,68 @@ describe("the outcome of a job", () => {
   });
 
   it.each<[string, Partly<JobRecord>, [number, number][], string]>([
-    ["waits only while it has no pod on a node", { finished: "Complete" }, [[300, 350], [110, 200], [150, 180], [-1, 400]], "succeeded 160 400 100"],
+    [
+      "waits only while it has no pod on a node",
+      { finished: "Complete" },
+      [
+        [300, 350],
+        [110, 200],
+        [150, 180],
+        [-1, 400],
+      ],
+      "succeeded 160 400 100",
+    ],
     ["has succeeded before its condition is set", { succeeded: 3 }, [[110, 200]], "succeeded 10 200 100"],
     ["has failed", { finished: "Failed", parallelism: 0 }, [[110, 200]], "failed 10 200 150"],
-    ["runs while a pod does", { completions: -1 }, [[110, 200], [250, -1]], "running 60 1000 50"],
-    ["waits again after its pods have ended", {}, [[110, 200], [-1, -1]], "waiting >=810 1000 100"],
+    [
+      "runs while a pod does",
+      { completions: -1 },
+      [
+        [110, 200],
+        [250, -1],
+      ],
+      "running 60 1000 50",
+    ],
+    [
+      "waits again after its pods have ended",
+      {},
+      [
+        [110, 200],
+        [-1, -1],
+      ],
+      "waiting >=810 1000 100",
+    ],
   ])("%s", (_, fields, times, expected) => {
-    const job = { id: 0, createdUs: seconds(100), completions: 3, parallelism: 2, succeeded: 0, durationUs: seconds(50), ...fields };
+    const job = {
+      id: 0,
+      createdUs: seconds(100),
+      completions: 3,
+      parallelism: 2,
+      succeeded: 0,
+      durationUs: seconds(50),
+      ...fields,
+    };
     const pods = times.map(([bound, ended]) => podAt(100, bound, ended, { owner: { kind: "Job", id: 0 } }));
     expect(jobOutcomes(warmedUp(), storeOf(pods, [job])).map(textOf)).toEqual([expected]);
   });
 
   it("is starved if it still waits when the run has waited for all jobs, and absent if it was over at the start", () => {
     const pods = [podAt(0, -1, -1, bare), podAt(0, 0, -1, bare), podAt(0, 0, 0, bare)];
-    expect(jobOutcomes(modelWith({ finishJobs: true }), storeOf(pods)).map(({ isStarved }) => isStarved)).toEqual([true, undefined]);
+    expect(
+      jobOutcomes(modelWith({ finishJobs: true }), storeOf(pods)).map(({ isStarved }) => isStarved),
+    ).toEqual([true, undefined]);
   });
 });
 
 describe("the metrics of jobs", () => {
-  const job = (namespace: string, state: JobOutcome["state"], created: number, wait: number, until: number, runTime: number) =>
+  const job = (
+    namespace: string,
+    state: JobOutcome["state"],
+    created: number,
+    wait: number,
+    until: number,
+    runTime: number,
+  ) =>
     partly<JobOutcome>({
       source: { namespace },
       state,
@@ -83,7 +139,11 @@ describe("the metrics of jobs", () => {
 
   it("have means by namespace, and Jain's index of their slowdowns", () => {
     // The slowdowns are 300 / 100 and, with the bound of 10s, 10 / 10. The index is 2² / ((9 + 1) / 2).
-    const jobs = [job("b", "succeeded", 100, 200, 400, 100), job("a", "succeeded", 150, 9, 160, 1), job("c", "failed", 200, 1, 300, 1)];
+    const jobs = [
+      job("b", "succeeded", 100, 200, 400, 100),
+      job("a", "succeeded", 150, 9, 160, 1),
+      job("c", "failed", 200, 1, 300, 1),
+    ];
     expect(Object.entries(valuesOf(jobMetrics(jobs)))).toEqual([
       ["jobWaitMean cluster", 70],
       ["jobSlowdown cluster", 2],
@@ -101,7 +161,9 @@ describe("the metrics of jobs", () => {
   });
 
   it("count the remaining run time of an unfinished job, and make the makespan a lower bound", () => {
-    const values = valuesOf(jobMetrics([job("a", "running", 900, 50, 1000, 100), job("b", "failed", 950, 0, 960, 1)]));
+    const values = valuesOf(
+      jobMetrics([job("a", "running", 900, 50, 1000, 100), job("b", "failed", 950, 0, 960, 1)]),
+    );
     expect(values).toMatchObject({ "jobSlowdown cluster": 1.5, "makespan cluster": ">= 100" });
     expect(values).not.toHaveProperty(["fairness cluster"]);
   });
@@ -115,10 +177,14 @@ describe("the metrics of jobs", () => {
     [10, ["P95", "P99", "Max"]],
     [11, ["Mean", "P95", "P99", "Max"]],
   ])("with %d of 100 waits unfinished are lower bounds for %j", (count, expected) => {
-    const jobs = Array.from({ length: 100 }, (_, index) => job("a", index < count ? "waiting" : "succeeded", 0, 1, 2, 1));
+    const jobs = Array.from({ length: 100 }, (_, index) =>
+      job("a", index < count ? "waiting" : "succeeded", 0, 1, 2, 1),
+    );
     const censored = [...jobMetrics(jobs), ...schedulingWaitMetrics("x", jobs)].filter((one) => one.censored);
     const names = censored.flatMap(({ metric }) => /Wait(\w+)/.exec(metric)?.[1] ?? []);
-    expect(names.sort()).toEqual(expected.flatMap((name) => (name.startsWith("P") ? name : [name, name])).sort());
+    expect(names.sort()).toEqual(
+      expected.flatMap((name) => (name.startsWith("P") ? name : [name, name])).sort(),
+    );
   });
 
   it("have a histogram that counts unfinished waits apart", () => {
@@ -126,7 +192,9 @@ describe("the metrics of jobs", () => {
     const [all, group] = waitHistograms("pod", waits, new Map([["x", waits.slice(0, 1)]]));
     expect(all?.buckets.map(([, count]) => count)).toEqual([2, 1]);
     expect([all?.censored, group?.of, group?.censored]).toEqual([1, "x", 0]);
-    expect(Object.values(valuesOf(schedulingWaitMetrics("x", waits.slice(0, 3))))).toEqual([2.333333, 4.92, 5]);
+    expect(Object.values(valuesOf(schedulingWaitMetrics("x", waits.slice(0, 3))))).toEqual([
+      2.333333, 4.92, 5,
+    ]);
   });
 });
 
@@ -139,7 +207,12 @@ describe("the outcomes of pods", () => {
 
   it("include in the scheduling wait a Pending pod that has waited longer than any other", () => {
     const scheduled = [podAt(0, 0), podAt(99, 600), podAt(100, 110), podAt(200, 230)];
-    const ignored = [podAt(970, -1), podAt(99, -1), podAt(100, -1, -1, { deletingUs: 0 }), podAt(100, -1, 200, { removed: true })];
+    const ignored = [
+      podAt(970, -1),
+      podAt(99, -1),
+      podAt(100, -1, -1, { deletingUs: 0 }),
+      podAt(100, -1, 200, { removed: true }),
+    ];
     expect(valuesOf(outcomesOf([...scheduled, ...ignored]).metrics())).toMatchObject({
       "schedulingWaitMean cluster": 20,
       "schedulingWaitMax cluster": 30,
@@ -155,7 +228,11 @@ describe("the outcomes of pods", () => {
 
   it("have a wait until the binding, the pod's end or the end of the run", () => {
     const waits = outcomesOf([podAt(100, 110), podAt(100, -1, 150), podAt(100, -1), podAt(99, -1)]).waits();
-    expect(waits.map(({ waitUs, isCensored }) => `${waitUs / 1e6} ${isCensored}`)).toEqual(["10 false", "50 true", "900 true"]);
+    expect(waits.map(({ waitUs, isCensored }) => `${waitUs / 1e6} ${isCensored}`)).toEqual([
+      "10 false",
+      "50 true",
+      "900 true",
+    ]);
   });
 
   it("have a start-up time only after the warm-up", () => {
@@ -167,7 +244,8 @@ describe("the outcomes of pods", () => {
   });
 
   it("complete a Job with its last successful pod", () => {
-    const ended = (at: number, phase: PodRecord["phase"]) => podAt(0, 0, at, { owner: { kind: "Job", id: 0 }, phase });
+    const ended = (at: number, phase: PodRecord["phase"]) =>
+      podAt(0, 0, at, { owner: { kind: "Job", id: 0 }, phase });
     const jobs: Partly<JobRecord>[] = [
       { workload: "done", finished: "Complete" },
       { workload: "suspended", suspended: true },
@@ -177,17 +255,34 @@ describe("the outcomes of pods", () => {
     ];
     const model = warmedUp({ cronJobs: [{ namespace: "shop", runs: [{ job: "run" }] }] });
     const pods = [ended(300, "Succeeded"), ended(200, "Succeeded"), ended(400, "Failed")];
-    expect(valuesOf(outcomesOf(pods, jobs.map((job, id) => ({ ...job, id })), model).completions())).toEqual({
+    expect(
+      valuesOf(
+        outcomesOf(
+          pods,
+          jobs.map((job, id) => ({ ...job, id })),
+          model,
+        ).completions(),
+      ),
+    ).toEqual({
       "completion done": 300,
       "completion suspended": ">= 1000",
     });
   });
 
   it.each<[Partly<PodRecord>, object]>([
-    [{ node: 4, endedUs: 0 }, { outcome: "Ready", node: "c-web-0", zone: "c", scheduledUs: 0, readyUs: 0, endedUs: 0, attempts: 2 }],
+    [
+      { node: 4, endedUs: 0 },
+      { outcome: "Ready", node: "c-web-0", zone: "c", scheduledUs: 0, readyUs: 0, endedUs: 0, attempts: 2 },
+    ],
     [{ ready: false }, { outcome: "NotReady", endedUs: null }],
-    [{ ...PENDING, message: "full" }, { outcome: "Pending", zone: "", scheduledUs: null, readyUs: null, message: "full", reasons: {} }],
-    [{ deletingUs: 0, disruptionReason: "Evicted" }, { outcome: "Terminating", message: "Evicted" }],
+    [
+      { ...PENDING, message: "full" },
+      { outcome: "Pending", zone: "", scheduledUs: null, readyUs: null, message: "full", reasons: {} },
+    ],
+    [
+      { deletingUs: 0, disruptionReason: "Evicted" },
+      { outcome: "Terminating", message: "Evicted" },
+    ],
     [{ deletingUs: 0, removed: true }, { outcome: "Deleted" }],
     [{ phase: "Failed", removed: true }, { outcome: "Failed" }],
   ])("give a pod with %j its row", (fields, expected) => {
@@ -207,7 +302,10 @@ describe("the usage of two nodes with 4 CPUs", () => {
 
   it("is averaged over the time after the warm-up, and DaemonSets do not make a node used", () => {
     const usage = new Usage(warmedUp({ topology: { ...TOPOLOGY, nodes } }), []);
-    const [worker, daemon] = [requesting("cpu: 3", { node: 1 }), requesting("cpu: 1", { owner: { kind: "DaemonSet" } }, 1)];
+    const [worker, daemon] = [
+      requesting("cpu: 3", { node: 1 }),
+      requesting("cpu: 1", { owner: { kind: "DaemonSet" } }, 1),
+    ];
     for (const pod of [worker, worker, daemon]) usage.allocate(pod, 0);
     usage.podPending(0, 1);
     usage.podReady(seconds(100), 1);
@@ -231,7 +329,14 @@ describe("the usage of two nodes with 4 CPUs", () => {
       // For a third of the time, 1 of the 8 CPUs is free on a used node.
       "fragmentation resource/cpu": 0.041667,
     });
-    const second = { node: "a-web-1", zone: "a", pool: "web", presentUs: seconds(900), usedUs: seconds(300), requestedAtEnd: 0 };
+    const second = {
+      node: "a-web-1",
+      zone: "a",
+      pool: "web",
+      presentUs: seconds(900),
+      usedUs: seconds(300),
+      requestedAtEnd: 0,
+    };
     expect(usage.nodeRows(horizonUs)).toMatchObject([
       { resource: "cpu", usedUs: 0, requestedMean: 1, requestedAtEnd: 1 },
       { resource: "pods", requestedAtEnd: 1 },
@@ -241,7 +346,9 @@ describe("the usage of two nodes with 4 CPUs", () => {
   });
 
   it("follows the capacity as nodes join and leave with their pods", () => {
-    const later = TOPOLOGY.nodes.slice(0, 3).map((node) => (node.id === 0 ? node : { ...node, joinsAtUs: 1 }));
+    const later = TOPOLOGY.nodes
+      .slice(0, 3)
+      .map((node) => (node.id === 0 ? node : { ...node, joinsAtUs: 1 }));
     const usage = new Usage(warmedUp({ topology: { ...TOPOLOGY, nodes: later } }), []);
     const pod = requesting("cpu: 2");
     const node = (id: number, ...pods: PodRecord[]) => partly<NodeRecord>({ id, pods: new Set(pods) });
@@ -258,6 +365,9 @@ describe("the usage of two nodes with 4 CPUs", () => {
       "fragmentation resource/cpu": 0.25,
     });
     const rows = usage.nodeRows(horizonUs).filter(({ resource }) => resource === "cpu");
-    expect(rows.map(({ node, presentUs }) => `${node} ${presentUs / 1e6}`)).toEqual(["a-web-0 600", "a-web-1 600"]);
+    expect(rows.map(({ node, presentUs }) => `${node} ${presentUs / 1e6}`)).toEqual([
+      "a-web-0 600",
+      "a-web-1 600",
+    ]);
   });
 });

@@ -14,7 +14,16 @@ import {
   type WorkloadHistory,
   workloadHistory,
 } from "../../../src/cluster/results/recovery-time.js";
-import { causeRow, failureRow, modelWith, seconds, stagesAt, successHistory, valuesOf, WEB } from "../../hand-made.js";
+import {
+  causeRow,
+  failureRow,
+  modelWith,
+  seconds,
+  stagesAt,
+  successHistory,
+  valuesOf,
+  WEB,
+} from "../../hand-made.js";
 
 const { horizonUs, metrics } = modelWith();
 
@@ -96,12 +105,17 @@ describe("the recovery from a failure with 120s of notice", () => {
     const recovery = recoveryAfterNotice(seconds(120), (delayUs) =>
       recoveryOf(workload(steps), seconds(100) + delayUs, horizonUs, metrics),
     );
-    expect([inSeconds(recovery), recovery.minShare, recovery.lostRequests]).toEqual([rto, minShare, lostRequests]);
+    expect([inSeconds(recovery), recovery.minShare, recovery.lostRequests]).toEqual([
+      rto,
+      minShare,
+      lostRequests,
+    ]);
   });
 });
 
 describe("a later outage after a first one of 20s", () => {
-  const own = (kind: CauseRow["kind"], from: number, until: number) => causeRow(kind, from, until, { failure: "outage" });
+  const own = (kind: CauseRow["kind"], from: number, until: number) =>
+    causeRow(kind, from, until, { failure: "outage" });
   const other = (failedRequests: number) => causeRow("rollout", 300, 350, { failedRequests });
   const LATER = "300=0 350=1";
 
@@ -112,10 +126,38 @@ describe("a later outage after a first one of 20s", () => {
     ["counts if the failure is its main cause", LATER, [own("partition", 300, 350), other(99)], {}, 50, 200],
     ["does not count in a tie of causes", LATER, [own("partition", 300, 350), other(100)], {}, 20, undefined],
     ["is a lower bound if it lasts", "995=0", [own("partition", 995, 1000)], {}, ">= 20", 895],
-    ["is over if it ends just before the run", "990=0 995=1", [own("partition", 990, 995)], {}, 20, undefined],
-    ["does not follow from a failure long worked around", LATER, [own("overloaded", 300, 350)], {}, 20, undefined],
-    ["follows while pods are missing", LATER, [own("overloaded", 300, 350)], { replacedUs: () => seconds(301) }, 50, 200],
-    ["follows from a recent repair", LATER, [own("overloaded", 300, 350)], { endedUs: seconds(300) }, 50, 200],
+    [
+      "is over if it ends just before the run",
+      "990=0 995=1",
+      [own("partition", 990, 995)],
+      {},
+      20,
+      undefined,
+    ],
+    [
+      "does not follow from a failure long worked around",
+      LATER,
+      [own("overloaded", 300, 350)],
+      {},
+      20,
+      undefined,
+    ],
+    [
+      "follows while pods are missing",
+      LATER,
+      [own("overloaded", 300, 350)],
+      { replacedUs: () => seconds(301) },
+      50,
+      200,
+    ],
+    [
+      "follows from a recent repair",
+      LATER,
+      [own("overloaded", 300, 350)],
+      { endedUs: seconds(300) },
+      50,
+      200,
+    ],
     [
       "does not follow from a repair 5m ago",
       "450=0 500=1",
@@ -126,7 +168,14 @@ describe("a later outage after a first one of 20s", () => {
     ],
   ])("%s", (_, later, causes, fields, rto, after) => {
     const steps = workload(`0=1 100=0 120=1 ${later}`);
-    const aftermath = { failure: "outage", atUs: seconds(100), endedUs: null, causes, replacedUs: () => seconds(300), ...fields };
+    const aftermath = {
+      failure: "outage",
+      atUs: seconds(100),
+      endedUs: null,
+      causes,
+      replacedUs: () => seconds(300),
+      ...fields,
+    };
     const recovery = withLaterOutages(recoveryIn(steps), steps, aftermath, horizonUs, metrics);
     expect([inSeconds(recovery), recovery.outageAfterUs]).toEqual([rto, after && seconds(after)]);
   });

@@ -21,13 +21,27 @@ import type {
 } from "../../../src/cluster/store/records.js";
 import type { ClusterStore } from "../../../src/cluster/store/store.js";
 import type { SuccessRateCause } from "../../../src/cluster/traffic/traffic.js";
-import { failureModel, modelWith, type Partly, PENDING, partly, podRecord, SERVICE, seconds, successHistory, WEB } from "../../hand-made.js";
+import {
+  failureModel,
+  modelWith,
+  type Partly,
+  PENDING,
+  partly,
+  podRecord,
+  SERVICE,
+  seconds,
+  successHistory,
+  WEB,
+} from "../../hand-made.js";
 
-const after = (time: number): number => seconds(100 + time);
-const spansText = (spans: readonly StageSpan[] = []): string => spans.map(({ stage, toUs }) => `${stage} ${toUs / 1e6}`).join(", ");
+const plus = (time: number): number => seconds(100 + time);
+const spansText = (spans: readonly StageSpan[] = []): string =>
+  spans.map(({ stage, toUs }) => `${stage} ${toUs / 1e6}`).join(", ");
 
 function stagesText({ stages }: FailureRow): string {
-  return Object.entries(stages).flatMap(([stage, us]) => (us === null ? [] : `${stage} ${us / 1e6}`)).join(", ");
+  return Object.entries(stages)
+    .flatMap(([stage, us]) => (us === null ? [] : `${stage} ${us / 1e6}`))
+    .join(", ");
 }
 
 function capacityText({ capacity }: FailureRow): string {
@@ -44,7 +58,7 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   });
   const tracker = new RecoveryTracker(modelWith({ failures: [failureModel(kind, targets)] }), store, []);
   const begin = (occurrence: number, time: number): void =>
-    tracker.begin({ failure: 0, occurrence, targets, repairDueUs: undefined }, after(time), pods, {
+    tracker.begin({ failure: 0, occurrence, targets, repairDueUs: undefined }, plus(time), pods, {
       etcdLeader: 0,
       kcmLeader: 0,
       schedulerLeader: 1,
@@ -52,7 +66,12 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   begin(0, 0);
   const rows = (...steps: [number, number][]) => {
     const histories = new Map(steps.length === 0 ? [] : [[SERVICE, successHistory(...steps)]]);
-    return tracker.rows([], () => histories, () => [], seconds(1000));
+    return tracker.rows(
+      [],
+      () => histories,
+      () => [],
+      seconds(1000),
+    );
   };
   return {
     tracker,
@@ -62,17 +81,17 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
     row: () => present(rows()[0], "a row"),
     /** Marks a pod not Ready at 40s, and evicts it. */
     evict(pod: PodRecord, time: number): void {
-      Object.assign(pod, { ready: false, readyChangedUs: after(40), deletingUs: after(time) });
-      tracker.podDeleting(pod, after(time));
+      Object.assign(pod, { ready: false, readyChangedUs: plus(40), deletingUs: plus(time) });
+      tracker.podDeleting(pod, plus(time));
     },
     /** Creates a pod, which is scheduled 1s later, runs after 2s and is Ready after 3s. */
     start(id: number, time: number, services: number[] = []): void {
-      const pod = podRecord(id, { node: 2, services, boundUs: after(time + 1) });
+      const pod = podRecord(id, { node: 2, services, boundUs: plus(time + 1) });
       replicaSet.pods.add(pod);
-      tracker.podCreated(pod, after(time));
-      tracker.podReached(pod, "scheduled", after(time + 1));
-      tracker.containersRun(pod, after(time + 2));
-      tracker.podReached(pod, "started", after(time + 3));
+      tracker.podCreated(pod, plus(time));
+      tracker.podReached(pod, "scheduled", plus(time + 1));
+      tracker.containersRun(pod, plus(time + 2));
+      tracker.podReached(pod, "started", plus(time + 3));
     },
   };
 }
@@ -81,18 +100,18 @@ describe("the recovery of a workload's capacity", () => {
   it("goes through every stage if a pod is replaced", () => {
     const pod = podRecord(0, { services: [0] });
     const { tracker, evict, start, row } = failureOf([pod]);
-    tracker.leader("etcdLeader", after(2));
-    for (const stage of ["kcmLeader", "schedulerLeader"] as const) tracker.leader(stage, after(15));
-    tracker.nodeUnknown(1, after(39));
-    for (const time of [40, 45]) tracker.nodeUnknown(0, after(time));
-    tracker.endpoints(0, [0, 7], () => [0], after(40));
-    tracker.endpoints(0, [7], () => [0], after(41));
-    tracker.noExecute(0, after(42));
+    tracker.leader("etcdLeader", plus(2));
+    for (const stage of ["kcmLeader", "schedulerLeader"] as const) tracker.leader(stage, plus(15));
+    tracker.nodeUnknown(1, plus(39));
+    for (const time of [40, 45]) tracker.nodeUnknown(0, plus(time));
+    tracker.endpoints(0, [0, 7], () => [0], plus(40));
+    tracker.endpoints(0, [7], () => [0], plus(41));
+    tracker.noExecute(0, plus(42));
     evict(pod, 340);
     start(1, 341, [0]);
-    tracker.proxies(0, [2, 7], after(345));
+    tracker.proxies(0, [2, 7], plus(345));
     expect(capacityText(row())).toBe("1 lost, 1 missing: ");
-    for (const time of [346, 347]) tracker.proxies(0, [0, 1, 7], after(time));
+    for (const time of [346, 347]) tracker.proxies(0, [0, 1, 7], plus(time));
     expect(stagesText(row())).toBe(
       "etcdLeader 2, kcmLeader 15, nodeUnknown 40, endpointsOut 41, noExecute 42, evicted 340, replacementCreated 341, scheduled 342, started 344, endpointsIn 346",
     );
@@ -115,8 +134,11 @@ describe("the recovery of a workload's capacity", () => {
     const { tracker, evict, start, row } = failureOf(pods);
     for (const pod of pods) evict(pod, 340);
     start(2, 341);
-    tracker.podCreated(podRecord(3, PENDING), after(350));
-    expect([stagesText(row()), capacityText(row())]).toEqual(["evicted 340, replacementCreated 350", "2 lost, 1 missing: "]);
+    tracker.podCreated(podRecord(3, PENDING), plus(350));
+    expect([stagesText(row()), capacityText(row())]).toEqual([
+      "evicted 340, replacementCreated 350",
+      "2 lost, 1 missing: ",
+    ]);
   });
 
   it("passes a vacancy on if the replacement ends first, and names a repair that it waited for", () => {
@@ -124,9 +146,9 @@ describe("the recovery of a workload's capacity", () => {
     const { tracker, evict, start, row } = failureOf([pod]);
     evict(pod, 340);
     const first = podRecord(1, PENDING);
-    tracker.podCreated(first, after(341));
-    tracker.podEnded(first, after(350));
-    tracker.end(0, 0, after(400));
+    tracker.podCreated(first, plus(341));
+    tracker.podEnded(first, plus(350));
+    tracker.end(0, 0, plus(400));
     start(2, 410, [1]);
     expect(capacityText(row())).toBe(
       "1 lost, 0 missing: noticed 40, decided 340, repaired 400, created 410, scheduled 411, started 412, ready 413",
@@ -139,10 +161,10 @@ describe("the recovery of a workload's capacity", () => {
   ])("ends when a returning pod %s", (_, out, expected) => {
     const pod = podRecord(0, { services: [0] });
     const { tracker, row } = failureOf([pod]);
-    if (out !== undefined) tracker.endpoints(0, [], () => [0], after(out));
-    tracker.end(0, 0, after(60));
-    tracker.podReady(pod, after(70));
-    tracker.proxies(0, [0], after(72));
+    if (out !== undefined) tracker.endpoints(0, [], () => [0], plus(out));
+    tracker.end(0, 0, plus(60));
+    tracker.podReady(pod, plus(70));
+    tracker.proxies(0, [0], plus(72));
     expect(capacityText(row())).toBe(`1 lost, 0 missing: ${expected}`);
   });
 
@@ -154,22 +176,24 @@ describe("the recovery of a workload's capacity", () => {
   ])("ends for a pod that stayed Ready %s", (_, stops, runs, expected) => {
     const pod = podRecord(0);
     const { tracker, row } = failureOf([pod]);
-    if (stops) tracker.containersStopped(pod, after(0));
-    tracker.end(0, 0, after(10));
-    if (runs !== undefined) tracker.containersRun(pod, after(runs));
+    if (stops) tracker.containersStopped(pod, plus(0));
+    tracker.end(0, 0, plus(10));
+    if (runs !== undefined) tracker.containersRun(pod, plus(runs));
     expect(capacityText(row())).toBe(expected);
   });
 
   it("ends when the workload no longer wants the lost pod", () => {
     const { tracker, replicaSet, row } = failureOf([podRecord(0), podRecord(1, { node: 2 })]);
-    tracker.demandChanged(after(20));
+    tracker.demandChanged(plus(20));
     replicaSet.replicas = 1;
-    for (const time of [30, 40]) tracker.demandChanged(after(time), WEB);
+    for (const time of [30, 40]) tracker.demandChanged(plus(time), WEB);
     expect(capacityText(row())).toBe("1 lost, 0 missing: notNeeded 30");
   });
 
   it("loses no Ready pod to a failure that does not disrupt pods", () => {
-    expect(capacityText(failureOf([podRecord(0), podRecord(1, { ready: false })], "notReady").row())).toBe("1 lost, 1 missing: ");
+    expect(capacityText(failureOf([podRecord(0), podRecord(1, { ready: false })], "notReady").row())).toBe(
+      "1 lost, 1 missing: ",
+    );
   });
 
   it.each([
@@ -178,9 +202,9 @@ describe("the recovery of a workload's capacity", () => {
   ])("waits for the control plane only if etcd has no leader for more than 10s: %d", (length, expected) => {
     const pod = podRecord(0);
     const { tracker, evict, start, row } = failureOf([pod]);
-    tracker.leader("etcdLeader", after(0));
-    for (const time of [30 - length, 25]) tracker.etcdLeaderless(after(time));
-    for (const time of [30, 35]) tracker.leader("etcdLeader", after(time));
+    tracker.leader("etcdLeader", plus(0));
+    for (const time of [30 - length, 25]) tracker.etcdLeaderless(plus(time));
+    for (const time of [30, 35]) tracker.leader("etcdLeader", plus(time));
     evict(pod, 340);
     start(1, 341);
     expect(capacityText(row())).toContain(`missing: ${expected}, decided`);
@@ -190,7 +214,7 @@ describe("the recovery of a workload's capacity", () => {
     const other = podRecord(1, { node: 2 });
     const pod = podRecord(0);
     const { tracker, row } = failureOf([pod, other]);
-    for (const one of [pod, other]) tracker.podRemovedByRestore(one, after(200));
+    for (const one of [pod, other]) tracker.podRemovedByRestore(one, plus(200));
     expect(row().capacity?.lostPods).toBe(2);
   });
 });
@@ -204,15 +228,15 @@ describe("a failure", () => {
     const { tracker } = failureOf([], kind);
     const stateOf = (node: number, time: number) => [
       tracker.isDown(node),
-      tracker.isStopped(podRecord(0, { node, boundUs: after(0) })),
-      tracker.isAffected(node, after(time)),
-      tracker.isDisrupted(node, after(time)),
+      tracker.isStopped(podRecord(0, { node, boundUs: plus(0) })),
+      tracker.isAffected(node, plus(time)),
+      tracker.isDisrupted(node, plus(time)),
       tracker.isClockSkewed(node),
     ];
     expect(stateOf(1, 5)).toEqual(expected);
     expect(stateOf(2, 5)).not.toContain(true);
-    expect(tracker.isStopped(podRecord(0, { boundUs: after(1) }))).toBe(false);
-    tracker.end(0, 0, after(10));
+    expect(tracker.isStopped(podRecord(0, { boundUs: plus(1) }))).toBe(false);
+    tracker.end(0, 0, plus(10));
     expect(stateOf(1, 109)).toEqual([false, false, ...expected.slice(2)]);
     expect(stateOf(1, 110)).not.toContain(true);
   });
@@ -220,21 +244,52 @@ describe("a failure", () => {
   it("is numbered from its second occurrence, and the oldest active one explains a node", () => {
     const { tracker, begin } = failureOf([]);
     for (const occurrence of [1, 2]) begin(occurrence, 10 * occurrence);
-    tracker.end(0, 0, after(30));
-    expect([tracker.affectedSince(0), tracker.affectedSince(2)]).toEqual([after(10), undefined]);
-    expect(tracker.activeFailures.map(({ atUs }) => atUs)).toEqual([after(10), after(20)]);
+    tracker.end(0, 0, plus(30));
+    expect([tracker.affectedSince(0), tracker.affectedSince(2)]).toEqual([plus(10), undefined]);
+    expect(tracker.activeFailures.map(({ atUs }) => atUs)).toEqual([plus(10), plus(20)]);
     expect(tracker.failuresWithoutImpact().map(({ failure, endedUs }) => [failure, endedUs])).toEqual([
-      ["power", after(30)],
+      ["power", plus(30)],
       ["power#2", null],
       ["power#3", null],
     ]);
   });
 
   it.each<[string, [number, number][], Partly<FailureRow>]>([
-    ["a drop within the grace period and a minute", [[0, 1], [199, 0], [250, 1]], { rtoUs: seconds(150), stages: { recovered: seconds(150) }, lostRequests: 510 }],
-    ["no later drop", [[0, 1], [200, 0], [250, 1]], { rtoUs: 0, censored: false }],
-    ["a lasting outage", [[0, 1], [100, 0]], { rtoUs: null, censored: true, rtoAtLeastUs: seconds(900), stages: { recovered: null } }],
-    ["the rest of an outage in which it takes pods", [[0, 1], [50, 0], [250, 1]], { rtoUs: seconds(150), preShare: 1 }],
+    [
+      "a drop within the grace period and a minute",
+      [
+        [0, 1],
+        [199, 0],
+        [250, 1],
+      ],
+      { rtoUs: seconds(150), stages: { recovered: seconds(150) }, lostRequests: 510 },
+    ],
+    [
+      "no later drop",
+      [
+        [0, 1],
+        [200, 0],
+        [250, 1],
+      ],
+      { rtoUs: 0, censored: false },
+    ],
+    [
+      "a lasting outage",
+      [
+        [0, 1],
+        [100, 0],
+      ],
+      { rtoUs: null, censored: true, rtoAtLeastUs: seconds(900), stages: { recovered: null } },
+    ],
+    [
+      "the rest of an outage in which it takes pods",
+      [
+        [0, 1],
+        [50, 0],
+        [250, 1],
+      ],
+      { rtoUs: seconds(150), preShare: 1 },
+    ],
   ])("is charged with %s", (_, steps, expected) => {
     expect(failureOf([podRecord(0)]).rows(...steps)).toMatchObject([expected]);
   });
@@ -266,13 +321,20 @@ describe("the pods that a workload lacks", () => {
 describe("the stages of a recovery that users saw after 60s", () => {
   const pods = [
     podRecord(0),
-    podRecord(1, { ready: false, readyChangedUs: after(40) }),
-    podRecord(2, { deletingUs: after(45) }),
-    podRecord(3, { readyChangedUs: after(50) }),
-    podRecord(4, { readyChangedUs: after(30) }),
+    podRecord(1, { ready: false, readyChangedUs: plus(40) }),
+    podRecord(2, { deletingUs: plus(45) }),
+    podRecord(3, { readyChangedUs: plus(50) }),
+    podRecord(4, { readyChangedUs: plus(30) }),
   ];
   const path = (fields: Partly<PathChange> = {}) =>
-    partly<PathChange>({ sinceUs: after(0), milestones: [{ stage: "checks", atUs: after(20) }, { stage: "name", atUs: after(55) }], ...fields });
+    partly<PathChange>({
+      sinceUs: plus(0),
+      milestones: [
+        { stage: "checks", atUs: plus(20) },
+        { stage: "name", atUs: plus(55) },
+      ],
+      ...fields,
+    });
 
   interface Case {
     /** The endpoints before and after a change, which is published at 55s and synced at 58s. */
@@ -281,41 +343,90 @@ describe("the stages of a recovery that users saw after 60s", () => {
     readonly failedOver?: number;
     readonly fault?: Partial<FaultTimes>;
   }
-  const repaired = { endedUs: after(25) };
+  const repaired = { endedUs: plus(25) };
 
   it.each<[SuccessRateCause, Case, string]>([
     ["network", { fault: repaired }, "repaired 25, repaired 60"],
-    ["serving", { fault: { endedUs: after(61) } }, "podsReady 60"],
-    ["proxies", { sync: [[0, 1], [0]], fault: { ...repaired, leaders: [{ stage: "controlPlane", atUs: seconds(15) }] } }, "controlPlane 15, noticed 40, endpointsOut 55, proxies 58, proxies 60"],
-    ["proxies", { sync: [[0, 2, 1], [0, 3]] }, "noticed 45, endpointsOut 55, proxies 58, proxies 60"],
-    ["names", { sync: [[1], [4]] }, "noticed 40, endpointsOut 55, proxies 58, names 60"],
-    ["proxies", { sync: [[1], [3, 4]], fault: repaired }, "repaired 25, podsReady 50, endpointsIn 55, proxies 58, proxies 60"],
+    ["serving", { fault: { endedUs: plus(61) } }, "podsReady 60"],
     [
       "proxies",
-      { sync: [[], [3]], fault: { ...repaired, milestonesOfPod: () => [{ stage: "noticed", atUs: seconds(10) }, { stage: "created", atUs: seconds(20) }] } },
+      {
+        sync: [[0, 1], [0]],
+        fault: { ...repaired, leaders: [{ stage: "controlPlane", atUs: seconds(15) }] },
+      },
+      "controlPlane 15, noticed 40, endpointsOut 55, proxies 58, proxies 60",
+    ],
+    [
+      "proxies",
+      {
+        sync: [
+          [0, 2, 1],
+          [0, 3],
+        ],
+      },
+      "noticed 45, endpointsOut 55, proxies 58, proxies 60",
+    ],
+    ["names", { sync: [[1], [4]] }, "noticed 40, endpointsOut 55, proxies 58, names 60"],
+    [
+      "proxies",
+      { sync: [[1], [3, 4]], fault: repaired },
+      "repaired 25, podsReady 50, endpointsIn 55, proxies 58, proxies 60",
+    ],
+    [
+      "proxies",
+      {
+        sync: [[], [3]],
+        fault: {
+          ...repaired,
+          milestonesOfPod: () => [
+            { stage: "noticed", atUs: seconds(10) },
+            { stage: "created", atUs: seconds(20) },
+          ],
+        },
+      },
       "noticed 10, podsReady 50, endpointsIn 55, proxies 58, proxies 60",
     ],
-    ["proxies", { sync: [[0, 1], [0]], failedOver: 48 }, "noticed 40, failover 48, endpointsIn 55, proxies 58, proxies 60"],
+    [
+      "proxies",
+      { sync: [[0, 1], [0]], failedOver: 48 },
+      "noticed 40, failover 48, endpointsIn 55, proxies 58, proxies 60",
+    ],
     ["entry", { routed: [path(), 55], fault: repaired, failedOver: -5 }, "checks 20, name 55, name 60"],
-    ["entry", { routed: [path({ sinceUs: after(25), milestones: [] }), 55], fault: repaired }, "repaired 25, clients 60"],
-    ["entry", { sync: [[], [3]], routed: [path({ targetsOf: 0 }), 55] }, "checks 20, podsReady 50, name 55, name 60"],
+    [
+      "entry",
+      { routed: [path({ sinceUs: plus(25), milestones: [] }), 55], fault: repaired },
+      "repaired 25, clients 60",
+    ],
+    [
+      "entry",
+      { sync: [[], [3]], routed: [path({ targetsOf: 0 }), 55] },
+      "checks 20, podsReady 50, name 55, name 60",
+    ],
     ["entry", { sync: [[0], [0, 3]], routed: [path({ targetsOf: 0 }), 55] }, "checks 20, name 55, name 60"],
-    ["entry", { sync: [[0, 1], [0]], routed: [path({ service: 0 }), 55] }, "noticed 40, endpointsOut 55, proxies 58, clients 60"],
+    [
+      "entry",
+      { sync: [[0, 1], [0]], routed: [path({ service: 0 }), 55] },
+      "noticed 40, endpointsOut 55, proxies 58, clients 60",
+    ],
     ["load", { sync: [[0, 1], [0]], routed: [path(), 58] }, "checks 20, name 55, load 60"],
-    ["load", { sync: [[0, 1], [0]], routed: [path(), 57] }, "noticed 40, endpointsOut 55, proxies 58, load 60"],
+    [
+      "load",
+      { sync: [[0, 1], [0]], routed: [path(), 57] },
+      "noticed 40, endpointsOut 55, proxies 58, load 60",
+    ],
   ])("follow from a rise by %s in case %#", (cause, { sync, routed, failedOver, fault }, expected) => {
     const causes = new RecoveryCauses(partly<ClusterStore>({ pod: (id: number) => pods[id] as PodRecord }));
     if (sync !== undefined) {
       causes.synced(0, 1, sync[0], 0);
       causes.synced(1, 0, [4], 0);
-      causes.published(sync[1], after(55));
-      causes.synced(0, 1, sync[1], after(58));
+      causes.published(sync[1], plus(55));
+      causes.synced(0, 1, sync[1], plus(58));
     }
-    if (routed !== undefined) causes.routingChanged(routed[0], after(routed[1]));
-    if (failedOver !== undefined) causes.failedOver([0], after(failedOver));
-    causes.improved(0, cause, after(60));
-    causes.improved(0, "routes", after(70));
-    const times = { atUs: after(0), endedUs: null, leaders: [], milestonesOfPod: () => undefined, ...fault };
+    if (routed !== undefined) causes.routingChanged(routed[0], plus(routed[1]));
+    if (failedOver !== undefined) causes.failedOver([0], plus(failedOver));
+    causes.improved(0, cause, plus(60));
+    causes.improved(0, "routes", plus(70));
+    const times = { atUs: plus(0), endedUs: null, leaders: [], milestonesOfPod: () => undefined, ...fault };
     expect(spansText(causes.breakdown([1, 0], times, seconds(60)))).toBe(expected);
   });
 });

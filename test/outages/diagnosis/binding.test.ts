@@ -1,5 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { Obstacle, PendingReasons, ReasonCode, SchedulerReason } from "../../../src/base/metrics/pending-reasons.js";
+import type {
+  Obstacle,
+  PendingReasons,
+  ReasonCode,
+  SchedulerReason,
+} from "../../../src/base/metrics/pending-reasons.js";
 import { type Binding, bindingOf } from "../../../src/outages/diagnosis/binding.js";
 import { moreNodesHelp, pendingAdvice } from "../../../src/outages/diagnosis/pending-remedies.js";
 import { rootText } from "../../../src/outages/diagnosis/root-text.js";
@@ -7,7 +12,12 @@ import { rootText } from "../../../src/outages/diagnosis/root-text.js";
 function reasonOf(word: string): SchedulerReason {
   if (word === "cpu" || word === "memory") return { code: "resource", resource: word, reason: word };
   if (word === "taint") return { code: "taint", reason: word, taint: { key: "gpu", value: "yes" } };
-  if (word === "controlPlane") return { code: "taint", reason: word, taint: { key: "node-role.kubernetes.io/control-plane", value: "" } };
+  if (word === "controlPlane")
+    return {
+      code: "taint",
+      reason: word,
+      taint: { key: "node-role.kubernetes.io/control-plane", value: "" },
+    };
   return { code: word, reason: word } as SchedulerReason;
 }
 
@@ -15,12 +25,25 @@ function reasonOf(word: string): SchedulerReason {
 function obstacleOf(text: string, fields: Partial<Binding> = {}): Obstacle {
   const [nodes, ...words] = text.split(" ");
   const reasons = words.filter((word) => word !== "tooLarge").map(reasonOf);
-  return { nodes: Number(nodes), reasons, rules: [], ...(words.includes("tooLarge") && { isTooLarge: true }), ...fields };
+  return {
+    nodes: Number(nodes),
+    reasons,
+    rules: [],
+    ...(words.includes("tooLarge") && { isTooLarge: true }),
+    ...fields,
+  };
 }
 
 function bindingText(pending: Partial<PendingReasons>): string | undefined {
   const binding = bindingOf({ filters: [], preemption: [], ...pending });
-  return binding && [binding.nodes, ...binding.reasons.map(({ reason }) => reason), ...(binding.ownNodes ? [`(${binding.ownNodes})`] : [])].join(" ");
+  return (
+    binding &&
+    [
+      binding.nodes,
+      ...binding.reasons.map(({ reason }) => reason),
+      ...(binding.ownNodes ? [`(${binding.ownNodes})`] : []),
+    ].join(" ")
+  );
 }
 
 describe("the constraint that keeps a pod Pending", () => {
@@ -34,25 +57,52 @@ describe("the constraint that keeps a pod Pending", () => {
     ["is not on the control plane", "3 controlPlane, 1 nodeDown", "1 nodeDown"],
     ["is the control plane if there is nothing else", "3 controlPlane", "3 controlPlane"],
     ["is not on nodes that are too small", "5 cpu tooLarge, 1 nodeDown", "1 nodeDown"],
-    ["is on them if the selector allows no others", "5 cpu tooLarge, 1 nodeSelector, 1 controlPlane", "5 cpu"],
+    [
+      "is on them if the selector allows no others",
+      "5 cpu tooLarge, 1 nodeSelector, 1 controlPlane",
+      "5 cpu",
+    ],
     ["is the size even if those nodes are down", "2 cpu nodeDown tooLarge", "2 cpu nodeDown"],
-    ["is the cordon of several nodes", "1 cordon, 1 cordon cpu, 4 cordon nodeDown, 3 nodeSelector", "2 cordon"],
+    [
+      "is the cordon of several nodes",
+      "1 cordon, 1 cordon cpu, 4 cordon nodeDown, 3 nodeSelector",
+      "2 cordon",
+    ],
     ["is the cordon of the only node", "1 cordon", "1 cordon"],
-    ["is the rule that allows only one cordoned node", "1 cordon, 1 nodeDown, 3 nodeSelector", "3 nodeSelector (cordoned)"],
-    ["is the rule that allows only nodes that are down", "2 nodeDown, 3 nodeSelector", "3 nodeSelector (down)"],
+    [
+      "is the rule that allows only one cordoned node",
+      "1 cordon, 1 nodeDown, 3 nodeSelector",
+      "3 nodeSelector (cordoned)",
+    ],
+    [
+      "is the rule that allows only nodes that are down",
+      "2 nodeDown, 3 nodeSelector",
+      "3 nodeSelector (down)",
+    ],
     ["is the loss of all nodes", "2 nodeDown, 1 nodeDown cpu, 3 nodeDown taint", "3 nodeDown"],
     ["is the taint of the selected nodes", "1 taint, 5 nodeSelector", "1 taint"],
-    ["is a selector whose tainted nodes are down", "1 taint nodeDown, 5 nodeSelector", "5 nodeSelector (down)"],
+    [
+      "is a selector whose tainted nodes are down",
+      "1 taint nodeDown, 5 nodeSelector",
+      "5 nodeSelector (down)",
+    ],
     ["is a selector that matches no node", "5 nodeSelector volumeZone", "5 volumeZone nodeSelector"],
     ["is a volume that no node can mount", "5 volumeZone", "5 volumeZone (gone)"],
     ["is a volume whose nodes are down", "5 volumeZone, 1 nodeDown taint", "5 volumeZone (down)"],
-    ["is a volume whose nodes have another obstacle", "5 volumeZone, 1 nodeDown taint, 1 taint", "5 volumeZone"],
+    [
+      "is a volume whose nodes have another obstacle",
+      "5 volumeZone, 1 nodeDown taint, 1 taint",
+      "5 volumeZone",
+    ],
   ])("%s", (_, obstacles, expected) => {
     expect(bindingText({ obstacles: obstacles.split(", ").map((one) => obstacleOf(one)) })).toBe(expected);
   });
 
   it("needs fewer changes with one rule than with two", () => {
-    const obstacles = [obstacleOf("5 nodeSelector", { rules: ["nodeSelector", "nodeAffinity"] }), obstacleOf("1 nodeSelector", { rules: ["nodeAffinity"] })];
+    const obstacles = [
+      obstacleOf("5 nodeSelector", { rules: ["nodeSelector", "nodeAffinity"] }),
+      obstacleOf("1 nodeSelector", { rules: ["nodeAffinity"] }),
+    ];
     expect(bindingText({ obstacles })).toBe("1 nodeSelector");
   });
 
@@ -72,7 +122,16 @@ describe("the constraint that keeps a pod Pending", () => {
     const ranks: ReasonCode[][] = [
       ["pods", "devices", "quota", "gate"],
       ["label", "spread", "affinity", "antiAffinity", "existingAntiAffinity"],
-      ["ports", "volumeZone", "volumeLimit", "volumeInUse", "noVolume", "claim", "devicesElsewhere", "deviceClaim"],
+      [
+        "ports",
+        "volumeZone",
+        "volumeLimit",
+        "volumeInUse",
+        "noVolume",
+        "claim",
+        "devicesElsewhere",
+        "deviceClaim",
+      ],
       ["nodeSelector", "addedAffinity"],
       ["cordon"],
       ["taint", "nodeDown"],
@@ -88,8 +147,10 @@ describe("the constraint that keeps a pod Pending", () => {
 
 describe("the remedy for a Pending pod", () => {
   it("is more nodes only if they help against every reason", () => {
-    const helped = "cpu pods ports antiAffinity existingAntiAffinity cordon volumeZone volumeLimit noVolume devices other";
-    const others = "spread label affinity nodeSelector addedAffinity taint nodeDown volumeInUse claim devicesElsewhere deviceClaim quota gate";
+    const helped =
+      "cpu pods ports antiAffinity existingAntiAffinity cordon volumeZone volumeLimit noVolume devices other";
+    const others =
+      "spread label affinity nodeSelector addedAffinity taint nodeDown volumeInUse claim devicesElsewhere deviceClaim quota gate";
     const helps = (text: string, fields = {}) => moreNodesHelp(obstacleOf(`1 ${text}`, fields));
     expect([helps(helped), ...others.split(" ").filter((word) => helps(`cpu ${word}`))]).toEqual([true]);
     expect([
@@ -113,7 +174,11 @@ describe("the remedy for a Pending pod", () => {
     ["spread", { countsTaintedNodes: true }, /^set nodeTaintsPolicy: Honor/],
     ["spread", { minDomains: 3 }, /^lower or remove minDomains/],
     ["nodeSelector", {}, /^relax the rule, or add nodes that match$/],
-    ["nodeSelector", { rules: ["nodeAffinity"], ownNodes: "down" }, /^relax its nodeAffinity, or add nodes elsewhere that match$/],
+    [
+      "nodeSelector",
+      { rules: ["nodeAffinity"], ownNodes: "down" },
+      /^relax its nodeAffinity, or add nodes elsewhere that match$/,
+    ],
     ["nodeSelector", { rules: ["nodeSelector"], isByLocation: true }, /^relax its nodeSelector$/],
     ["taint", {}, /^tolerate the taint gpu,/],
     ["controlPlane", {}, /^add a worker node$/],
@@ -124,14 +189,22 @@ describe("the remedy for a Pending pod", () => {
   it.each<[string, Partial<Binding>, RegExp]>([
     ["nodeSelector", {}, /^no node matches/],
     ["nodeSelector", { rules: ["nodeSelector"] }, /^its nodeSelector allows no node$/],
-    ["nodeSelector", { rules: ["nodeSelector", "nodeAffinity"], ownNodes: "down" }, /affinity allow only nodes that are down$/],
+    [
+      "nodeSelector",
+      { rules: ["nodeSelector", "nodeAffinity"], ownNodes: "down" },
+      /affinity allow only nodes that are down$/,
+    ],
     ["volumeZone", { ownNodes: "gone", immediateClass: "fast" }, /only be mounted on nodes that are gone$/],
     ["volumeZone", {}, /cannot be mounted on the available nodes$/],
     ["taint", { ownNodes: "cordoned" }, /^its tolerations allow only nodes that are cordoned$/],
     ["taint", { ownNodes: "gone" }, /does not tolerate \({gpu: yes}\)$/],
     ["spread", { countsTaintedNodes: true }, /cordoned nodes still count\)$/],
     ["spread", { rules: ["nodeSelector"], ownNodes: "down" }, /rejects the available nodes$/],
-    ["cpu pods", { immediateClass: "fast" }, /free cpu, and .* pod limit where StorageClass fast created its volume$/],
+    [
+      "cpu pods",
+      { immediateClass: "fast" },
+      /free cpu, and .* pod limit where StorageClass fast created its volume$/,
+    ],
   ])("follows from the problem of %s with %j: %s", (words, fields, expected) => {
     expect(rootText({ kind: "rejected", ...obstacleOf(`1 ${words}`, fields) })).toMatch(expected);
   });

@@ -1,0 +1,151 @@
+/** Tests the linear requirements of a plan. Each pool has nodes with 10 CPUs, of which DaemonSets leave 8. */
+import { describe, expect, it } from "vitest";
+import { type BoundInput, repairsOf, requirementsOf } from "../../src/capacity/requirements.js";
+import type { Requirement } from "../../src/capacity/search/space.js";
+import type { PodClass, Supplier } from "../../src/snapshot/pools/demand.js";
+import type { Exposure } from "../../src/snapshot/pools/gathering.js";
+import type { FitResult } from "../../src/snapshot/pools/plan-cluster.js";
+import { LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
+import { partly, WEB } from "../hand-made.js";
+
+function supplier(name: string): Supplier {
+  const labels = { [LABEL_ZONE]: name.slice(0, 1), [LABEL_REGION]: "metro" };
+  return partly<Supplier>({
+    name,
+    node: { metadata: { labels } },
+    allocatable: new Map([["cpu", 10]]),
+    free: new Map([["cpu", 8]]),
+  });
+}
+
+/** `slots` are the pods that fit on a node of each supplier. */
+function podsOf(name: string, count: number, cpu: number, slots: number[], isReplaced = true): PodClass {
+  const pods = Array.from({ length: count }, (_, index) => `${name}-${index}`);
+  return partly<PodClass>({
+    workload: `shop/${name}`,
+    pods,
+    requests: new Map([["cpu", cpu]]),
+    isReplaced,
+    slots,
+  });
+}
+
+function inputOf(
+  classes: PodClass[],
+  fields: Partial<BoundInput> = {},
+  names = ["a/web", "b/web"],
+): BoundInput {
+  const pools = names
+    .filter((name) => name.includes("/"))
+    .map((name) => ({ name, min: 0, max: 9, price: 1 }));
+  return {
+    demand: { suppliers: names.map(supplier), classes },
+    pools,
+    now: {},
+    survive: [],
+    racks: new Map([["a", 4]]),
+    ...fields,
+  };
+}
+
+const textsOf = (requirements: readonly Requirement[]): string[] =>
+  requirements.map(
+    ({ perNode, need, losesNode, isRule, text }) =>
+      `${perNode.join("+")}${losesNode ? " less one" : ""} >= ${need}: ${text}${isRule ? " (rule)" : ""}`,
+  );
+
+describe("the requirements", () => {
+  const WEB_PODS = podsOf("web", 10, 2, [4, 4]);
+  const ROOM = "room for the pods of shop/web";
+
+  it.each<[string, PodClass[], Partial<BoundInput>, string[]]>([
+    ["count the slots of a workload, which imply its CPUs", [WEB_PODS], {}, [`4+4 >= 10: ${ROOM}`]],
+    [
+      "add up the CPUs of several workloads",
+      [WEB_PODS, podsOf("api", 1, 1, [8, 8])],
+      {},
+      ["8+8 >= 21: enough cpu"],
+    ],
+    [
+      "count in whole pods of a size that leaves a remainder",
+      [podsOf("web", 2, 5, [1, 1]), podsOf("api", 3, 6, [1, 1])],
+      {},
+      ["1+1 >= 5: enough cpu"],
+    ],
+    [
+      "count apart the pods that are confined to one pool",
+      [podsOf("web", 1, 2, [4, 4]), podsOf("api", 2, 2, [0, 4]), podsOf("db", 2, 2, [0, 4])],
+      {},
+      ["4+4 >= 5: enough cpu", "0+4 >= 4: enough cpu"],
+    ],
+    [
+      "keep a target utilisation as a rule",
+      [WEB_PODS],
+      { utilisation: 0.5 },
+      [`4+4 >= 10: ${ROOM}`, "3+3 >= 20: cpu requests of at most 50% (rule)"],
+    ],
+  ])("%s", (_, classes, fields, expected) => {
+    expect(textsOf(requirementsOf(inputOf(classes, fields)))).toEqual(expected);
+  });
+
+  it.each<[BoundInput["survive"], boolean, string[]]>([
+    [["anyNode"], true, ["4+4 less one >= 10: a node"]],
+    [["anyNode"], false, []],
+    [["anyRack"], true, ["3+4 >= 10: a rack in a", "4+4 >= 10: a rack in b"]],
+    [["anyCentre"], true, ["0+4 >= 10: centre a", "4+0 >= 10: centre b", "2+2 >= 10: a centre"]],
+    [["anyCentre"], false, ["2+2 >= 5: a centre"]],
+    [["anySite"], true, ["0+0 >= 10: site metro", "0+0 >= 10: a site"]],
+  ])("for %j, if the pods are replaced (%s), are %j", (survive, isReplaced, expected) => {
+    const [, ...losses] = textsOf(requirementsOf(inputOf([{ ...WEB_PODS, isReplaced }], { survive })));
+    expect(losses.map((text) => text.replace(`${ROOM} after the loss of `, ""))).toEqual(expected);
+  });
+
+  it("subtract what a node outside the pools supplies, and then assume nothing about racks", () => {
+    const input = inputOf([WEB_PODS], { survive: ["anyRack"] }, ["a/web", "bare-node"]);
+    expect(textsOf(requirementsOf(input))).toEqual([`4 >= 6: ${ROOM}`]);
+  });
+
+  it.each<[Exposure["scope"], number, boolean, string[]]>([
+    ["node", 3, false, ["1+1+0 >= 3"]],
+    ["centre", 2, false, ["0+1+0 >= 1", "1+0+0 >= 1", "1+1+0 >= 2"]],
+    ["centre", 1, false, []],
+    ["centre", 2, true, []],
+  ])("keep replicas that use so many domains today apart: %s, %d, drained %s", (scope, size, isDrained, expected) => {
+    const today = [
+      partly<Exposure>({
+        scope,
+        isDrained,
+        rule: { of: WEB, workloads: [WEB], keeps: "spread", size },
+        samples: [{ severity: 0 }],
+      }),
+    ];
+    const input = inputOf([podsOf("web", 3, 2, [4, 4, 0])], { today }, ["a/web", "b/web", "c/web"]);
+    const apart = textsOf(requirementsOf(input)).filter((text) => text.includes("apart"));
+    expect(apart.map((text) => text.split(":")[0]).sort()).toEqual(expected);
+  });
+});
+
+describe("the repair of counts that leave two pods Pending", () => {
+  const classes = [podsOf("web", 3, 1, [3, 3]), podsOf("api", 2, 2, [1, 2]), podsOf("db", 1, 8, [1, 1])];
+  const input = inputOf(classes, { survive: ["anyCentre"] });
+  const repairs = (lost: string | undefined, factor: number) =>
+    textsOf(
+      repairsOf(
+        input,
+        { "a/web": 3, "b/web": 2 },
+        partly<FitResult>({ lost, left: [{ pod: "web-0" }, { pod: "api-1" }] }),
+        factor,
+      ),
+    ).map((text) => text.split(":")[0]);
+
+  // A rule limits api to one pod on a node of a. On b only the number of its pods does, so 4 would fit.
+  it("adds slots for the larger pod to those that the counts have", () => {
+    expect(repairs(undefined, 2)).toEqual([`1+4 >= ${3 + 8 + 2 * 2}`]);
+  });
+
+  it("asks the same after every loss as after the one that failed", () => {
+    expect(repairs("centre a", 1)).toEqual(
+      ["1+4", "0+4", "1+0", "0.5+2"].map((supply) => `${supply} >= ${8 + 2}`),
+    );
+  });
+});
