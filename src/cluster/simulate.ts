@@ -25,6 +25,11 @@ export function simulate(
   onProgress?: (fraction: number) => void,
 ): Replication {
   const cluster = runCluster(model, policy, replication, options, registry, onProgress);
+  return tablesOf(cluster, model, replication);
+}
+
+/** Returns the results of a cluster that {@link runCluster} has simulated. Call it once. */
+export function tablesOf(cluster: Cluster, model: Model, replication: number): Replication {
   return withInconsistencyWarnings(
     withEtcdWriteLatency(cluster.results(replication), model),
     cluster.sim.now,

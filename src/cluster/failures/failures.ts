@@ -109,6 +109,12 @@ export class Failures {
     },
   };
 
+  /** Repairs the first occurrence of a failure at this time, unless it has been repaired by then. */
+  repairAt(index: number, atUs: Micros): void {
+    const { sim } = this.#core;
+    sim.schedule(atUs, sim.kinds["failure-end"], index, 0);
+  }
+
   #begin(index: number, occurrence: number): void {
     const { sim, store, observer } = this.#core;
     const failure = this.#failure(index);
@@ -148,7 +154,7 @@ export class Failures {
     const { sim, observer } = this.#core;
     const key = `${index}/${occurrence}`;
     const active = this.#active.get(key);
-    // The provider has already repaired the node.
+    // The provider or `repairAt` has already ended it.
     if (active === undefined) return;
     const { failure, targets, unrepaired } = active;
     this.#active.delete(key);

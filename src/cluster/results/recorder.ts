@@ -20,6 +20,7 @@ import type { Model } from "../model/model.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition } from "../observer.js";
 import type { PlaybackRecorder } from "../playback/playback-recorder.js";
 import type { PodLosses } from "../requests/pod-losses.js";
+import type { SuccessHistory } from "../requests/success-history.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange } from "../store/writes.js";
@@ -189,6 +190,11 @@ export class ClusterRecorder implements Observer {
       steps,
       warnings,
     };
+  }
+
+  /** Returns the success rate over time of each Service, by `namespace/name`. */
+  histories(): Map<string, SuccessHistory> {
+    return this.#users.histories();
   }
 
   #countMetrics(): Measurement[] {

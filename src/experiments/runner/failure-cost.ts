@@ -11,16 +11,13 @@
  * samples. For repairs that are later than the simulated one, its last success rate is extrapolated.
  */
 import { present } from "../../base/assert.js";
-import type { FailureCost, Replication, SeriesTable, ServiceCost } from "../../base/metrics/replication.js";
+import type { Replication, SeriesTable, ServiceCost } from "../../base/metrics/replication.js";
 import { countBelow } from "../../base/units/lists.js";
 import { MINUTE, type Micros, SECOND, YEAR } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import { simulate } from "../../cluster/simulate.js";
-import { modelForRun, roundOf } from "../../cluster/under-policy.js";
+import { roundOf } from "../../cluster/under-policy.js";
 import { mean, quantile } from "../../engine/variates.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
+import { type EndedSimulation, RepairRuns } from "./repair-runs.js";
 
 /** With the default timers, eviction (6m), a forced detach (6m more) and a new node fit into two thirds of this. */
 const LATE_REPAIR_MIN_US = 30 * MINUTE;
@@ -57,44 +54,33 @@ interface Probe {
   readonly series: SeriesTable;
 }
 
-/** Returns undefined unless the failure of this replication has rates. */
-export function measureFailureCost(
-  model: Model,
-  policy: PolicyModel,
-  replication: number,
-  registry: ReadonlyMap<string, PluginFactory>,
-): FailureCost | undefined {
-  const injected = modelForRun(model, policy, replication).failures;
+/** Adds `failureCost` to the results of a run, if its failure has rates. */
+export function withFailureCost(results: Replication, ended: EndedSimulation): Replication {
+  const { model, cluster } = ended;
+  const injected = cluster.core.model.failures;
   const failure = injected.find(({ expected }) => expected !== undefined);
-  if (failure?.expected === undefined || failure.occurrence.kind !== "at") return undefined;
+  if (failure?.expected === undefined || failure.occurrence.kind !== "at") return results;
   const atUs = present(failure.occurrence.timesUs[0], "a failure with rates has a time");
-  if (atUs >= model.horizonUs) return undefined;
+  const services = Object.keys(results.backends ?? {});
+  if (atUs >= model.horizonUs || services.length === 0) return results;
+  // The tables share lists with the cluster, which may be simulated further.
+  const run = structuredClone(results);
   const { timeToFailureUs, repairUs } = failure.expected;
-  const round = roundOf(model, replication);
+  const round = roundOf(model, run.replication);
   const spanUs = model.horizonUs - atUs;
   const plan = planRepairs(repairUs, spanUs, round);
   const endOf = (afterUs: Micros): Micros => Math.max(spanUs, afterUs + RETURN_US);
-  const { recoveryThreshold, recoveryHoldUs } = model.metrics;
-  const seriesIntervalUs = SECOND * Math.ceil((atUs + endOf(plan.lateUs)) / SECOND / SERIES_ROWS_MAX);
-  const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs };
-  const run = (failures: readonly FailureModel[], endUs: Micros): Replication =>
-    simulate(
-      { ...model, failures, metrics, horizonUs: atUs + endUs },
-      policy,
-      round,
-      { audit: false },
-      registry,
-    );
-  const probe = (value: Micros): Probe => {
-    const { series } = run([{ ...failure, repairUs: { kind: "constant", value } }], endOf(value));
-    return { repairUs: value, endUs: endOf(value), series };
-  };
-  const control = run([], endOf(plan.lateUs));
-  const services = Object.keys(control.backends ?? {});
-  if (services.length === 0) return undefined;
-  const probes = { late: probe(plan.lateUs), early: plan.earlyUs.map(probe), control: control.series };
+  const intervalUs = SECOND * Math.ceil((atUs + endOf(plan.lateUs)) / SECOND / SERIES_ROWS_MAX);
+  const runs = new RepairRuns(ended, { failure, atUs, round, intervalUs });
+  const probe = (afterUs: Micros): Probe => ({
+    repairUs: afterUs,
+    endUs: endOf(afterUs),
+    series: runs.withRepair(afterUs, endOf(afterUs)),
+  });
+  const control = runs.withoutFailure(endOf(plan.lateUs));
+  const probes = { late: probe(plan.lateUs), early: plan.earlyUs.map(probe), control };
   const cycleUs = mean(timeToFailureUs) + mean(repairUs);
-  return {
+  const failureCost = {
     failure: failure.name,
     targets: failure.standsFor ?? 1,
     timesPerYear: YEAR / cycleUs,
@@ -102,6 +88,7 @@ export function measureFailureCost(
     leftOut: injected.filter((one) => one !== failure).map(({ name }) => name),
     services: services.map((of) => serviceCost(of, atUs, plan, probes)),
   };
+  return { ...run, failureCost };
 }
 
 /** `spanUs` is the time from the failure until the horizon. */
@@ -176,7 +163,7 @@ function downtimeOver(
   of: string,
   atUs: Micros,
 ): (untilUs: Micros) => number {
-  const column = columns.indexOf(of.replace("service/", "availability/"));
+  const column = columns.indexOf(of);
   const failing = rows.map((row) => 1 - present(row[column], `the series has ${of}`));
   let sum = 0;
   const sums = failing.map((fraction) => (sum += fraction));

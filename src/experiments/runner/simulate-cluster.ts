@@ -1,10 +1,10 @@
 import { present } from "../../base/assert.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import { simulate } from "../../cluster/simulate.js";
+import { runCluster, tablesOf } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
-import { measureFailureCost } from "./failure-cost.js";
+import { withFailureCost } from "./failure-cost.js";
 import type { RunIndex } from "./runs.js";
 import type { JobContext } from "./worker-messages.js";
 
@@ -19,9 +19,9 @@ export async function simulateCluster(
   const options =
     replication === scenario.eventsOf ? { ...scenario.options, events: true } : scenario.options;
   return blocking(() => {
-    const run = simulate(scenario.model, policy, replication, options, registry, onProgress);
-    const failureCost = measureFailureCost(scenario.model, policy, replication, registry);
-    return failureCost === undefined ? run : { ...run, failureCost };
+    const cluster = runCluster(scenario.model, policy, replication, options, registry, onProgress);
+    const run = tablesOf(cluster, scenario.model, replication);
+    return withFailureCost(run, { model: scenario.model, policy, registry, cluster, options });
   });
 }
 

@@ -1,0 +1,105 @@
+/**
+ * Simulates a run again without its failure, or with another time to repair, and returns the success rates.
+ *
+ * Two shortcuts leave the results unchanged. All failures of a round share the run without a failure, and a repair that
+ * the run itself has not reached is simulated by continuing that run. The option `reference` turns both off.
+ */
+import { present } from "../../base/assert.js";
+import type { SeriesTable } from "../../base/metrics/replication.js";
+import { SeriesRecorder } from "../../base/metrics/series.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Cluster } from "../../cluster/cluster.js";
+import { canContinue, continueRun } from "../../cluster/continue-run.js";
+import type { FailureModel } from "../../cluster/model/failures.js";
+import type { Model, PolicyModel, RunOptions } from "../../cluster/model/model.js";
+import { runCluster } from "../../cluster/simulate.js";
+import type { PluginFactory } from "../../policies/framework/plugin.js";
+
+/** A cluster that has reached its horizon, and what it was built from. */
+export interface EndedSimulation {
+  readonly cluster: Cluster;
+  readonly model: Model;
+  readonly policy: PolicyModel;
+  readonly registry: ReadonlyMap<string, PluginFactory>;
+  readonly options: RunOptions;
+}
+
+interface Subject {
+  readonly failure: FailureModel;
+  /** The time of the failure. */
+  readonly atUs: Micros;
+  readonly round: number;
+  /** The length of a row of the success rates. */
+  readonly intervalUs: Micros;
+}
+
+/** The runs without a failure, by policy and length. Rounds start in order, so only the latest one is kept. */
+const CONTROL_RUNS = new WeakMap<Model, { readonly round: number; readonly runs: Map<string, SeriesTable> }>();
+
+/** The times that the methods take are measured from the failure. The columns are named `service/namespace/name`. */
+export class RepairRuns {
+  readonly #ended: EndedSimulation;
+  readonly #subject: Subject;
+  readonly #isReference: boolean;
+  #mayContinue: boolean;
+
+  constructor(ended: EndedSimulation, subject: Subject) {
+    const { model } = ended.cluster.core;
+    this.#ended = ended;
+    this.#subject = subject;
+    this.#isReference = ended.options.reference === true;
+    this.#mayContinue = !this.#isReference && occursOnce(model) && canContinue(model);
+  }
+
+  withoutFailure(lengthUs: Micros): SeriesTable {
+    if (this.#isReference) return this.#simulate([], lengthUs);
+    const { model, policy } = this.#ended;
+    const { atUs, round, intervalUs } = this.#subject;
+    const known = CONTROL_RUNS.get(model);
+    const runs = known?.round === round ? known.runs : new Map<string, SeriesTable>();
+    CONTROL_RUNS.set(model, { round, runs });
+    const key = `${policy.name}/${atUs + lengthUs}/${intervalUs}`;
+    const series = runs.get(key) ?? this.#simulate([], lengthUs);
+    runs.set(key, series);
+    return series;
+  }
+
+  withRepair(repairUs: Micros, lengthUs: Micros): SeriesTable {
+    const { cluster } = this.#ended;
+    const { failure, atUs } = this.#subject;
+    const ownUs = failure.repairUs?.kind === "constant" ? failure.repairUs.value : 0;
+    const isAhead = repairUs === ownUs || (repairUs < ownUs && atUs + repairUs > cluster.sim.now);
+    if (!this.#mayContinue || !isAhead)
+      return this.#simulate([{ ...failure, repairUs: { kind: "constant", value: repairUs } }], lengthUs);
+    this.#mayContinue = false;
+    if (repairUs < ownUs) cluster.failures.repairAt(0, atUs + repairUs);
+    continueRun(cluster, atUs + lengthUs);
+    return this.#successRates(cluster);
+  }
+
+  #simulate(failures: readonly FailureModel[], lengthUs: Micros): SeriesTable {
+    const { model, policy, registry } = this.#ended;
+    const { atUs, round } = this.#subject;
+    const { recoveryThreshold, recoveryHoldUs } = model.metrics;
+    const horizonUs = atUs + lengthUs;
+    // Nothing but the success rates is read, so the other measurements are left out.
+    const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs: horizonUs };
+    const changed = { ...model, failures, metrics, horizonUs };
+    return this.#successRates(runCluster(changed, policy, round, { audit: false }, registry));
+  }
+
+  #successRates({ recorder, sim }: Cluster): SeriesTable {
+    const histories = recorder.histories();
+    const columns = Array.from(histories.keys(), (name) => `service/${name}`);
+    const series = new SeriesRecorder(this.#subject.intervalUs, columns);
+    for (const [column, { atUs, successRates }] of [...histories.values()].entries())
+      for (const [index, successRate] of successRates.entries())
+        series.set(column, present(atUs[index], "each success rate has a time"), successRate);
+    return series.table(sim.now);
+  }
+}
+
+/** Whether the run has one failure with one occurrence, like the runs that it would stand in for. */
+function occursOnce({ failures: [first, second] }: Model): boolean {
+  return second === undefined && first?.occurrence.kind === "at" && first.occurrence.timesUs.length === 1;
+}
