@@ -83,9 +83,11 @@ export function effectText(effect: Effect): string {
 
 /** The other changes that were simulated, and the remedies that were not, as sentences. */
 export function remainderTexts({ unhelpful, notTried }: Improvements): string[] {
-  const tried = unhelpful.map(({ changes, better, worse: [harm] }) => {
+  const tried = unhelpful.map(({ changes, better, worse: [harm], screened }) => {
+    const hasRival = screened === undefined ? better.length > 0 : screened.against.length > 0;
+    const scope = screened === undefined ? "" : ` Simulated only under ${listText(screened.failures, 2)}.`;
     const worse = harm === undefined ? "" : ` Worse: ${effectText(harm)}.`;
-    return `${better.length > 0 ? "No better than a simpler change" : "No clear gain"}: ${changes.join(" + ")}.${worse}`;
+    return `${hasRival ? "No better than a simpler change" : "No clear gain"}: ${changes.join(" + ")}.${scope}${worse}`;
   });
   return [...tried, ...notTried.map((reason) => `Not tried: ${capitalised(reason)}`)];
 }

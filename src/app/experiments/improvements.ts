@@ -8,9 +8,10 @@ import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
-import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
+import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import type { Trial } from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
+import { runsUnder } from "../../remedies/improvements/screening.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import { reportInputOf } from "../../report/report-input.js";
@@ -23,7 +24,9 @@ export function tryFixes(
   original: Scenario,
   outcomes: readonly RunOutcome<CompactRun>[],
   { progressOf, ...runner }: FollowUpOptions,
+  screens = true,
 ): Promise<Improvements> {
+  const isEachFailure = opened.options.eachFailure === true;
   const trialOf = ({ compiled, objectives }: Scenario, ended: readonly RunOutcome<CompactRun>[]): Trial => {
     const { model } = compiled;
     const result = resultOf(compiled, ended.map(scenarioOutcome));
@@ -37,28 +40,28 @@ export function tryFixes(
     // A random failure may occur in no run.
     const [table = { policy: policies[0] ?? "", failures: [] }] =
       reportInputOf(result, verdicts, "", compiled).recovery ?? [];
-    return {
-      model,
-      runs: result.replications,
-      verdicts,
-      table,
-      isEachFailure: opened.options.eachFailure === true,
+    return { model, runs: result.replications, verdicts, table, isEachFailure };
+  };
+  const simulate: Simulate = (scenario, count) => {
+    const { compiled } = scenario;
+    const ended: RunOutcome<CompactRun>[] = [];
+    return async (failures) => {
+      const isWanted = failures && runsUnder(failures, { model: compiled.model, isEachFailure });
+      const isDone = new Set(ended.map(({ replication }) => replication));
+      const runs = planRuns(1, compiled.replications).filter(
+        ({ replication }) => !isDone.has(replication) && (isWanted?.(replication) ?? true),
+      );
+      const onProgress = progressOf?.(`change ${count} of at most ${CHANGES_MAX}`);
+      const options = { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
+      ended.push(...(await runPlan(scenarioPlan(compiled, runs, compact), options)));
+      ended.sort(compareTableOrder);
+      if (ended.some(({ status }) => status === "skipped")) return undefined;
+      const failed = ended.find((run) => run.status === "failed");
+      return failed === undefined ? trialOf(scenario, ended) : { error: failed.error.split("\n", 1).join() };
     };
   };
-  const simulate: Simulate = async (scenario, count) => {
-    const { compiled } = scenario;
-    const onProgress = progressOf?.(`change ${count} of at most ${CHANGES_MAX}`);
-    const plan = scenarioPlan(compiled, planRuns(1, compiled.replications), compact);
-    const ended = await runPlan(plan, {
-      ...runner,
-      ...(onProgress && { onProgress, onRunning: onProgress }),
-    });
-    if (ended.some(({ status }) => status === "skipped")) return undefined;
-    const failed = ended.find((run) => run.status === "failed");
-    return failed === undefined ? trialOf(scenario, ended) : { error: failed.error.split("\n", 1).join() };
-  };
   return keepingWorkers(() =>
-    findImprovements(new EditedFiles(opened), trialOf(original, outcomes), simulate),
+    findImprovements(new EditedFiles(opened), trialOf(original, outcomes), simulate, screens),
   );
 }
 

@@ -34,7 +34,10 @@ interface Subject {
 }
 
 /** The runs without a failure, by policy and length. Rounds start in order, so only the latest one is kept. */
-const CONTROL_RUNS = new WeakMap<Model, { readonly round: number; readonly runs: Map<string, SeriesTable> }>();
+const CONTROL_RUNS = new WeakMap<
+  Model,
+  { readonly round: number; readonly runs: Map<string, SeriesTable> }
+>();
 
 /** The times that the methods take are measured from the failure. The columns are named `service/namespace/name`. */
 export class RepairRuns {

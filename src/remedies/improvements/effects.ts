@@ -22,7 +22,10 @@ export interface Trial {
  * Returns the name under which a failure is compared. `--each-failure` chooses and names nodes and racks by the pods
  * that they hold, which a change can alter, so only the worst of them is comparable.
  */
-export function comparedAs(failure: string, { model, isEachFailure }: Trial): string {
+export function comparedAs(
+  failure: string,
+  { model, isEachFailure }: Pick<Trial, "model" | "isEachFailure">,
+): string {
   const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
   return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
 }

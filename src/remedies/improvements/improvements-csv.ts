@@ -41,8 +41,11 @@ export function improvementsCsv(improvements: Improvements | undefined): Table[]
         ...caveats.map((note) => ({ kind: "notSimulated", note })),
       ]),
     ),
-    ...unhelpful.flatMap(({ changes, worse }) =>
-      rowsOf(null, changes, [{ kind: "noGain" }, ...worse.map((effect) => effectRow("worse", effect))]),
+    ...unhelpful.flatMap(({ changes, worse, screened }) =>
+      rowsOf(null, changes, [
+        { kind: "noGain", note: screened && `Simulated only under ${screened.failures.join(", ")}.` },
+        ...worse.map((effect) => effectRow("worse", effect)),
+      ]),
     ),
     ...rowsOf(
       null,

@@ -28,7 +28,9 @@ import { LOCAL_TRAFFIC, ofManifests, SPARE_NODES } from "./remedies/workloads.js
 export interface Need {
   readonly remedy: Remedy;
   readonly subjects: readonly string[];
-  /** The failures under which its cause prolongs an outage. */
+  /** The failures under which its cause occurs. */
+  readonly failures: ReadonlySet<string>;
+  /** Those under which its cause prolongs an outage. */
   readonly outages: ReadonlySet<string>;
   /** Whether one of its causes occurs under a failure that misses an objective. */
   readonly isMissed: boolean;
@@ -49,13 +51,14 @@ export function needsOf(trial: Trial): Need[] {
     return [
       ...ofOutages.map((one) => ({ ...one, outage: [comparedAs(failure, trial)] })),
       ...dataRemedies(outcome, model).map((one) => ({ ...one, outage: [] })),
-    ].map((one) => ({ ...one, isMissed: result === "missed" }));
+    ].map((one) => ({ ...one, failure: comparedAs(failure, trial), isMissed: result === "missed" }));
   });
   return Array.from(
     groupedBy(found, ({ remedy }) => remedy),
     ([remedy, own]) => ({
       remedy,
       subjects: [...new Set(own.map(({ subject }) => subject))],
+      failures: new Set(own.map(({ failure }) => failure)),
       outages: new Set(own.flatMap(({ outage }) => outage)),
       isMissed: own.some(({ isMissed }) => isMissed),
     }),

@@ -8,7 +8,7 @@
  * 2. Each change is extended by the remedy for what then ends the same outages.
  * 3. While the best change misses an objective, the others are added to it.
  *
- * Every change is simulated under all failures, with the seeds of the original runs.
+ * Every change is simulated with the seeds of the original runs, and screened first (screening.ts).
  */
 
 import { isDeepEqual } from "../../base/units/plain-data.js";
@@ -19,18 +19,27 @@ import { bestFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial }
 import type { EditedFiles } from "./files.js";
 import { type Need, needsOf } from "./needs.js";
 import type { Change, Proposal } from "./remedies/remedy.js";
-import type { Improvement, Improvements } from "./types.js";
+import { type FailureNames, failuresToScreen, screenedEffects } from "./screening.js";
+import type { FieldEdit, Improvement, Improvements, UnhelpfulChange } from "./types.js";
 
-/** Each change takes as long as the scenario itself. */
+/** Each change can take as long as the scenario itself. */
 export const CHANGES_MAX = 24;
 /** The first two steps leave the rest to the third, which looks for a way to meet all objectives. */
 const EARLY_CHANGES_MAX = 18;
 
-/** `count` numbers the simulations from 1. It returns the error of a failed run, or undefined if it was interrupted. */
+/**
+ * Simulates one version of the files under some failures, or under all, and repeats no run of an earlier call. It
+ * returns the error of a failed run, or undefined if it was interrupted.
+ */
+export type SimulateFailures = (
+  failures?: FailureNames,
+) => Promise<Trial | { readonly error: string } | undefined>;
+
+/** `count` numbers the changes from 1. */
 export type Simulate = (
   scenario: Pick<ValidatedScenario, "compiled" | "objectives">,
   count: number,
-) => Promise<Trial | { readonly error: string } | undefined>;
+) => SimulateFailures;
 
 interface Move {
   readonly need: Need;
@@ -42,29 +51,45 @@ interface State {
   readonly moves: readonly Move[];
   readonly trial: Trial;
   readonly improvement: Improvement;
+  /** Set if screening discarded the change. `trial` then has only the runs of those failures. */
+  readonly screened?: UnhelpfulChange["screened"];
 }
 
+type Measured = Pick<State, "trial" | "screened"> & Pick<Improvement, "missed" | "better" | "worse">;
+
+/** Without `screens`, every change is simulated under all failures, which is the reference for the tests. */
 export async function findImprovements(
   files: EditedFiles,
   original: Trial,
   simulate: Simulate,
+  screens: boolean,
 ): Promise<Improvements> {
-  const search = new Search(files, original, simulate);
+  const search = new Search(files, original, simulate, screens);
   const singles: State[] = [];
   for (const need of needsOf(original)) singles.push(...(await search.tryRemedy([], need)));
-  for (const single of bestFirst(singles)) await extend(single, search);
+  for (const single of bestFirst(singles)) await extend(single, original, search);
   search.limit = CHANGES_MAX;
   await combine(search);
   return search.result();
 }
 
 /** Tries the change together with the first remedy that then applies to the same outages. */
-async function extend({ moves, trial }: State, search: Search): Promise<void> {
+async function extend({ moves, trial, screened }: State, original: Trial, search: Search): Promise<void> {
   const outages = moves.flatMap(({ need }) => [...need.outages]);
+  // Under the failures that were not simulated, the original runs show which objects need a remedy.
+  const elsewhere = screened === undefined ? [] : needsOf(original);
   for (const need of needsOf(trial)) {
-    const isShared = outages.some((one) => need.outages.has(one));
-    if (isShared && (await search.tryRemedy(moves, need)).length > 0) return;
+    if (!outages.some((one) => need.outages.has(one))) continue;
+    const whole = joinedNeed(need, elsewhere);
+    if ((await search.tryRemedy(moves, whole)).length > 0) return;
   }
+}
+
+function joinedNeed(need: Need, others: readonly Need[]): Need {
+  const other = others.find(({ remedy }) => remedy === need.remedy);
+  return other === undefined
+    ? need
+    : { ...need, subjects: [...new Set([...other.subjects, ...need.subjects])] };
 }
 
 /** Starts with the simplest change that misses the fewest objectives, and adds whatever brings it closer to them. */
@@ -75,7 +100,8 @@ async function combine(search: Search): Promise<void> {
   if (first === undefined) return;
   let best = first;
   const adopt = (states: readonly State[]): void => {
-    best = bestFirst(states.filter(({ trial }) => isCloser(best.trial, trial)))[0] ?? best;
+    const closer = states.filter(({ trial, screened }) => !screened && isCloser(best.trial, trial));
+    best = bestFirst(closer)[0] ?? best;
   };
   const isWanted = ({ need }: Move): boolean =>
     needsOf(best.trial).some(({ remedy, isMissed }) => isMissed && remedy === need.remedy);
@@ -97,14 +123,16 @@ class Search {
   readonly #files: EditedFiles;
   readonly #original: Trial;
   readonly #simulate: Simulate;
+  readonly #screens: boolean;
   readonly #states = new Map<string, State | undefined>();
   readonly #notTried = new Set<string>();
   #stoppedBy: Improvements["stoppedBy"] = null;
 
-  constructor(files: EditedFiles, original: Trial, simulate: Simulate) {
+  constructor(files: EditedFiles, original: Trial, simulate: Simulate, screens: boolean) {
     this.#files = files;
     this.#original = original;
     this.#simulate = simulate;
+    this.#screens = screens;
   }
 
   /** Returns the alternatives that were simulated on top of `moves`. */
@@ -140,20 +168,21 @@ class Search {
     const summaries = changes.map(({ summary }) => summary);
     if (this.#states.size >= this.limit) this.#stoppedBy ??= "limit";
     if (this.#states.size >= this.limit || this.#stoppedBy === "interrupt") return undefined;
-    const trial = await this.#trialOf(files, summaries.join(" + "));
-    const state = trial && {
-      moves,
-      trial,
-      improvement: {
-        changes: summaries,
-        edits,
-        missed: missedIn(trial),
-        ...effectsBetween(this.#original, trial),
-        cost: this.#costOf(moves, files, trial),
-        caveats: [...new Set(changes.flatMap(({ caveats }) => caveats))],
-        recovery: trial.table,
-      },
-    };
+    const measured = await this.#measure(files, moves, edits).catch((error: unknown) => {
+      if (error instanceof BadInput) return { error: error.message };
+      throw error;
+    });
+    let state: State | undefined;
+    if (measured === undefined) this.#stoppedBy = "interrupt";
+    else if ("error" in measured)
+      this.#notTried.add(`"${summaries.join(" + ")}" could not be simulated: ${measured.error}`);
+    else {
+      const { trial, screened, ...effects } = measured;
+      const cost = this.#costOf(moves, files, trial);
+      const caveats = [...new Set(changes.flatMap(({ caveats }) => caveats))];
+      const improvement = { changes: summaries, edits, ...effects, cost, caveats, recovery: trial.table };
+      state = { moves, trial, improvement, screened };
+    }
     this.#states.set(key, state);
     return state;
   }
@@ -161,10 +190,12 @@ class Search {
   /** Returns the changes that are better in some respect than the original files, and than each simpler change. */
   helpful(): State[] {
     const kept: State[] = [];
-    for (const state of this.#simulated().sort(
+    for (const state of this.#confirmed().sort(
       (a, b) => a.improvement.edits.length - b.improvement.edits.length,
     )) {
-      const simpler = kept.filter((one) => isPartOf(one, state)).map(({ trial }) => trial);
+      const simpler = kept
+        .filter((one) => isPartOf(one, state.moves, state.improvement.edits))
+        .map(({ trial }) => trial);
       const gainsOver = (other: Trial): boolean => effectsBetween(other, state.trial).better.length > 0;
       if ([this.#original, ...simpler].every(gainsOver)) kept.push(state);
     }
@@ -173,13 +204,18 @@ class Search {
 
   result(): Improvements {
     const helpful = bestFirst(this.helpful());
-    const others = this.#simulated().flatMap((one) => (helpful.includes(one) ? [] : one.improvement));
+    const others = this.#simulated().filter((one) => !helpful.includes(one));
     return {
       missed: missedIn(this.#original),
       helpful: helpful.map(({ improvement }) => improvement),
-      unhelpful: others.map(({ changes, better, worse }) => ({ changes, better, worse })),
+      unhelpful: others.map(({ improvement: { changes, better, worse }, screened }) => ({
+        changes,
+        better,
+        worse,
+        ...(screened && { screened }),
+      })),
       unfixed: missedFailures(this.#original).filter((failure) =>
-        this.#simulated().every(({ trial }) => missedFailures(trial).includes(failure)),
+        this.#confirmed().every(({ trial }) => missedFailures(trial).includes(failure)),
       ),
       editedFields: [
         ...new Set(
@@ -197,18 +233,39 @@ class Search {
     return [...this.#states.values()].filter((one) => one !== undefined);
   }
 
-  async #trialOf(files: EditedFiles, title: string): Promise<Trial | undefined> {
-    const result = await files.compile().then(
-      (scenario) => this.#simulate(scenario, this.#states.size + 1),
-      (error: unknown) => {
-        if (error instanceof BadInput) return { error: error.message };
-        throw error;
-      },
-    );
-    if (result === undefined) this.#stoppedBy = "interrupt";
-    else if ("error" in result) this.#notTried.add(`"${title}" could not be simulated: ${result.error}`);
-    else return result;
-    return undefined;
+  /** The changes that were simulated under all failures. */
+  #confirmed(): State[] {
+    return this.#simulated().filter(({ screened }) => screened === undefined);
+  }
+
+  async #measure(
+    files: EditedFiles,
+    moves: readonly Move[],
+    edits: readonly FieldEdit[],
+  ): Promise<Measured | { readonly error: string } | undefined> {
+    const simulate = this.#simulate(await files.compile(), this.#states.size + 1);
+    // To be helpful, the change must gain over each of its helpful parts. The largest is the hardest to beat.
+    const part = this.helpful().findLast((one) => isPartOf(one, moves, edits));
+    const base = part?.trial ?? this.#original;
+    const added = moves.filter((move) => !part?.moves.some((one) => isSameMove(one, move)));
+    const needs = added.map(({ need }) => need);
+    const failures = this.#screens ? failuresToScreen(base, needs, part?.improvement.worse) : undefined;
+    if (failures !== undefined) {
+      const trial = await simulate(failures);
+      if (trial === undefined || "error" in trial) return trial;
+      if (screenedEffects(base, trial, failures).better.length === 0) {
+        const screened = { failures: [...failures], against: part?.improvement.changes ?? [] };
+        return {
+          trial,
+          screened,
+          missed: missedIn(base),
+          ...screenedEffects(this.#original, trial, failures),
+        };
+      }
+    }
+    const trial = await simulate();
+    if (trial === undefined || "error" in trial) return trial;
+    return { trial, missed: missedIn(trial), ...effectsBetween(this.#original, trial) };
   }
 
   #costOf(moves: readonly Move[], files: EditedFiles, { model }: Trial): Improvement["cost"] {
@@ -230,14 +287,18 @@ function missedFailures(trial: Trial): string[] {
   return [...new Set(missed.map(({ failure }) => comparedAs(failure, trial)))];
 }
 
+function isSameMove(a: Move, b: Move): boolean {
+  return a.proposal === b.proposal && isDeepEqual(a.need.subjects, b.need.subjects);
+}
+
 function hasRemedy(moves: readonly Move[], { remedy }: Need): boolean {
   return moves.some(({ need }) => need.remedy === remedy);
 }
 
-/** Whether the whole has all remedies of the part, if only as other alternatives, or all its edits. */
-function isPartOf(part: State, whole: State): boolean {
+/** Whether a change has all remedies of the part, if only as other alternatives, or all its edits. */
+function isPartOf(part: State, moves: readonly Move[], edits: readonly FieldEdit[]): boolean {
   return (
-    part.moves.every(({ need }) => hasRemedy(whole.moves, need)) ||
-    part.improvement.edits.every((edit) => whole.improvement.edits.some((one) => isDeepEqual(one, edit)))
+    part.moves.every(({ need }) => hasRemedy(moves, need)) ||
+    part.improvement.edits.every((edit) => edits.some((one) => isDeepEqual(one, edit)))
   );
 }

@@ -66,13 +66,22 @@ export interface Improvement {
   readonly recovery: RecoveryTable;
 }
 
+export interface UnhelpfulChange extends Pick<Improvement, "changes" | "better" | "worse"> {
+  /** Set if the change was simulated only under the failures that it addresses, because it did not help there. */
+  readonly screened?: {
+    readonly failures: readonly string[];
+    /** The simpler change that it was compared with. It is empty for the original files. */
+    readonly against: readonly string[];
+  };
+}
+
 export interface Improvements {
   /** The objectives that are missed without a change, counted as in `Improvement`. */
   readonly missed: number;
   /** The changes that make something better. The best comes first. */
   readonly helpful: readonly Improvement[];
   /** The other changes that were simulated. One that helps is also here if it adds nothing to a simpler one. */
-  readonly unhelpful: readonly Pick<Improvement, "changes" | "better" | "worse">[];
+  readonly unhelpful: readonly UnhelpfulChange[];
   /** The failures that miss an objective with every change that was simulated. */
   readonly unfixed: readonly string[];
   /** The last part of the path of each field that some simulated change edited, such as `trafficDistribution`. */
