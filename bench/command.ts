@@ -5,6 +5,8 @@ import { join, resolve } from "node:path";
 export interface CommandTime {
   readonly cpuUs: number;
   readonly wallUs: number;
+  /** The largest resident set. */
+  readonly peakBytes: number;
   readonly stdout: string;
 }
 
@@ -12,7 +14,7 @@ export interface CommandTime {
 const REPORT_CPU_TIME = `
   import { writeSync } from "node:fs";
   import { isMainThread } from "node:worker_threads";
-  if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.cpuUsage())));`;
+  if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.resourceUsage())));`;
 
 /** The built checkout that `--against` names. */
 export function otherCheckout(): string | undefined {
@@ -36,6 +38,6 @@ export function timeCommand(checkout: string, args: readonly string[], cacheFold
   const wallUs = (performance.now() - startedAt) * 1000;
   const [, stdout, stderr, usage] = output;
   if (status === null || status > 1) throw new Error(`seatrial ${args.join(" ")} failed: ${stderr}`);
-  const { user, system } = JSON.parse(usage ?? "") as NodeJS.CpuUsage;
-  return { cpuUs: user + system, wallUs, stdout: stdout ?? "" };
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(usage ?? "") as NodeJS.ResourceUsage;
+  return { cpuUs: userCPUTime + systemCPUTime, wallUs, peakBytes: maxRSS * 1024, stdout: stdout ?? "" };
 }

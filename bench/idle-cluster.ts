@@ -13,7 +13,8 @@ import { simulate } from "../src/cluster/simulate.js";
 import { RandomStreams } from "../src/engine/random.js";
 import { registryWith } from "../src/policies/registry.js";
 import { cpuSeconds, formatNumber, median } from "./measure.js";
-import { deployment, modelOf, threeCentres } from "./models.js";
+import { modelOf } from "./models.js";
+import { NODE_FAILURES, quietCluster } from "./quiet-cluster.js";
 
 const ROUNDS = 5;
 const HOUR_US = 3_600_000_000;
@@ -22,18 +23,8 @@ const DAY_US = 24 * HOUR_US;
 const MONTHS = 4;
 
 function clusterModel(horizon: string, failures: readonly object[] = []) {
-  const spec = {
-    horizon,
-    topology: threeCentres(1_002, { allocatable: { cpu: "16", memory: "64Gi" } }),
-    controlPlane: { etcd: { members: { a: 2, b: 2, c: 1 } } },
-    workload: { manifests: ["apps.yaml"] },
-    failures,
-  };
-  const requests = { cpuMilli: 250, mebibytes: 512 };
-  return modelOf(
-    spec,
-    Array.from({ length: 50 }, (_, nth) => deployment(`app-${nth}`, 200, requests)),
-  );
+  const { spec, objects } = quietCluster(horizon, failures);
+  return modelOf(spec, objects);
 }
 
 const idle = clusterModel("2h");
@@ -62,9 +53,7 @@ console.log(
 );
 if (digests.size > 1) process.exitCode = 1;
 
-const timeToFailure = { exponential: { mean: "668d" } };
-const failures = [{ name: "node", kind: "power", scope: { eachNode: true }, timeToFailure, for: "1h" }];
-const month = clusterModel("30d", failures);
+const month = clusterModel("30d", NODE_FAILURES);
 let steps = 0;
 const seconds = cpuSeconds(() => {
   steps = simulate(month.model, month.policy, 0).steps;
@@ -73,7 +62,7 @@ console.log(
   `one month with 1.5 node failures a day: ${formatNumber(seconds)} s of CPU for ${formatNumber(steps)} events`,
 );
 
-const { model, policy } = clusterModel(`${30 * MONTHS}d`, failures);
+const { model, policy } = clusterModel(`${30 * MONTHS}d`, NODE_FAILURES);
 const cluster = new Cluster(model, policy, registryWith(), new RandomStreams("bench/0"), {});
 cluster.start();
 cluster.sim.run(DAY_US);

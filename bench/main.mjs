@@ -4,7 +4,7 @@
  * Most benchmarks print both absolute values and ratios to a baseline measured in the same run. The ratios
  * are comparable between machines. `--rounds` applies only to the `workers` benchmark, which needs many
  * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check` and
- * `start` measure too. The benchmarks run as compiled modules from `build`.
+ * `studies` measure too. The benchmarks run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
@@ -26,14 +26,14 @@ const ALL = [
   "request-path",
   "queues",
   "check",
-  "start",
+  "studies",
   "plan",
   "page",
 ];
 /** Arguments that individual benches read themselves. */
 const BENCH_ARGUMENTS = ["small", "snapshot", "study"];
 /** Maps the old name of a renamed benchmark to its current name. */
-const ALIASES = { way: "request-path" };
+const ALIASES = { way: "request-path", start: "studies" };
 const { values, positionals } = parseArgs({
   options: { json: { type: "string" }, rounds: { type: "string" }, against: { type: "string" } },
   allowPositionals: true,
