@@ -224,6 +224,7 @@ export class Cluster extends ClusterBase {
     this.sim.attachNested(this.etcd);
     // This does not compile if an event in events.ts has no handler in any of the fields above.
     this.sim.handle(this.components.handlers<EventsHandledBy<Cluster[keyof Cluster]>>());
+    if (!this.isReference) this.sim.fastForward(this.components.idleHandlers());
   }
 
   /** Starts all components, as if the cluster were switched on at time 0 with the model's objects in etcd. */

@@ -3,6 +3,7 @@ import { assert, fail } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import type { Replication, SeriesTable } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
+import type { IdleHandlers } from "../engine/idle-timers.js";
 import type { Handler, Handlers } from "../engine/simulation.js";
 import type { Component, Reconfiguration } from "./component.js";
 import { EVENT_NAMES, type EventName } from "./events.js";
@@ -33,6 +34,12 @@ export class ComponentList {
       handlers.get(name) ?? (() => fail(`no component of this run handles events of kind "${name}"`)),
     ]);
     return Object.fromEntries(entries) as Handlers<Handled>;
+  }
+
+  idleHandlers(): IdleHandlers<EventName> {
+    return Object.fromEntries(
+      this.#components.flatMap(({ idleHandlers = {} }) => Object.entries(idleHandlers)),
+    );
   }
 
   start(): void {

@@ -7,6 +7,7 @@ import type { Measurement } from "../base/metrics/metric-table.js";
 import type { QueueRow } from "../base/metrics/queues.js";
 import type { SeriesTable } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
+import type { IdleHandlers } from "../engine/idle-timers.js";
 import type { Handlers } from "../engine/simulation.js";
 import type { EventName } from "./events.js";
 import type { ActorStep } from "./model/manual-actions.js";
@@ -21,6 +22,8 @@ export interface Component {
    * The handlers for the kinds of event that this component owns. No two components may handle the same kind.
    */
   readonly handlers?: Partial<Handlers<EventName>>;
+  /** Recognises the events of this component that idle fast-forward may skip. */
+  readonly idleHandlers?: IdleHandlers<EventName>;
   /** Called at time 0, after all components have been built. */
   start?(): void;
 

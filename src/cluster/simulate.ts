@@ -4,7 +4,6 @@ import type { Replication } from "../base/metrics/replication.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
 import { registryWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
-import { endWhenAtRest } from "./early-end.js";
 import { withEtcdWriteLatency } from "./etcd/commit-latency.js";
 import { Invariants } from "./invariants/invariants.js";
 import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
@@ -36,15 +35,12 @@ export function tablesOf(cluster: Cluster, model: Model, replication: number): R
   );
 }
 
-/**
- * Like {@link simulate}, but returns the cluster in its final state, for callers that need more than its tables.
- * With `endsEarly`, and without `checkInvariants`, the run ends once nothing more can change.
- */
+/** Like {@link simulate}, but returns the cluster in its final state, for callers that need more than its tables. */
 export function runCluster(
   model: Model,
   policy: PolicyModel,
   replication: number,
-  options: RunOptions & { readonly endsEarly?: boolean } = {},
+  options: RunOptions = {},
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
   onProgress?: (fraction: number) => void,
 ): Cluster {
@@ -62,7 +58,7 @@ export function runCluster(
       parts: cluster,
     });
     cluster.sim.observe(() => invariants.check());
-  } else if (options.endsEarly === true) endWhenAtRest(cluster);
+  }
   cluster.sim.reportProgress(onProgress);
   cluster.start();
   cluster.run();

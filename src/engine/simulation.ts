@@ -5,6 +5,7 @@
 import { AssertionError, assert, present } from "../base/assert.js";
 import { formatDuration, type Micros } from "../base/units/time.js";
 import { EventList, type PoppedEvent } from "./event-list.js";
+import { type IdleHandler, type IdleHandlers, IdleTimerQueue } from "./idle-timers.js";
 
 export type Handler = (subject: number, detail: number) => void;
 
@@ -41,7 +42,7 @@ export interface NestedSimulation {
 }
 
 export interface SimulationLimits {
-  /** Maximum number of events in one run. The default is 2^40. */
+  /** Maximum number of events in one run, including those that idle fast-forward skips. The default is 2^40. */
   readonly stepsMax?: number;
   /**
    * Maximum number of events at one instant; one more throws a {@link LivelockError}. The default is
@@ -60,12 +61,15 @@ export class Simulation<Name extends string> {
   readonly #stepsMax: number;
   readonly #stepsPerInstantMax: number;
   #handlers: readonly Handler[] | undefined;
+  #idleHandlers: readonly (IdleHandler | undefined)[];
+  readonly #idleTimers = new IdleTimerQueue();
   #afterEvent: ((kind: Name, subject: number, detail: number) => void) | undefined;
   #onProgress: ((fraction: number) => void) | undefined;
   #nested: NestedSimulation | undefined;
   #now: Micros = 0;
   #until: Micros = 0;
   #steps = 0;
+  #handledAndSkipped = 0;
   #stepsAtInstant = 0;
   #stopped = false;
 
@@ -74,6 +78,7 @@ export class Simulation<Name extends string> {
   constructor(names: readonly Name[], limits: SimulationLimits = {}) {
     this.#names = names;
     this.kinds = eventKinds(names);
+    this.#idleHandlers = names.map(() => undefined);
     this.#stepsMax = limits.stepsMax ?? 2 ** 40;
     this.#stepsPerInstantMax = limits.stepsPerInstantMax ?? 1_000_000;
   }
@@ -88,7 +93,7 @@ export class Simulation<Name extends string> {
     return this.#until;
   }
 
-  /** Number of events handled so far. */
+  /** Number of events handled so far, without those that idle fast-forward skipped. */
   get steps(): number {
     return this.#steps;
   }
@@ -129,6 +134,11 @@ export class Simulation<Name extends string> {
     );
   }
 
+  /** Turns on idle fast-forward (idle-timers.ts) for these kinds of event, and turns it off for all others. */
+  fastForward(handlers: IdleHandlers<Name>): void {
+    this.#idleHandlers = this.#names.map((name) => handlers[name]);
+  }
+
   /**
    * Attaches the nested simulation. At most one is allowed, and it must be attached before the first `run`.
    */
@@ -137,7 +147,7 @@ export class Simulation<Name extends string> {
     this.#nested = nested;
   }
 
-  /** Registers a callback that runs after every event, for invariant checks and event logs. */
+  /** Registers a callback that runs after every handled event, for invariant checks and event logs. */
   observe(afterEvent: (kind: Name, subject: number, detail: number) => void): void {
     this.#afterEvent = afterEvent;
   }
@@ -165,12 +175,6 @@ export class Simulation<Name extends string> {
     this.#stopped = true;
   }
 
-  /** Ends the run after the current event, with the clock at its end time. */
-  skipToEnd(): void {
-    this.#now = this.#until;
-    this.stop();
-  }
-
   /**
    * Handles every event up to and including `until`, then sets the clock to `until` unless the run was
    * stopped. Throws {@link StepLimitError} or {@link LivelockError} if a limit is exceeded.
@@ -188,25 +192,58 @@ export class Simulation<Name extends string> {
     while (!this.#stopped) {
       const { nextTime } = this.#list;
       if (nested !== undefined && nested.nextUs <= nextTime && nested.nextUs <= until) {
-        if (nested.nextUs > this.#now) this.#stepsAtInstant = 0;
-        this.#now = nested.nextUs;
+        this.#setClock(nested.nextUs);
         nested.advance();
         continue;
       }
       if (nextTime > until) break;
       this.#list.pop(event);
-      if (event.time > this.#now) {
-        this.#now = event.time;
-        this.#stepsAtInstant = 0;
-      }
+      this.#setClock(event.time);
+      if (this.#idleHandlers[event.kind] !== undefined && this.#skipIdleEvents(event)) continue;
       this.#countStep(event.kind);
       const { kind, subject, detail } = event;
       (handlers[kind] as Handler)(subject, detail);
       if (this.#afterEvent !== undefined) this.#afterEvent(this.#names[kind] as Name, subject, detail);
     }
-    if (this.#stopped || until === this.#now) return;
-    this.#now = until;
-    this.#stepsAtInstant = 0;
+    if (!this.#stopped) this.#setClock(until);
+  }
+
+  #setClock(now: Micros): void {
+    if (now > this.#now) this.#stepsAtInstant = 0;
+    this.#now = now;
+  }
+
+  /**
+   * Skips `event` and the events after it for as long as they belong to idle timers. Returns false if `event` then
+   * holds an event that has left the list and has to be handled.
+   */
+  #skipIdleEvents(event: PoppedEvent): boolean {
+    const list = this.#list;
+    const timers = this.#idleTimers;
+    const endUs = Math.min(this.#until + 1, this.#nested?.nextUs ?? Number.POSITIVE_INFINITY);
+    for (;;) {
+      const timer = this.#idleHandlers[event.kind]?.(event.subject, event.detail);
+      const isSkipped = timer !== undefined && timers.skipNew(timer, event.time);
+      if (isSkipped) this.#countEvent();
+      // The events in the list were scheduled before those of the idle timers, so they go first at equal times.
+      if (!isSkipped || !this.#skipTimersBefore(Math.min(endUs, list.nextTime)) || list.nextTime >= endUs) {
+        timers.resumeAll();
+        return isSkipped;
+      }
+      list.pop(event);
+      this.#setClock(event.time);
+    }
+  }
+
+  /** Returns false if an idle timer finds work to do before `endUs`. */
+  #skipTimersBefore(endUs: Micros): boolean {
+    const timers = this.#idleTimers;
+    while (timers.nextUs < endUs) {
+      this.#setClock(timers.nextUs);
+      if (!timers.skipFirst()) return false;
+      this.#countEvent();
+    }
+    return true;
   }
 
   #rejectEvent(at: Micros, kind: number): never {
@@ -218,13 +255,18 @@ export class Simulation<Name extends string> {
     );
   }
 
-  #countStep(kind: number): void {
-    if (++this.#steps > this.#stepsMax) {
+  #countEvent(): void {
+    if (++this.#handledAndSkipped > this.#stepsMax) {
       throw new StepLimitError(
         `more than ${this.#stepsMax} events by ${formatDuration(this.#now)} of simulated time; raise the step limit or shorten the horizon`,
       );
     }
-    if ((this.#steps & PROGRESS_STEPS_MASK) === 0) this.#onProgress?.(this.#now / this.#until);
+    if ((this.#handledAndSkipped & PROGRESS_STEPS_MASK) === 0) this.#onProgress?.(this.#now / this.#until);
+  }
+
+  #countStep(kind: number): void {
+    this.#steps++;
+    this.#countEvent();
     if (++this.#stepsAtInstant > this.#stepsPerInstantMax) {
       throw new LivelockError(
         `more than ${this.#stepsPerInstantMax} events at ${formatDuration(this.#now)} without the clock moving, the last of kind "${this.#names[kind]}"; the model is in an infinite loop`,

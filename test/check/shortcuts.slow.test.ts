@@ -7,7 +7,6 @@ import { runTrials } from "../../src/check/trials/run-trials.js";
 import { setupOf } from "../../src/check/trials/setup.js";
 import { SHORTCUTS, type Shortcut, Simulator } from "../../src/check/trials/simulator.js";
 import type { TrialJob } from "../../src/check/trials/types.js";
-import type { ScenarioFields } from "../../src/scenario/schema/scenario.js";
 import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
 import { generateNodes } from "../../tools/generators/clusters.js";
 import { jobFor, jobsFor, seeds } from "./harness.js";
@@ -51,27 +50,6 @@ describe("the shortcuts of the trials", () => {
       return bestPlacement(setupOf(original, simulator), simulator);
     };
     expect(placementWith(["schedulerAlone"])).toEqual(placementWith([]));
-  });
-
-  const slowDetection = { controllerManager: { nodeMonitorGracePeriod: "20m" } };
-  it.each<[string, ScenarioFields]>([
-    ["no failure", {}],
-    ["a late outage", { failures: [{ kind: "power", scope: { centre: "zone-a" }, at: "1h" }] }],
-    ["a repair", { failures: [{ kind: "isolate", scope: { centre: "zone-a" }, at: "5m", for: "1h" }] }],
-    [
-      "a long grace period",
-      { controlPlane: slowDetection, failures: [{ kind: "power", scope: { centre: "zone-a" }, at: "5m" }] },
-    ],
-  ])("end a run with %s early, with the same tables", (_, fields) => {
-    const job = jobWith(undefined);
-    const runWith = (shortcuts: readonly Shortcut[]) => {
-      const simulator = new Simulator(job, shortcuts);
-      return simulator.run(simulator.compile({ ...fields, horizon: "4h" }));
-    };
-    const [early, whole] = [runWith(["earlyEnd"]), runWith([])];
-    expect(early.result.steps).toBeLessThan(whole.result.steps / 2);
-    expect(early.result).toEqual({ ...whole.result, steps: early.result.steps });
-    expect(early.histories).toEqual(whole.histories);
   });
 
   it.each([

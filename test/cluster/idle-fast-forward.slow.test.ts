@@ -1,12 +1,13 @@
 /**
  * A differential test on whole clusters. While a cluster is idle, the simulator skips periodic events (idle
  * fast-forward). The results must equal those of a reference implementation that simulates every Raft tick,
- * heartbeat and node health check.
+ * heartbeat, lease renewal, node health check and round of the pod garbage collector.
  */
 import { describe, expect, it } from "vitest";
 import type { Variate } from "../../src/base/units/variate.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { logNormalOf } from "../../src/engine/variates.js";
+import { expectSameAsReference } from "./idle-scenarios.js";
 import { threeCentresScenario } from "./scenarios.js";
 
 const RUNS = 10;
@@ -58,5 +59,17 @@ describe("a cluster with idle fast-forward", () => {
       elections += fast.events.filter(({ subject }) => subject === "etcd").length;
     }
     expect(elections, "there were enough leader changes for a meaningful test").toBeGreaterThan(5 * RUNS);
+  });
+});
+
+describe("idle fast-forward of leader election, monitor passes and pod garbage collection", () => {
+  it("keeps all other events and their order, under failures that tie with the timers", () => {
+    const seeds = Array.from(
+      { length: Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 20) },
+      (_, nth) => 6 + nth,
+    );
+    const seen = JSON.stringify(seeds.map((seed) => expectSameAsReference(seed)));
+    for (const what of ["Unknown", "unreachable", "not-ready", "out-of-service", "kube-scheduler/b"])
+      expect(seen).toContain(what);
   });
 });

@@ -151,6 +151,8 @@ export class NodeHarness {
       } satisfies Partial<Record<EventName, Handler>>,
     );
     this.sim.handle(handlers);
+    if (options.literal !== true)
+      this.sim.fastForward({ ...this.lifecycle.idleHandlers, ...this.gc.idleHandlers });
     this.store.listen((change) => this.#row(change));
     this.#dispatch.push((centre, change) => {
       if (centre !== 0 || !this.leading) return;

@@ -22,7 +22,7 @@ import { causeSentence } from "./causes.js";
 import type { Simulator, TrialRun } from "./simulator.js";
 import { type Coverage, coversServices, type TrialJob, type UncheckedService } from "./types.js";
 
-/** Pods get this long to become Ready. The run ends as soon as nothing more can change. */
+/** Pods get this long to become Ready. Idle fast-forward skips the time that they do not need. */
 const START_HORIZON = "3h";
 /** A Service with a lower success rate than this without any failure cannot be checked. */
 const HEALTHY_SUCCESS_RATE = 0.99;

@@ -37,10 +37,9 @@ export interface TrialRun {
 /**
  * Ways to do less for the same results. Tests compare each with its absence.
  * - `validateOnce`: only the job's own scenario is validated, and not each variation of it.
- * - `earlyEnd`: a run ends when nothing more can change.
  * - `schedulerAlone`: a probe runs only the scheduler, if nothing else decides where the pods start.
  */
-export const SHORTCUTS = ["validateOnce", "earlyEnd", "schedulerAlone"] as const;
+export const SHORTCUTS = ["validateOnce", "schedulerAlone"] as const;
 export type Shortcut = (typeof SHORTCUTS)[number];
 
 export class Simulator {
@@ -103,8 +102,7 @@ export class Simulator {
     // The trials read the exact history of each Service, so a time series would only cost time.
     const model = { ...compiled, metrics: { ...compiled.metrics, seriesIntervalUs: compiled.horizonUs } };
     const { policy, registry } = this.#scheduler(probe);
-    const options = { pendingReasons: true, audit: false, endsEarly: this.#shortcuts.includes("earlyEnd") };
-    return runCluster(model, policy, 0, options, registry);
+    return runCluster(model, policy, 0, { pendingReasons: true, audit: false }, registry);
   }
 
   #scheduler(probe: Probe | undefined) {

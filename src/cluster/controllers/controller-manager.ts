@@ -9,6 +9,7 @@
 
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
+import type { IdleHandler, IdleHandlers } from "../../engine/idle-timers.js";
 import { Inbox } from "../../engine/paused-process.js";
 import type { Handler, Handlers } from "../../engine/simulation.js";
 import type { Api, ApiClient, Clock, ClusterCore, Controller } from "../core.js";
@@ -29,6 +30,7 @@ const NAME = "kube-controller-manager";
 const SUBJECTS_PER_PROCESS = 2 ** 40;
 
 type ControllerEvent = keyof ControllerSet["handlers"];
+type TimerEvent = keyof ControllerSet["idleHandlers"];
 
 interface Process {
   readonly set: ControllerSet;
@@ -41,6 +43,7 @@ interface Process {
 export class ControllerManager implements LeaderCallbacks {
   /** Each handler passes its simulation event to the controller-manager process that scheduled the event. */
   readonly handlers: Handlers<ControllerEvent>;
+  readonly idleHandlers: IdleHandlers<TimerEvent>;
   readonly #core: ClusterCore;
   readonly #shared: SharedParts;
   readonly #sharedControllers: ReadonlySet<Controller | undefined>;
@@ -54,10 +57,13 @@ export class ControllerManager implements LeaderCallbacks {
     this.#shared = shared;
     this.#sharedControllers = new Set([shared.volumes, ...shared.optional]);
     this.#gracePeriodUs = core.model.controlPlane.controllerManager.nodeMonitorGracePeriodUs;
-    const events = Object.keys(this.#spawnProcess().set.handlers) as ControllerEvent[];
+    const { set } = this.#spawnProcess();
+    const events = Object.keys(set.handlers) as ControllerEvent[];
     this.handlers = Object.fromEntries(
       events.map((name) => [name, this.#dispatcher(name)]),
     ) as Handlers<ControllerEvent>;
+    const timers = Object.keys(set.idleHandlers) as TimerEvent[];
+    this.idleHandlers = Object.fromEntries(timers.map((name) => [name, this.#idleDispatcher(name)]));
     core.api.onDispatch((centre, change) => {
       for (const worker of this.#processes) if (worker.centre === centre) this.#notify(worker, change);
     }, NAME);
@@ -124,6 +130,13 @@ export class ControllerManager implements LeaderCallbacks {
       const subject = sharedSubject % SUBJECTS_PER_PROCESS;
       if (!inbox.paused) set.handlers[name](subject, detail);
       else inbox.runOrQueue(() => set.handlers[name](subject, detail));
+    };
+  }
+
+  #idleDispatcher(name: TimerEvent): IdleHandler {
+    return (sharedSubject, detail) => {
+      const { set, inbox } = this.#process(Math.floor(sharedSubject / SUBJECTS_PER_PROCESS));
+      return inbox.paused ? undefined : set.idleHandlers[name](sharedSubject % SUBJECTS_PER_PROCESS, detail);
     };
   }
 

@@ -57,5 +57,6 @@ export function createControllerSet(core: ClusterCore, shared: SharedParts, grac
     ...shared.optional.filter((controller) => controller !== undefined),
   ];
   const handlers = { ...nodeLifecycle.handlers, ...eviction.handlers, ...podGc.handlers, ...queues.handlers };
-  return { controllers, handlers, nodeLifecycle };
+  const idleHandlers = { ...nodeLifecycle.idleHandlers, ...podGc.idleHandlers };
+  return { controllers, handlers, idleHandlers, nodeLifecycle };
 }

@@ -8,6 +8,7 @@
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
+import type { IdleTimer } from "../../engine/idle-timers.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
@@ -20,7 +21,7 @@ const TERMINATED_MAX = 12_500;
  * How long a Node must have been missing before its pods are deleted (quarantineTime). It counts from the
  * first garbage collection round that finds the Node missing.
  */
-export const QUARANTINE_US = 40 * SECOND;
+const QUARANTINE_US = 40 * SECOND;
 
 export class PodGc implements Controller {
   readonly name = "pod-garbage-collector-controller";
@@ -61,10 +62,18 @@ export class PodGc implements Controller {
     },
   };
 
+  readonly idleHandlers = {
+    "pod-gc": (_: number, generation: number): IdleTimer | undefined => {
+      if (generation !== this.#generation || this.#hasWork()) return undefined;
+      const { podGcPeriodUs } = this.#core.model.controlPlane.controllerManager;
+      return { skip: () => podGcPeriodUs, resume: (atUs) => this.#roundAt(atUs) };
+    },
+  };
+
   start(centre: number): void {
     this.stop();
     this.#centre = centre;
-    this.#core.sim.after(0, this.#core.sim.kinds["pod-gc"], 0, this.#generation);
+    this.#roundAt(this.#core.sim.now);
   }
 
   stop(): void {
@@ -79,18 +88,34 @@ export class PodGc implements Controller {
   onChange(_: ApiChange): void {}
 
   #round(): void {
-    const { sim, model, store } = this.#core;
-    this.#nodesToCheck ??= store.nodes.filter(
-      (node) => !node.exists || this.#missingSinceUs.has(node.id) || isOutOfService(node),
-    );
-    for (const node of this.#nodesToCheck) {
+    const { sim, model } = this.#core;
+    for (const node of this.#nodes()) {
       if (!node.exists && this.#isOverdue(node)) for (const pod of node.pods) this.#collect(pod);
       else if (node.exists && this.#missingSinceUs.size > 0) this.#missingSinceUs.delete(node.id);
-      if (node.ready === "True" || !isOutOfService(node)) continue;
-      for (const pod of node.pods) if (pod.deletingUs >= 0) this.#collect(pod);
+      for (const pod of terminatingOutOfService(node)) this.#collect(pod);
     }
     this.#collectTerminated();
-    sim.after(model.controlPlane.controllerManager.podGcPeriodUs, sim.kinds["pod-gc"], 0, this.#generation);
+    this.#roundAt(sim.now + model.controlPlane.controllerManager.podGcPeriodUs);
+  }
+
+  #roundAt(atUs: Micros): void {
+    const { sim } = this.#core;
+    sim.schedule(atUs, sim.kinds["pod-gc"], 0, this.#generation);
+  }
+
+  /** Whether a round would collect a pod, or start, check or end the quarantine of a Node. */
+  #hasWork(): boolean {
+    const hasWorkOn = (node: NodeRecord): boolean =>
+      (node.exists ? this.#missingSinceUs.has(node.id) : node.pods.size > 0) ||
+      terminatingOutOfService(node).length > 0;
+    return this.#nodes().some(hasWorkOn) || this.#ended.size > TERMINATED_MAX;
+  }
+
+  #nodes(): readonly NodeRecord[] {
+    this.#nodesToCheck ??= this.#core.store.nodes.filter(
+      (node) => !node.exists || this.#missingSinceUs.has(node.id) || isOutOfService(node),
+    );
+    return this.#nodesToCheck;
   }
 
   #isOverdue({ id, pods }: NodeRecord): boolean {
@@ -126,6 +151,12 @@ export class PodGc implements Controller {
       },
     );
   }
+}
+
+/** Returns the node's terminating pods if it is not Ready and has the out-of-service taint. */
+function terminatingOutOfService(node: NodeRecord): PodRecord[] {
+  if (node.ready === "True" || !isOutOfService(node)) return [];
+  return [...node.pods].filter((pod) => pod.deletingUs >= 0);
 }
 
 function isOutOfService({ taints }: NodeRecord): boolean {

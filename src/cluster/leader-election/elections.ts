@@ -21,6 +21,11 @@ export class ControllerManagerElection extends LeaderElection {
       this.restarted(candidate, generation),
   };
 
+  readonly idleHandlers = {
+    "controller-elector-tick": (candidate: number, generation: number) =>
+      this.idleTimer(candidate, generation),
+  };
+
   reconfigure({ nodeMonitorGracePeriodUs }: Reconfiguration): void {
     if (nodeMonitorGracePeriodUs === undefined) return;
     this.#manager.configure(nodeMonitorGracePeriodUs);
@@ -42,6 +47,11 @@ export class SchedulerElection extends LeaderElection {
     "scheduler-elector-tick": (candidate: number, generation: number) => this.tick(candidate, generation),
     "scheduler-elector-restart": (candidate: number, generation: number) =>
       this.restarted(candidate, generation),
+  };
+
+  readonly idleHandlers = {
+    "scheduler-elector-tick": (candidate: number, generation: number) =>
+      this.idleTimer(candidate, generation),
   };
 
   reconfigure({ policy }: Reconfiguration): void {

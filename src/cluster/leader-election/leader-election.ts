@@ -8,11 +8,13 @@
  * paused keeps working for 10 s alongside its successor.
  *
  * Successful requests are not simulated as events: an attempt reads and writes the lease at one instant. A
- * request that hangs waits until its timeout or until the API is available again.
+ * request that hangs waits until its timeout or until the API is available again. Idle fast-forward skips
+ * successful renewals, and polls that do not acquire the lease.
  */
 
 import { fail } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import type { IdleTimer } from "../../engine/idle-timers.js";
 import type { ClusterCore } from "../core.js";
 import type { EventName } from "../events.js";
 import type { LeaderElectionModel } from "../model/control-plane.js";
@@ -277,6 +279,23 @@ export abstract class LeaderElection {
     else this.#tryToAcquire(candidate);
   }
 
+  /** Returns the timer of a leader that can renew its lease, or of a candidate that polls it. */
+  protected idleTimer(index: number, generation: number): IdleTimer | undefined {
+    const candidate = this.#candidate(index);
+    const { running, paused, exiting, leading, hasOverdueTick } = candidate;
+    if (candidate.generation !== generation || !running || paused || exiting || hasOverdueTick)
+      return undefined;
+    const canWrite = this.#canWrite(candidate);
+    const resume = (atUs: Micros): void => this.#tickAfter(candidate, atUs - this.#core.sim.now);
+    if (!leading) {
+      const skip = () =>
+        canWrite && this.#observeLease(candidate) ? undefined : this.#nextPollUs(candidate, canWrite);
+      return { skip, resume };
+    }
+    const canRenew = canWrite && this.#lease.holder === index && !candidate.hanging;
+    return canRenew ? { skip: () => this.#renewed(candidate), resume } : undefined;
+  }
+
   /** The process of a candidate has started again after an exit. */
   protected restarted(index: number, generation: number): void {
     const candidate = this.#candidate(index);
@@ -292,20 +311,28 @@ export abstract class LeaderElection {
   }
 
   #tryToAcquire(candidate: Candidate): void {
-    const { sim } = this.#core;
-    const next = this.#model.retryPeriodUs * (1 + JITTER_FACTOR * this.#core.noise.uniform("elector-poll"));
-    if (this.#canWrite(candidate)) {
-      if (candidate.observedVersion !== this.#lease.version) {
-        candidate.observedVersion = this.#lease.version;
-        candidate.observedUs = sim.now;
-      }
-      const free = this.#lease.holder < 0;
-      if (free || sim.now - candidate.observedUs > this.#model.leaseDurationUs) {
-        this.#becomeLeader(candidate);
-        return;
-      }
+    const canWrite = this.#canWrite(candidate);
+    if (canWrite && this.#observeLease(candidate)) {
+      // Every attempt takes one random number, so that the polls of others at this instant do not depend on its outcome.
+      this.#core.noise.uniform("elector-poll");
+      this.#becomeLeader(candidate);
+    } else this.#tickAfter(candidate, this.#nextPollUs(candidate, canWrite));
+  }
+
+  /** The candidate reads the lease. Returns whether it is free or has expired. */
+  #observeLease(candidate: Candidate): boolean {
+    const { now } = this.#core.sim;
+    if (candidate.observedVersion !== this.#lease.version) {
+      candidate.observedVersion = this.#lease.version;
+      candidate.observedUs = now;
     }
-    this.#tickAfter(candidate, Math.round(next) + this.#hangTimeUs(candidate));
+    return this.#lease.holder < 0 || now - candidate.observedUs > this.#model.leaseDurationUs;
+  }
+
+  /** Returns the delay after a poll that did not acquire the lease. */
+  #nextPollUs(candidate: Candidate, canWrite: boolean): Micros {
+    const waitUs = this.#model.retryPeriodUs * (1 + JITTER_FACTOR * this.#core.noise.uniform("elector-poll"));
+    return Math.round(waitUs) + this.#hangTimeUs(candidate, canWrite);
   }
 
   #becomeLeader(candidate: Candidate): void {
@@ -324,9 +351,7 @@ export abstract class LeaderElection {
     const { sim } = this.#core;
     const { retryPeriodUs, renewDeadlineUs } = this.#model;
     if (this.#lease.holder === candidate.index && this.#canWrite(candidate)) {
-      this.#lease.version++;
-      candidate.failingSinceUs = Number.POSITIVE_INFINITY;
-      this.#tickAfter(candidate, retryPeriodUs);
+      this.#tickAfter(candidate, this.#renewed(candidate));
       return;
     }
     candidate.failingSinceUs = Math.min(candidate.failingSinceUs, sim.now);
@@ -335,16 +360,21 @@ export abstract class LeaderElection {
     else this.#tickAfter(candidate, Math.min(retryPeriodUs + this.#hangTimeUs(candidate), leftUs));
   }
 
+  /** Records a successful renewal, and returns the delay until the next one. */
+  #renewed(candidate: Candidate): Micros {
+    this.#lease.version++;
+    candidate.failingSinceUs = Number.POSITIVE_INFINITY;
+    return this.#model.retryPeriodUs;
+  }
+
   /**
    * Returns the extra time that a lease request takes because the API server does not respond. The first
    * unanswered request adds no time, so a short outage costs only one attempt. Each further one waits for the
    * request timeout.
    */
-  #hangTimeUs(candidate: Candidate): Micros {
-    const { api } = this.#core;
+  #hangTimeUs(candidate: Candidate, canWrite = this.#canWrite(candidate)): Micros {
     const isRefused = candidate.expired > 0 || candidate.cannotConnect;
-    const isUnresponsive =
-      !isRefused && api.attached(candidate.centre) >= 0 && !api.writable(candidate.centre);
+    const isUnresponsive = !canWrite && !isRefused && this.#core.api.attached(candidate.centre) >= 0;
     candidate.hanging = isUnresponsive && candidate.unanswered;
     candidate.unanswered = isUnresponsive;
     return candidate.hanging ? this.#requestTimeoutUs : 0;

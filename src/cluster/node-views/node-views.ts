@@ -66,6 +66,9 @@ export function simulateNodeViews(
   cluster.start();
   cluster.sim.run(model.warmUpUs);
   record();
+  // A view can also change between the cluster's events, for example when etcd loses its leader. The periodic timers
+  // bound the time until such a change is recorded.
+  cluster.sim.fastForward({});
   cluster.sim.observe(record);
   cluster.sim.run(model.horizonUs);
   return rows;

@@ -67,6 +67,11 @@ export class EvictionQueue {
     return undefined;
   }
 
+  /** Whether the node was added and not removed, even if it has been processed. */
+  has(node: number): boolean {
+    return this.#known.has(node);
+  }
+
   /** Returns false if the node was already added. */
   add(node: number): boolean {
     if (this.#known.has(node)) return false;
@@ -79,6 +84,12 @@ export class EvictionQueue {
   remove(node: number): void {
     this.#known.delete(node);
     this.#waiting.delete(node);
+  }
+
+  /** Adds the node behind all others, even if it is waiting or has been processed. */
+  moveToEnd(node: number): void {
+    this.remove(node);
+    this.add(node);
   }
 
   /** Marks the node as processed. */

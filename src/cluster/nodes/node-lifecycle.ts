@@ -6,10 +6,11 @@
  * A monitor pass visits all nodes in random order, with eight workers. The next pass begins
  * `nodeMonitorPeriod` after the previous one has ended. All writes and Events share the controller's
  * rate-limited client. As an optimisation, a pass that writes nothing skips the healthy nodes
- * (node-probes.ts).
+ * (node-probes.ts), and idle fast-forward skips the passes that would only repeat the previous one.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { IdleTimer } from "../../engine/idle-timers.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import { EventRecorder } from "../controllers/event-recorder.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
@@ -139,6 +140,11 @@ export class NodeLifecycle implements Controller {
     "taint-retry": (generation: number, slot: number) => this.#patcher.retry(generation, slot),
   };
 
+  readonly idleHandlers = {
+    "monitor-pass": (_: number, generation: number) =>
+      generation === this.#generation ? this.#idlePasses() : undefined,
+  };
+
   /**
    * The state of each zone, in the order in which the zones first appear in the topology. Used by tests and
    * reports.
@@ -162,7 +168,7 @@ export class NodeLifecycle implements Controller {
     this.#passes = 0;
     this.#noExecute.start(this.#zones.queues);
     for (const node of this.#nodes()) this.#noSchedule.add(node);
-    this.#passAt(sim.now);
+    this.#passAt(this.#passStartUs(sim.now));
   }
 
   stop(): void {
@@ -220,13 +226,82 @@ export class NodeLifecycle implements Controller {
 
   #beginPass(): void {
     const first = this.#passes++ === 0;
-    const pass = this.#newPass(first ? this.#shuffled(this.#nodes()) : this.#nodesToVisit());
-    this.#pass = pass;
-    const { sim, noise, model } = this.#core;
-    const perNode = noise.us("monitor-pass", model.controlPlane.controllerManager.monitorPassPerNodeUs);
-    sim.after(perNode * this.#nodeCount, sim.kinds["monitor-pass-end"], 0, this.#generation);
+    const { now } = this.#core.sim;
+    const order = this.#shuffled(first ? this.#nodes() : this.#nodesToVisit(), now);
+    this.#probes.recordPass(now);
+    const pass = this.#newPass(order, this.#zones.countsWithout(order));
+    this.#forgetHealthy(order);
+    this.#scanUntil(pass, now + this.#sampleScanUs());
     if (first) this.#registerNodes(pass);
     else this.#startWorkers(pass);
+  }
+
+  /** Samples the time that a pass needs to scan all nodes. */
+  #sampleScanUs(): Micros {
+    const { noise, model } = this.#core;
+    return (
+      noise.us("monitor-pass", model.controlPlane.controllerManager.monitorPassPerNodeUs) * this.#nodeCount
+    );
+  }
+
+  #scanUntil(pass: Pass, endUs: Micros): void {
+    const { sim } = this.#core;
+    this.#pass = pass;
+    sim.schedule(endUs, sim.kinds["monitor-pass-end"], 0, this.#generation);
+  }
+
+  /**
+   * Returns the timer of the passes if they write nothing and change no zone's state until a node times out. Such a
+   * pass only updates probe timestamps, which are reconstructed from its time, and reorders the queues of zones that
+   * evict nothing, for which only the last pass counts.
+   */
+  #idlePasses(): IdleTimer | undefined {
+    if (this.#passes === 0 || this.#nodesToRetry.size > 0) return undefined;
+    const suspects = this.#possiblyUnhealthy();
+    if (!suspects.every((node) => this.#isSettled(node))) return undefined;
+    const counts = this.#zones.countsWithout(suspects);
+    for (const node of suspects) this.#zones.count(counts, node, this.#readyOf(node));
+    if (this.#zones.change(counts).kind !== "none") return undefined;
+
+    const { sim } = this.#core;
+    const mayTimeOut = suspects.filter((node) => this.#readyOf(node) !== "Unknown");
+    const queued = suspects.filter((node) => this.#readyOf(node) !== "True" && !this.#isTainted(node));
+    let passUs = sim.now;
+    let isScanning = false;
+    return {
+      skip: () => {
+        if (isScanning) {
+          isScanning = false;
+          return this.#nextPassUs() - sim.now;
+        }
+        for (const node of mayTimeOut) if (this.#probes.wouldTimeOut(node, sim.now)) return undefined;
+        isScanning = true;
+        passUs = sim.now;
+        this.#probes.recordPass(passUs);
+        return this.#sampleScanUs();
+      },
+      resume: (atUs) => {
+        for (const node of this.#shuffled(queued, passUs)) this.#zones.queueOf(node).moveToEnd(node);
+        if (isScanning) this.#scanUntil(this.#newPass([], counts), atUs);
+        else this.#passAt(atUs);
+      },
+    };
+  }
+
+  /** Whether the controller has done all that it can about the node's current condition. */
+  #isSettled(node: number): boolean {
+    const ready = this.#readyOf(node);
+    if (ready === "True") return !this.#isTainted(node) && !this.#unhealthy.has(node);
+    const [wanted, opposite] = noExecuteTaints(ready);
+    const taints = this.#taintsOf(node);
+    const queue = this.#zones.queueOf(node);
+    if (hasTaint(taints, opposite) || !queue.has(node)) return false;
+    return hasTaint(taints, wanted) || queue.bucket.perSecond === 0;
+  }
+
+  #isTainted(node: number): boolean {
+    const taints = this.#taintsOf(node);
+    return hasTaint(taints, UNREACHABLE_NO_EXECUTE) || hasTaint(taints, NOT_READY_NO_EXECUTE);
   }
 
   /**
@@ -240,14 +315,13 @@ export class NodeLifecycle implements Controller {
     let writes = this.#nodesToRetry.size > 0;
     for (const node of this.#possiblyUnhealthy()) {
       const ready = this.#readyOf(node);
-      const taints = this.#taintsOf(node);
-      const tainted = hasTaint(taints, UNREACHABLE_NO_EXECUTE) || hasTaint(taints, NOT_READY_NO_EXECUTE);
+      const tainted = this.#isTainted(node);
       const timedOut = ready !== "Unknown" && this.#probes.wouldTimeOut(node, now);
       if (ready === "True" && !tainted && !timedOut) continue;
       visits.push(node);
       writes ||= timedOut || (ready === "True" && tainted);
     }
-    return this.#shuffled(writes || this.#unoptimised ? this.#nodes() : visits);
+    return writes || this.#unoptimised ? this.#nodes() : visits;
   }
 
   /**
@@ -266,24 +340,26 @@ export class NodeLifecycle implements Controller {
    * Returns the nodes in random order. The real controller lists nodes from a hash map, so their order
    * differs in every pass.
    */
-  #shuffled(nodes: readonly number[]): number[] {
+  #shuffled(nodes: readonly number[], passUs: Micros): number[] {
     const stream = this.#core.streams.counted("node-lifecycle/order");
-    const { now } = this.#core.sim;
     return nodes
-      .map((node) => ({ node, key: stream.uniform(node, now) }))
+      .map((node) => ({ node, key: stream.uniform(node, passUs) }))
       .sort((a, b) => a.key - b.key || a.node - b.node)
       .map(({ node }) => node);
   }
 
-  /** Creates a pass that visits the nodes in `order`. All other nodes count as checked and healthy. */
-  #newPass(order: readonly number[]): Pass {
-    const visits = new Set(order);
-    this.#probes.recordPass(this.#core.sim.now);
+  /** All nodes that a pass does not visit count as checked and healthy. */
+  #forgetHealthy(visited: readonly number[]): void {
+    const visits = new Set(visited);
     for (const node of this.#unhealthy) {
       if (visits.has(node)) continue;
       this.#zones.queueOf(node).remove(node);
       this.#unhealthy.delete(node);
     }
+  }
+
+  /** Creates a pass that visits the nodes in `order`. `counts` has all other nodes. */
+  #newPass(order: readonly number[], counts: ZoneCounts): Pass {
     return {
       order,
       // A pass that visits no nodes does not need a snapshot of their state.
@@ -293,7 +369,7 @@ export class NodeLifecycle implements Controller {
       workersBusy: 0,
       scanned: false,
       ended: false,
-      counts: this.#zones.countsWithout(order),
+      counts,
       tries: new Map(),
     };
   }
@@ -396,10 +472,7 @@ export class NodeLifecycle implements Controller {
 
   #taintSteps(node: number, taints: readonly Taint[], current: NodeReady): Step[] {
     if (current === "True") return this.#markReachable(node, taints);
-    const [wanted, opposite] =
-      current === "Unknown"
-        ? [UNREACHABLE_NO_EXECUTE, NOT_READY_NO_EXECUTE]
-        : [NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE];
+    const [wanted, opposite] = noExecuteTaints(current);
     if (hasTaint(taints, opposite)) {
       return [
         { node, add: [wanted] },
@@ -408,8 +481,8 @@ export class NodeLifecycle implements Controller {
     }
     // Until a node has its NoExecute taint, every pass removes it from the queue and adds it again. The queue
     // is therefore in the order of the last pass.
-    if (!hasTaint(taints, wanted)) this.#zones.queueOf(node).remove(node);
-    this.#zones.queueOf(node).add(node);
+    if (hasTaint(taints, wanted)) this.#zones.queueOf(node).add(node);
+    else this.#zones.queueOf(node).moveToEnd(node);
     this.#noExecute.wake();
     return [];
   }
@@ -456,15 +529,23 @@ export class NodeLifecycle implements Controller {
     pass.ended = true;
     this.#handleDisruption(pass, () => {
       this.#pass = undefined;
-      const { sim, model } = this.#core;
-      this.#passAt(sim.now + model.controlPlane.controllerManager.nodeMonitorPeriodUs);
+      this.#passAt(this.#nextPassUs());
     });
   }
 
-  #passAt(dueUs: Micros): void {
+  /** Returns the start time of the pass after one that ends now. */
+  #nextPassUs(): Micros {
+    const { sim, model } = this.#core;
+    return this.#passStartUs(sim.now + model.controlPlane.controllerManager.nodeMonitorPeriodUs);
+  }
+
+  #passStartUs(dueUs: Micros): Micros {
+    return Math.max(this.#core.sim.now, this.adjustPassStart?.(dueUs) ?? dueUs);
+  }
+
+  #passAt(atUs: Micros): void {
     const { sim } = this.#core;
-    const at = this.adjustPassStart?.(dueUs) ?? dueUs;
-    sim.schedule(Math.max(sim.now, at), sim.kinds["monitor-pass"], 0, this.#generation);
+    sim.schedule(atUs, sim.kinds["monitor-pass"], 0, this.#generation);
   }
 
   /** Applies the new zone states and eviction rates at the end of a pass. */
@@ -496,6 +577,13 @@ export class NodeLifecycle implements Controller {
   #taintsOf(node: number): readonly Taint[] {
     return this.#taints[node] as readonly Taint[];
   }
+}
+
+/** Returns the NoExecute taint that a node with this condition should have, and the one that it should not have. */
+function noExecuteTaints(ready: Exclude<NodeReady, "True">): readonly [wanted: Taint, opposite: Taint] {
+  return ready === "Unknown"
+    ? [UNREACHABLE_NO_EXECUTE, NOT_READY_NO_EXECUTE]
+    : [NOT_READY_NO_EXECUTE, UNREACHABLE_NO_EXECUTE];
 }
 
 /**
