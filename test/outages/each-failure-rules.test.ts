@@ -1,0 +1,196 @@
+/** Tests the failures, times and runs that `--each-failure` sets up, without simulating the failures. */
+import { afterAll, describe, expect, it } from "vitest";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import type { ScenarioOptions } from "../../src/experiments/input/options.js";
+import { compileWithFailures } from "../../src/outages/compile-failures.js";
+import {
+  type FailureTargets,
+  findWorst,
+  type ScheduledFailure,
+} from "../../src/outages/search/failure-schedules.js";
+import { Workspace } from "../app/cli/harness.js";
+import { seconds } from "../hand-made.js";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** One centre has one node, so the centre and the node can fail. The warm-up is 1m. */
+async function eachFailure(spec: object, options: ScenarioOptions = {}) {
+  const file = writeScenario(workspace, { a: [nodePool("web", 1)] }, [workloadOf("web", 1)], spec);
+  const { compiled, warnings } = await compileWithFailures(
+    await openScenario(file, { eachFailure: true, ...options }, "first"),
+  );
+  const { failures, horizonUs } = compiled.model;
+  return {
+    names: failures.map(({ name, expected }) => `${name}${expected ? " (rates)" : ""}`),
+    at: [
+      ...new Set(failures.flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : []))),
+    ].map((us) => us / 1e6),
+    horizon: horizonUs / 1e6,
+    runs: compiled.replications,
+    areSeparate: failures.every(({ separateRuns }) => separateRuns),
+    warning: warnings
+      .filter((line) => line.includes("--each-failure"))
+      .map((line) => line.split("--each-failure ")[1]),
+  };
+}
+
+const fixed = (name: string, at: string, fields: object = {}) => ({
+  name,
+  kind: "power",
+  scope: { centre: "a" },
+  at,
+  ...fields,
+});
+const random = (name: string, scope: object, fields: object = {}) => ({
+  name,
+  kind: "power",
+  scope,
+  timeToFailure: "100d",
+  timeToRepair: "1h",
+  ...fields,
+});
+const STANDARD = ["centre a lost", "node a-web-0 lost"];
+
+describe("--each-failure", () => {
+  it.each<[string, object, ScenarioOptions, object]>([
+    [
+      "injects 2m after the warm-up, and extends the run until the cluster has settled",
+      { replications: undefined },
+      {},
+      {
+        names: STANDARD,
+        at: [180],
+        horizon: 1080,
+        runs: 6,
+        areSeparate: true,
+        warning: ["ends the runs at 18m instead of 2m (--horizon)"],
+      },
+    ],
+    [
+      "takes the time of the file's first failure after the warm-up, and its runs for each failure",
+      {
+        horizon: "2h",
+        replications: 4,
+        failures: [
+          fixed("early", "1m"),
+          fixed("late", "9m", { separateRuns: true }),
+          fixed("first", "5m", { separateRuns: true }),
+        ],
+      },
+      {},
+      { at: [300], horizon: 7200, runs: 4, warning: ["replaces the file's early, late and first"] },
+    ],
+    [
+      "obeys the options",
+      {},
+      { horizon: seconds(181), replications: 2 },
+      { horizon: 181, runs: 4, warning: [] },
+    ],
+    [
+      "lends the rates of random failures, keeps the others with rates, and ends after an hour",
+      {
+        horizon: "2h",
+        failures: [
+          random("flood", { centre: "a" }),
+          random("fire", { centre: "a" }),
+          random("site", { site: "metro" }),
+          random("disk", { node: "a-web-0" }),
+          random("hang", { node: "a-web-0" }, { kind: "notReady" }),
+          random("forever", { node: "a-web-0" }, { timeToRepair: undefined }),
+        ],
+      },
+      {},
+      {
+        names: ["site metro lost", "centre a lost", "centre a lost #2", "node a-web-0 lost", "hang"].map(
+          (name) => `${name} (rates)`,
+        ),
+        at: [180],
+        horizon: 3780,
+        areSeparate: true,
+        warning: [
+          "cannot use the rates of forever without timeToRepair, and ends the runs at 1h 03m instead of 2h (--horizon)",
+        ],
+      },
+    ],
+    [
+      "can use published rates",
+      {},
+      { publishedRates: true },
+      { names: STANDARD.map((name) => `${name} (rates)`) },
+    ],
+  ])("%s", async (_, spec, options, expected) => {
+    expect(await eachFailure(spec, options)).toMatchObject(expected);
+  });
+
+  it.each<[ScenarioOptions, string]>([
+    [{ horizon: seconds(180) }, "--horizon: expected more than 3m"],
+    [{ eachFailure: false, publishedRates: true }, "--published-rates: expected --each-failure as well"],
+  ])("refuses %j", async (options, message) => {
+    await expect(eachFailure({}, options)).rejects.toThrow(message);
+  });
+});
+
+describe("the random failures of the search for the worst case", () => {
+  const NOTHING = { nodes: [], racks: [], centres: ["a"], etcdMembers: [], apiServers: [] };
+  const EVERYTHING = {
+    nodes: ["b", "a"].map((centre) => ({ name: `${centre}-0`, rack: `${centre}-r1`, centre })),
+    racks: ["b", "a"].map((centre) => ({ name: `${centre}-r1`, centre })),
+    centres: ["a", "b"],
+    etcdMembers: ["etcd"],
+    apiServers: ["api"],
+  };
+
+  async function searchOf(
+    targets: FailureTargets,
+    breaks: (failure: ScheduledFailure) => boolean = () => false,
+  ) {
+    const batches: (readonly (readonly ScheduledFailure[])[])[] = [];
+    const options = {
+      seed: "1",
+      fromUs: seconds(10.5),
+      toUs: seconds(13),
+      tries: 150,
+      maxFailures: 1,
+      batch: 100,
+    };
+    const { worst } = await findWorst(targets, options, async (schedules) => {
+      batches.push(schedules);
+      return schedules.map((one) => one.some(breaks));
+    });
+    const valuesOf = (pick: (failure: ScheduledFailure) => unknown) =>
+      [...new Set(batches.flat(2).map(pick))].sort();
+    return { worst, sizes: batches.map(({ length }) => length), valuesOf };
+  }
+  const whatOf = ({ kind, scope }: ScheduledFailure): string => `${kind} ${Object.keys(scope)}`;
+
+  it("are of every kind that the cluster allows, at whole seconds of the period", async () => {
+    const { sizes, valuesOf } = await searchOf(EVERYTHING);
+    expect(sizes).toEqual([100, 50]);
+    expect(valuesOf(whatOf)).toEqual([
+      "crash apiServer",
+      "crash etcdMember",
+      "isolate centre",
+      "linkDown between",
+      "power centre",
+      "power node",
+      "power rack",
+    ]);
+    expect(valuesOf(({ scope }) => scope.between?.toString())).toEqual(["a,b", "b,a", undefined]);
+    expect([valuesOf(({ at }) => at), valuesOf((one) => one.for)]).toEqual([
+      ["10s", "11s"],
+      ["1m", "5m", undefined],
+    ]);
+    expect((await searchOf(NOTHING)).valuesOf(whatOf)).toEqual(["power centre"]);
+  });
+
+  it("are reduced to a smaller scope inside the same place, and to the shortest time that still breaks", async () => {
+    let isFound = false;
+    const { worst } = await searchOf(EVERYTHING, ({ kind, scope, for: length }) => {
+      isFound ||= kind === "power" && scope.centre === "a" && length === undefined;
+      return isFound && kind === "power" && length !== "1m" && String(Object.values(scope)).startsWith("a");
+    });
+    expect(worst?.failures).toMatchObject([{ scope: { node: "a-0" }, for: "5m" }]);
+  });
+});

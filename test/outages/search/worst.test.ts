@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { afterAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { searchWorstCase } from "../../../src/outages/search/worst.js";
+import { Workspace } from "../../app/cli/harness.js";
+import { nodePool, workloadOf, writeScenario } from "../../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** The only node runs the only pod, so each failure takes it. Failures begin from 1m24s to 3m, and the run ends at 5m. */
+async function worstOf(objectives: object[], horizon = "5m") {
+  const file = writeScenario(workspace, { a: [nodePool("web", 1)] }, [workloadOf("web", 1)], {
+    horizon,
+    objectives,
+  });
+  const [out, batches]: [string, number[]] = [`${file}-worst.yaml`, []];
+  const result = await searchWorstCase(file, {
+    tries: 3,
+    maxFailures: 1,
+    workers: 0,
+    out,
+    onBatch: (size) => batches.push(size),
+  });
+  return {
+    result,
+    batches,
+    study: result.kind === "found" ? parse(readFileSync(out, "utf8")).spec : undefined,
+  };
+}
+
+describe("the search for the worst case", () => {
+  const fullCapacity = (atMost: string) => ({ metric: "fullCapacity", of: "deployment/default/web", atMost });
+
+  it("needs an objective that holds without a failure", async () => {
+    await expect(worstOf([])).rejects.toThrow("expected objectives");
+    const { result, batches } = await worstOf([{ metric: "podsReady", atLeast: 2 }]);
+    expect([result.kind, batches]).toEqual(["missedWithoutFailure", []]);
+  });
+
+  it("lists the objectives that no schedule tested", async () => {
+    const evictions = { metric: "evictions", atMost: 9 };
+    const { result, batches } = await worstOf([
+      evictions,
+      { ...evictions, under: "anyNode" },
+      { ...evictions, under: "anyDrain" },
+    ]);
+    expect([result, batches]).toMatchObject([
+      { kind: "notFound", tried: 3, untested: [{ under: ["anyDrain"] }] },
+      [1],
+    ]);
+  });
+
+  it("writes the mildest failure as a study with a metric of the cluster", async () => {
+    const { result, study } = await worstOf([{ metric: "nodesReady", atLeast: 0.99 }]);
+    const failures = [{ kind: "power", scope: { node: "a-web-0" }, for: "1m" }];
+    expect(result).toMatchObject({ kind: "found", failures, detail: expect.stringContaining("nodesReady") });
+    expect(study).toMatchObject({ vary: { "spec.failures": [failures] }, primary: { metric: "nodesReady" } });
+    expect(Object.keys(study.vary)).toEqual(["spec.failures"]);
+  });
+
+  it("lets a longer run decide if the first one ended within the objective", async () => {
+    const { result, study } = await worstOf([fullCapacity("5m")]);
+    expect(result).toMatchObject({ kind: "found", failures: [{ for: "5m" }] });
+    expect(study.primary).toEqual({ metric: "podsPendingMax" });
+    // The failure lasts 5m, and the cluster settles 15m later.
+    const start = study.vary["spec.failures"][0][0].at;
+    expect(study.vary["spec.horizon"]).toEqual([`2${start}`]);
+  });
+});
