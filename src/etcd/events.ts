@@ -51,7 +51,7 @@ export type EtcdEvent = (typeof ETCD_EVENTS)[number];
 /** The part of a simulation that the etcd model uses. The simulation may have additional event kinds. */
 export type EtcdClock = Pick<
   Simulation<EtcdEvent>,
-  "now" | "schedule" | "after" | "kinds" | "idleUntil" | "nextTime" | "nextTimeExcept"
+  "now" | "until" | "schedule" | "after" | "kinds" | "idleUntil" | "nextTime" | "nextTimeExcept"
 >;
 
 /** Handlers for a subset of the etcd events. */

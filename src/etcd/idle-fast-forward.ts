@@ -58,11 +58,6 @@ export interface IdleGroup {
   /** The tick interval, which must be the same for all members. */
   readonly tickUs: Micros;
   /**
-   * Returns the time before which only ticks, heartbeats and their responses happen in the group (guarantee 1
-   * in the file header).
-   */
-  idleUntilUs(): Micros;
-  /**
    * Returns how many consecutive heartbeat rounds from now, up to `maxRounds`, are on time. A round is on
    * time if each heartbeat and its response together take less than one tick, whichever members are running.
    */
@@ -76,15 +71,17 @@ export interface IdleGroup {
 
 /**
  * Skips as many heartbeat rounds (one tick of every member) as are certain to be idle, and returns their
- * number. If it returns 0, the caller handles the leader's tick as usual.
+ * number. If it returns 0, the caller handles the leader's tick as usual. Before `idleUntilUs`, only ticks,
+ * heartbeats and their responses may happen in the group (guarantee 1 in the file header).
  */
 export function fastForwardIdle(
   group: IdleGroup,
   leader: RaftNode,
   followers: readonly IdleFollower[],
+  idleUntilUs: Micros,
 ): number {
   const { nowUs, tickUs } = group;
-  const maxRounds = roundsBefore(group.idleUntilUs() - nowUs, tickUs);
+  const maxRounds = roundsBefore(idleUntilUs - nowUs, tickUs);
   if (maxRounds < ROUNDS_MIN) return 0;
   const rounds = group.roundsOnTime(leader.id, maxRounds);
   if (rounds < ROUNDS_MIN) return 0;
@@ -111,7 +108,7 @@ export function fastForwardIdle(
  * Returns how many heartbeat rounds can be skipped so that the leader's next tick still comes strictly before
  * the end of `spanUs`. At the end of that span, another event may read the group's state.
  */
-function roundsBefore(spanUs: Micros, tickUs: Micros): number {
+export function roundsBefore(spanUs: Micros, tickUs: Micros): number {
   return Math.ceil(spanUs / tickUs) - 1;
 }
 

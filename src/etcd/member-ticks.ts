@@ -1,22 +1,33 @@
 /**
- * Schedules the members' ticks, and implements idle fast-forward (idle-fast-forward.ts) for a group on a TCP
- * network.
+ * Schedules the members' ticks, and implements idle fast-forward for a group on a TCP network. A connected
+ * group is described in idle-fast-forward.ts, and a partitioned one in steady-partition.ts.
  */
 import { present } from "../base/assert.js";
 import type { Micros } from "../base/units/time.js";
-import type { RaftNode } from "../raft/node.js";
-import type { MemberId } from "../raft/state.js";
+import type { MemberId, Role } from "../raft/state.js";
 import type { EtcdClock } from "./events.js";
 import { HeartbeatForecast, type HeartbeatLinks } from "./heartbeat-forecast.js";
-import { fastForwardIdle, type IdleFollower, type IdleGroup } from "./idle-fast-forward.js";
+import { fastForwardIdle, type IdleFollower, type IdleGroup, roundsBefore } from "./idle-fast-forward.js";
 import type { Member } from "./member/member.js";
 import type { Server } from "./member/server.js";
-import { type EtcdModel, type HostId, type MemberNumber, raftId } from "./model.js";
+import { dialTimeoutUs, type EtcdModel, type HostId, type MemberNumber, raftId } from "./model.js";
+import {
+  isRefusedBy,
+  type PartitionedLinks,
+  SETTLING_US,
+  type SteadyPartition,
+  skipCampaigns,
+  steadyPartitionOf,
+} from "./steady-partition.js";
 import type { Network } from "./tcp/types.js";
 
 /** What fast-forward needs from the network in addition to sockets. */
-export interface FastForwardNetwork extends Network, HeartbeatLinks {
+export interface FastForwardNetwork extends Network, HeartbeatLinks, PartitionedLinks {
+  readonly pathsDown: number;
+  readonly changedUs: Micros;
   isStale(kind: number, subject: number, detail: number): boolean;
+  isCutOff(kind: number, subject: number, hosts: readonly HostId[]): boolean;
+  skipRetries(untilUs: Micros, dialTimeoutUs: Micros): void;
 }
 
 interface Ticker {
@@ -40,9 +51,13 @@ export class MemberTicks implements IdleGroup {
   roundsSkipped = 0;
   readonly #clock: EtcdClock;
   readonly #network: FastForwardNetwork;
+  readonly #members: readonly Member[];
+  readonly #hosts: readonly HostId[];
   readonly #tickers: readonly Ticker[];
   readonly #forecast: HeartbeatForecast;
   readonly #skips: boolean;
+  readonly #skipsPartitions: boolean;
+  readonly #dialTimeoutUs: Micros;
   #scheduledCount = 0;
   /** A lower bound on the time of the next tick of any running process. */
   #firstTickUs = Number.POSITIVE_INFINITY;
@@ -51,7 +66,7 @@ export class MemberTicks implements IdleGroup {
     clock: EtcdClock,
     network: FastForwardNetwork,
     members: readonly Member[],
-    model: Pick<EtcdModel, "members" | "heartbeatUs">,
+    model: Pick<EtcdModel, "members" | "heartbeatUs" | "electionUs" | "skipsPartitions">,
     skips: boolean,
   ) {
     this.#clock = clock;
@@ -59,6 +74,10 @@ export class MemberTicks implements IdleGroup {
     this.tickUs = model.heartbeatUs;
     this.#forecast = new HeartbeatForecast(network, model);
     this.#skips = skips;
+    this.#skipsPartitions = model.skipsPartitions === true;
+    this.#dialTimeoutUs = dialTimeoutUs(model);
+    this.#members = members;
+    this.#hosts = model.members.map(({ host }) => host);
     this.#tickers = members.map((member) => ({ member, nextUs: 0, order: 0, isMissed: false }));
   }
 
@@ -86,7 +105,7 @@ export class MemberTicks implements IdleGroup {
       this.#scheduleTick(ticker, this.nowUs + this.tickUs);
       return;
     }
-    if (this.#skips && server.loop.node.role === "leader" && this.#fastForwardIdle(ticker)) return;
+    if (this.#skips && this.#beginsRounds(ticker) && this.#fastForward(ticker)) return;
     this.#scheduleTick(ticker, this.nowUs + this.tickUs);
     server.tick();
   }
@@ -99,31 +118,27 @@ export class MemberTicks implements IdleGroup {
     ticker.member.server?.tick();
   }
 
-  idleUntilUs(): Micros {
-    return this.#clock.idleUntil(this.#isIgnored);
-  }
-
   /**
-   * If the next event is the leader's tick and the group only exchanges heartbeats, returns the time at which
-   * something else may happen. The enclosing simulation need not advance the group before then. Returns
-   * undefined otherwise.
+   * If the next event is a tick and the group is idle, returns the time at which something else may happen.
+   * The enclosing simulation need not advance the group before then. Returns undefined otherwise.
    */
   nextActivityUs(): Micros | undefined {
-    const leader =
-      this.#skips && this.#clock.nextTime >= this.#firstTickUs ? this.#leaderTickingNext() : undefined;
-    return leader === undefined ? undefined : this.#nextActivityUnder(leader);
-  }
-
-  #nextActivityUnder(leader: Ticker): Micros | undefined {
     const { nextTime } = this.#clock;
-    const others = this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
-    const { node } = serverOf(leader).loop;
+    if (!this.#skips || nextTime < this.#firstTickUs) return undefined;
+    const first = this.#tickers.find((one) => one.nextUs === nextTime && this.#beginsRounds(one));
+    if (first === undefined) return undefined;
+    const partition = this.#steadyPartition(nextTime);
+    const isIgnored = partition === undefined ? this.#isIgnored : this.#isIgnoredInPartition;
+    if (first.member.role !== "leader")
+      return partition === undefined ? undefined : this.#clock.nextTimeExcept(isIgnored);
+    const followers =
+      partition === undefined ? this.#followersIfConnected(first) : this.#tickersOf(partition.followers);
+    const { node } = serverOf(first).loop;
     const isGroupIdle =
-      others.every((one) => one.nextUs <= nextTime + this.tickUs) &&
-      this.#canSkip(leader, others) &&
-      node.isIdleWith(others.map((one) => serverOf(one).loop.node));
+      followers?.every((one) => one.nextUs <= nextTime + this.tickUs && this.#hasIdleStreams(first, one)) ===
+        true && node.isIdleWith(followers.map((one) => serverOf(one).loop.node));
     if (!isGroupIdle) return undefined;
-    const otherUs = this.#clock.nextTimeExcept(this.#isIgnored);
+    const otherUs = this.#clock.nextTimeExcept(isIgnored);
     const maxRounds = Math.ceil((otherUs - nextTime) / this.tickUs);
     const rounds = this.roundsOnTime(node.id, maxRounds);
     return rounds === maxRounds ? otherUs : nextTime + rounds * this.tickUs;
@@ -145,25 +160,72 @@ export class MemberTicks implements IdleGroup {
   readonly #isIgnored = (kind: number, subject: number, detail: number): boolean =>
     kind === this.#clock.kinds["member-tick"] || this.#network.isStale(kind, subject, detail);
 
-  /** Returns the leader's ticker if the leader ticks at the time of the next event. */
-  #leaderTickingNext(): Ticker | undefined {
-    const timeUs = this.#clock.nextTime;
-    for (const ticker of this.#tickers)
-      if (ticker.nextUs === timeUs && ticker.member.server?.loop.node.role === "leader") return ticker;
-    return undefined;
+  readonly #isIgnoredInPartition = (kind: number, subject: number, detail: number): boolean =>
+    this.#isIgnored(kind, subject, detail) || this.#network.isCutOff(kind, subject, this.#hosts);
+
+  /** Whether skipped rounds can begin at this member's tick. Without a leader, any pre-candidate's will do. */
+  #beginsRounds({ member: { role } }: Ticker): boolean {
+    return role === "leader" || (role === "pre-candidate" && !this.#hasMemberIn("leader"));
   }
 
-  #fastForwardIdle(leader: Ticker): boolean {
-    if (this.idleUntilUs() <= this.nowUs + this.tickUs) return false;
-    const others = this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
-    if (!this.#canSkip(leader, others)) return false;
-    const { node } = serverOf(leader).loop;
-    const rounds = fastForwardIdle(this, node, others.map(followerOf));
+  #hasMemberIn(role: Role): boolean {
+    return this.#members.some((member) => member.role === role);
+  }
+
+  /** Skips as many rounds as possible, beginning with the current tick. Returns whether it skipped any. */
+  #fastForward(first: Ticker): boolean {
+    const rounds = this.#skipInPartition() || this.#skipWhileConnected(first);
     if (rounds === 0) return false;
     this.roundsSkipped += rounds;
+    const running = this.#tickers.filter(({ member }) => member.server !== undefined);
+    for (const ticker of running.sort((a, b) => a.order - b.order)) {
+      serverOf(ticker).skipTicks(rounds);
+      this.#scheduleTick(ticker, ticker.nextUs + rounds * this.tickUs);
+    }
+    return true;
+  }
+
+  #skipWhileConnected(first: Ticker): number {
+    if (first.member.role !== "leader") return 0;
+    const untilUs = this.#clock.idleUntil(this.#isIgnored);
+    if (untilUs <= this.nowUs + this.tickUs) return 0;
+    const followers = this.#followersIfConnected(first);
+    return followers === undefined ? 0 : this.#skipHeartbeats(first, followers, untilUs);
+  }
+
+  #skipInPartition(): number {
+    const { nowUs, tickUs } = this;
+    if (this.#clock.until - this.#dialTimeoutUs <= nowUs + tickUs) return 0;
+    const partition = this.#steadyPartition(nowUs);
+    if (partition === undefined) return 0;
+    const untilUs = this.#clock.idleUntil(this.#isIgnoredInPartition) - this.#dialTimeoutUs;
+    const { leader, followers } = partition;
+    const rounds =
+      leader === undefined
+        ? roundsBefore(untilUs - nowUs, tickUs)
+        : this.#skipHeartbeats(this.#ticker(leader.number), this.#tickersOf(followers), untilUs);
+    if (rounds <= 0) return 0;
+    skipCampaigns(partition, rounds, tickUs);
+    this.#network.skipRetries(nowUs + rounds * tickUs, this.#dialTimeoutUs);
+    return rounds;
+  }
+
+  #steadyPartition(atUs: Micros): SteadyPartition | undefined {
+    const network = this.#network;
+    if (!this.#skipsPartitions || atUs < network.changedUs + SETTLING_US) return undefined;
+    const isSplit = network.pathsDown > 0 || this.#hasMemberIn("pre-candidate");
+    return isSplit ? steadyPartitionOf(this.#members, network) : undefined;
+  }
+
+  /** Skips the heartbeats before `untilUs` if the leader and its followers are idle, and returns the rounds. */
+  #skipHeartbeats(leader: Ticker, followers: readonly Ticker[], untilUs: Micros): number {
+    if (!followers.every((one) => this.#hasIdleStreams(leader, one))) return 0;
+    const { node } = serverOf(leader).loop;
+    const rounds = fastForwardIdle(this, node, followers.map(followerOf), untilUs);
+    if (rounds === 0) return 0;
     const { tickUs } = this;
     const lastUs = this.nowUs + (rounds - 1) * tickUs;
-    for (const one of others) {
+    for (const one of followers) {
       const [from, to] = [leader.member.number, one.member.number];
       const respondedUs = lastUs + this.heartbeatDelayUs(node.id, raftId(to), rounds);
       const responseId = {
@@ -178,42 +240,33 @@ export class MemberTicks implements IdleGroup {
       serverOf(leader).peers.recordSkippedHeartbeats(to, rounds, tickUs, lastUs, respondedUs);
       serverOf(one).peers.recordSkippedHeartbeats(from, rounds, tickUs, respondedUs, respondedUs + backUs);
     }
-    for (const ticker of [leader, ...others].sort((a, b) => a.order - b.order)) {
-      const { server } = ticker.member;
-      present(server, "the member has no running process").skipTicks(rounds);
-      this.#scheduleTick(ticker, ticker.nextUs + rounds * tickUs);
-    }
-    return true;
+    return rounds;
   }
 
   /**
-   * Whether the peer connections allow heartbeats to be skipped. No member may be paused. The leader must
-   * have healthy streams to and from each running member, and no connection to a member that is down.
+   * Returns all other running members, or undefined if a member is paused, or if a heartbeat to a member that is
+   * down would change something.
    */
-  #canSkip(leader: Ticker, others: readonly Ticker[]): boolean {
-    if (this.#tickers.some(({ member }) => member.inbox.paused)) return false;
-    const { peers, loop } = serverOf(leader);
-    const from = leader.member.number;
-    for (const { member } of this.#tickers) {
-      const id = raftId(member.number);
-      if (member.number === from || loop.node.progress(id) === undefined) continue;
-      if (member.server === undefined && !(peers.isSilent(member.number) && isProbed(loop.node, id)))
-        return false;
+  #followersIfConnected(leader: Ticker): Ticker[] | undefined {
+    for (const member of this.#members) {
+      if (member.inbox.paused) return undefined;
+      if (member.server === undefined && !isRefusedBy(leader.member, member, this.#network)) return undefined;
     }
-    return others.every((one) => {
-      const to = one.member.number;
-      const back = serverOf(one).peers;
-      const link = [leader.member.model.host, one.member.model.host] as const;
-      // Bound the jitter of the responses by one tick, because a round with a slower heartbeat is never
-      // skipped.
-      const spreadUs = Math.min(this.#network.maxDelayUs(...link), this.tickUs);
-      return (
-        peers.isClean(to) &&
-        back.isClean(from) &&
-        peers.canSkipHeartbeats(to, this.tickUs, 0) &&
-        back.canSkipHeartbeats(from, this.tickUs, spreadUs)
-      );
-    });
+    return this.#tickers.filter((one) => one !== leader && one.member.server !== undefined);
+  }
+
+  /** Whether the streams between the two are healthy, and allow heartbeats and responses to be skipped. */
+  #hasIdleStreams(leader: Ticker, follower: Ticker): boolean {
+    const [from, to] = [leader.member, follower.member];
+    const [out, back] = [serverOf(leader).peers, serverOf(follower).peers];
+    // Bound the jitter of the responses by one tick, because a round with a slower heartbeat is never skipped.
+    const spreadUs = Math.min(this.#network.maxDelayUs(from.model.host, to.model.host), this.tickUs);
+    return (
+      out.isClean(to.number) &&
+      back.isClean(from.number) &&
+      out.canSkipHeartbeats(to.number, this.tickUs, 0) &&
+      back.canSkipHeartbeats(from.number, this.tickUs, spreadUs)
+    );
   }
 
   #scheduleTick(ticker: Ticker, atUs: Micros): void {
@@ -230,6 +283,10 @@ export class MemberTicks implements IdleGroup {
     return this.#ticker(id - 1).member.model.host;
   }
 
+  #tickersOf(members: readonly Member[]): Ticker[] {
+    return members.map(({ number }) => this.#ticker(number));
+  }
+
   #ticker(member: MemberNumber): Ticker {
     return present(this.#tickers[member], "unknown member number");
   }
@@ -241,10 +298,4 @@ function followerOf(ticker: Ticker): IdleFollower {
 
 function serverOf({ member }: Ticker): Server {
   return present(member.server, "the member has no running process");
-}
-
-/** Whether the leader is probing the member, and so sends it only heartbeats until it responds. */
-function isProbed(leader: RaftNode, id: MemberId): boolean {
-  const progress = leader.progress(id);
-  return progress?.state === "probe";
 }

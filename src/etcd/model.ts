@@ -106,6 +106,11 @@ export interface EtcdModel {
    * are the same, except that those heartbeats are not sent.
    */
   readonly skips?: boolean;
+  /**
+   * With `skips`, also skips the steady state of a group that is partitioned or has no quorum. The results are
+   * then the same only within a tolerance (steady-partition.ts).
+   */
+  readonly skipsPartitions?: boolean;
   readonly backgroundTraffic?: BackgroundTraffic;
 }
 
@@ -177,6 +182,11 @@ export const ETCD_MODEL_DEFAULTS = {
 /** Returns a member's Raft id, which is a positive integer. */
 export function raftId(member: MemberNumber): number {
   return member + 1;
+}
+
+/** Returns the timeout for dialling a peer. */
+export function dialTimeoutUs(model: Pick<EtcdModel, "electionUs">): Micros {
+  return ETCD_LIMITS.dialBaseUs + model.electionUs;
 }
 
 /** Returns etcd's request timeout: 5 s plus twice the election timeout (server/config). */

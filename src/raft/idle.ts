@@ -12,10 +12,13 @@
  * - the round trip of a heartbeat takes less than one tick;
  * - nothing else happens to any member;
  * - at the start and at the end, the leader is about to tick and no message is in flight.
+ *
+ * An outsider is a member that no leader reaches. Its ticks can be skipped too, if its campaigns change nothing.
  */
 import { assert } from "../base/assert.js";
 import { isVoter } from "./configuration.js";
 import type { RaftCore } from "./core.js";
+import { isInLease } from "./election.js";
 import type { Progress } from "./progress.js";
 import { NONE } from "./state.js";
 
@@ -83,6 +86,40 @@ export function skipTicksAsFollower(
     follower.electionElapsed < follower.config.electionTicks || !isVoter(follower.configuration, follower.id),
     `member ${follower.id} would have campaigned during the skipped ticks`,
   );
+}
+
+/**
+ * Returns true if an outsider changes nothing but its election timer, as long as it exchanges messages only
+ * with `neighbours`. Each of those must be such an outsider too, or a follower in an idle group.
+ *
+ * A voter must be a pre-candidate that too few members answer. A pre-vote round changes no term and keeps the
+ * election timeout, so the rounds repeat exactly. Without PreVote, each campaign raises the term and samples a
+ * new timeout, and must be simulated.
+ */
+export function staysOutside(core: RaftCore, neighbours: readonly RaftCore[]): boolean {
+  if (!hasNoPendingWork(core)) return false;
+  if (!isVoter(core.configuration, core.id)) return core.role === "follower";
+  if (core.role !== "pre-candidate" || neighbours.some((one) => one.term > core.term)) return false;
+  // Heartbeats renew the lease of a follower, so it ignores every request. A learner may be an outsider whose
+  // lease is running out.
+  const answering = [
+    core,
+    ...neighbours.filter((one) => !isInLease(one) || !isVoter(one.configuration, one.id)),
+  ];
+  const { progress } = core;
+  return (
+    core.quorumVote((i) => (includesMember(answering, progress[i] as Progress) ? "granted" : "none")) !==
+    "won"
+  );
+}
+
+/** Advances an outsider's election timer by `count` ticks, and returns the number of pre-vote rounds in them. */
+export function skipTicksAsOutsider(core: RaftCore, count: number): number {
+  core.electionElapsed += count;
+  if (core.role !== "pre-candidate") return 0;
+  const campaigns = Math.floor(core.electionElapsed / core.randomizedElectionTicks);
+  core.electionElapsed %= core.randomizedElectionTicks;
+  return campaigns;
 }
 
 /**

@@ -42,7 +42,14 @@ import { RaftCore } from "./core.js";
 import { describeCore } from "./describe.js";
 import { campaign, countOwnVote, forgetLeader, tickElection, tickHeartbeat } from "./election.js";
 import type { Effects, Input, RaftConfig } from "./host.js";
-import { isIdle, lastHeartbeatWithin, skipTicksAsFollower, skipTicksAsLeader } from "./idle.js";
+import {
+  isIdle,
+  lastHeartbeatWithin,
+  skipTicksAsFollower,
+  skipTicksAsLeader,
+  skipTicksAsOutsider,
+  staysOutside,
+} from "./idle.js";
 import type { LogView } from "./log.js";
 import { applyCommittedChanges, handleProposeChange } from "./membership.js";
 import type { Message } from "./messages.js";
@@ -396,6 +403,19 @@ export class RaftNode {
    */
   skipTicksAsFollower(count: number, ticksSinceHeartbeat: number | undefined): void {
     skipTicksAsFollower(this.#core, count, ticksSinceHeartbeat);
+  }
+
+  /**
+   * Whether this member, which no leader reaches, changes nothing but its election timer while it exchanges
+   * messages only with `neighbours`. See idle.ts for the conditions.
+   */
+  staysOutside(neighbours: readonly RaftNode[]): boolean {
+    return staysOutside(this.#core, RaftNode.#cores(neighbours));
+  }
+
+  /** Updates such a member as if `count` ticks had passed, and returns the number of its pre-vote rounds. */
+  skipTicksAsOutsider(count: number): number {
+    return skipTicksAsOutsider(this.#core, count);
   }
 
   /** Returns the full state as multi-line text. */

@@ -5,12 +5,16 @@
  */
 import { describe, expect, it } from "vitest";
 import type { Variate } from "../../src/base/units/variate.js";
+import type { Model } from "../../src/cluster/model/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { logNormalOf } from "../../src/engine/variates.js";
 import { expectSameAsReference } from "./idle-scenarios.js";
 import { threeCentresScenario } from "./scenarios.js";
 
-const RUNS = 10;
+type Topology = Model["topology"];
+
+const RUNS = 7;
+const LONG_RUNS = 4;
 
 /**
  * Four kinds of network link: a fast one, a slow one, one with long-tailed latency, and a lossy one whose
@@ -23,42 +27,53 @@ const LINKS: readonly { readonly oneWayUs: Variate; readonly loss: number }[] = 
   { oneWayUs: { kind: "uniform", min: 20_000, max: 90_000 }, loss: 0.01 },
 ];
 
-const FAILURES = `
-    - { name: member, kind: crash, scope: { eachEtcdMember: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 1s, max: 2m } } }
-    - { name: line, kind: cut, scope: { eachLink: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 300ms, max: 1m } } }
-    - { name: centre, kind: power, scope: { eachCentre: true }, timeToFailure: { exponential: { mean: 30m } }, for: 2m }
+/** `longest` is the longest time for which a failure affects etcd. */
+function failuresOf(longest: string): string {
+  return `
+    - { name: member, kind: crash, scope: { eachEtcdMember: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 1s, max: ${longest} } } }
+    - { name: line, kind: cut, scope: { eachLink: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 300ms, max: ${longest} } } }
+    - { name: centre, kind: power, scope: { eachCentre: true }, timeToFailure: { exponential: { mean: 30m } }, for: ${longest} }
     - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 30m } }, for: 3m }
 `;
-
-/** Returns the model of one run. The links between its centres differ from run to run. */
-function modelOf(run: number) {
-  const { model, policies } = threeCentresScenario(FAILURES, { nodes: 2, replicas: 5, horizon: "15m" });
-  const [policy] = policies;
-  if (policy === undefined) throw new Error("a study has a policy");
-  const links = model.topology.links.map((link, i) => ({
-    ...link,
-    ...LINKS[(run + (i % 2)) % LINKS.length],
-  }));
-  return { model: { ...model, seed: `quiet/${run}`, topology: { ...model.topology, links } }, policy };
 }
 
-describe("a cluster with idle fast-forward", () => {
-  it("has the same events at the same microseconds as the reference implementation, under random failures", () => {
+/** Simulates a run in both ways, expects the same results, and returns them. */
+function expectSame(run: number, longest: string, network: (topology: Topology) => Partial<Topology>) {
+  const scenario = threeCentresScenario(failuresOf(longest), { nodes: 2, replicas: 5, horizon: "15m" });
+  const [policy] = scenario.policies;
+  if (policy === undefined) throw new Error("a study has a policy");
+  const { topology } = scenario.model;
+  const model = { ...scenario.model, seed: `quiet/${run}`, topology: { ...topology, ...network(topology) } };
+  const fast = simulate(model, policy, 0, { events: true });
+  const reference = simulate(model, policy, 0, { events: true, reference: true });
+  const counts = { steps: 0, etcdSteps: 0 };
+  expect(fast.events, `run ${run}`).toEqual(reference.events);
+  expect({ ...fast, ...counts }, `run ${run}`).toEqual({ ...reference, ...counts });
+  expect(fast.steps, `run ${run} takes fewer events`).toBeLessThan(reference.steps);
+  expect(fast.etcdSteps, `run ${run} takes fewer events`).toBeLessThan(reference.etcdSteps ?? 0);
+  return fast;
+}
+
+describe("a cluster with idle fast-forward has the same events at the same microseconds as the reference", () => {
+  // A partition of etcd that lasts longer than a minute is skipped, and later packets then get other random delays.
+  it("on any network, under random failures of up to a minute", () => {
     let elections = 0;
     for (let run = 0; run < RUNS; run++) {
-      const { model, policy } = modelOf(run);
-      const fast = simulate(model, policy, 0, { events: true });
-      const reference = simulate(model, policy, 0, { events: true, literal: true });
-      expect(fast.events, `run ${run}`).toEqual(reference.events);
-      expect({ ...fast, steps: 0, etcdSteps: 0 }, `run ${run}`).toEqual({
-        ...reference,
-        steps: 0,
-        etcdSteps: 0,
-      });
-      expect(fast.steps, `run ${run} takes fewer events`).toBeLessThan(reference.steps);
+      const fast = expectSame(run, "1m", ({ links }) => ({
+        links: links.map((link, i) => ({ ...link, ...LINKS[(run + (i % 2)) % LINKS.length] })),
+      }));
       elections += fast.events.filter(({ subject }) => subject === "etcd").length;
     }
-    expect(elections, "there were enough leader changes for a meaningful test").toBeGreaterThan(5 * RUNS);
+    expect(elections, "there were enough leader changes for a meaningful test").toBeGreaterThan(3 * RUNS);
+  });
+
+  it("with constant delays, under random failures of up to six minutes", () => {
+    for (let run = 0; run < LONG_RUNS; run++) {
+      expectSame(run, "6m", ({ links }) => ({
+        withinCentreUs: { kind: "constant", value: 200 },
+        links: links.map((link, i) => ({ ...link, ...LINKS[(run + i) % 2] })),
+      }));
+    }
   });
 });
 

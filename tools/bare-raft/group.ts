@@ -163,12 +163,7 @@ export class BareGroup implements IdleGroup {
     return best;
   }
 
-  // The next three methods implement IdleGroup. Nothing outside the group can affect it, so its own event
-  // list shows how long it stays idle.
-
-  idleUntilUs(): Micros {
-    return this.#simulation.idleUntil(this.#isSkippable);
-  }
+  // The next two methods implement IdleGroup.
 
   roundsOnTime(leader: MemberId, maxRounds: number): number {
     let slowest = 0;
@@ -204,7 +199,9 @@ export class BareGroup implements IdleGroup {
 
   #fastForwardIdle(leader: Member): boolean {
     const followers = this.#members.filter((one) => one.running !== undefined && one !== leader);
-    const rounds = fastForwardIdle(this, leader.node, followers);
+    // Nothing outside the group can affect it, so its own event list shows how long it stays idle.
+    const idleUntilUs = this.#simulation.idleUntil(this.#isSkippable);
+    const rounds = fastForwardIdle(this, leader.node, followers, idleUntilUs);
     if (rounds === 0) return false;
     this.roundsSkipped += rounds;
     // Simultaneous events run in the order in which they were scheduled, so reschedule the ticks in their

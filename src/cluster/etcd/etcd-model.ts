@@ -24,6 +24,7 @@ export function etcdModelOf(model: Model, network: Pick<NetworkState, "path">, s
   const { etcd } = model.controlPlane;
   return {
     skips,
+    skipsPartitions: skips,
     // The spread comes second because V8 deoptimises code that reads an object whose literal begins with a
     // spread (docs/internals/performance.md).
     ...ETCD_MODEL_DEFAULTS,

@@ -4,9 +4,9 @@
  *
  * Simulating every Raft tick and heartbeat would dominate the run time, so the members have their own event
  * queue and clock. While they are busy, the cluster simulation wakes them for each event, so that effects are
- * observed at the right time. While the members only exchange heartbeats, they are not woken and their clock
- * falls behind. The next access brings them up to the current time, and their state after the idle period is
- * computed instead of simulated (`etcd/idle-fast-forward.ts`).
+ * observed at the right time. While the members only exchange heartbeats or retry in vain, they are not woken
+ * and their clock falls behind. The next access brings them up to the current time, and their state after the
+ * idle period is computed instead of simulated (`etcd/idle-fast-forward.ts`, `etcd/steady-partition.ts`).
  */
 import { present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
@@ -95,8 +95,9 @@ export class EtcdMembers implements Etcd, NestedSimulation {
       internalEvent: (member, what) => {
         if (what === "snapshotInstalled") this.#installed.push(member);
       },
-      role: () => {
-        this.#changed = true;
+      role: (_, role, before) => {
+        // A repeated campaign changes nothing for the cluster, and fast-forward may skip it.
+        if (role !== before) this.#changed = true;
       },
       leader: () => {
         this.#changed = true;

@@ -6,7 +6,7 @@
 import { assert, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { InstallSnapshot, Message } from "../../raft/messages.js";
-import { ETCD_LIMITS, type EtcdModel, type HostId, type MemberNumber } from "../model.js";
+import { dialTimeoutUs, ETCD_LIMITS, type EtcdModel, type HostId, type MemberNumber } from "../model.js";
 import type { HeartbeatId, Network, Socket, SocketOwner } from "../tcp/types.js";
 import { Pipeline, POST_IDLE_TIMEOUT_US, PostServer, SnapshotPost } from "./pipeline.js";
 import {
@@ -21,7 +21,7 @@ import {
 } from "./protocol.js";
 import { StreamReader, StreamWriter } from "./stream.js";
 import type { PeerTimers } from "./timers.js";
-import type { PeerTransport, PeerUpcalls } from "./types.js";
+import type { Backlog, PeerTransport, PeerUpcalls } from "./types.js";
 
 export interface HttpPeersSetup {
   readonly network: Network;
@@ -61,7 +61,7 @@ export class HttpPeers implements PeerTransport {
   constructor(setup: HttpPeersSetup) {
     const { network, timers, model, self, host, upcalls } = setup;
     this.#network = network;
-    const dialUs = ETCD_LIMITS.dialBaseUs + model.electionUs;
+    const dialUs = dialTimeoutUs(model);
     this.#context = {
       get nowUs() {
         return timers.nowUs;
@@ -154,6 +154,14 @@ export class HttpPeers implements PeerTransport {
     return this.#peers.get(member)?.isSilent === true;
   }
 
+  backlogTo(member: MemberNumber): Backlog {
+    return this.#peers.get(member)?.backlog ?? "none";
+  }
+
+  recordSkippedWhileStalled(member: MemberNumber, count: number, bytes: number, forUs: Micros): void {
+    this.#peers.get(member)?.writer("message").recordSkippedWhileStalled(count, bytes, forUs);
+  }
+
   /** Accepts a connection that a peer dialled and returns its handler. */
   accept(socket: Socket, purpose: NonNullable<unknown>): SocketOwner {
     assert(isPeerPurpose(purpose), "the connection was not dialled by a peer's transport");
@@ -229,6 +237,12 @@ class Peer {
       this.#snapshots.size === 0 &&
       this.status.sinceUs === undefined
     );
+  }
+
+  get backlog(): Backlog {
+    const { backlog } = this.#pipeline;
+    // While there is a stream, no new message enters the pipeline, so it does not stay full.
+    return backlog === "full" && this.#messages.isWorking ? "some" : backlog;
   }
 
   get isClean(): boolean {

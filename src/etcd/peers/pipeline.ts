@@ -17,6 +17,7 @@ import {
   REQUEST_HEADER_BYTES,
   RESPONSE_HEADER_BYTES,
 } from "./protocol.js";
+import type { Backlog } from "./types.js";
 
 /**
  * Maximum concurrent requests to one peer (connPerPipeline in rafthttp) and maximum queued messages
@@ -56,6 +57,11 @@ export class Pipeline {
   /** Whether there is no request in flight and no connection. */
   get isIdle(): boolean {
     return this.#busyWorkers === 0 && this.#connections.size === 0;
+  }
+
+  get backlog(): Backlog {
+    if (this.#busyWorkers < WORKERS) return "none";
+    return this.#waiting.length >= BUFFER - WORKERS ? "full" : "some";
   }
 
   /** Returns false if the buffer is full. */

@@ -91,6 +91,18 @@ export class StreamWriter {
     this.#socket?.recordSkipped(messages, everyUs, lastUs, arriveUs);
   }
 
+  /**
+   * Adds the bytes of skipped messages and link heartbeats to a stalled stream. If they fill the send buffer, a
+   * write would have timed out during the skipped period.
+   */
+  recordSkippedWhileStalled(messages: number, bytes: number, forUs: Micros): void {
+    const socket = this.#socket;
+    if (socket?.isStalled !== true) return;
+    const pings = Math.round(forUs / ETCD_LIMITS.streamHeartbeatUs);
+    socket.sendPadding(messages * (bytes + FRAME_BYTES) + pings * LINK_HEARTBEAT_BYTES);
+    if (messages > 0 && this.#isFull()) this.#context.after(0, () => this.#timeOut(socket));
+  }
+
   /** Attaches a connection from the peer's reader, replacing the previous one. */
   attach(socket: Socket): void {
     this.#socket?.close();
@@ -168,13 +180,14 @@ export class StreamWriter {
         this.#blockedSinceUs = this.#context.nowUs;
       }
       if (this.#blocked.length === 0) return;
-      if (this.#context.nowUs - this.#blockedSinceUs < WRITE_TIMEOUT_US) {
-        this.#retryBlockedLater(socket);
-        return;
-      }
-      socket.close();
-      this.#disconnect();
+      if (this.#context.nowUs - this.#blockedSinceUs < WRITE_TIMEOUT_US) this.#retryBlockedLater(socket);
+      else this.#timeOut(socket);
     });
+  }
+
+  #timeOut(socket: Socket): void {
+    socket.close();
+    this.closed(socket);
   }
 
   #disconnect(): void {

@@ -25,6 +25,12 @@ export interface PeerUpcalls {
   removed?(): void;
 }
 
+/**
+ * How many messages wait to be sent as individual HTTP requests. With "none", a new one starts at once. With
+ * "full", a new one is dropped unless a request has just ended.
+ */
+export type Backlog = "none" | "some" | "full";
+
 /** The transport of one process, with the same lifetime as the process. */
 export interface PeerTransport {
   /** Dials the streams from all known peers. */
@@ -65,6 +71,12 @@ export interface PeerTransport {
    * change nothing.
    */
   isSilent(member: MemberNumber): boolean;
+  backlogTo(member: MemberNumber): Backlog;
+  /**
+   * If the message stream to the member is stalled, updates it after idle fast-forward has skipped a period of
+   * `forUs`, in which `count` messages of size `bytes` would have been sent.
+   */
+  recordSkippedWhileStalled(member: MemberNumber, count: number, bytes: number, forUs: Micros): void;
   /** Number of peers that are currently connected. */
   readonly activePeers: number;
   /** Returns the time since which the member has been connected, or undefined if it is not connected. */

@@ -151,6 +151,15 @@ export class TcpEndpoint implements Socket {
     return this.isHealthy && !this.#isStalled;
   }
 
+  /**
+   * Whether a path is down, and no retransmission can deliver anything. If only the ACKs are lost, the oldest
+   * unacknowledged segment can still arrive once.
+   */
+  get isCutOff(): boolean {
+    if (!this.path.isUp) return true;
+    return !this.reversePath.isUp && (this.#queue.next === undefined || !this.#queue.isHeadMissing);
+  }
+
   get unacknowledgedBytes(): number {
     this.#dropAcknowledged(this.#kernel.clock.now);
     return this.#queue.bytes;
@@ -178,6 +187,10 @@ export class TcpEndpoint implements Socket {
     assert(periodUs > 0, "the ping period must be positive");
     this.pings.start(periodUs, startUs, bytes);
     if (!this.isClean) this.pings.armNext(this.#kernel.clock.now);
+  }
+
+  sendPadding(bytes: number): void {
+    this.push(PING, bytes, undefined);
   }
 
   canSkip(everyUs: Micros, spreadUs: Micros): boolean {

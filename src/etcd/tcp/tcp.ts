@@ -15,7 +15,7 @@ import type { RandomStreams } from "../../engine/random.js";
 import type { EtcdClock, EtcdHandlers } from "../events.js";
 import type { EtcdModel, HostId, PathModel } from "../model.js";
 import { Connections } from "./connections.js";
-import type { Kernel, TcpCounters } from "./endpoint.js";
+import type { Kernel, TcpCounters, TcpEndpoint } from "./endpoint.js";
 import { Handshakes } from "./handshake.js";
 import { KeepAlive } from "./keep-alive.js";
 import { EndpointState, EndpointTimer } from "./kernel.js";
@@ -44,6 +44,10 @@ export class TcpNetwork implements Network {
   };
   /** Incremented whenever the delay or loss of a path changes. */
   pathChanges = 0;
+  /** The number of paths that carry no packets. */
+  pathsDown = 0;
+  /** The last time at which a path went up or down, or a host began or ceased to accept dials. */
+  changedUs: Micros = 0;
   readonly #clock: EtcdClock;
   readonly #hosts: number;
   /** The path between each pair of hosts, at index (sending host) × (number of hosts) + (receiving host). */
@@ -54,6 +58,8 @@ export class TcpNetwork implements Network {
   readonly #handshakes: Handshakes;
   readonly #refused: RefusedDials;
   #lastGeneration = 0;
+  /** See {@link skipRetries}. */
+  #skipped = { untilUs: 0, dialTimeoutUs: 0 };
 
   constructor(clock: EtcdClock, model: Pick<EtcdModel, "hosts" | "paths">, streams: RandomStreams) {
     const hosts = model.hosts.length;
@@ -115,6 +121,7 @@ export class TcpNetwork implements Network {
   }
 
   listen(host: HostId, listener: Listener): void {
+    this.changedUs = this.#clock.now;
     this.#refused.stopSkipping(({ path }) => path.to === host);
     this.#handshakes.listen(host, listener);
   }
@@ -144,6 +151,7 @@ export class TcpNetwork implements Network {
   }
 
   #endProcess(host: HostId): void {
+    this.changedUs = this.#clock.now;
     this.#refused.cancelFrom(host);
     this.#handshakes.exit(host);
   }
@@ -165,11 +173,13 @@ export class TcpNetwork implements Network {
    * connections are not affected.
    */
   blockDials(host: HostId): void {
+    this.changedUs = this.#clock.now;
     this.#handshakes.blockDials(host);
   }
 
   /** Undoes one call of {@link blockDials}. */
   unblockDials(host: HostId): void {
+    this.changedUs = this.#clock.now;
     this.#refused.stopSkipping(({ path }) => path.to === host || path.from === host);
     this.#handshakes.unblockDials(host);
   }
@@ -201,6 +211,8 @@ export class TcpNetwork implements Network {
     const carries =
       path.partitions === 0 && this.#isPowered[path.from] === true && this.#isPowered[path.to] === true;
     if (carries === path.isUp) return;
+    this.changedUs = this.#clock.now;
+    this.pathsDown += carries ? -1 : 1;
     this.#stopSkippingDials(path);
     if (carries) this.#bringUp(path);
     else this.#bringDown(path);
@@ -247,6 +259,11 @@ export class TcpNetwork implements Network {
     return this.#path(from, to).isUp;
   }
 
+  /** Whether a dial that reaches the other host is accepted. */
+  acceptsDials(from: HostId, to: HostId): boolean {
+    return this.#handshakes.acceptsDials(this.#path(from, to));
+  }
+
   /**
    * Returns the network delay of the heartbeat or heartbeat response with this id. The delay is the same
    * whether the message is simulated or idle fast-forward skips it.
@@ -287,6 +304,35 @@ export class TcpNetwork implements Network {
     return kind === kinds["tcp-arrive"] && endpoints[subject]?.isExpecting(detail) !== true;
   }
 
+  // Idle fast-forward during a partition (steady-partition.ts).
+
+  /** Whether an event is a timer of a connection between two of `hosts` that cannot deliver anything. */
+  isCutOff(kind: number, subject: number, hosts: readonly HostId[]): boolean {
+    if (kind !== this.#clock.kinds["tcp-timer"]) return false;
+    const endpoint = this.#connections.endpoints[Math.floor(subject / TIMERS)];
+    return endpoint?.isCutOff === true && hosts.includes(endpoint.local) && hosts.includes(endpoint.remote);
+  }
+
+  /**
+   * Skips the pings and the repeated dials before `untilUs`. Each dial that is in progress must be one that
+   * times out after `dialTimeoutUs` and is repeated at once, or one that has no effect. No path may change until
+   * `dialTimeoutUs` after `untilUs`, by when every dial has been replaced by one that is simulated.
+   */
+  skipRetries(untilUs: Micros, dialTimeoutUs: Micros): void {
+    this.#skipped = { untilUs, dialTimeoutUs };
+  }
+
+  /** Postpones a repeating timer by whole periods, so that it keeps its phase. Returns false for other timers. */
+  #skipRetry(endpoint: TcpEndpoint, timer: number): boolean {
+    const { now } = this.#clock;
+    const { untilUs, dialTimeoutUs } = this.#skipped;
+    if (timer === EndpointTimer.PING) endpoint.pings.armNext(untilUs);
+    else if (timer === EndpointTimer.DIAL_TIMEOUT)
+      endpoint.timers.arm(timer, now + Math.ceil((untilUs - now) / dialTimeoutUs) * dialTimeoutUs);
+    else return timer === EndpointTimer.SYN_RETRY;
+    return true;
+  }
+
   // Event handling.
 
   #makeKernel(): Kernel {
@@ -312,6 +358,7 @@ export class TcpNetwork implements Network {
     const timer = subject % TIMERS;
     const endpoint = this.#connections.endpoints[(subject - timer) / TIMERS];
     if (endpoint === undefined || !endpoint.timers.expire(timer, generation)) return;
+    if (this.#clock.now < this.#skipped.untilUs && this.#skipRetry(endpoint, timer)) return;
     switch (timer) {
       case EndpointTimer.RETRANSMIT:
         endpoint.retransmit();

@@ -34,6 +34,8 @@ export interface Socket {
    * other endpoint's owner never sees the pings, and they cost no events while the connection is healthy.
    */
   startPings(periodUs: Micros, startUs: Micros, bytes: number): void;
+  /** Sends `bytes` that the other endpoint's owner never sees, in place of items that were not simulated. */
+  sendPadding(bytes: number): void;
   /**
    * Whether unacknowledged data may have been lost, so that new data may have to wait for a retransmission to
    * succeed.

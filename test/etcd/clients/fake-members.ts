@@ -46,6 +46,8 @@ class FakeSocket implements Socket {
 
   recordSkipped(): void {}
 
+  sendPadding(): void {}
+
   send(item: NonNullable<unknown>, bytes: number): void {
     if (!this.isOpen) throw new Error("sent on a socket that is not open");
     this.bytes.push(bytes);
