@@ -2,7 +2,7 @@ import { runInNewContext } from "node:vm";
 import { describe, expect, test } from "vitest";
 import { faultsIn, sample } from "../../tools/faults/faults.js";
 import { type PlantedFault, withSwitches } from "../../tools/faults/plant.js";
-import { catchFaults, type Run, type TestFile } from "../../tools/faults/search.js";
+import { catchFaults, type Run, type Target, type TestFile } from "../../tools/faults/search.js";
 
 function planted(source: string): PlantedFault[] {
   return faultsIn("src/a.ts", source).map((fault, id) => ({ ...fault, id }));
@@ -52,24 +52,31 @@ describe("the switches", () => {
   });
 });
 
-test("a fault is caught only if it fails a test file by itself", async () => {
+test("a fault is caught only if it fails a test by itself", async () => {
   const faults = planted("a(); b(); c(); d(); e(); f();");
   const file = (path: string, affectedBy: number[]): TestFile => ({
     path,
     seconds: 1,
     affectedBy: new Set(affectedBy),
   });
-  const files = [file("near", [0]), file("far", []), file("pair", [3, 4])];
-  const failsWith: Record<string, number[][]> = { near: [[0]], far: [[1], [5]], pair: [[3, 4]] };
-  const run: Run = async (some, on) => {
+  const files = [file("near", [0]), file("far", []), file("pair", [3, 4]), file("ordered", [2])];
+  /** The sets of faults with which the test of each file fails. That of `ordered` also fails if it runs alone. */
+  const failsWith: Record<string, number[][]> = {
+    near: [[0]],
+    far: [[1], [5]],
+    pair: [[3, 4]],
+    ordered: [[2, 3]],
+  };
+  const run: Run = async (targets, on) => {
     const isOn = (id: number): boolean => on.some((fault) => fault.id === id);
-    const failed = some.find(({ path }) => failsWith[path]?.some((ids) => ids.every(isOn)));
-    if (failed === undefined) return { passed: some };
-    return { passed: some.slice(0, some.indexOf(failed)), failure: { file: failed, reason: "" } };
+    const fails = ({ file: { path }, testId }: Target): boolean =>
+      (path === "ordered" && testId !== undefined) ||
+      failsWith[path]?.some((ids) => ids.every(isOn)) === true;
+    return targets.filter(fails).map((target) => ({ ...target, testId: "1", reason: "" }));
   };
   const caught: string[] = [];
-  const survivors = await catchFaults(faults, files, run, ({ id }, { file }) =>
-    caught.push(`${id} ${file.path}`),
+  const survivors = await catchFaults(faults, files, run, ({ id }, failure) =>
+    caught.push(`${id} ${failure.file.path}`),
   );
   expect(caught).toEqual(["0 near", "1 far", "5 far"]);
   expect(survivors.map(({ id }) => id)).toEqual([2, 3, 4]);

@@ -62,8 +62,8 @@ process.chdir(copy);
 buildCopy();
 
 const suite = await Suite.open(program.args);
-const files = await suite.record((path, reason) =>
-  console.log(`Left out ${path}, which fails without a fault: ${reason}`),
+const files = await suite.record(({ file, reason }) =>
+  console.log(`Left out ${file.path}, which fails without a fault: ${reason}`),
 );
 if (files.length === 0) program.error("No test file passes without a fault.");
 console.log(`${files.length} test files pass without a fault.`);

@@ -1,11 +1,11 @@
 /**
- * Finds, for each fault, a test file that fails with that fault alone.
+ * Finds, for each fault, a test that fails with that fault alone.
  *
- * Running the whole suite for each fault would take a day. Instead, each fault is first tried on a few cheap test files
+ * Running the whole suite for each fault would take hours. Instead, each fault is first tried on a few cheap test files
  * that it is known to affect, which catches most. The remaining faults are switched on together for all test files, and
- * are separated only for a file that fails. One of them can hide another, so the number caught is a lower bound.
+ * are separated only for a test that fails. One of them can hide another, so the number caught is a lower bound.
  */
-import { basename, dirname } from "node:path";
+import { dirname } from "node:path";
 import type { PlantedFault } from "./plant.js";
 
 export interface TestFile {
@@ -15,23 +15,27 @@ export interface TestFile {
   readonly affectedBy: ReadonlySet<number>;
 }
 
-export interface Failure {
+/** One test, or without `testId` a whole file. */
+export interface Target {
   readonly file: TestFile;
-  /** The title of the failed test, or what else went wrong. */
+  readonly testId?: string;
+}
+
+export interface Failure extends Target {
+  /** The title of the test, or what else went wrong. */
   readonly reason: string;
 }
 
-/** Runs the files with the faults switched on, until one fails. */
-export type Run = (
-  files: readonly TestFile[],
-  faults: readonly PlantedFault[],
-) => Promise<{ passed: readonly TestFile[]; failure?: Failure }>;
+/** Runs the targets in a new process, with these faults switched on. */
+export type Run = (targets: readonly Target[], faults: readonly PlantedFault[]) => Promise<Failure[]>;
 
-const FIRST_TRIES = 2;
+/** The first try of a fault has at most so many files, which together take at most so long. */
+const FIRST_TRY = { files: 4, seconds: 2 };
 
-/** Files share a process up to this duration, because loading the modules takes longer than most files do. */
-const BATCH_SECONDS = 30;
+/** Later, files share a process up to this duration, because loading the modules takes longer than most files do. */
+const BATCH_SECONDS = 40;
 
+/** Returns the faults that survive. */
 export async function catchFaults(
   faults: readonly PlantedFault[],
   files: readonly TestFile[],
@@ -39,58 +43,71 @@ export async function catchFaults(
   onCaught: (fault: PlantedFault, failure: Failure) => void,
 ): Promise<PlantedFault[]> {
   const survivors = new Set(faults);
-  const catchOneOf = async (suspects: readonly PlantedFault[], file: TestFile): Promise<boolean> => {
+  const catchOneOf = async (
+    suspects: readonly PlantedFault[],
+    targets: readonly Target[],
+  ): Promise<boolean> => {
     const [first] = suspects;
     if (first === undefined) return false;
-    const { failure } = await run([file], suspects);
+    const [failure] = await run(targets, suspects);
     if (failure === undefined) return false;
     if (suspects.length > 1) {
       const half = suspects.length >> 1;
-      return (await catchOneOf(suspects.slice(0, half), file)) || catchOneOf(suspects.slice(half), file);
+      return (
+        (await catchOneOf(suspects.slice(0, half), targets)) || catchOneOf(suspects.slice(half), targets)
+      );
     }
     survivors.delete(first);
     onCaught(first, failure);
     return true;
   };
-
-  for (const fault of faults)
-    for (const file of mostPromising(fault, files)) if (await catchOneOf([fault], file)) break;
-
-  const waiting = new Set(files.toSorted((a, b) => a.seconds - b.seconds));
-  while (waiting.size > 0 && survivors.size > 0) {
-    const { passed, failure } = await run(nextBatch(waiting), [...survivors]);
-    for (const file of passed) waiting.delete(file);
-    if (failure === undefined) continue;
-    const { file } = failure;
+  const explain = async ({ file, ...test }: Failure): Promise<boolean> => {
+    // A test that needs the tests before it fails by itself even without a fault.
+    const isIndependent = test.testId !== undefined && (await run([{ file, ...test }], [])).length === 0;
+    const targets = [isIndependent ? { file, ...test } : { file }];
     const likely = [...survivors].filter(({ id }) => file.affectedBy.has(id));
     // Constants and shared fixtures are computed once in a process, so only the first file that uses them records them.
     const others = [...survivors].filter(({ id }) => !file.affectedBy.has(id));
-    // After a catch the file runs again, because it may catch another fault too.
-    if (!(await catchOneOf(likely, file)) && !(await catchOneOf(others, file))) waiting.delete(file);
+    return (await catchOneOf(likely, targets)) || catchOneOf(others, targets);
+  };
+
+  const cheapestFirst = files.toSorted((a, b) => a.seconds - b.seconds);
+  for (const fault of faults) await catchOneOf([fault], firstTry(fault, cheapestFirst));
+  for (let targets of batchesOf(cheapestFirst)) {
+    while (survivors.size > 0) {
+      const [first, ...others] = await run(targets, [...survivors]);
+      if (first === undefined) break;
+      // After a catch the test runs again, because it may catch another fault too.
+      targets = (await explain(first)) ? [first, ...others] : others;
+    }
   }
   return [...survivors];
 }
 
-/** Prefers the test file with the source's name, then those of its folder, and then the cheapest. */
-function mostPromising({ id, path }: PlantedFault, files: readonly TestFile[]): TestFile[] {
+/** Prefers the test files of the source's folder. */
+function firstTry({ id, path }: PlantedFault, cheapestFirst: readonly TestFile[]): Target[] {
   const folder = dirname(path).replace(/^src/, "test");
-  const distance = (file: TestFile): number => {
-    if (!file.path.startsWith(folder)) return 2;
-    return basename(file.path, ".test.ts") === basename(path, ".ts") ? 0 : 1;
-  };
-  return files
+  const isNear = (file: TestFile): number => Number(file.path.startsWith(folder));
+  const affected = cheapestFirst
     .filter(({ affectedBy }) => affectedBy.has(id))
-    .sort((a, b) => distance(a) - distance(b) || a.seconds - b.seconds)
-    .slice(0, FIRST_TRIES);
+    .sort((a, b) => isNear(b) - isNear(a));
+  const chosen: Target[] = [];
+  for (const file of affected)
+    if (chosen.length < FIRST_TRY.files && secondsOf(chosen) + file.seconds <= FIRST_TRY.seconds)
+      chosen.push({ file });
+  return chosen;
 }
 
-function nextBatch(waiting: Iterable<TestFile>): TestFile[] {
-  const batch: TestFile[] = [];
-  let seconds = 0;
-  for (const file of waiting) {
-    batch.push(file);
-    seconds += file.seconds;
-    if (seconds >= BATCH_SECONDS) break;
+function batchesOf(files: readonly TestFile[]): Target[][] {
+  const batches: Target[][] = [];
+  for (const file of files) {
+    const last = batches.at(-1);
+    if (last === undefined || secondsOf(last) >= BATCH_SECONDS) batches.push([{ file }]);
+    else last.push({ file });
   }
-  return batch;
+  return batches;
+}
+
+export function secondsOf(targets: readonly Target[]): number {
+  return [...new Set(targets.map(({ file }) => file))].reduce((sum, { seconds }) => sum + seconds, 0);
 }
