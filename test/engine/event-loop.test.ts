@@ -1,4 +1,4 @@
-/** Tests the parts of the event loop that fast paths use: nested simulations, skipping, progress and paused processes. */
+/** Tests the parts of the event loop that fast paths use: nested simulations, idle periods, progress and paused processes. */
 import { describe, expect, it } from "vitest";
 import { Inbox } from "../../src/engine/paused-process.js";
 import {
@@ -47,15 +47,15 @@ describe("the event loop", () => {
     expect(() => sim.run(3)).toThrow(StepLimitError);
   });
 
-  it("is idle until the next event that matters or the end of the run, and can skip to that end", () => {
+  it("is idle until the next event that matters or the end of the run", () => {
     const { sim, log } = simulationOf([1, 2, 3, 50]);
     const idle: number[] = [];
     sim.observe(() => {
       idle.push(...[1, 2].map((last) => sim.idleUntil((_, subject) => subject <= last)));
-      sim.skipToEnd();
+      sim.stop();
     });
     sim.run(10);
-    expect([idle, log, sim.now]).toEqual([[3, 10], ["1"], 10]);
+    expect([idle, log, sim.now]).toEqual([[3, 10], ["1"], 1]);
   });
 
   it("reports its progress after every 8,192 events", () => {
