@@ -70,6 +70,14 @@ runs:
         cd "$GITHUB_ACTION_PATH"
         [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --no-audit --no-fund
 
+    # Node.js 24 simulates fastest. This action runs on the runner's own copy of it. Unlike setup-node, it downloads
+    # nothing and does not change the Node.js of the job's later steps.
+    - name: Find Node.js 24
+      continue-on-error: true
+      uses: actions/github-script@v8
+      with:
+        script: core.exportVariable("SEATRIAL_ACTION_NODE", process.execPath)
+
     # The key is a prefix of the saved ones, so the newest of those is restored.
     - name: Restore the results of earlier trials
       if: ${{ inputs.cache == 'true' }}
@@ -97,7 +105,8 @@ runs:
         SEATRIAL_INPUT_CACHE: ${{ inputs.cache }}
         SEATRIAL_INPUT_SUMMARY: ${{ inputs.summary }}
         SEATRIAL_INPUT_UPLOAD_SARIF: ${{ inputs.upload-sarif }}
-      run: node "$GITHUB_ACTION_PATH/tools/action/main.mjs"
+      run: |
+        "${SEATRIAL_ACTION_NODE:-node}" "$GITHUB_ACTION_PATH/tools/action/main.mjs"
 
     # actions/cache itself saves nothing after a failed check. A saved cache is immutable, so each needs a new key.
     - name: Save the results of the trials

@@ -164,6 +164,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/execution/size-limits.ts",
     "experiments/runner/records.ts",
     "app/cli/trial-cache.ts",
+    "app/cli/v8-flags.ts",
   ],
   "node:zlib": [
     "check/repository/render/archive.ts",

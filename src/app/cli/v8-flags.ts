@@ -1,0 +1,38 @@
+/**
+ * Tunes V8's optimising compiler for the command line. A study runs over a thousand functions often enough to have
+ * them optimised, again in each worker, and by default that takes a third of the CPU time. The flags below make V8
+ * wait longer and inline less. They hold for the whole process, worker threads included, so the library never sets them.
+ */
+import { setFlagsFromString } from "node:v8";
+
+const LESS_INLINING = "--max-inlined-bytecode-size-cumulative=150";
+
+/**
+ * The flags by version of V8, which is fixed for each major version of Node.js. V8 prints an error for a flag that it
+ * does not know, so a version gets only flags that were measured on it. Node.js 24 gained nothing from them.
+ */
+const FLAGS: Readonly<Record<string, readonly string[]>> = {
+  // Node.js 20
+  "11.3": [LESS_INLINING, "--interrupt-budget=250000"],
+  // Node.js 22
+  "12.4": [LESS_INLINING, "--invocation-count-for-turbofan=6000"],
+};
+
+export function tuneV8(): void {
+  const userOptions = [...process.execArgv, process.env.NODE_OPTIONS ?? ""].join(" ");
+  for (const flag of v8FlagsFor(process.versions.v8, userOptions)) setFlagsFromString(flag);
+}
+
+/** Returns the flags for this version of V8, without those that the user's options for Node.js set. */
+export function v8FlagsFor(version: string, userOptions: string): string[] {
+  const given = new Set(userOptions.split(/\s+/).map(nameOf));
+  // V8 aborts if a frozen flag is changed.
+  if (given.has("freeze-flags-after-init")) return [];
+  const flags = FLAGS[version.split(".", 2).join(".")] ?? [];
+  return flags.filter((flag) => !given.has(nameOf(flag)));
+}
+
+/** V8 accepts one or two dashes before a name, and underscores within it. */
+function nameOf(flag: string): string {
+  return flag.replace(/^-+|=.*/g, "").replaceAll("_", "-");
+}
