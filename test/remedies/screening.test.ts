@@ -63,7 +63,7 @@ describe("screening", () => {
     expect(remainderTexts(screened)).toContain(
       "No clear gain: entryFailover 50s -> 20s. Simulated only under c-lost.",
     );
-    expect(improvementsCsv(screened)[0]?.rows.flat()).toContain("Simulated only under c-lost.");
+    expect([...(improvementsCsv(screened)[0]?.rows ?? [])].flat()).toContain("Simulated only under c-lost.");
     expect(remainderTexts(reference).join()).not.toContain("only under");
   });
 });
