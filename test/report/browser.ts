@@ -6,10 +6,12 @@ import axe from "axe-core";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, afterEach, expect } from "vitest";
 
-const browserFile = (process.env.PATH ?? "")
-  .split(delimiter)
-  .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)))
-  .find((file) => existsSync(file));
+/** The headless shell is preferred. It has no browser window to build, so it opens a page in a third of the time. */
+const BROWSERS = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
+const folders = (process.env.PATH ?? "").split(delimiter);
+const browserFile = BROWSERS.flatMap((name) => folders.map((folder) => join(folder, name))).find((file) =>
+  existsSync(file),
+);
 
 /** For `describe.skipIf`. */
 export const NO_BROWSER = browserFile === undefined;

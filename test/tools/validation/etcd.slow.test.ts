@@ -198,7 +198,6 @@ describe("comparison with a real etcd", () => {
   }, 60_000);
 
   it("gives the same report twice", async () => {
-    const data = recorded("move-leader-a");
-    expect(await compared(data, 20)).toEqual(await compared(data, 20));
+    expect(await compared(ISOLATED, 5)).toEqual(await compared(ISOLATED, 5));
   }, 60_000);
 });

@@ -1,6 +1,11 @@
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { checkKnownMisses, type Misses, readKnownMisses } from "../../../tools/validation/known-misses.js";
+import {
+  checkKnownMisses,
+  hasKnownMisses,
+  type Misses,
+  readKnownMisses,
+} from "../../../tools/validation/known-misses.js";
 
 function check(found: Misses): { code: number; lines: string[] } {
   const lines: string[] = [];
@@ -12,6 +17,12 @@ function check(found: Misses): { code: number; lines: string[] } {
 }
 
 describe("the list of known misses", () => {
+  it("is searched by a recording's folder and name", () => {
+    const paths = Object.keys(readKnownMisses()).map((key) => `tools/recordings/${key}`);
+    expect(paths.filter((path) => !hasKnownMisses(path))).toEqual([]);
+    expect(hasKnownMisses("elsewhere/centre-kill.json")).toBe(false);
+  });
+
   it("accepts exactly the listed misses", () => {
     expect(check({ median: 95 }).code).toBe(0);
     expect(check({ median: 100, count: 3 })).toEqual({
