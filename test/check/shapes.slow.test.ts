@@ -11,7 +11,14 @@ import { assessed, jobFor, jobsFor, seeds } from "./harness.js";
 type Manifest = Record<string, unknown>;
 
 const unshared = (job: TrialJob): TrialResults => runTrials(job, 0);
-const shared = ({ job, restored }: PendingJob): TrialResults => restored(runTrials(job(), 0));
+const resultsByShape = new Map<string, TrialResults>();
+
+/** Simulates each shape once, as a check does. */
+function shared({ key, job, restored }: PendingJob): TrialResults {
+  const results = resultsByShape.get(key) ?? runTrials(job(), 0);
+  resultsByShape.set(key, results);
+  return restored(results);
+}
 
 /** The same application under each name. */
 function named(name: string, weakness: WeaknessName = "oneReplica", namespace = "shop"): Manifest[] {

@@ -1,7 +1,7 @@
 /**
  * The same scenario and seed must always produce byte-identical files. A shipped scenario runs once
  * without worker threads and once with two. The scenario `production-centre-lost` also runs with one worker,
- * and a second time with two.
+ * and a second time with two in a process of its own.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -21,6 +21,9 @@ const ALWAYS = [FLAGSHIP, "gpu-teams", "isolation-eight-ways"];
 const SCENARIOS = shippedScenarios(ROOT).filter(
   (name, index) => process.env.SEATRIAL_SCENARIOS === "all" || index % 2 === 0 || ALWAYS.includes(name),
 );
+
+/** Few Jobs arrive in the first minutes of gpu-teams. The load of morning-peak is dear, and has risen twice by then. */
+const HORIZONS: Readonly<Record<string, string>> = { "gpu-teams": "1h", "morning-peak": "14m" };
 
 /** Each entry is a results folder and a number of workers. */
 const RUNS = [
@@ -57,17 +60,15 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
       String(3 - policies.length),
       "--events",
       "--horizon",
-      // Few Jobs arrive in the first minutes of gpu-teams.
-      name === "gpu-teams" ? "1h" : formatDuration(shortenedHorizonUs(compiled.model)),
+      HORIZONS[name] ?? formatDuration(shortenedHorizonUs(compiled.model)),
       ...policies.flatMap((policy) => ["--policy", policy]),
     ];
     const folders = [];
     for (const [folder, workers] of name === FLAGSHIP ? ALL_RUNS : RUNS) {
       const out = `${name}/${folder}`;
       const all = [...args, "--workers", workers, "--quiet", "--out", out];
-      // Only the `FLAGSHIP` scenario runs in a child process. For the others, starting a process would take
-      // longer than the simulation.
-      const ended = name === FLAGSHIP ? workspace.seatrial(...all) : workspace.inProcess(...all);
+      // Starting a process takes longer than most of these simulations, so only one command does.
+      const ended = folder === "again" ? workspace.seatrial(...all) : workspace.inProcess(...all);
       const { code, stderr } = await ended;
       expect({ code: code === 1 ? 0 : code, stderr }).toEqual({ code: 0, stderr: "" });
       folders.push(workspace.texts(out));

@@ -47,7 +47,7 @@ spec:
     - { metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }
 `,
     );
-    const created = await workspace.seatrial("init", "shop/k8s", "--out", "shop");
+    const created = await workspace.inFolder("init", "shop/k8s", "--out", "shop");
     expect(created).toMatchObject({ code: 0 });
     expect(created.stderr).toMatch(
       /^left out: shop\/k8s\/broken\.yaml:6:13: spec\.replicas: expected a whole number/m,
@@ -66,7 +66,7 @@ spec:
       "StatefulSet",
       "StorageClass",
     ]);
-    const run = await workspace.seatrial(
+    const run = await workspace.inFolder(
       "run",
       "shop/scenario.yaml",
       "--json",
@@ -122,7 +122,7 @@ spec:
 
   it("creates a sample shop if there are no manifests", async () => {
     const empty = new Workspace();
-    const { code } = await empty.seatrial("init");
+    const { code } = await empty.inFolder("init");
     expect([code, empty.list()]).toEqual([0, ["manifests", "scenario.yaml"]]);
     expect(empty.read("scenario.yaml")).toContain("defaultTraffic:");
     empty.remove();

@@ -35,8 +35,8 @@ beforeAll(async () => {
   workspace.write("base/pods.yaml", deployment(6) + PADDING);
   workspace.write(STUDY_FILE, STUDY);
   installCommand("bin", `exec '${process.execPath}' '${join(ROOT, "dist/cli/main.js")}' "$@"`);
-  expect((await workspace.seatrial("run", STUDY_FILE, "--workers=0", "--out=whole")).code).toBe(1);
-  const job = await workspace.seatrial(
+  expect((await workspace.inFolder("run", STUDY_FILE, "--workers=0", "--out=whole")).code).toBe(1);
+  const job = await workspace.inFolder(
     "job",
     STUDY_FILE,
     "--parts=3",

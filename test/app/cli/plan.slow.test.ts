@@ -118,7 +118,7 @@ describe("plan", () => {
     const fewest = met.indexOf(true) + 1;
     const args = one.policy === undefined ? [] : ["--policy", one.policy];
     const out = `${folder}/out`;
-    const { code, stdout } = await workspace.seatrial(
+    const { code, stdout } = await workspace.inFolder(
       "plan",
       file,
       ...args,
@@ -144,7 +144,7 @@ describe("plan", () => {
 
   it("prints commands that confirm its result", async () => {
     const file = writeCase("proof", { replicas: 13, cpu: "1", objective: PENDING });
-    const { code, stdout } = await workspace.seatrial("plan", file, "--workers", "0", "--replications", "1");
+    const { code, stdout } = await workspace.inFolder("plan", file, "--workers", "0", "--replications", "1");
     expect(code).toBe(0);
     expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.$/m);
     const commands = stdout.replaceAll(/\\\n +/g, "").match(/^ +seatrial run .*$/gm) ?? [];

@@ -7,7 +7,7 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
   let server: Awaited<ReturnType<typeof startApiServer>>;
   let workspace: Workspace;
   const snapshot = (...args: string[]) =>
-    workspace.seatrial("snapshot", "--kubeconfig", server.kubeconfig, ...args);
+    workspace.inFolder("snapshot", "--kubeconfig", server.kubeconfig, ...args);
   const kindsIn = (file: string): string[] =>
     JSON.parse(workspace.read(file)).items.map(({ kind }: { kind: string }) => kind);
 
@@ -52,7 +52,7 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
       expect.arrayContaining(["Node", "Deployment", "Service", "Pod", "PriorityClass"]),
     );
     expect(kindsIn("cluster.json")).not.toContain("Secret");
-    expect(await workspace.seatrial("init", "cluster.json", "--out", "mine", "--strict")).toMatchObject({
+    expect(await workspace.inFolder("init", "cluster.json", "--out", "mine", "--strict")).toMatchObject({
       code: 0,
     });
     expect((await snapshot()).stderr).toContain("cluster.json: already exists");
@@ -69,7 +69,7 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     const config = JSON.parse((await server.kubectl(["config", "view", "--raw", "-o", "json"])).stdout);
     config.users[0].user.as = "reader";
     workspace.write("reader.json", JSON.stringify(config));
-    const { code, stderr } = await workspace.seatrial(
+    const { code, stderr } = await workspace.inFolder(
       "snapshot",
       "--kubeconfig",
       "reader.json",
@@ -106,7 +106,7 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     await snapshot("--out", "operator.json");
     expect(kindsIn("operator.json")).toContain("RabbitmqCluster");
     expect(workspace.read("operator.json")).not.toContain("hunter2");
-    const { code, stderr } = await workspace.seatrial("init", "operator.json", "--out", "operator");
+    const { code, stderr } = await workspace.inFolder("init", "operator.json", "--out", "operator");
     expect(code, stderr).toBe(0);
   }, 180_000);
 

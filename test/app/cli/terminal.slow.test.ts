@@ -71,7 +71,7 @@ describe("completion", () => {
 
 describe("a long run", () => {
   it.each(["0", "1"])("shows its progress with %s workers", async (workers) => {
-    const spec = withSpec("  horizon: 1h");
+    const spec = withSpec("  horizon: 12m");
     const arrivals =
       "    arrivals: [{ pods: one.yaml, process: { every: 500ms }, duration: 1s }]\n  objectives:";
     workspace.write(

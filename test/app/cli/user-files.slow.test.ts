@@ -1,5 +1,5 @@
 /** Points every command that writes at folders with a user's files, under every name that any command uses. */
-import { chmodSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
@@ -45,11 +45,12 @@ const JOURNAL = ["study.json", "runs.bin", "cells.csv", "replications.csv"].map(
 );
 
 /** The outcome of each command in an empty folder. */
-const clean = new Map<string, { readonly code: number; readonly files: readonly string[] }>();
+const clean = new Map<string, { readonly code: number; readonly texts: Record<string, string> }>();
 let allNames: string[];
 
 const run = (name: string) => workspace.inFolder(...(COMMANDS[name] ?? "").split(" "));
-const filesOf = (name: string): readonly string[] => clean.get(name)?.files ?? [];
+const filesOf = (name: string): readonly string[] =>
+  Object.keys(clean.get(name)?.texts ?? {}).filter((file) => basename(file) !== RECORD_FILE);
 
 function contents(): Record<string, string> {
   const folder = join(workspace.folder, OUT);
@@ -77,18 +78,17 @@ function fill(names: readonly string[]): Record<string, string> {
 
 beforeAll(async () => {
   writeInputs();
+  // `check` runs dozens of times on the same input.
+  vi.stubEnv("SEATRIAL_CACHE_DIR", join(workspace.folder, "cache"));
   for (const shard of ["1/2", "2/2"])
     await workspace.inFolder("run", "study.yaml", "--shard", shard, "--out", "shards");
   for (const name of Object.keys(COMMANDS)) {
     fill([]);
     const { code, stderr } = await run(name);
     expect(code, `${name}: ${stderr}`).toBeLessThan(2);
-    clean.set(name, {
-      code,
-      files: Object.keys(contents()).filter((file) => basename(file) !== RECORD_FILE),
-    });
+    clean.set(name, { code, texts: contents() });
   }
-  const names = [...new Set([...clean.values()].flatMap(({ files }) => files)), ...JOURNAL];
+  const names = [...new Set(Object.keys(COMMANDS).flatMap(filesOf)), ...JOURNAL];
   allNames = [...names, ...names.map((name) => `${name}.partial`)];
 });
 afterAll(() => {
@@ -154,11 +154,9 @@ describe.each(Object.keys(COMMANDS))("%s", (name) => {
 });
 
 it.each(Object.keys(WITH_RESULTS))("%s replaces its results in a folder without a record", async (name) => {
-  fill([]);
-  await run(name);
-  const first = contents();
-  for (const file of Object.keys(first).filter((one) => basename(one) === RECORD_FILE))
-    rmSync(join(workspace.folder, OUT, file));
+  const first = clean.get(name)?.texts ?? {};
+  for (const file of Object.keys(fill(filesOf(name))))
+    writeFileSync(join(workspace.folder, OUT, file), first[file] ?? "", "latin1");
   expect(await run(name)).toMatchObject({ code: clean.get(name)?.code });
   expect(repeatable(contents())).toEqual(repeatable(first));
 });

@@ -2,6 +2,7 @@
  * A reference simulation of a chain of services, with one event for each request. It shares no code with the load
  * model. Arrivals are a Poisson process, service times are exponential, and each pod serves one request at a time.
  */
+import { bisector } from "d3-array";
 import { RandomStreams } from "../../../src/engine/random.js";
 
 /** All times are in seconds. `timeout` and `retries` are those with which the service is called. */
@@ -20,13 +21,15 @@ export interface ChainResult {
 
 type Reply = (isSuccess: boolean) => void;
 
+const latestFirst = bisector((event: { time: number }, time: number) => time - event.time);
+
 export function simulateChain(stages: readonly Stage[], rate: number, seconds: number): ChainResult {
   const random = new RandomStreams("chain").stream("all");
   const exponential = (mean: number): number => -mean * Math.log(1 - random.uniform());
   const events: { time: number; run: () => void }[] = [];
   let now = 0;
   const at = (time: number, run: () => void): void => {
-    events.splice(events.findLastIndex((event) => event.time > time) + 1, 0, { time, run });
+    events.splice(latestFirst.left(events, time), 0, { time, run });
   };
   const pods = stages.map((stage) => Array.from({ length: stage.pods }, () => ({ freeAt: 0, requests: 0 })));
 

@@ -3,6 +3,7 @@
  * terminate. The scheduler's fast scan must make the same decisions as the reference scan, which runs the
  * plugins on one node after another.
  */
+import { isDeepStrictEqual } from "node:util";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -159,7 +160,9 @@ class DifferentialRun {
   #attempt(pod: PodInfo): void {
     const [fast, reference] = this.#schedulers;
     const decision = fast.schedule(pod);
-    expect(plain(decision), pod.name).toEqual(plain(reference.schedule(pod)));
+    const [actual, expected] = [plain(decision), plain(reference.schedule(pod))];
+    // `toEqual` shows the difference, but is slow on so many large values.
+    if (!isDeepStrictEqual(actual, expected)) expect(actual, pod.name).toEqual(expected);
     if (!this.#nominator.isEmpty) this.seen[decision.kind]++;
     if (decision.kind === "scheduled") {
       if (pod.nominatedNode >= 0 && pod.nominatedNode !== decision.node) this.seen.elsewhere++;

@@ -6,6 +6,7 @@ import {
   checkManifests,
   checkOnce,
 } from "../../../../src/app/experiments/check.js";
+import type { TrialResults } from "../../../../src/check/trials/types.js";
 import { fileSource } from "../../../../src/kube/read/files.js";
 import { isOnPath } from "../../../real-api-server.js";
 import { type Files, repository } from "../render/support.js";
@@ -57,6 +58,9 @@ function chart(template: string, values = "retries: 1\nsize: 1 # for now\n"): Fi
   };
 }
 
+/** The tests differ in where the workload's fields come from, so they share the results of its trials. */
+const known = new Map<string, readonly TrialResults[]>();
+
 function checker(files: Files) {
   const root = repository({ ".git/config": "", ...files });
   const from = { ...fileSource(root), folder: root };
@@ -64,10 +68,10 @@ function checker(files: Files) {
     root,
     read: (file: string) => readFileSync(join(root, file), "utf8"),
     check: (options: Omit<CheckManifestsOptions, "workers"> = {}, paths = ["."]) =>
-      checkManifests(paths, { from, out: join(root, "../out"), workers: 0, ...options }),
+      checkManifests(paths, { from, out: join(root, "../out"), workers: 0, known, ...options }),
     /** Returns the findings, and the files as --fix would write them, without its second check and its report. */
     plan: async (options: Pick<CheckManifestsOptions, "environment" | "values"> = {}, paths = ["."]) => {
-      const own = { from, out: "", workers: 0, onWarning: () => {}, ...options };
+      const own = { from, out: "", workers: 0, known, onWarning: () => {}, ...options };
       const { review, sources } = await checkOnce(paths, own, () => {});
       return { findings: review.findings, texts: Object.fromEntries(sources?.texts ?? []) };
     },
