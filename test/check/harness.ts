@@ -1,7 +1,7 @@
 /** Checks manifests in memory, in the test's own thread. */
 
 import { present } from "../../src/base/assert.js";
-import { createAssessor } from "../../src/check/assess.js";
+import { createAssessor, type KnownResults } from "../../src/check/assess.js";
 import { describeCluster } from "../../src/check/cluster.js";
 import { groupsOf } from "../../src/check/groups.js";
 import { readCheckInput } from "../../src/check/input.js";
@@ -16,11 +16,15 @@ export interface AssessOptions extends Partial<CheckSettings> {
   readonly exhaustive?: boolean;
 }
 
+/** Many tests check the same workloads. job-keys.slow.test.ts tests that jobs with equal keys are interchangeable. */
+const sharedResults: KnownResults = new Map();
+
 export function assessed(
   manifests: readonly Manifest[] | string,
   { exhaustive = false, ...own }: AssessOptions = {},
 ): Promise<Assessment> {
-  return createAssessor({ out: "out", runner: { workers: 0 }, exhaustive })(inputOf(manifests, own));
+  const known = exhaustive ? undefined : sharedResults;
+  return createAssessor({ out: "out", runner: { workers: 0 }, exhaustive, known })(inputOf(manifests, own));
 }
 
 export function inputOf(

@@ -73,7 +73,8 @@ function clusterOf(testNodes: readonly TestNode[]): SmallCluster {
   return cluster;
 }
 
-const RUNS = 40;
+/** A plugin that breaks one of the general rules does so on most clusters. A wrong `dependsOn` shows more rarely. */
+const [RUNS, DEPENDENCY_RUNS] = [15, 40];
 const SEED = 20_250_603;
 
 /** Returns a plugin's filter results and scores for a pod on all nodes of a view. */
@@ -281,7 +282,7 @@ describe.each(
             expect(resultOn(plugin, cluster.cache, pod, observed)).toEqual(before);
           }
         }),
-        { numRuns: RUNS, seed: SEED },
+        { numRuns: DEPENDENCY_RUNS, seed: SEED },
       );
     });
   } else if (dependsOn === "domain") {
@@ -299,7 +300,7 @@ describe.each(
             if (place % 2 === 0) cluster.cache.removePod(outsider, place % testNodes.length);
           }
         }),
-        { numRuns: RUNS, seed: SEED },
+        { numRuns: DEPENDENCY_RUNS, seed: SEED },
       );
     });
   }

@@ -53,7 +53,7 @@ const CENTERS = STANDARD.replaceAll("entre", "enter");
 const load = (text: string) => loadScenario("s.yaml", memory({ "s.yaml": text }));
 const errors = (text: string) => load(text).problems.list().map(formatProblem);
 const dataOf = (text: string) => readYaml(text, "s.yaml", new Problems())[0]?.data;
-const validate = new Ajv2020({ strictTypes: false }).compile(scenarioJsonSchema());
+const validate = new Ajv2020({ strictTypes: false, code: { optimize: false } }).compile(scenarioJsonSchema());
 
 describe("the spellings of a scenario", () => {
   it.each([

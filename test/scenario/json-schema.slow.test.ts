@@ -9,7 +9,7 @@ import { shippedScenarios } from "../../tools/digests/cases.mjs";
 import { memory, SMALL_SCENARIO } from "./support.js";
 
 // strictTypes is off because the schema has union types, such as a `seed` that is a string or a number.
-const ajv = new Ajv2020({ allErrors: true, strictTypes: false });
+const ajv = new Ajv2020({ allErrors: true, strictTypes: false, code: { optimize: false } });
 const validate = ajv.compile(scenarioJsonSchema());
 
 function accepts(text: string): boolean {

@@ -1,8 +1,7 @@
-/** Checks the examples in docs/how-to/explain-pending-pods.md. */
+/** Checks the examples in docs/how-to/explain-pending-pods.md. test/docs runs its commands. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { expectPageToMatchCommands } from "../../docs/page-runner.js";
 import { captures, ROOT, readPage } from "../../docs/pages.js";
 
 const PAGE = "docs/how-to/explain-pending-pods.md";
@@ -11,8 +10,6 @@ describe("the page on explain and schedule", () => {
   it("has examples", () => {
     expect(captures(readPage(PAGE), /^\$ seatrial (.*)/gm).length).toBeGreaterThanOrEqual(3);
   });
-
-  it("quotes what the commands print", () => expectPageToMatchCommands(PAGE));
 
   it("links to a library example that runs", () => {
     expect(readPage(PAGE)).toContain("(../examples/explain.mjs)");

@@ -38,7 +38,7 @@ describe("seatrial explain", () => {
   };
 
   it("explains every Pending pod by default, and warns only about ignored objects", async () => {
-    const { code, stdout, stderr } = await workspace.seatrial("explain", "--snapshot", "cluster.yaml");
+    const { code, stdout, stderr } = await workspace.inFolder("explain", "--snapshot", "cluster.yaml");
     expect(code).toBe(0);
     expect(stdout.match(/^shop\/.*$/gm)).toEqual([
       "shop/web-6b7f9-xxxxx: pending until another pod leaves",

@@ -60,7 +60,7 @@ describe("docs/reference/output-files.md", () => {
     ["Files of an EtcdStudy", ["etcd", "etcd.yaml"]],
     ["Files of a layout comparison", ["compare", "one.yaml", "two.yaml"]],
   ])("names every file, column and manifest field under %s", async (heading, args) => {
-    const { code, stderr } = await workspace.seatrial(...args, "--workers", "0", "--quiet", "--out", heading);
+    const { code, stderr } = await workspace.inFolder(...args, "--workers", "0", "--quiet", "--out", heading);
     expect([code, stderr]).toEqual([0, ""]);
     const chapter = sectionOf(page, `## ${heading}`);
     for (const file of workspace.list(heading)) {

@@ -76,7 +76,7 @@ describe("--until", () => {
 
   it("adds replications, and gives the files of that number on any number of workers", async () => {
     const policies = ["--policy", "default", "--policy", "EasyBackfill", "--replications", "2"];
-    await workspace.seatrial(
+    await workspace.inFolder(
       "compare",
       "trace",
       ...policies,

@@ -221,8 +221,8 @@ describe("complete results", () => {
   });
 
   it("are not replaced by a single replication without --out", async () => {
-    const first = await workspace.seatrial("run", "scenario.yaml", "--workers", "0", "--quiet");
-    const second = await workspace.seatrial(
+    const first = await workspace.inFolder("run", "scenario.yaml", "--workers", "0", "--quiet");
+    const second = await workspace.inFolder(
       "run",
       "scenario.yaml",
       "--workers",

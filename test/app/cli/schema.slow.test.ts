@@ -14,10 +14,14 @@ let accepts: ValidateFunction;
 beforeAll(async () => {
   workspace = new Workspace();
   workspace.write("pods.yaml", deployment(1));
-  const { stdout } = await workspace.seatrial("schema");
-  accepts = new Ajv2020({ allErrors: true, strict: true, strictRequired: false, strictTypes: false }).compile(
-    JSON.parse(stdout),
-  );
+  const { stdout } = await workspace.inProcess("schema");
+  accepts = new Ajv2020({
+    allErrors: true,
+    strict: true,
+    strictRequired: false,
+    strictTypes: false,
+    code: { optimize: false },
+  }).compile(JSON.parse(stdout));
 });
 
 afterAll(() => workspace.remove());
@@ -69,7 +73,13 @@ describe("seatrial schema", () => {
 
   it("has a separate schema for EtcdStudy, which accepts every shipped one", async () => {
     const { stdout } = await workspace.inProcess("schema", "EtcdStudy");
-    const options = { allErrors: true, strict: true, strictRequired: false, strictTypes: false };
+    const options = {
+      allErrors: true,
+      strict: true,
+      strictRequired: false,
+      strictTypes: false,
+      code: { optimize: false },
+    };
     const acceptsStudy = new Ajv2020(options).compile(JSON.parse(stdout));
     for (const name of shippedStudies(ROOT)) {
       const data = dataOf(readFileSync(join(ROOT, "scenarios", name, "scenario.yaml"), "utf8"));

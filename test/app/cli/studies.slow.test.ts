@@ -117,8 +117,8 @@ describe("a study", () => {
   });
 
   it("keeps shards apart that run at the same time with the same --out, and merges them in place", async () => {
-    const shard = (index: number, ...more: string[]) =>
-      workspace.seatrial("run", "study.yaml", "--workers=0", `--shard=${index}/3`, "--out=same", ...more);
+    const shard = (index: number) =>
+      workspace.seatrial("run", "study.yaml", "--workers=0", `--shard=${index}/3`, "--out=same");
     expect((await Promise.all([shard(1), shard(2), shard(3)])).map(({ code }) => code)).toEqual([0, 0, 0]);
     for (let attempt = 0; attempt < 2; attempt++) {
       expect(await workspace.inProcess("merge", "same", "--out", "same", "--quiet")).toMatchObject({
@@ -127,7 +127,7 @@ describe("a study", () => {
       });
       for (const [file, text] of Object.entries(whole())) expect(workspace.read(`same/${file}`)).toBe(text);
     }
-    expect((await shard(1, "--resume")).code).toBe(0);
+    expect((await run("--shard=1/3", "--out", "same", "--resume")).code).toBe(0);
     expect(workspace.read("same/manifest.json")).toBe(whole()["manifest.json"]);
   });
 

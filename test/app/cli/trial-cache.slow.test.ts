@@ -168,9 +168,9 @@ describe("seatrial check with a cache", () => {
     child.kill("SIGKILL");
     await ended;
     const parallel = await Promise.all(
-      ["a", "b"].map((cwd) => {
+      ["a", "b"].map((cwd, workers) => {
         space.write(`${cwd}/app.yaml`, space.read("app.yaml"));
-        return space.runPrinted(`seatrial ${ARGS.join(" ")} --workers 1`, cwd);
+        return space.runPrinted(`seatrial ${ARGS.join(" ")} --workers ${workers}`, cwd);
       }),
     );
     const { files, ...printed } = await check("--no-cache");

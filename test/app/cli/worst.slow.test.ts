@@ -25,8 +25,8 @@ describe("seatrial worst", () => {
   it("writes a runnable study for a fullCapacity objective", async () => {
     workspace.write("pods.yaml", deployment(3));
     const args = ["worst", scenarioWithObjective("1s"), "--most=1", "--workers=0"];
-    expect(await workspace.seatrial(...args)).toMatchObject({ code: 1 });
-    expect(await workspace.seatrial("run", "results/worst.yaml", "--workers=0")).toMatchObject({ code: 0 });
+    expect(await workspace.inFolder(...args)).toMatchObject({ code: 1 });
+    expect(await workspace.inFolder("run", "results/worst.yaml", "--workers=0")).toMatchObject({ code: 0 });
   });
 
   it("does not take a run that ended before the eviction for a missed objective", async () => {
@@ -58,7 +58,7 @@ describe("seatrial worst", () => {
   it("warns about an objective that no schedule tested", async () => {
     workspace.write("pods.yaml", deployment(0));
     const args = ["worst", scenarioWithObjective("2h"), "--tries=4", "--most=1", "--workers=0"];
-    expect(await workspace.seatrial(...args)).toEqual({
+    expect(await workspace.inFolder(...args)).toEqual({
       code: 0,
       stdout: expect.stringMatching(/^None of 4 schedules/),
       stderr:

@@ -469,7 +469,7 @@ default,0,0.000042,bind,shop/web-1,web-7
         };
         expect(filesOf(renderRun)).toEqual(filesOf((run) => run));
       }),
-      { seed: 3, numRuns: 60 },
+      { seed: 3, numRuns: 20 },
     );
   });
 

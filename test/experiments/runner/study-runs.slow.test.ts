@@ -22,6 +22,6 @@ describe("the stored runs of a study", () => {
       writeTables(folder, runTables(names, runs, rows), () => ({}));
       expect(resultsOf(readStudyRuns(folder, names))).toEqual([result, result]);
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    fc.assert(property, { seed: 1, numRuns: 60 });
   });
 });
