@@ -41,7 +41,14 @@ async function planOf(objects: object[], fields: object, options: PlanOptions = 
   };
   const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "s" }, spec };
   const file = join(workspace.folder, workspace.write(`s-${++plans}.yaml`, JSON.stringify(scenario)));
-  const all = { simulate: false, survive: ["anyCentre"], out: `${file}-plan`, ...options } as const;
+  // The search tries every cheaper combination, so a limit that leaves room for any answer makes it much faster.
+  const all = {
+    max: 3,
+    simulate: false,
+    survive: ["anyCentre"],
+    out: `${file}-plan`,
+    ...options,
+  } as const;
   const plan = await findPlan(file, all, { workers: 0 });
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const { report } = plan;

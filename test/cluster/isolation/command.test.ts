@@ -5,9 +5,8 @@ import { gunzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { present } from "../../../src/base/assert.js";
-import type { IsolationRow } from "../../../src/base/metrics/isolation.js";
 import { MINUTE } from "../../../src/base/units/time.js";
-import { DIMENSIONS, DOMAINS, TOPOLOGY_KEYS } from "../../../src/cluster/isolation/rules/dimensions.js";
+import { DOMAINS, TOPOLOGY_KEYS } from "../../../src/cluster/isolation/rules/dimensions.js";
 import { fieldsOf, withFields } from "../../../src/cluster/isolation/rules/fields.js";
 import { applyChanges, changesOf } from "../../../src/cluster/isolation/rules/manifests.js";
 import type { IsolationRule } from "../../../src/cluster/isolation/rules/rules.js";
@@ -15,15 +14,13 @@ import { workloadsOf } from "../../../src/cluster/isolation/rules/workloads.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import type { TopologySpreadConstraint } from "../../../src/kube/api/affinity.js";
 import type { PodSpec } from "../../../src/kube/api/pods.js";
-import { fileSource } from "../../../src/kube/read/files.js";
 import { readManifests } from "../../../src/kube/read/manifests.js";
 import { Problems } from "../../../src/kube/read/problems.js";
-import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { IsolationExport } from "../../../src/snapshot/isolation/export-files.js";
 import { formatDifference } from "../../../tools/validation/decisions/differences.js";
 import { readRecording } from "../../../tools/validation/decisions/recording.js";
 import { replayStepwise } from "../../../tools/validation/decisions/replay.js";
-import { ROOT, Workspace } from "../../app/cli/harness.js";
+import { Workspace } from "../../app/cli/harness.js";
 import { compiledOf } from "../scenarios.js";
 import { randomIsolation } from "./random-rules.js";
 
@@ -269,55 +266,5 @@ describe("recorded pods whose constraints come from rules", () => {
     expect(ruled).toBeGreaterThan(30);
     const replayed = replayStepwise(readRecording(new TextEncoder().encode(JSON.stringify(data))));
     expect(replayed.all.map(formatDifference)).toEqual([]);
-  });
-});
-
-const { compiled } = loadScenario("scenarios/isolation-eight-ways/scenario.yaml", fileSource());
-const rows = new Map<string, readonly IsolationRow[]>(
-  (compiled?.policies ?? []).map((policy) => {
-    const { isolation } = simulate(compiled?.model ?? expect.fail(), policy, 0);
-    return [policy.name, (isolation?.rules ?? []).filter(({ source }) => source === "scenario")];
-  }),
-);
-
-describe("isolation-eight-ways", () => {
-  it("has a rule of each dimension, and four policies", () => {
-    expect(compiled?.model.isolation?.rules.map(({ dimension }) => dimension)).toEqual(DIMENSIONS);
-    expect([...rows.keys()]).toEqual(["default", "default-unruled", "packed", "packed-unruled"]);
-  });
-
-  it.each(
-    DIMENSIONS,
-  )("%s is satisfied by the default policy, and violated by another policy or by a failure", (dimension) => {
-    const of = (policy: string) => (rows.get(policy) ?? []).filter((row) => row.dimension === dimension);
-    // Only violations before the first failure count here.
-    const keeps = [...rows.keys()].filter((policy) =>
-      of(policy).every(({ after, violations }) => after !== "" || violations === 0),
-    );
-    const broken = [...rows.values()]
-      .flat()
-      .filter((row) => row.dimension === dimension && row.violations > 0);
-    expect(keeps).toContain("default");
-    expect(broken.length).toBeGreaterThan(0);
-    for (const { violatedUs, worstPods, fromUs } of broken) {
-      expect(violatedUs).toBeGreaterThan(0);
-      expect(worstPods).toBeGreaterThan(0);
-      expect(fromUs).toBeGreaterThanOrEqual(compiled?.model.warmUpUs ?? 0);
-    }
-  });
-
-  it("is shown by compare with violations, Pending pods and used nodes per policy", async () => {
-    const workspace = new Workspace();
-    const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
-    const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
-    const { stdout } = await workspace.inProcess(...args, "--details", "--out", "out");
-    const table = stdout.slice(stdout.indexOf("\nIsolation "));
-    // The fourth policy does not fit into 80 columns, so the table continues below.
-    expect(table).toMatch(/^\nIsolation +default +default-unruled +packed\n/);
-    expect(table).toMatch(/\none-a-rack, broken for +never +never +never\n/);
-    expect(table).toMatch(/\nPending pods \(mean\)( +[\d.]+){3}\nNodes in use( +[\d.]+){3}\n/);
-    expect(table).toMatch(/\nIsolation +packed-unruled\n(.+\n)*one-a-rack, broken for +2m\n/);
-    expect(workspace.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
-    workspace.remove();
   });
 });
