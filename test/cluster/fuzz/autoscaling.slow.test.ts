@@ -7,7 +7,7 @@ import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 
-const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200) / 10;
+const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200) / 5;
 
 const FAILURES = [
   "kind: power, scope: { centre: beta }",
