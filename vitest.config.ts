@@ -1,6 +1,7 @@
 import { devNull } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vitest/node";
+import { v8FlagsFor } from "./src/app/cli/v8-flags.js";
 import { compiledModules } from "./test/compiled-modules.js";
 
 /** Tests that use the built package: the CLI, worker threads and the library. */
@@ -36,25 +37,9 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/**
- * The tests keep every core busy and run most code only briefly, so V8's helper threads and its eager optimisation
- * cost more than they gain. Node.js refuses to start with a flag that it does not know, hence the versions.
- */
-const FRUGAL_V8 = [
-  "--min-semi-space-size=32",
-  "--max-semi-space-size=32",
-  "--single-threaded-gc",
-  "--no-flush-bytecode",
-  "--max-inlined-bytecode-size-cumulative=150",
-];
-const V8_FLAGS: Readonly<Record<number, string[]>> = {
-  20: [...FRUGAL_V8, "--interrupt-budget=400000"],
-  22: FRUGAL_V8,
-  24: FRUGAL_V8,
-};
-
 const COMMON: ProjectConfig = {
-  execArgv: V8_FLAGS[Number.parseInt(process.versions.node, 10)] ?? [],
+  // Like a command, a test runs most code only briefly.
+  execArgv: v8FlagsFor(process.versions.v8, ""),
   // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
   testTimeout: 180_000,
   hookTimeout: 180_000,
