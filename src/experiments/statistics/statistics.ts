@@ -214,7 +214,7 @@ export function pairedDifference(
  * of 0.8. `halfWidth` is the half-width of the confidence interval of the mean difference. The result is null
  * if `n` is below 2 or `halfWidth` is 0. The formula uses the central t distribution in place of the
  * noncentral one. For `n` of 4 or more, the resulting power is within 0.05 of 0.8
- * (test/tools/validation/statistics.test.ts).
+ * (test/tools/validation/statistics.slow.test.ts).
  */
 export function detectableDifference(n: number, halfWidth: number): number | null {
   if (n < 2 || halfWidth === 0) return null;
