@@ -7,6 +7,26 @@ describe("idle fast-forward of leader election, monitor passes and pod garbage c
     expect(expectSameAsReference(seed).length).toBeGreaterThan(50);
   });
 
+  const controlPlane = { apiServers: { a: 1, b: 1, c: 1 }, etcd: { external: true } };
+
+  it.each([
+    "60s",
+    "61s",
+    "62s",
+  ])("keeps the order of two leaders that lose their leases together after %s", (at) => {
+    const failures = ["a", "b", "c"].map((centre) => ({
+      kind: "crash",
+      scope: { apiServer: `kube-apiserver-${centre}-0` },
+      at,
+      for: "1m",
+    }));
+    const scenario = smallCluster({ horizon: "5m", controlPlane, failures });
+    const [fast, reference] = [traced(scenario, "fast"), traced(scenario, "reference")];
+    expect(fast.sequence).toEqual(reference.sequence);
+    expect(fast.sequence.filter((event) => event.includes("elector-restart"))).toHaveLength(2);
+    expect(fast.run).toEqual(reference.run);
+  });
+
   const from10m = (kind: string, scope: object) => [{ kind, scope, at: "10m" }];
   it.each([
     ["nothing fails", []],
@@ -18,7 +38,6 @@ describe("idle fast-forward of leader election, monitor passes and pod garbage c
       [0, 1, 2].flatMap((nth) => from10m("power", { node: `b-web-${nth}` })),
     ],
   ])("handles few timer events in a day in which %s", (_, failures) => {
-    const controlPlane = { apiServers: { a: 1, b: 1, c: 1 }, etcd: { external: true } };
     // Without fast-forward, a day has about 230,000 timer events.
     expect(traced(smallCluster({ horizon: "1d", controlPlane, failures }), "fast").timerCount).toBeLessThan(
       200,
