@@ -5,12 +5,28 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { RandomStreams } from "../../../src/engine/random.js";
 import { checkReferenceModel, checkSimulator } from "../../../tools/validation/entry-points/check.js";
+import { kolmogorovSmirnov } from "../../../tools/validation/entry-points/evaluate.js";
 import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.js";
 import { recorded } from "./made-up-entry-point.js";
 
 const FOLDER = "tools/recordings/front-doors";
 const read = (name: string) => readEntryPointCase(readFileSync(join(FOLDER, `${name}.json`), "utf8"));
+
+describe("the Kolmogorov-Smirnov test", () => {
+  it("accepts a dozen trials from the simulated distribution, and rejects them if they are shifted", () => {
+    const stream = new RandomStreams("samples").stream("values");
+    const random = (): number => stream.uniform();
+    const simulated = Array.from({ length: 1000 }, random);
+    const rejected = (shift: number): number =>
+      Array.from({ length: 20 }, () => Array.from({ length: 12 }, () => random() + shift)).filter(
+        (trials) => kolmogorovSmirnov(trials, simulated, random) < 0.01,
+      ).length;
+    expect(rejected(0)).toBeLessThanOrEqual(1);
+    expect(rejected(0.5)).toBe(20);
+  });
+});
 
 describe("the reference model", () => {
   it.each([

@@ -3,9 +3,7 @@
  * of real ones during a failure.
  */
 import { describe, expect, it } from "vitest";
-import { RandomStreams } from "../../../src/engine/random.js";
 import { checkReferenceModel } from "../../../tools/validation/entry-points/check.js";
-import { kolmogorovSmirnov } from "../../../tools/validation/entry-points/evaluate.js";
 import { readHaproxyConfig } from "../../../tools/validation/entry-points/haproxy.js";
 import { readNginxConfig } from "../../../tools/validation/entry-points/nginx.js";
 import { readEntryPointCase } from "../../../tools/validation/entry-points/recording.js";
@@ -24,18 +22,6 @@ describe("entry point validation", () => {
       "new: last failure, range ms",
       "new: last failure, median ms",
     ]);
-  });
-
-  it("accepts a dozen trials from the simulated distribution, and rejects them if they are shifted", () => {
-    const stream = new RandomStreams("samples").stream("values");
-    const random = (): number => stream.uniform();
-    const simulated = Array.from({ length: 1000 }, random);
-    const rejected = (shift: number): number =>
-      Array.from({ length: 20 }, () => Array.from({ length: 12 }, () => random() + shift)).filter(
-        (trials) => kolmogorovSmirnov(trials, simulated, random) < 0.01,
-      ).length;
-    expect(rejected(0)).toBeLessThanOrEqual(1);
-    expect(rejected(0.5)).toBe(20);
   });
 
   it("reports all validation errors of a file at once", () => {
