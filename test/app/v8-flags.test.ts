@@ -27,7 +27,7 @@ describe("the V8 flags of the command line", () => {
     "--enable-source-maps -interrupt_budget=1000",
   ])("give way to the user's %s", (options) => {
     expect(v8FlagsFor(NODE_20, "")).toHaveLength(2);
-    expect(v8FlagsFor(NODE_20, options)).toEqual(["--max-inlined-bytecode-size-cumulative=150"]);
+    expect(v8FlagsFor(NODE_20, options)).toEqual(["--max-inlined-bytecode-size-cumulative=300"]);
   });
 
   it("are not set if the user has frozen the flags", () => {

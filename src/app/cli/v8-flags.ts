@@ -5,17 +5,13 @@
  */
 import { setFlagsFromString } from "node:v8";
 
-const LESS_INLINING = "--max-inlined-bytecode-size-cumulative=150";
-
 /**
  * The flags by version of V8, which is fixed for each major version of Node.js. V8 prints an error for a flag that it
- * does not know, so a version gets only flags that were measured on it. Node.js 24 gained nothing from them.
+ * does not know, so a version gets only flags that were measured on it. Node.js 22 and 24 gained little or nothing.
  */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
-  // Node.js 20
-  "11.3": [LESS_INLINING, "--interrupt-budget=250000"],
-  // Node.js 22
-  "12.4": [LESS_INLINING, "--invocation-count-for-turbofan=6000"],
+  // Node.js 20. Half as much inlining and a budget of 250,000 save 4 % more in `check`, but cost a long run 10 %.
+  "11.3": ["--max-inlined-bytecode-size-cumulative=300", "--interrupt-budget=150000"],
 };
 
 export function tuneV8(): void {
