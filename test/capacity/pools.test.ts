@@ -86,6 +86,13 @@ describe("the pools of a plan", () => {
     expect(() => poolsFor(plan, options)).toThrow(message);
   });
 
+  it("can be a single one of spec.plan, and have a type only if one is known", () => {
+    expect(poolsFor({ pools: { "eu-1a/db": { max: 2 } } })).toStrictEqual([
+      { name: "eu-1a/db", group: "db", priced: "none", min: 0, max: 2, price: 1 },
+    ]);
+    expect(poolsFor({ machines: MACHINES, pools: { "eu-1a/db": { machine: "big" } } })[0]?.type).toBe("big");
+  });
+
   it("must exist", () => {
     expect(() => searchPools(openedWith([]), {})).toThrow("expected node pools in spec.topology");
   });

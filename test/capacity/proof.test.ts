@@ -34,6 +34,60 @@ function plannerOf(now = "110", task: Partial<PlanTask> = {}, prices = [1, 1, 1]
   return new Planner(cluster, { pools, ratios: [], now: countsOf(now), ...task });
 }
 
+describe("the placement of node counts", () => {
+  const limited = (min: number, max: number) => ({
+    pools: NAMES.map((name) => ({ name, min, max, price: 1, group: name })),
+  });
+
+  it("tries one node fewer once in each pool that is above its minimum", () => {
+    const oneLess = plannerOf("111", limited(1, 9)).oneLess(countsOf("212"));
+    expect(oneLess.map(({ counts, answer }) => `${textOf(counts)} ${answer.fits}`)).toEqual([
+      "112 true",
+      "211 true",
+    ]);
+  });
+
+  it.each([
+    ["310", limited(0, 9), { "a/web": 1, "b/web": 0 }],
+    ["100", limited(0, 9), { "a/web": 2 }],
+    ["500", limited(3, 4), { "a/web": 3 }],
+    ["100", limited(0, 1), { "a/web": null }],
+  ])("finds the minimum of each pool that has nodes in %s, within its limits", (now, task, expected) => {
+    expect(plannerOf(now, task).alone()).toEqual(expected);
+  });
+
+  it.each([
+    ["110", 2 * 2 + 10],
+    ["710", 7 + 10],
+  ])("gives a pool without a maximum ample nodes, from %s", (now, max) => {
+    expect(plannerOf(now, limited(0, Number.POSITIVE_INFINITY)).space.pools[0]?.max).toBe(max);
+  });
+
+  it("rejects counts that break a rule although the pods fit", () => {
+    const planner = plannerOf("110", { keepsZones: true });
+    expect(planner.answer(countsOf("200"))).toMatchObject({
+      fits: false,
+      left: [],
+      rule: "a node in centre b",
+    });
+    expect(planner.answer(countsOf("100"))).not.toHaveProperty("rule");
+    expect(["110", "011"].map((counts) => planner.fits(countsOf(counts)))).toEqual([true, false]);
+  });
+
+  it("remembers its trials, the largest that failed, and the cheapest that passed within the limits", () => {
+    const planner = plannerOf("110", limited(0, 2));
+    for (const counts of ["000", "100", "222", "300", "220"]) planner.answer(countsOf(counts));
+    const improved = (bound: number) =>
+      planner.improved({ counts: null, cost: 0, bound, proven: false, tried: 0, worseWithMore: [] });
+    expect(planner.trials().map(({ counts }) => textOf(counts))).toEqual(["000", "100", "222", "300", "220"]);
+    expect(planner.largestFailure().left).toHaveLength(4);
+    expect([improved(3), improved(4)]).toMatchObject([
+      { counts: countsOf("220"), cost: 4, proven: false },
+      { proven: true },
+    ]);
+  });
+});
+
 describe("the proof of a plan", () => {
   /** Returns the result, and the counts in the order in which they were simulated. */
   async function proofOf(

@@ -100,6 +100,13 @@ describe("the requirements", () => {
     expect(losses.map((text) => text.replace(`${ROOM} after the loss of `, ""))).toEqual(expected);
   });
 
+  it("add up all pods over the pools that any of them may use, even if none may use all those", () => {
+    const classes = [podsOf("web", 3, 2, [4, 4, 0, 0]), podsOf("api", 3, 2, [0, 4, 4, 0])];
+    const input = inputOf(classes, { utilisation: 0.6255 }, ["a/web", "b/web", "c/web", "d/web"]);
+    expect(textsOf(requirementsOf(input))).toContain("4+4+4+0 >= 6: enough cpu");
+    expect(requirementsOf(input).at(-1)?.text).toMatch(/at most 62\.[56]%$/);
+  });
+
   it("subtract what a node outside the pools supplies, and then assume nothing about racks", () => {
     const input = inputOf([WEB_PODS], { survive: ["anyRack"] }, ["a/web", "bare-node"]);
     expect(textsOf(requirementsOf(input))).toEqual([`4 >= 6: ${ROOM}`]);

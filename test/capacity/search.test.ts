@@ -127,6 +127,11 @@ describe("the integer program", () => {
       spaceOf(SIZES, [needs([1, 4], 4, { losesNode: true })]),
       [5, 0],
     ],
+    [
+      "allows for that loss beside another requirement",
+      spaceOf(SIZES, [needs([1, 1], 1), needs([1, 4], 4, { losesNode: true })]),
+      [5, 0],
+    ],
     ["has no answer beyond the limits", spaceOf(SIZES, [needs([1, 4], 51)]), undefined],
     ["has none if no pool supplies what is needed", spaceOf(SIZES, [needs([0, 0], 1)]), undefined],
     ["needs no supply for no need", spaceOf(SIZES, [needs([0, 0], 0), needs([0, 1], 1)]), [0, 1]],

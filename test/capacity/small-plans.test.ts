@@ -1,4 +1,5 @@
 /** Plans by placement only. Each node has 4 CPUs, and each pod requests one. */
+import { readdirSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { present } from "../../src/base/assert.js";
@@ -6,6 +7,7 @@ import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { listOf, node } from "./snapshots.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -246,6 +248,26 @@ describe("a plan for today", () => {
     [{ pool: "a/web", min: 3, max: 3 }, "expected spec.objectives"],
   ])("refuses %j", async (options, message) => {
     await expect(planOf(THREE_NODES, EIGHT_PODS, options)).rejects.toThrow(message);
+  });
+});
+
+describe("a running cluster", () => {
+  const nodes = ["n0", "n1", "n2"].map((name) => node(name, "a", { cpu: "4" }));
+
+  it.each([
+    [
+      "a scenario with Node objects",
+      () => writeScenario(workspace, {}, [...nodes, ...EIGHT_PODS], { topology: undefined }),
+    ],
+    [
+      "a snapshot",
+      () => `${workspace.folder}/${workspace.write("cluster.json", listOf([...nodes, ...EIGHT_PODS]))}`,
+    ],
+  ])("in %s gets a pool for its nodes, and its manifests are copied to the results", async (_, write) => {
+    const file = write();
+    const { report } = await findPlan(file, { simulate: false, out: `${file}-plan` }, { workers: 0 });
+    expect(report).toMatchObject({ pools: [{ max: 14 }], plan: { search: { cost: 2 } } });
+    expect(readdirSync(`${file}-plan/snapshot`)).toContain("manifests");
   });
 });
 

@@ -580,6 +580,12 @@ describe("the recovery table", () => {
       ["b", "met", undefined],
       ["a", "met", undefined],
     ]);
+    expect(table.failures.map(({ rows }) => rows[0]?.didNotOccur)).toEqual([
+      undefined,
+      true,
+      undefined,
+      undefined,
+    ]);
     expect(table.sharedFailures).toEqual(["shared"]);
     expect(worstTable([tableOf([runOf()]), table])).toBe(table);
     expect(recoveryTable({ ...factsOf(), runs, verdicts: [] }, "other")).toBeNull();

@@ -1,12 +1,15 @@
 /** Tests the parts of a member that a whole group rarely takes to their boundaries. */
 import { describe, expect, it } from "vitest";
 import type { RaftCore } from "../../src/raft/core.js";
-import { isIdle } from "../../src/raft/idle.js";
+import { isIdle, skipTicksAsOutsider, staysOutside } from "../../src/raft/idle.js";
+import { RaftLog } from "../../src/raft/log.js";
 import { PendingReads } from "../../src/raft/pending-reads.js";
+import { Progress } from "../../src/raft/progress.js";
+import { sendSnapshot } from "../../src/raft/snapshots.js";
 import { NONE } from "../../src/raft/state.js";
 import { WriteAheadLog } from "../../src/raft/wal.js";
 import { type Partly, partly } from "../hand-made.js";
-import { disk, entriesOfTerms } from "./group.js";
+import { disk, entriesOfTerms, Group } from "./group.js";
 
 describe("a write that a crash interrupts", () => {
   /** The disk has three entries of term 1, of which one is committed. */
@@ -46,6 +49,27 @@ describe("a write that a crash interrupts", () => {
   });
 });
 
+describe("a log with three writes of two entries each", () => {
+  it.each([
+    [5, [2, 4, 5]],
+    [4, [2, 4, 4]],
+    [3, [2, 3, 3]],
+    [1, [1, 1, 1]],
+  ])("that is truncated after entry %d is durable through %j as the writes complete", (kept, expected) => {
+    const log = new RaftLog([], 0);
+    for (const entry of entriesOfTerms(1, 1, 1, 1, 1, 1)) {
+      log.append(entry);
+      if (entry.index % 2 === 0) log.trackWrite(entry.index / 2);
+    }
+    log.truncateAfter(kept);
+    const stable = [1, 2, 3].map((sequence) => {
+      log.persisted(sequence);
+      return log.stableIndex;
+    });
+    expect(stable).toEqual(expected);
+  });
+});
+
 describe("the pending reads of a leader", () => {
   it("are answered by round, and are forgotten when it steps down", () => {
     const reads = new PendingReads();
@@ -65,12 +89,134 @@ describe("the pending reads of a leader", () => {
   });
 });
 
+describe("the leader's progress of a follower whose log matches through entry 5", () => {
+  function progressOf(): Progress {
+    const progress = new Progress(2, 10);
+    progress.reset(9);
+    progress.maybeUpdate(5);
+    progress.probeSent = true;
+    return progress;
+  }
+  const textOf = ({ state, matchIndex, nextIndex, isPaused }: Progress): string =>
+    `${state} ${matchIndex} ${nextIndex}${isPaused ? " paused" : ""}`;
+
+  it.each<[string, (progress: Progress) => unknown, unknown, string]>([
+    ["a repeated acknowledgement", (one) => one.maybeUpdate(5), false, "probe 5 10 paused"],
+    ["an acknowledgement", (one) => one.maybeUpdate(6), true, "probe 6 10"],
+    ["an acknowledgement of the next entry", (one) => one.maybeUpdate(10), true, "probe 10 11"],
+    ["a stale rejection", (one) => one.maybeDecrease(8, 6), false, "probe 5 10 paused"],
+    ["a rejection", (one) => one.maybeDecrease(9, 6), true, "probe 5 7"],
+    ["a rejection with a high hint", (one) => one.maybeDecrease(9, 9), true, "probe 5 9"],
+    ["a rejection with a hint below the match", (one) => one.maybeDecrease(9, 1), true, "probe 5 6"],
+    ["a snapshot", (one) => one.becomeSnapshot(7), undefined, "snapshot 5 8 paused"],
+    ["a new term", (one) => one.reset(3), undefined, "probe 0 4"],
+  ])("follows %s", (_, action, result, expected) => {
+    const progress = progressOf();
+    expect([action(progress), textOf(progress)]).toEqual([result, expected]);
+  });
+
+  it("probes after a snapshot from its end, and while replicating ignores rejections up to the match", () => {
+    const progress = progressOf();
+    progress.becomeSnapshot(7);
+    progress.becomeProbe();
+    expect(textOf(progress)).toBe("probe 5 8");
+    progress.becomeReplicate();
+    progress.nextIndex = 9;
+    expect([progress.maybeDecrease(5, 0), progress.maybeDecrease(6, 0), textOf(progress)]).toEqual([
+      false,
+      true,
+      "replicate 5 6",
+    ]);
+  });
+
+  it("keeps the messages in flight in order while its buffer wraps and grows", () => {
+    const { inflights } = progressOf();
+    for (let index = 1; index <= 13; index++) {
+      inflights.add(index);
+      if (index === 6) inflights.freeThrough(3);
+    }
+    expect(inflights.isFull).toBe(true);
+    const counts = [3, 4, 11, 99].map((index) => {
+      inflights.freeThrough(index);
+      return inflights.count;
+    });
+    expect(counts).toEqual([10, 9, 2, 0]);
+  });
+
+  it.each([
+    [true, [1, 2], true],
+    [false, [1, 2], false],
+    [true, [1], false],
+  ])("if active (%s) and among the members %j gets a snapshot: %s", (recentActive, voters, expected) => {
+    const sent: unknown[] = [];
+    const configurationAt = () => new Group(voters).node(1).configuration;
+    const core = partly<RaftCore>({
+      deliveredIndex: 7,
+      log: { termAt: () => 1 },
+      configurationAt,
+      send: (message: unknown) => void sent.push(message),
+    });
+    expect([sendSnapshot(core, Object.assign(progressOf(), { recentActive })), sent.length]).toEqual([
+      expected,
+      Number(expected),
+    ]);
+  });
+});
+
+it.each([9, 20, 10.5])("an election timeout of %d ticks is refused if the minimum is 10", (ticks) => {
+  expect(() => new Group([1], { sampleElectionTicks: () => ticks })).toThrow("is not between 10 and 19");
+});
+
+describe("a member that no leader reaches", () => {
+  /** Of the voters 1 to 3, two must answer a pre-vote. */
+  function memberOf(id: number, fields: Partly<RaftCore> = {}): RaftCore {
+    const quorumVote: RaftCore["quorumVote"] = (ballotOf) =>
+      [0, 1, 2].filter((index) => ballotOf(index) === "granted").length >= 2 ? "won" : "pending";
+    return partly<RaftCore>({
+      id,
+      role: "pre-candidate",
+      term: 2,
+      leader: NONE,
+      electionElapsed: 4,
+      randomizedElectionTicks: 12,
+      log: { commitIndex: 0 },
+      deliveredIndex: 0,
+      wal: {},
+      config: { checkQuorum: true, electionTicks: 10 },
+      configuration: new Group([1, 2, 3]).node(1).configuration,
+      progress: [{ id: 1 }, { id: 2 }, { id: 3 }],
+      quorumVote,
+      ...fields,
+    });
+  }
+  const FOLLOWING = { role: "follower", leader: 3 } as const;
+
+  it.each<[string, number, Partly<RaftCore>, Partly<RaftCore> | undefined, boolean]>([
+    ["alone", 1, {}, undefined, true],
+    ["beside a follower that ignores it", 1, {}, FOLLOWING, true],
+    ["as a learner", 4, { role: "follower" }, {}, true],
+    ["beside a voter that would answer", 1, {}, {}, false],
+    ["beside a follower of a later term", 1, {}, { ...FOLLOWING, term: 3 }, false],
+    ["before its first campaign", 1, { role: "follower" }, undefined, false],
+    ["with an entry to apply", 1, { log: { commitIndex: 1 } }, undefined, false],
+  ])("%s stays outside or not", (_, id, fields, neighbour, expected) => {
+    expect(staysOutside(memberOf(id, fields), neighbour ? [memberOf(2, neighbour)] : [])).toBe(expected);
+  });
+
+  it.each([
+    ["pre-candidate", 2, 5],
+    ["follower", 0, 29],
+  ] as const)("as a %s has %d campaigns in 25 skipped ticks", (role, ...expected) => {
+    const member = memberOf(1, { role });
+    expect([skipTicksAsOutsider(member, 25), member.electionElapsed]).toEqual(expected);
+  });
+});
+
 describe("a group without CheckQuorum", () => {
-  type Progress = Partly<NonNullable<ReturnType<RaftCore["progressOf"]>>>;
   interface Change {
     readonly leader?: Partly<RaftCore>;
     readonly follower?: Partly<RaftCore>;
-    readonly progress?: Progress;
+    readonly progress?: Partly<Progress>;
   }
 
   function isIdleWith({ leader, follower, progress }: Change): boolean {

@@ -253,6 +253,12 @@ describe("a rollout at 100s", () => {
       ["rollOut 1 100-150"],
     ],
     [
+      "updates a pod that was created at that instant",
+      [old(0, { createdUs: seconds(100) })],
+      {},
+      ["rollOut underWay 0 100-end 0 of 1"],
+    ],
+    [
       "has no row without pods to update",
       [old(0, { endedUs: seconds(100) }), old(1, { createdUs: seconds(101) })],
       {},

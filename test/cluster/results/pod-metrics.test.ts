@@ -288,6 +288,7 @@ describe("the outcomes of pods", () => {
   ])("give a pod with %j its row", (fields, expected) => {
     const pod = requesting("cpu: 250m, memory: 1Ki, x.io/b: 2, x.io/a: 1", fields);
     const outcomes = outcomesOf([pod]);
+    expect(outcomes.rows(true)[0]?.attempts).toBe(0);
     outcomes.attempt(pod);
     outcomes.attempt(pod);
     const demand = { priority: 0, cpuCores: 0.25, memoryBytes: 1024, otherRequests: "x.io/a=1 x.io/b=2" };
@@ -343,6 +344,13 @@ describe("the usage of two nodes with 4 CPUs", () => {
       { ...second, resource: "cpu", allocatable: 4, requestedMean: 1, requestedMax: 3 },
       { ...second, resource: "pods", allocatable: 10, requestedMax: 1 },
     ]);
+  });
+
+  it("is 0 on average if the run ends with the warm-up", () => {
+    const values = valuesOf(
+      new Usage(warmedUp({ topology: { ...TOPOLOGY, nodes } }), []).metrics(seconds(100)),
+    );
+    expect(new Set(Object.values(values))).toEqual(new Set([0]));
   });
 
   it("follows the capacity as nodes join and leave with their pods", () => {

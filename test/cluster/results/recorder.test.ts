@@ -8,6 +8,7 @@ import type { Requests } from "../../../src/cluster/requests/requests.js";
 import { ClusterRecorder } from "../../../src/cluster/results/recorder.js";
 import { SuccessRates } from "../../../src/cluster/results/recorder-users.js";
 import type {
+  DaemonSetRecord,
   NodeRecord,
   PodRecord,
   ReplicaSetRecord,
@@ -24,6 +25,7 @@ import {
   partly,
   podRecord,
   seconds,
+  successHistory,
   TOPOLOGY,
   valuesOf,
   WEB,
@@ -65,11 +67,27 @@ function recorderOf(pods: PodRecord[] = []) {
     jobs: [],
     node: (id: number) => nodes[id] as NodeRecord,
     replicaSet: () => partly<ReplicaSetRecord>(replicaSet),
+    daemonSet: () => partly<DaemonSetRecord>({ pods: new Set(pods) }),
     service: serviceOf,
     listen: (listener: (change: ApiChange) => void) => void listeners.push(listener),
   });
   const model = modelWith({ warmUpUs: seconds(100), failures: [failureModel("power", CENTRE_A)] });
-  const users = new SuccessRates(store, partly<Requests>({ services: [] }), () => {}, undefined);
+  const users = new SuccessRates(
+    store,
+    partly<Requests>({
+      services: [3],
+      workloadsOf: () => [],
+      countsOf: () =>
+        partly<RequestCounts>({
+          setSuccessRate: () => 0,
+          history: successHistory([0, 1]),
+          totals: { answered: 0, failed: 0 },
+          causes: [],
+        }),
+    }),
+    () => {},
+    undefined,
+  );
   const recorder = new ClusterRecorder(
     model,
     store,
@@ -111,6 +129,7 @@ describe("the recorder", () => {
     [(one) => one.entryPoint("dns", "moved", path), "Door dns: moved", "playback.note"],
     [(one) => one.entryPoint("dns", "", path), "", ""],
     [(one) => one.proxies(3, 1, [4, 5]), "Proxies shop/s3 in b: 2 endpoints", ""],
+    [(one) => one.successRate(3, 0.5, "proxies"), "Availability shop/s3: 0.5000", ""],
     [(one) => one.pod("started", pod), "Pod/started shop/web-0: a-web-0", ""],
     [
       (one) => one.unschedulable(pod, "full", reasons),
@@ -258,6 +277,22 @@ describe("the recorder", () => {
     recorder.restoring(false);
     at(300, added(6));
     expect(finish().failures[0]?.capacity?.lostPods).toBe(1 + 2);
+  });
+
+  it("lists apart a failure that affects no workload", () => {
+    const { recorder, finish } = recorderOf();
+    expect(finish()).not.toHaveProperty("unfelt");
+    recorder.failure("begin", 0, 0, CENTRE_A, 5);
+    expect(finish()).toMatchObject({ failures: [], unfelt: [{ scope: "centre/a", repairDueUs: 5 }] });
+  });
+
+  it("ends the recovery of a DaemonSet when its node is removed", () => {
+    const { recorder, at, nodes, finish } = recorderOf([podOf(0, { owner: { kind: "DaemonSet", id: 0 } })]);
+    at(100);
+    recorder.failure("begin", 0, 0, CENTRE_A);
+    Object.assign(nodes[0] ?? {}, { exists: false });
+    at(160, { type: "nodeRemoved", node: 0 });
+    expect(finish().failures[0]?.capacity?.fullUs).toBe(seconds(60));
   });
 
   it("ends a recovery when a ReplicaSet without a Deployment is scaled down", () => {

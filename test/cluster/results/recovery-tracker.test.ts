@@ -190,6 +190,17 @@ describe("the recovery of a workload's capacity", () => {
     expect(capacityText(row())).toBe("1 lost, 0 missing: notNeeded 30");
   });
 
+  it("lacks every evicted pod until the workload has as many as it wants", () => {
+    const pods = [podRecord(0), podRecord(1)];
+    const { tracker, replicaSet, evict, start, row } = failureOf(pods);
+    for (const pod of pods) evict(pod, 340);
+    expect(capacityText(row())).toBe("2 lost, 2 missing: ");
+    replicaSet.replicas = 1;
+    tracker.demandChanged(plus(345));
+    start(2, 350);
+    expect(capacityText(row())).toBe("2 lost, 0 missing: notNeeded 353");
+  });
+
   it("loses no Ready pod to a failure that does not disrupt pods", () => {
     expect(capacityText(failureOf([podRecord(0), podRecord(1, { ready: false })], "notReady").row())).toBe(
       "1 lost, 1 missing: ",

@@ -55,6 +55,12 @@ describe("the stages of an outage from 100s to 200s", () => {
   }
 
   it.each<[string, CauseRow[], Case, string]>([
+    [
+      "ignore causes that only touch the period",
+      [causeRow("volume", 50, 100), causeRow("imagePull", 200, 250)],
+      {},
+      "recovered 100",
+    ],
     ["have no name without a cause", [], {}, "recovered 100"],
     [
       "end with a serving pod if none was Ready within 2s of the end",
