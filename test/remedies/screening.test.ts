@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { beforeAll, describe, expect, it, vi } from "vitest";
 import { tryFixes } from "../../src/app/experiments/improvements.js";
 import { Cluster } from "../../src/cluster/cluster.js";
 import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
@@ -12,7 +12,7 @@ import { planRuns } from "../../src/experiments/runner/runs.js";
 import { improvementsCsv } from "../../src/remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../src/remedies/improvements/types.js";
 import { remainderTexts } from "../../src/report/improvement-text.js";
-import { SCENARIOS } from "../app/cli/try-fixes-scenarios.js";
+import { type Files, SCENARIOS } from "../app/cli/try-fixes-scenarios.js";
 
 /** Under c-lost, two delays mask each other. The other failures hit centres without nodes or users. */
 const FAILURES = `failures:
@@ -21,31 +21,52 @@ const FAILURES = `failures:
     - { name: e-lost, kind: power, scope: { centre: e }, at: 1m, separateRuns: true }`;
 const EMPTY_SITE = "      - { name: remote, centres: [{ name: d }, { name: e }] }\n";
 
-let folder: string;
+/**
+ * Only the link suggests keeping requests in their zone. That gains nothing there, because web calls a Service beyond
+ * the link, but it hides the loss of centre a from the users in b.
+ */
+const LEDGER = (SCENARIOS.PINNED["web.yaml"] ?? "").replaceAll("web", "ledger").replace("zone: a", "zone: c");
+const SIDE_EFFECT = `  objectives: [{ metric: rto, of: deployment/default/web, atMost: 10s }]
+  failures:
+    - { name: link-down, kind: linkDown, scope: { between: [b, c] }, at: 1m, separateRuns: true }
+    - { name: a-lost, kind: power, scope: { centre: a }, at: 1m, separateRuns: true }`;
+
+/** Returns the search with and without screening. */
+async function searchesIn(files: Files) {
+  const folder = mkdtempSync(join(tmpdir(), "seatrial-screening-"));
+  try {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    const opened = await openScenario(join(folder, "scenario.yaml"), {}, "first");
+    const scenario = await compileAndValidate(opened);
+    const plan = scenarioPlan(scenario.compiled, planRuns(1, scenario.compiled.replications), (run) => run);
+    const outcomes = await runPlan(plan, { workers: 0 });
+    const search = async (screens: boolean) => {
+      const start = vi.spyOn(Cluster.prototype, "start");
+      const improvements = await tryFixes(opened, scenario, outcomes, { workers: 0 }, screens);
+      const runs = start.mock.calls.length;
+      start.mockRestore();
+      return { ...improvements, runs };
+    };
+    return { screened: await search(true), reference: await search(false) };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function edited(files: Files, edit: (scenario: string) => string): Files {
+  return { ...files, "scenario.yaml": edit(files["scenario.yaml"] ?? "") };
+}
+
 let screened: Improvements & { runs: number };
 let reference: Improvements & { runs: number };
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "seatrial-screening-"));
-  for (const [name, text] of Object.entries(SCENARIOS.MASKED))
-    writeFileSync(
-      join(folder, name),
+  ({ screened, reference } = await searchesIn(
+    edited(SCENARIOS.MASKED, (text) =>
       text.replace(/failures: .*/, FAILURES).replace("  network:", `${EMPTY_SITE}$&`),
-    );
-  const opened = await openScenario(join(folder, "scenario.yaml"), {}, "first");
-  const scenario = await compileAndValidate(opened);
-  const plan = scenarioPlan(scenario.compiled, planRuns(1, scenario.compiled.replications), (run) => run);
-  const outcomes = await runPlan(plan, { workers: 0 });
-  const search = async (screens: boolean) => {
-    const start = vi.spyOn(Cluster.prototype, "start");
-    const improvements = await tryFixes(opened, scenario, outcomes, { workers: 0 }, screens);
-    const runs = start.mock.calls.length;
-    start.mockRestore();
-    return { ...improvements, runs };
-  };
-  [screened, reference] = [await search(true), await search(false)];
+    ),
+  ));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("screening", () => {
   it("recommends the same changes as the reference, also if they help only together", () => {
@@ -65,5 +86,20 @@ describe("screening", () => {
     );
     expect([...(improvementsCsv(screened)[0]?.rows ?? [])].flat()).toContain("Simulated only under c-lost.");
     expect(remainderTexts(reference).join()).not.toContain("only under");
+  });
+
+  it("keeps a change that meets an objective under a failure with another cause", async () => {
+    const files = edited({ ...SCENARIOS.LINK, "ledger.yaml": LEDGER }, (text) =>
+      text
+        .replace(
+          "[web.yaml]",
+          "[web.yaml, ledger.yaml]\n    calls: [{ from: deployment/default/web, to: ledger }]",
+        )
+        .replace(/ {2}failures: .*/, SIDE_EFFECT),
+    );
+    const searches = await searchesIn(files);
+    expect(searches.reference.unfixed).toEqual(["link-down"]);
+    expect(searches.screened.unfixed).toEqual(["link-down"]);
+    expect(searches.screened.helpful).toEqual(searches.reference.helpful);
   });
 });

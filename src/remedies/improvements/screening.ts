@@ -1,5 +1,6 @@
 /**
- * Screens a change: simulates it under the failures that it addresses, and under the others only if it helps there.
+ * Screens a change: simulates it under the failures that it addresses or that miss an objective, and under the others
+ * only if it helps there.
  *
  * Screening can only discard a change. One that is recommended has always been simulated under every failure.
  */
@@ -13,8 +14,9 @@ import type { Effect } from "./types.js";
 export type FailureNames = ReadonlySet<string>;
 
 /**
- * Returns the failures under which remedies can improve on `base`: those that they address, and those that `base` has
- * made worse. It is undefined if these failures cannot decide whether the remedies help, or if no run would be saved.
+ * Returns the failures under which remedies can improve on `base`: those that they address, those that `base` has made
+ * worse, and those that miss an objective. It is undefined if these failures cannot decide whether the remedies help,
+ * or if no run would be saved.
  */
 export function failuresToScreen(
   base: Trial,
@@ -28,6 +30,10 @@ export function failuresToScreen(
   const failures = new Set([
     ...[...added, ...own].flatMap((need) => [...need.failures]),
     ...harms.flatMap(({ failure }) => failure ?? []),
+    // A remedy can also help where another cause was diagnosed, and the search reports what no change fixes.
+    ...base.verdicts.flatMap(({ met, failure }) =>
+      met || failure === undefined ? [] : comparedAs(failure, base),
+    ),
   ]);
   const isAddressed = runsUnder(failures, base);
   const count = base.runs.filter(({ replication }) => isAddressed(replication)).length;

@@ -67,7 +67,7 @@ export interface Improvement {
 }
 
 export interface UnhelpfulChange extends Pick<Improvement, "changes" | "better" | "worse"> {
-  /** Set if the change was simulated only under the failures that it addresses, because it did not help there. */
+  /** Set if the change was simulated only under some failures (screening.ts), because it did not help there. */
   readonly screened?: {
     readonly failures: readonly string[];
     /** The simpler change that it was compared with. It is empty for the original files. */
