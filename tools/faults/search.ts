@@ -108,6 +108,6 @@ function batchesOf(files: readonly TestFile[]): Target[][] {
   return batches;
 }
 
-export function secondsOf(targets: readonly Target[]): number {
-  return [...new Set(targets.map(({ file }) => file))].reduce((sum, { seconds }) => sum + seconds, 0);
+function secondsOf(targets: readonly Target[]): number {
+  return targets.reduce((sum, { file }) => sum + file.seconds, 0);
 }

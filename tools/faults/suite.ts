@@ -5,11 +5,11 @@ import { pathToFileURL } from "node:url";
 import { createVitest, parseCLI, type TestModule, type TestSpecification, type Vitest } from "vitest/node";
 import { present } from "../../src/base/assert.js";
 import { groupedBy } from "../../src/base/units/lists.js";
-import { type Failure, type Run, secondsOf, type TestFile } from "./search.js";
+import type { Failure, Run, TestFile } from "./search.js";
 import type { Switches } from "./switches.js";
 
-/** A run that needs more CPU time than this, plus a multiple of its usual duration, is taken to be endless. */
-const LIMIT = { seconds: 15, factor: 4 };
+/** A test file that needs more CPU time than this, plus a multiple of its usual duration, is taken to be endless. */
+const LIMIT = { seconds: 15, factor: 3 };
 
 export class Suite {
   readonly #vitest: Vitest;
@@ -55,7 +55,7 @@ export class Suite {
   readonly run: Run = async (targets, faults) => {
     if (targets.length === 0) return [];
     const limit = {
-      cpuSeconds: LIMIT.seconds + LIMIT.factor * secondsOf(targets),
+      cpuSeconds: LIMIT.seconds + LIMIT.factor * Math.max(...targets.map(({ file }) => file.seconds)),
       file: resolve("build/timed-out"),
     };
     rmSync(limit.file, { force: true });

@@ -10,15 +10,17 @@ export interface Switches {
   readonly on: readonly number[];
   /** The file to which a line `<id> <test file>` is added for each fault that would affect a test file. */
   readonly log?: string;
-  /** A process that uses more CPU time creates `file` and is killed. */
+  /** A process that uses more CPU time for one test file creates `file` and is killed. */
   readonly limit?: { readonly cpuSeconds: number; readonly file: string };
 }
 
 /** It runs in a thread of its own, because an endless loop blocks every timer of the main thread. */
 const WATCHDOG = `
-  const { cpuSeconds, file } = require("node:worker_threads").workerData;
+  const { parentPort, workerData: { cpuSeconds, file } } = require("node:worker_threads");
+  let start = process.cpuUsage();
+  parentPort.on("message", () => (start = process.cpuUsage()));
   setInterval(() => {
-    if (process.cpuUsage().user < cpuSeconds * 1e6) return;
+    if (process.cpuUsage(start).user < cpuSeconds * 1e6) return;
     require("node:fs").writeFileSync(file, "");
     process.kill(process.pid, "SIGKILL");
   }, 500);
@@ -27,6 +29,11 @@ const WATCHDOG = `
 const { on, log, limit }: Switches = JSON.parse(process.env.PLANTED_FAULTS ?? '{ "on": [] }');
 const switchedOn = new Set(on);
 const recorded = new Set<number>();
+const watchdog =
+  isMainThread && limit
+    ? new Worker(WATCHDOG, { eval: true, env: {}, execArgv: [], workerData: limit })
+    : undefined;
+watchdog?.unref();
 
 function plantedFault(id: number, changesValue?: () => boolean): boolean {
   if (log !== undefined && !recorded.has(id) && wouldAffect(changesValue)) {
@@ -48,8 +55,7 @@ function wouldAffect(changesValue: (() => boolean) | undefined): boolean {
 export function beginTestFile(path: string): void {
   process.env.PLANTED_FAULTS_TEST = path;
   recorded.clear();
+  watchdog?.postMessage("restart");
 }
 
 Object.assign(globalThis, { plantedFault });
-if (isMainThread && limit !== undefined)
-  new Worker(WATCHDOG, { eval: true, env: {}, execArgv: [], workerData: limit }).unref();
