@@ -205,6 +205,15 @@ describe("the machine types of a plan", () => {
     expect(added?.allocatable).not.toHaveProperty("memory");
   });
 
+  it("keep a pod limit that their pool has lowered, and shorten a long name to 30 characters", () => {
+    const { added } = candidatesFor(
+      { name: "w".repeat(31), allocatable: { pods: "20" } },
+      ["m5.xlarge"],
+      PRICES,
+    );
+    expect(added).toMatchObject({ name: `${"w".repeat(30)}-m5-xlarge`, allocatable: { pods: "20" } });
+  });
+
   it.each([
     ["m5.large", undefined, "expected --prices too"],
     ["m5.lareg", PRICES, 'did you mean "m5.large"?'],

@@ -7,6 +7,7 @@ import { LossSimulator } from "../../src/capacity/loss-simulator.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { PlanFolder } from "../../src/capacity/plan-folder.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../src/capacity/plan-options.js";
+import { withTimeToStart } from "../../src/capacity/running-cluster.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import type { Survival } from "../../src/outages/survivals.js";
@@ -79,7 +80,12 @@ describe("a plan for one pool", () => {
       };
       const plan = await planOf(spec, { pool: "a/web", min: 2, max: 2, ...options });
       if (plan.kind !== "singlePool") throw new Error("expected a plan of one pool");
-      return { ...plan.report.evaluations[0], row: present(plan.results.get(2)?.summary[0], "a row") };
+      const replay = plan.replayCommand(present(plan.report.evaluations[0], "an evaluation"));
+      return {
+        ...plan.report.evaluations[0],
+        replay,
+        row: present(plan.results.get(2)?.summary[0], "a row"),
+      };
     };
     const { row, undecided } = await evaluationOf(1000);
     const mean = row.mean ?? 0;
@@ -88,6 +94,7 @@ describe("a plan for one pool", () => {
     // From two runs to four, Student's t falls to a quarter, so one step is enough.
     expect(await evaluationOf(mean, { until: 0.99 * width })).toMatchObject({
       replications: 4,
+      replay: expect.stringContaining("--replications 4"),
       row: { n: 4 },
     });
     expect(await evaluationOf(mean, { until: 1.01 * width })).toMatchObject({
@@ -173,6 +180,21 @@ describe("a plan for all pools", () => {
       lasts: counts.lastIndexOf(3),
       months: counts.map((count) => ({ counts: { "a/web": count } })),
     });
+  });
+});
+
+describe("the warm-up of a running cluster", () => {
+  it.each<[PlanOptions, boolean]>([
+    [{}, true],
+    [{ simulate: false }, false],
+    [{ warmUp: 0 }, false],
+  ])("with %j is extended until the pods are Ready: %s", async (options, isExtended) => {
+    const file = writeScenario(workspace, { a: [nodePool("web", 1)] }, [workloadOf("web", 1)], {
+      ...IDEAL,
+      warmUp: "0s",
+    });
+    const opened = await openScenario(file, options, "first");
+    expect((await withTimeToStart(opened)) !== opened).toBe(isExtended);
   });
 });
 

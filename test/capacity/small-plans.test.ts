@@ -197,6 +197,27 @@ describe("a plan for today", () => {
     expect(plan).not.toHaveProperty("atHpaMax");
   });
 
+  it("refuses to size nodes for Jobs alone, which can wait", async () => {
+    const template = {
+      metadata: { annotations: { "seatrial.dev/duration": "1m" } },
+      spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] },
+    };
+    const job = {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name: "work" },
+      spec: { template },
+    };
+    await expect(planOf(THREE_NODES, [job])).rejects.toThrow("it has only jobs that can wait");
+  });
+
+  it("says so if the price file has no price for any pool", async () => {
+    const prices = `${workspace.folder}/${workspace.write("prices.csv", "type,price\nm5.large,1\n")}`;
+    expect((await planOf(THREE_NODES, EIGHT_PODS, { prices })).assumptions).toEqual([
+      "every node costs the same, because the price file has no price for web",
+    ]);
+  });
+
   it("keeps an objective on a named failure as one on the same loss", async () => {
     const failure = (name: string, scope: object, fields = {}) => ({
       name,

@@ -4,6 +4,7 @@ import { entityNumber } from "../../src/engine/random.js";
 import {
   incompleteBeta,
   incompleteGamma,
+  inverseLowerGamma,
   logGamma,
   normalQuantile,
 } from "../../src/engine/special-functions.js";
@@ -88,6 +89,12 @@ describe("a special function", () => {
 
   it.each([0, 0.2, 0.9, 1])("gives I(2, 3) at %d as a binomial sum", (x) => {
     expect(incompleteBeta(2, 3, x)).toBeCloseTo(1 - (1 - x) ** 4 - 4 * x * (1 - x) ** 3, 13);
+  });
+
+  it("inverts P(1, x) = 1 - exp(-x) with a small relative error in both tails", () => {
+    for (const u of [2 ** -40, 1 - 2 ** -40])
+      expect(inverseLowerGamma(1, u) / -Math.log1p(-u)).toBeCloseTo(1, 9);
+    expect(inverseLowerGamma(0.001, 0.01)).toBe(0);
   });
 
   it("gives Γ(1/4), Γ(1/2) and Γ(6)", () => {

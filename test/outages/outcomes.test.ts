@@ -229,6 +229,12 @@ describe("an outage that lasts at the end of the run", () => {
       "unknown unknown",
     ],
     [
+      "whose pods are no longer Pending, if jobs arrive",
+      ongoing("unschedulable", 100, { ongoing: false }),
+      { ...SETTLED, hasArrivals: true },
+      "untilRepair yes",
+    ],
+    [
       "without Pending pods, if jobs arrive",
       ongoing("nodeFailure"),
       { ...SETTLED, hasArrivals: true },

@@ -318,6 +318,16 @@ describe("the time to settle", () => {
     expect(cases.map((targets) => getsHelp(modelWith(gke), { targets }))).toEqual([true, true, false]);
   });
 
+  it("uses the longest grace period, also if an operator sets it later", () => {
+    const actors = [
+      { trigger: { kind: "at" }, steps: [{ kind: "reconfigure", nodeMonitorGracePeriodUs: seconds(160) }] },
+    ] as const;
+    expect([addedMinutes({ actors }), trialFactsOf(modelWith({ actors })).graceUs]).toEqual([
+      3,
+      seconds(160),
+    ]);
+  });
+
   it("counts as help only a runbook that reacts to the failure", () => {
     const helps = (...kinds: ("at" | "podPending")[]) =>
       getsHelp(

@@ -346,6 +346,17 @@ describe("the usage of two nodes with 4 CPUs", () => {
     ]);
   });
 
+  it("lists the resources by name", () => {
+    const offering = nodes.map((node) => ({
+      ...node,
+      allocatable: { ...node.allocatable, memory: 1n, "a.io/gpu": 1n },
+    }));
+    const { columns } = new Usage(warmedUp({ topology: { ...TOPOLOGY, nodes: offering } }), []).series(
+      horizonUs,
+    );
+    expect(columns.slice(3)).toEqual(["a.io/gpu", "cpu", "memory"].map((name) => `utilisation/${name}`));
+  });
+
   it("is 0 on average if the run ends with the warm-up", () => {
     const values = valuesOf(
       new Usage(warmedUp({ topology: { ...TOPOLOGY, nodes } }), []).metrics(seconds(100)),

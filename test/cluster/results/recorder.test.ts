@@ -279,6 +279,14 @@ describe("the recorder", () => {
     expect(finish().failures[0]?.capacity?.lostPods).toBe(1 + 2);
   });
 
+  it("tells its listeners when containers start and stop", () => {
+    const { recorder } = recorderOf();
+    const changes: number[] = [];
+    recorder.onContainers((_, delta) => changes.push(delta));
+    for (const transition of ["started", "ready", "stopped"] as const) recorder.pod(transition, pod);
+    expect(changes).toEqual([1, -1]);
+  });
+
   it("lists apart a failure that affects no workload", () => {
     const { recorder, finish } = recorderOf();
     expect(finish()).not.toHaveProperty("unfelt");

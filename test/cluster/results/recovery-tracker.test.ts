@@ -190,6 +190,15 @@ describe("the recovery of a workload's capacity", () => {
     expect(capacityText(row())).toBe("1 lost, 0 missing: notNeeded 30");
   });
 
+  it("does not name a repair that came before the eviction", () => {
+    const pod = podRecord(0);
+    const { tracker, evict, start, row } = failureOf([pod]);
+    tracker.end(0, 0, plus(50));
+    evict(pod, 60);
+    start(1, 61);
+    expect(capacityText(row())).toContain("noticed 40, decided 60, created 61");
+  });
+
   it("lacks every evicted pod until the workload has as many as it wants", () => {
     const pods = [podRecord(0), podRecord(1)];
     const { tracker, replicaSet, evict, start, row } = failureOf(pods);

@@ -59,6 +59,11 @@ describe("the search for the worst case", () => {
     expect(Object.keys(study.vary)).toEqual(["spec.failures"]);
   });
 
+  it("quotes an objective that is certainly missed before one that is still open", async () => {
+    const { result } = await worstOf([fullCapacity("5m"), fullCapacity("1s")], "2m");
+    expect(result).toMatchObject({ kind: "found", detail: expect.not.stringContaining("5m") });
+  });
+
   it("lets a longer run decide if the first one ended within the objective", async () => {
     const { result, study } = await worstOf([fullCapacity("5m")]);
     expect(result).toMatchObject({ kind: "found", failures: [{ for: "5m" }] });
