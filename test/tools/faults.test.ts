@@ -81,3 +81,11 @@ test("a fault is caught only if it fails a test by itself", async () => {
   expect(caught).toEqual(["0 near", "1 far", "5 far"]);
   expect(survivors.map(({ id }) => id)).toEqual([2, 3, 4]);
 });
+
+test("a fault inside another one is tried without it", async () => {
+  const file: TestFile = { path: "far", seconds: 1, affectedBy: new Set() };
+  const run: Run = async (targets, on) =>
+    on[0]?.original === "2" ? targets.map((target) => ({ ...target, reason: "" })) : [];
+  const survivors = await catchFaults(planted("const x = a * 2;"), [file], run, () => {});
+  expect(survivors.map(({ faulty }) => faulty)).toEqual(["a / 2"]);
+});

@@ -61,24 +61,27 @@ export async function catchFaults(
     onCaught(first, failure);
     return true;
   };
-  const explain = async ({ file, ...test }: Failure): Promise<boolean> => {
+  const explain = async ({ file, ...test }: Failure, on: readonly PlantedFault[]): Promise<boolean> => {
     // A test that needs the tests before it fails by itself even without a fault.
     const isIndependent = test.testId !== undefined && (await run([{ file, ...test }], [])).length === 0;
     const targets = [isIndependent ? { file, ...test } : { file }];
-    const likely = [...survivors].filter(({ id }) => file.affectedBy.has(id));
+    const likely = on.filter(({ id }) => file.affectedBy.has(id));
     // Constants and shared fixtures are computed once in a process, so only the first file that uses them records them.
-    const others = [...survivors].filter(({ id }) => !file.affectedBy.has(id));
+    const others = on.filter(({ id }) => !file.affectedBy.has(id));
     return (await catchOneOf(likely, targets)) || catchOneOf(others, targets);
   };
 
   const cheapestFirst = files.toSorted((a, b) => a.seconds - b.seconds);
   for (const fault of faults) await catchOneOf([fault], firstTry(fault, cheapestFirst));
-  for (let targets of batchesOf(cheapestFirst)) {
-    while (survivors.size > 0) {
-      const [first, ...others] = await run(targets, [...survivors]);
-      if (first === undefined) break;
-      // After a catch the test runs again, because it may catch another fault too.
-      targets = (await explain(first)) ? [first, ...others] : others;
+  for (const group of withoutOverlaps([...survivors])) {
+    const left = (): PlantedFault[] => group.filter((fault) => survivors.has(fault));
+    for (let targets of batchesOf(cheapestFirst)) {
+      while (left().length > 0) {
+        const [first, ...others] = await run(targets, left());
+        if (first === undefined) break;
+        // After a catch the test runs again, because it may catch another fault too.
+        targets = (await explain(first, left())) ? [first, ...others] : others;
+      }
     }
   }
   return [...survivors];
@@ -96,6 +99,19 @@ function firstTry({ id, path }: PlantedFault, cheapestFirst: readonly TestFile[]
     if (chosen.length < FIRST_TRY.files && secondsOf(chosen) + file.seconds <= FIRST_TRY.seconds)
       chosen.push({ file });
   return chosen;
+}
+
+/** A fault that is on hides every fault inside its expression, so these go to different groups. */
+function withoutOverlaps(faults: readonly PlantedFault[]): PlantedFault[][] {
+  const groups: PlantedFault[][] = [];
+  for (const fault of faults) {
+    const overlaps = ({ path, start, end }: PlantedFault): boolean =>
+      path === fault.path && start < fault.end && fault.start < end;
+    const group = groups.find((others) => !others.some(overlaps));
+    if (group === undefined) groups.push([fault]);
+    else group.push(fault);
+  }
+  return groups;
 }
 
 function batchesOf(files: readonly TestFile[]): Target[][] {
