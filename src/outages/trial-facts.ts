@@ -3,6 +3,7 @@
 import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { Micros } from "../base/units/time.js";
+import { repairOf } from "../cluster/failures/node-repairs.js";
 import { cachesOf } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
@@ -53,11 +54,13 @@ export function trialFactsOf(model: Model): TrialFacts {
 }
 
 function failureFactsOf(model: Model): FailureFacts[] {
-  // A scenario can have a failure for each of thousands of nodes. The first of a pool stands for the others.
+  // A scenario can have a failure for each of thousands of nodes. The first of a pool stands for the others that are
+  // repaired alike. Nodes that were read from Node objects have no pool, but can have different providers.
   const known = new Map<string, Pick<FailureFacts, "settlingUs" | "getsHelp">>();
+  const kindOfNode = (node: number) => [model.topology.nodes[node]?.pool, repairOf(model, node)?.afterUs];
   return model.failures.map((failure) => {
     const key = JSON.stringify(
-      failure.targets.map((one) => (one.kind === "node" ? model.topology.nodes[one.node]?.pool : one)),
+      failure.targets.map((one) => (one.kind === "node" ? kindOfNode(one.node) : one)),
     );
     const times = known.get(key) ?? {
       settlingUs: settlingUs(model, failure),

@@ -318,6 +318,21 @@ describe("the time to settle", () => {
     expect(cases.map((targets) => getsHelp(modelWith(gke), { targets }))).toEqual([true, true, false]);
   });
 
+  it("expects a repair only for those nodes of a pool that have the provider", () => {
+    const { topology } = modelWith();
+    const hybrid = { "eks.amazonaws.com/compute-type": "hybrid" };
+    const model = modelWith({
+      provider: "gke",
+      kubelet: { bootUs: constant(seconds(150)) },
+      topology: {
+        ...topology,
+        nodes: topology.nodes.map((node) => ({ ...node, pool: "", labels: node.id === 0 ? hybrid : {} })),
+      },
+      failures: [0, 1].map((node) => failureModel("power", [{ kind: "node", node }])),
+    });
+    expect(trialFactsOf(model).failures?.map((one) => one.getsHelp)).toEqual([false, true]);
+  });
+
   it("uses the longest grace period, also if an operator sets it later", () => {
     const actors = [
       { trigger: { kind: "at" }, steps: [{ kind: "reconfigure", nodeMonitorGracePeriodUs: seconds(160) }] },
