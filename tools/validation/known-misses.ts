@@ -11,9 +11,6 @@ import { packageFile } from "../../src/base/package-files.js";
 export const KNOWN_MISSES_FLAG = "--known-misses";
 export const KNOWN_MISSES_HELP = "fail only if the misses differ from tools/recordings/known-misses.json";
 
-/** Gives each recording a small sample first, and the usual one only if it then misses. That keeps CI short. */
-export const SCREEN_FLAG = "--screen";
-
 /** A listed size may be at most this many times the real one, so that it leaves a miss little scope to grow. */
 const HEADROOM = 1.25;
 
@@ -33,10 +30,6 @@ export function readKnownMisses(): KnownMisses {
   return JSON.parse(readFileSync(packageFile("tools/recordings/known-misses.json"), "utf8")) as KnownMisses;
 }
 
-export function hasKnownMisses(path: string): boolean {
-  return keyOf(path) in readKnownMisses();
-}
-
 /** Prints how the misses differ from the list, and returns the exit code. */
 export function checkKnownMisses(
   found: FoundMisses,
@@ -44,7 +37,7 @@ export function checkKnownMisses(
   known = readKnownMisses(),
 ): number {
   const differences = [...found].flatMap(([path, checks]) => {
-    const key = keyOf(path);
+    const key = `${basename(dirname(resolve(path)))}/${basename(path)}`;
     const listed = known[key]?.checks ?? {};
     return Object.keys({ ...checks, ...listed }).flatMap((check) => {
       const difference = differenceOf(checks[check], listed[check]);
@@ -55,10 +48,6 @@ export function checkKnownMisses(
   if (differences.length > 0) return EXIT.missed;
   print(`All misses of ${found.size} recordings are known.`);
   return EXIT.success;
-}
-
-function keyOf(path: string): string {
-  return `${basename(dirname(resolve(path)))}/${basename(path)}`;
 }
 
 function differenceOf(size: number | undefined, listed: number | undefined): string | undefined {

@@ -22,7 +22,7 @@ const SCENARIOS = shippedScenarios(ROOT).filter(
   (name, index) => process.env.SEATRIAL_SCENARIOS === "all" || index % 2 === 0 || ALWAYS.includes(name),
 );
 
-/** Few Jobs arrive in the first minutes of gpu-teams. The load of morning-peak is dear, and has risen twice by then. */
+/** Few Jobs arrive in the first minutes of gpu-teams. The load of morning-peak is expensive to simulate, and has risen twice by then. */
 const HORIZONS: Readonly<Record<string, string>> = { "gpu-teams": "1h", "morning-peak": "14m" };
 
 /** Each entry is a results folder and a number of workers. */

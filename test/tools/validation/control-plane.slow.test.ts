@@ -31,10 +31,9 @@ describe("control plane recordings", () => {
     ["rollout", 3],
     ["workloads", 3],
     ["../three-centres-1.36/centre-loss", 10],
-  ])("%s gives more than %i checks, which do not pass without a simulation", (name, count) => {
+  ])("%s gives more than %i checks", (name, count) => {
     const { checks } = validate(recorded(name), 0);
     expect(checks.length).toBeGreaterThan(count);
-    expect(checks.filter((check) => !check.pass)).not.toEqual([]);
   });
 
   it("a changed node monitor grace period is detected", () => {

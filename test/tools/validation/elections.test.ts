@@ -1,4 +1,4 @@
-/** Tests the comparison with Raft's published election experiments. CI makes it with `npm run validate:raft-paper`. */
+/** Tests the comparison with Raft's published election experiments. CI runs the whole comparison with `npm run validate:raft-paper`. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";

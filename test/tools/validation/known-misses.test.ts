@@ -1,11 +1,6 @@
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import {
-  checkKnownMisses,
-  hasKnownMisses,
-  type Misses,
-  readKnownMisses,
-} from "../../../tools/validation/known-misses.js";
+import { checkKnownMisses, type Misses, readKnownMisses } from "../../../tools/validation/known-misses.js";
 
 function check(found: Misses): { code: number; lines: string[] } {
   const lines: string[] = [];
@@ -17,12 +12,6 @@ function check(found: Misses): { code: number; lines: string[] } {
 }
 
 describe("the list of known misses", () => {
-  it("is searched by a recording's folder and name", () => {
-    const paths = Object.keys(readKnownMisses()).map((key) => `tools/recordings/${key}`);
-    expect(paths.filter((path) => !hasKnownMisses(path))).toEqual([]);
-    expect(hasKnownMisses("elsewhere/centre-kill.json")).toBe(false);
-  });
-
   it("accepts exactly the listed misses", () => {
     expect(check({ median: 95 }).code).toBe(0);
     expect(check({ median: 100, count: 3 })).toEqual({

@@ -1,4 +1,7 @@
-/** Checks that the comparison of the scheduler's timing can fail. CI runs `npm run validate:control-plane` on the recordings. */
+/**
+ * Simulates recordings of scheduler timing, and checks that the results match and that changed settings are
+ * detected.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -23,10 +26,10 @@ describe("scheduler timing recordings", () => {
   it.each([
     ["sched", 31],
     ["sched-stall", 2],
-  ])("%s gives %i checks, which do not pass without a simulation", (name, checks) => {
-    const found = validate(JSON.stringify(recorded(name)), 0).checks;
+  ])("the simulation matches %s", (name, checks) => {
+    const found = validate(JSON.stringify(recorded(name)), 6).checks;
     expect(found).toHaveLength(checks);
-    expect(found.filter((check) => !check.pass)).not.toEqual([]);
+    expect(found.filter((check) => !check.pass)).toEqual([]);
   });
 
   it("a changed API client rate limit of the controller manager is detected", () => {

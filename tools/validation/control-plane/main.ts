@@ -12,14 +12,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { listLines } from "../../../src/base/text-table.js";
 import { parseDuration } from "../../../src/base/units/time.js";
-import {
-  checkKnownMisses,
-  hasKnownMisses,
-  KNOWN_MISSES_FLAG,
-  KNOWN_MISSES_HELP,
-  type Misses,
-  SCREEN_FLAG,
-} from "../known-misses.js";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.js";
 import { centreLossQuantities } from "./centre-losses.js";
 import { readCentres, rebuildCentres, simulateCentres } from "./centres-run.js";
 import { type Check, type ControllerSettings, compare } from "./compare.js";
@@ -42,7 +35,6 @@ const SEEDS = 20;
  * estimate the medians better.
  */
 const MORE_SEEDS = 100;
-const SCREENING_SEEDS = 6;
 const FAMILIES: readonly string[] = ["single", "zones"];
 const CENTRES_FAMILY = "three-centres";
 /** The tolerationSeconds that admission adds for the not-ready and unreachable taints. */
@@ -52,13 +44,12 @@ const EXIT_FINE = 0;
 const EXIT_MISSED = 1;
 const EXIT_UNUSABLE = 2;
 
-const USAGE = `Usage: npm run validate:control-plane -- [--seeds N] [${SCREEN_FLAG}] [${KNOWN_MISSES_FLAG}] FILE-OR-FOLDER…
+const USAGE = `Usage: npm run validate:control-plane -- [--seeds N] [${KNOWN_MISSES_FLAG}] FILE-OR-FOLDER…
 
 Rebuilds the cluster of each recorded control plane timeline, simulates it with N seeds, and prints the measured and
 simulated values. N must be at least 1. The default is ${SEEDS}, and a file that fails is retried with ${MORE_SEEDS}.
 Supported families: ${[...new Set([...FAMILIES, ...SCHED_FAMILIES, ...SCRIPTED_FAMILIES, CENTRES_FAMILY])].join(", ")}.
 
-  ${SCREEN_FLAG}        accept a file that passes with ${SCREENING_SEEDS} seeds
   ${KNOWN_MISSES_FLAG}  ${KNOWN_MISSES_HELP}`;
 
 /** The result for one recording: its name, a one-line summary and all checks. */
@@ -170,7 +161,7 @@ function settingsOf(
 }
 
 function main(args: readonly string[]): number {
-  const files = args.filter((argument) => argument !== KNOWN_MISSES_FLAG && argument !== SCREEN_FLAG);
+  const files = args.filter((argument) => argument !== KNOWN_MISSES_FLAG);
   const option = files.indexOf("--seeds");
   const seeds = option < 0 ? undefined : Number(files.splice(option, 2)[1]);
   if (args.includes("--help")) {
@@ -184,7 +175,7 @@ function main(args: readonly string[]): number {
   const found = new Map<string, Misses>();
   let isUnusable = false;
   for (const file of files.flatMap(recordingsIn)) {
-    const misses = validateFile(file, seeds === undefined ? seedCountsFor(file, args) : [seeds]);
+    const misses = validateFile(file, seeds);
     if (misses === undefined) isUnusable = true;
     else found.set(file, misses);
   }
@@ -201,28 +192,17 @@ function recordingsIn(path: string): string[] {
   return files.length === 0 ? [path] : files.sort().map((name) => join(path, name));
 }
 
-/** Returns the numbers of seeds to try, in order. A known miss has its listed size with the largest one. */
-function seedCountsFor(file: string, args: readonly string[]): number[] {
-  if (!args.includes(SCREEN_FLAG)) return [SEEDS, MORE_SEEDS];
-  return hasKnownMisses(file) ? [MORE_SEEDS] : [SCREENING_SEEDS, SEEDS, MORE_SEEDS];
-}
-
-/** Compares the recording with each number of seeds until it passes. */
-function validateUntilPassed(
-  text: string,
-  [seeds = SEEDS, ...more]: readonly number[],
-): Validation & { seeds: number } {
-  const validation = validate(text, seeds);
-  return missedOf(validation) > 0 && more.length > 0
-    ? validateUntilPassed(text, more)
-    : { ...validation, seeds };
-}
-
 /** Prints the comparison and returns the misses, or undefined if the file cannot be compared. */
-function validateFile(file: string, seedCounts: readonly number[]): Misses | undefined {
+function validateFile(file: string, wanted: number | undefined): Misses | undefined {
   try {
-    const validation = validateUntilPassed(readFileSync(file, "utf8"), seedCounts);
-    const { name, summary, checks, seeds } = validation;
+    const text = readFileSync(file, "utf8");
+    let seeds = wanted ?? SEEDS;
+    let validation = validate(text, seeds);
+    if (wanted === undefined && missedOf(validation) > 0) {
+      seeds = MORE_SEEDS;
+      validation = validate(text, seeds);
+    }
+    const { name, summary, checks } = validation;
     const missed = missedOf(validation);
     print(`${name}: ${summary}, ${seeds} seeds`);
     print("Values: min / median / max (n).");

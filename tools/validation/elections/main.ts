@@ -11,7 +11,6 @@ import { fileURLToPath } from "node:url";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { listLines } from "../../../src/base/text-table.js";
 import { MILLISECOND } from "../../../src/base/units/time.js";
-import { SCREEN_FLAG } from "../known-misses.js";
 import { checkRow, checkSplit, type RowResult, type SplitResult, type StatisticCheck } from "./checks.js";
 import { BROADCAST_US, FIGURE_16, type PublishedRow, SPLIT_VOTES, WAN } from "./published.js";
 
@@ -26,55 +25,35 @@ const WAN_TRIALS_FACTOR = 5;
  * are slow to simulate. The paper also used a tenth of its usual trials for it.
  */
 const ENDLESS_TRIALS_DIVISOR = 10;
-const SCREENING_DIVISOR = 5;
 
 const FIGURE_16_TOLERANCE = { mean: 0.08, tail: 0.15 };
 /** This tolerance is tighter because the published WAN results are themselves simulated. */
 const WAN_TOLERANCE = { mean: 0.02, tail: 0.1 };
 
-const USAGE = `Usage: npm run validate:raft-paper -- [--trials N] [${SCREEN_FLAG}]
+const USAGE = `Usage: npm run validate:raft-paper [-- --trials N]
 
 Simulates Raft's published election experiments with N elections per row (default ${TRIALS}, at least 1000), and prints
-the published and simulated values. With ${SCREEN_FLAG}, a row is accepted if it passes with N / ${SCREENING_DIVISOR} elections.`;
+the published and simulated values.`;
 
 /**
  * Simulates and checks all the published experiments. `trials` is the number of elections per experiment. The
  * WAN experiments use five times as many, and the one with a fixed 150 ms timeout uses a tenth.
  */
-function validateRaftPaper(
-  trials: number,
-  screens: boolean,
-): {
+function validateRaftPaper(trials: number): {
   figure16: RowResult[];
   wan: RowResult[];
   splits: SplitResult[];
 } {
   const trialsOf = (row: PublishedRow) =>
     row.medianAboveMs === undefined ? trials : Math.ceil(trials / ENDLESS_TRIALS_DIVISOR);
-  const sampled = <Result extends RowResult | SplitResult>(
-    count: number,
-    check: (count: number) => Result,
-  ): Result => {
-    const screened = screens ? check(Math.ceil(count / SCREENING_DIVISOR)) : undefined;
-    return screened !== undefined && hasPassed(screened) ? screened : check(count);
-  };
   return {
-    figure16: FIGURE_16.map((row) =>
-      sampled(trialsOf(row), (count) => checkRow(row, count, FIGURE_16_TOLERANCE)),
-    ),
-    wan: WAN.map((row) =>
-      sampled(trials * WAN_TRIALS_FACTOR, (count) => checkRow(row, count, WAN_TOLERANCE)),
-    ),
-    splits: SPLIT_VOTES.map((split) => sampled(trials, (count) => checkSplit(split, count))),
+    figure16: FIGURE_16.map((row) => checkRow(row, trialsOf(row), FIGURE_16_TOLERANCE)),
+    wan: WAN.map((row) => checkRow(row, trials * WAN_TRIALS_FACTOR, WAN_TOLERANCE)),
+    splits: SPLIT_VOTES.map((split) => checkSplit(split, trials)),
   };
 }
 
-function hasPassed(result: RowResult | SplitResult): boolean {
-  return "checks" in result ? result.checks.every(({ pass }) => pass) : result.pass;
-}
-
-function main(all: readonly string[]): number {
-  const args = all.filter((argument) => argument !== SCREEN_FLAG);
+function main(args: readonly string[]): number {
   if (args.includes("--help")) {
     print(USAGE);
     return EXIT.success;
@@ -84,7 +63,7 @@ function main(all: readonly string[]): number {
     process.stderr.write(`${USAGE}\n`);
     return EXIT.badInput;
   }
-  const { figure16, wan, splits } = validateRaftPaper(Math.floor(trials), all.includes(SCREEN_FLAG));
+  const { figure16, wan, splits } = validateRaftPaper(Math.floor(trials));
   print(
     `Figure 16 (from the crash until all members know the new leader; fitted broadcast time: ${BROADCAST_US / MILLISECOND} ms)`,
   );

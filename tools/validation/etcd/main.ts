@@ -16,14 +16,7 @@ import picomatch from "picomatch";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { processTerminal, type Terminal } from "../../../src/app/cli/terminal.js";
 import { runJobs } from "../../../src/experiments/runner/pool.js";
-import {
-  checkKnownMisses,
-  hasKnownMisses,
-  KNOWN_MISSES_FLAG,
-  KNOWN_MISSES_HELP,
-  type Misses,
-  SCREEN_FLAG,
-} from "../known-misses.js";
+import { checkKnownMisses, KNOWN_MISSES_FLAG, KNOWN_MISSES_HELP, type Misses } from "../known-misses.js";
 import type { MeasuredCase } from "./case.js";
 import { evaluate } from "./evaluate.js";
 import { UnusableFile } from "./fields.js";
@@ -35,7 +28,6 @@ import { type CasePlan, type RunJob, runJob } from "./task.js";
 const TRIALS = 1000;
 /** The list of known misses holds for this number of trials, which keeps the comparison short enough for CI. */
 const KNOWN_MISSES_TRIALS = 200;
-const SCREENING_TRIALS = 50;
 
 const USAGE = `Usage: npm run validate:etcd -- [options] DIR|FILE…
 
@@ -47,7 +39,6 @@ Compares failure experiments measured on a real etcd (*.json) with simulations o
   --quiet        print one line per file, with the failed checks
   --json         print the results as one JSON document
   --write FILE   write the tables as Markdown to FILE, below the line "<!-- table -->"
-  ${SCREEN_FLAG}       accept a file that passes with ${SCREENING_TRIALS} trials, and list those files first
   ${KNOWN_MISSES_FLAG} ${KNOWN_MISSES_HELP}
   --help`;
 
@@ -59,7 +50,6 @@ interface Options {
   readonly quiet: boolean;
   readonly json: boolean;
   readonly knownMisses: boolean;
-  readonly screens: boolean;
   readonly write: string | undefined;
 }
 
@@ -187,20 +177,13 @@ async function main(args: readonly string[]): Promise<number> {
     (options.json ? terminal.err : terminal.out)(line);
   if (options.trials < TRIALS)
     terminal.err(`With fewer than ${TRIALS} trials the results are only indicative.`);
-  const pathOf = (name: string): string => files.find((path) => basename(path) === name) ?? name;
-  const print = (report: FileReport): void => {
-    if (!options.json) terminal.out(options.quiet ? briefOf(report) : longOf(report));
-  };
-  const screened = options.screens ? reading.cases.filter(({ file }) => !hasKnownMisses(pathOf(file))) : [];
-  const accepted = await passedScreening(screened, options);
-  for (const report of accepted) print(report);
-  const remaining = reading.cases.filter(({ file }) => !accepted.some((report) => report.file === file));
-  const compared = await compareCases(remaining, options, {
+  const reports = await compareCases(reading.cases, options, {
     progress: (finished, total) =>
       terminal.status(finished === total ? "" : `validate:etcd: ${finished} of ${total} runs simulated`),
-    report: print,
+    report: (report) => {
+      if (!options.json) terminal.out(options.quiet ? briefOf(report) : longOf(report));
+    },
   });
-  const reports = [...accepted, ...compared];
   if (options.json) terminal.out(JSON.stringify(reports, null, 1));
   if (options.write !== undefined) writeTables(options.write, reports);
   const all = reports.reduce((sum, report) => sum + missed(report), 0);
@@ -212,14 +195,9 @@ async function main(args: readonly string[]): Promise<number> {
     );
   if (reading.unknown.length > 0) return EXIT.missed;
   if (!options.knownMisses) return all === 0 ? EXIT.success : EXIT.missed;
+  const pathOf = (name: string): string => files.find((path) => basename(path) === name) ?? name;
   const found = new Map(reports.map((report) => [pathOf(report.file), sizesOf(report)]));
   return checkKnownMisses(found, options.json ? terminal.err : terminal.out);
-}
-
-/** Returns the reports of the cases that pass with a small sample. */
-async function passedScreening(cases: readonly CaseFile[], { workers }: Options): Promise<FileReport[]> {
-  const reports = await compareCases(cases, { trials: SCREENING_TRIALS, workers });
-  return reports.filter((report) => missesOf(report).length === 0);
 }
 
 function optionsOf(args: readonly string[]): Options | string {
@@ -234,7 +212,6 @@ function optionsOf(args: readonly string[]): Options | string {
         quiet: { type: "boolean", default: false },
         json: { type: "boolean", default: false },
         write: { type: "string" },
-        screen: { type: "boolean", default: false },
         "known-misses": { type: "boolean", default: false },
       },
     });
@@ -253,7 +230,6 @@ function optionsOf(args: readonly string[]): Options | string {
       json,
       write,
       knownMisses: values["known-misses"],
-      screens: values.screen,
     };
   } catch (error) {
     return error instanceof Error ? error.message : "invalid arguments";
