@@ -76,6 +76,11 @@ export interface Network {
    * retransmissions.
    */
   roundTripLoss(a: number, b: number): number;
+  /**
+   * The bandwidth of the narrowest link on the current path. It is undefined within a centre, and if the
+   * scenario gives none for any of those links.
+   */
+  bytesPerSecond(from: number, to: number): number | undefined;
 }
 
 /** The etcd cluster, which runs on the Raft model. Members are identified by id. */

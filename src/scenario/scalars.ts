@@ -16,6 +16,7 @@ const DURATION_PATTERN = /^(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(us|µs|μs|ms|s|m|h|
 const POSITIVE_DURATION_PATTERN = /^(?=.*[1-9])(([0-9]+(\.[0-9]*)?|\.[0-9]+)(us|µs|μs|ms|s|m|h|d|y))+$/;
 const POSITIVE_RATE_PATTERN = /^(?=.*[1-9])([0-9]+(\.[0-9]+)?|\.[0-9]+)\/(s|m|min|h|d)$/;
 const RATE_PATTERN = /^([0-9]+(?:\.[0-9]+)?|\.[0-9]+)\/(s|m|min|h|d)$/;
+const BANDWIDTH_PATTERN = /^(?=.*[1-9])([0-9]+(?:\.[0-9]+)?)([kKMGT]?)(bit\/s|bps|B\/s)$/;
 const PERCENT_PATTERN = /^(100(\.0+)?|[0-9]{1,2}(\.[0-9]+)?)%$/;
 const QUANTITY_PATTERN = /^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)(Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]+|[numkMGTPE]?)$/;
 const NAME_PATTERN = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
@@ -57,6 +58,11 @@ export const positiveRate = text(
   POSITIVE_RATE_PATTERN,
   'expected a rate above 0 such as "300/s", "6/min" or "20/h"',
 ).meta({ title: "rate above 0" });
+
+export const bandwidth = text(
+  BANDWIDTH_PATTERN,
+  'expected a bandwidth above 0 such as "1Gbit/s", "100Mbit/s" or "125MB/s"',
+).meta({ title: "bandwidth" });
 
 /** A fraction from 0 to 1, written as a number or a percentage. */
 export const fraction = z
@@ -236,6 +242,17 @@ const SECONDS_PER: Readonly<Record<string, number>> = { s: 1, m: 60, min: 60, h:
 export function ratePerSecond(input: string): number {
   const found = present(RATE_PATTERN.exec(input), `the schema accepted ${input} as a rate`);
   return Number(found[1]) / present(SECONDS_PER[found[2] ?? ""], "a rate's unit is known");
+}
+
+const DECIMAL_PREFIXES: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, G: 1e9, T: 1e12 };
+
+/** Converts a validated bandwidth to bytes per second. */
+export function bytesPerSecondOf(input: string): number {
+  const [, amount, prefix = "", unit] = present(
+    BANDWIDTH_PATTERN.exec(input),
+    `the schema accepted ${input} as a bandwidth`,
+  );
+  return (Number(amount) * (DECIMAL_PREFIXES[prefix] ?? 1)) / (unit === "B/s" ? 1 : 8);
 }
 
 /** Converts a validated number or percentage to a fraction from 0 to 1. */

@@ -73,6 +73,8 @@ export interface Link {
   readonly oneWayUs: Variate;
   /** Fraction of messages that are lost, from 0 to 1. */
   readonly loss: number;
+  /** The bandwidth, if the scenario gives one. */
+  readonly bytesPerSecond?: number;
 }
 
 export interface Topology {
@@ -109,11 +111,9 @@ export interface SiteSpec {
   readonly centres: readonly CentreSpec[];
 }
 
-export interface LinkSpec {
+export interface LinkSpec extends Omit<Link, "from" | "to"> {
   readonly from: string;
   readonly to: string;
-  readonly oneWayUs: Variate;
-  readonly loss: number;
 }
 
 /**
@@ -284,7 +284,7 @@ function allLinks(spec: TopologySpec, centres: readonly Centre[]): Link[] {
       if (from === to) continue;
       const own = spec.links.find((link) => link.from === from.name && link.to === to.name);
       const fallback = from.site === to.site ? spec.defaultLinkUs.sameSite : spec.defaultLinkUs.otherSite;
-      links.push({ from: from.id, to: to.id, oneWayUs: own?.oneWayUs ?? fallback, loss: own?.loss ?? 0 });
+      links.push({ ...(own ?? { oneWayUs: fallback, loss: 0 }), from: from.id, to: to.id });
     }
   }
   return links;

@@ -300,6 +300,7 @@ export class NodeHarness {
       nodesConnected: () => true,
       latencyUs: () => 0,
       roundTripLoss: () => (model.topology.nodes.length > 0 ? 0 : 1),
+      bytesPerSecond: () => undefined,
     };
   }
 

@@ -345,6 +345,7 @@ export class Harness implements ClusterCore {
       nodesConnected: (a, b) => onNetwork(a) && onNetwork(b) && connected(centreOf(a), centreOf(b)),
       latencyUs: () => 0,
       roundTripLoss: (a, b) => (a === b ? 0 : this.loss),
+      bytesPerSecond: () => undefined,
     };
   }
 }

@@ -2,6 +2,8 @@ import { describe, expect, it } from "vitest";
 import { SECOND } from "../../src/base/units/time.js";
 import { mean, quantile } from "../../src/engine/variates.js";
 import {
+  bandwidth,
+  bytesPerSecondOf,
   type DistributionSpec,
   distribution,
   duration,
@@ -82,6 +84,19 @@ describe("scalars", () => {
     ["0/s", 0],
   ])("the rate %s is %d per second", (written, perSecond) => {
     expect(ratePerSecond(rate.parse(written))).toBeCloseTo(perSecond, 12);
+  });
+
+  it.each([
+    ["1Gbit/s", 125e6],
+    ["100Mbps", 12.5e6],
+    ["2.5MB/s", 2.5e6],
+    ["64kbit/s", 8000],
+  ])("the bandwidth %s is %d bytes per second", (written, bytes) => {
+    expect(bytesPerSecondOf(bandwidth.parse(written))).toBe(bytes);
+  });
+
+  it.each(["0Gbit/s", "1Gbit", "1Gb/s", "100"])("%s is not a valid bandwidth", (written) => {
+    expect(bandwidth.safeParse(written).success).toBe(false);
   });
 
   it.each(["300", "6/minute", "/s", "-1/s", "1e3/s"])("%s is not a valid rate", (written) => {

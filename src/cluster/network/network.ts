@@ -44,6 +44,7 @@ interface DirectedLink {
   readonly from: number;
   readonly to: number;
   readonly oneWayUs: Variate;
+  readonly bytesPerSecond: number | undefined;
   /**
    * The packet loss of the healthy link. `loss` also includes the packet loss from active failures
    * (`slowdowns`).
@@ -112,6 +113,7 @@ export class NetworkState implements Network {
           from,
           to,
           oneWayUs,
+          bytesPerSecond: link?.bytesPerSecond,
           baseLoss: loss,
           loss,
           latency: 1,
@@ -189,6 +191,10 @@ export class NetworkState implements Network {
     const there = 1 - allLostProbability(this.#link(a, b).loss);
     const back = 1 - allLostProbability(this.#link(b, a).loss);
     return 1 - there * back;
+  }
+
+  bytesPerSecond(from: number, to: number): number | undefined {
+    return this.#link(from, to).bytesPerSecond;
   }
 
   /**

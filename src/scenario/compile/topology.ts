@@ -19,7 +19,7 @@ import {
   withJoining,
 } from "../../topology/topology.js";
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
-import { durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
+import { bytesPerSecondOf, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
 import type { TopologyInput } from "../schema/topology.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
 import { deviceLabels } from "./devices.js";
@@ -289,12 +289,13 @@ function compileLinks(
       : (latency.otherSite ?? TOPOLOGY_DEFAULTS.otherSite);
     const oneWayUs = variateUs(link.oneWay ?? fallback);
     const loss = fractionOf(link.loss ?? TOPOLOGY_DEFAULTS.loss);
+    const capacity = link.bandwidth === undefined ? {} : { bytesPerSecond: bytesPerSecondOf(link.bandwidth) };
     const directions = link.between === undefined ? [[a, b] as const] : [[a, b] as const, [b, a] as const];
     for (const [from, to] of directions) {
       if (links.some((other) => other.from === from && other.to === to)) {
         addProblem(place, path, { message: `expected only one link from ${from} to ${to}` }, problems);
       }
-      links.push({ from, to, oneWayUs, loss });
+      links.push({ from, to, oneWayUs, loss, ...capacity });
     }
   }
   return links;

@@ -4,6 +4,7 @@ import { CURRENCY, CURRENCY_EXPECTED } from "../../kube/machines/currencies.js";
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
 import { oneOf, optional, stringMap } from "../fields.js";
 import {
+  bandwidth,
   distribution,
   fraction,
   locationName,
@@ -112,6 +113,10 @@ const link = z
       "The one-way latency. Default: `latency.sameSite` or `latency.otherSite`, depending on the two centres.",
     ),
     loss: optional(fraction, "The fraction of messages that are lost.", TOPOLOGY_DEFAULTS.loss),
+    bandwidth: optional(
+      bandwidth,
+      "The bandwidth that is available for copying data in each direction, such as `1Gbit/s` or `125MB/s`. It does not limit requests or etcd.",
+    ),
   })
   .refine(hasEnds, { error: "expected either between: [a, b] or from and to" })
   .meta({ oneOf: [{ required: ["between"] }, { required: ["from", "to"] }] });
