@@ -42,6 +42,7 @@ import { MemoryShortage } from "./load/memory-shortage.js";
 import { Actors } from "./manual-actions/actors.js";
 import { Etcdctl } from "./manual-actions/etcdctl.js";
 import { Kubectl } from "./manual-actions/kubectl.js";
+import { Monitoring } from "./manual-actions/monitoring.js";
 import { NodeUpgrades } from "./manual-actions/node-upgrades.js";
 import { NetworkState } from "./network/network.js";
 import { externalLocation } from "./network/rules/locations.js";
@@ -199,6 +200,8 @@ export class Cluster extends ClusterBase {
         groups: this.nodeGroups,
       }),
       groups: this.nodeGroups,
+      instances: this.instances,
+      monitoring: new Monitoring(this.core, this.traffic),
       etcdctl: new Etcdctl(this.core, this.kubectl, this.etcd, (loss) => this.components.etcdRestored(loss)),
       reconfigure: (settings) => this.components.reconfigure(settings),
       shiftTraffic: (centres, isAway) => this.traffic.shiftTraffic(centres, isAway),
@@ -256,7 +259,11 @@ export class Cluster extends ClusterBase {
       this.options.pendingReasons,
     );
     const end = model.finishJobs && { endUs: model.horizonUs };
-    const results = components.appendResults({ ...run, ...end, etcdSteps: this.etcd.steps }, model.horizonUs);
+    const { runs: runbooks } = this.actors;
+    const results = components.appendResults(
+      { ...run, ...end, ...(runbooks.length > 0 && { runbooks }), etcdSteps: this.etcd.steps },
+      model.horizonUs,
+    );
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

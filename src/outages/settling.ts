@@ -167,7 +167,10 @@ function failoverUs({ replication, ...application }: ApplicationModel): Micros {
 function runbookUs({ actors }: Model): Micros {
   return actors.reduce((sum, { trigger, afterUs, steps }) => {
     if (trigger.kind === "at" || trigger.kind === "rolloutFailed") return sum;
-    const waitsUs = steps.reduce((own, step) => own + (step.kind === "wait" ? step.forUs : 0), 0);
+    const waitsUs = steps.reduce(
+      (own, step) => own + (step.kind === "wait" ? step.forUs : longestUs(step.takesUs)),
+      0,
+    );
     return sum + longest([trigger.forUs + longestUs(afterUs) + waitsUs]);
   }, 0);
 }

@@ -37,7 +37,7 @@ export function standardFailures(
   states: readonly ClusterState[],
   ratesOf: (target: FailureTarget) => readonly Rates[],
 ): StandardFailure[] {
-  const { sites, centres, racks, nodes } = model.topology;
+  const { sites, centres, racks } = model.topology;
   const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
   const ofCentres = (kind: FailureKindName, outcome: string): StandardFailure[] =>
     centres.map(({ id, name }) => ({
@@ -55,6 +55,11 @@ export function standardFailures(
       chooseMachines(alike, states).map((choice) => machineFailure(choice, model)),
     );
   };
+  // A runbook adds its nodes after the failure.
+  const added = new Set(
+    model.actors.flatMap(({ steps }) => steps.flatMap((one) => ("added" in one ? one.added : []))),
+  );
+  const nodes = model.topology.nodes.filter(({ id }) => !added.has(id));
   const nodesByRack = groupedBy(nodes, ({ rack }) => rack);
   // The only rack of a centre is not redundant, because the control plane and the entry of users outlive it.
   const distinctRacks = racks.flatMap(({ id, name }): Machine[] => {

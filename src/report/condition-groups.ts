@@ -131,6 +131,7 @@ function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
 const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "unanswered",
   "noNames",
+  "stepRefused",
   "dataLost",
   "noQuorum",
   "noPrimary",

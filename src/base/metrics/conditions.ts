@@ -14,6 +14,8 @@ export const CONDITIONS = {
     "1 for a period in which a component has no leader and so does no work. Periods in close succession share one row, and `amount` is then their number, with the unit `times`",
   notRecovered:
     "1 for an etcd recovery (`forceNewCluster` or `restore`) that was refused (detail: the reason)",
+  stepRefused:
+    "1 for a step of a runbook that could not work, and at which the runbook stopped (detail: the step)",
   notReady: "healthy nodes that were marked NotReady",
   unscheduled: "pods that were Pending at the end of the run",
   notReplaced: "pods on failed nodes that were not replaced until they terminated or the run ended",
@@ -115,6 +117,8 @@ export const CAUSES = {
   noCopy: "no replica of the data survived",
   restored:
     "etcd was restored from a backup or from one member's data (detail: the seconds of writes that were lost)",
+  etcdRefused: "etcd could not be recovered from that member or backup",
+  centreDown: "the centre has no power",
   underWay: "the rollout was still in progress",
   disruptions:
     "evicted, preempted or lost pods exceeded `backoffLimit`, and no `podFailurePolicy` ignores `DisruptionTarget`",

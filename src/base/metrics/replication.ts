@@ -11,6 +11,7 @@ import type { IsolationTables } from "./isolation.js";
 import type { PendingReasons } from "./pending-reasons.js";
 import type { QueueRow } from "./queues.js";
 import type { CapacityStage, StageSpan, UserStage } from "./recovery-breakdown.js";
+import type { RunbookRun } from "./runbooks.js";
 import type { WaitHistogram } from "./waits.js";
 
 /**
@@ -254,6 +255,8 @@ export interface Replication {
   readonly unfelt?: readonly InjectedFailure[];
   /** Set if the run's failure has rates. The runner measures it in further simulations. */
   readonly failureCost?: FailureCost;
+  /** What the actors did; undefined if none was triggered. */
+  readonly runbooks?: readonly RunbookRun[];
   /** The abnormal conditions of the run, with their causes. */
   readonly conditions?: readonly ConditionRow[];
   /** The request counts of each Service with traffic. Results stored by older versions lack them. */

@@ -1,39 +1,41 @@
 /**
  * Simulates actors, which stand for human operators and runbooks. An actor starts either at fixed times or
- * when a trigger matches, which it checks by polling the API or etcd every 10 s. It then runs its steps in
- * order. An object, such as a NotReady node, triggers the actor again only after it has stopped matching in
- * between.
+ * when a trigger matches, which it checks every 10 s. It then runs its steps in order, until one is refused.
  */
 
 import { present } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
+import type { CauseName } from "../../base/metrics/conditions.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
 import { quantile } from "../../engine/variates.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
 import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf, podKey, resolveTargets } from "../failures/failure-targets.js";
-import type { ActorModel, ActorStep } from "../model/manual-actions.js";
+import type { ActorModel, ActorStep, AwaitedState } from "../model/manual-actions.js";
+import type { Instances } from "../nodes/instances.js";
 import type { PodRecord } from "../store/records.js";
 import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
 import type { Etcdctl } from "./etcdctl.js";
 import type { Kubectl } from "./kubectl.js";
+import type { Monitoring } from "./monitoring.js";
 import type { NodeUpgrades } from "./node-upgrades.js";
+import { RunbookLog, type StepDone } from "./runbook-log.js";
+import { stepText } from "./step-text.js";
+import { NO_OBJECTS, Trigger, type Triggering } from "./triggers.js";
 
 /** The assumed refresh interval of a dashboard or an alert. */
 const POLL_US = 10 * SECOND;
 
-const NO_MEMBER = -1;
-
-/** The objects that triggered an actor. */
-interface Triggering {
-  readonly nodes: readonly number[];
-  readonly pods: readonly PodRecord[];
-  /** The ids of etcd members. */
-  readonly members: readonly number[];
+/** One execution of an actor's steps. */
+interface Execution {
+  readonly actor: ActorModel;
+  /** Counts the actor's executions, and selects their random numbers. */
+  readonly ordinal: number;
+  readonly triggering: Triggering;
+  readonly log: RunbookLog;
 }
-
-const NO_OBJECTS: Triggering = { nodes: [], pods: [], members: [] };
 
 /** The tools that operators use. */
 export interface ActorTools {
@@ -41,6 +43,8 @@ export interface ActorTools {
   readonly etcdctl: Etcdctl;
   readonly upgrades: NodeUpgrades;
   readonly groups: NodeGroups | undefined;
+  readonly instances: Pick<Instances, "deliver" | "exists">;
+  readonly monitoring: Monitoring;
   /** Writes the control-plane components' configuration files and asks their processes to exit. */
   readonly reconfigure: (settings: Extract<ActorStep, { kind: "reconfigure" }>) => void;
   /** Moves traffic away from the centres, or back to them. */
@@ -49,39 +53,23 @@ export interface ActorTools {
 
 export class Actors {
   readonly #core: ClusterCore;
-  readonly #kubectl: Kubectl;
-  readonly #etcdctl: Etcdctl;
-  readonly #upgrades: NodeUpgrades;
-  readonly #groups: NodeGroups | undefined;
-  readonly #reconfigure: ActorTools["reconfigure"];
-  readonly #shiftTraffic: ActorTools["shiftTraffic"];
-  /**
-   * For each actor, a map from the id of each object that matches its trigger to the time since which the
-   * object has matched, and whether the actor has acted on it.
-   */
-  readonly #matches: readonly Map<number, { readonly sinceUs: Micros; acted: boolean }>[];
-  readonly #runCounts: number[];
+  readonly #tools: ActorTools;
+  readonly #triggers: readonly Trigger[];
+  readonly #logs: RunbookLog[] = [];
+  /** For each actor, its latest execution. */
+  readonly #latest = new Map<number, Execution>();
 
-  constructor(
-    core: ClusterCore,
-    { kubectl, etcdctl, upgrades, groups, reconfigure, shiftTraffic }: ActorTools,
-  ) {
+  constructor(core: ClusterCore, tools: ActorTools) {
     this.#core = core;
-    this.#kubectl = kubectl;
-    this.#etcdctl = etcdctl;
-    this.#upgrades = upgrades;
-    this.#groups = groups;
-    this.#reconfigure = reconfigure;
-    this.#shiftTraffic = shiftTraffic;
-    this.#matches = core.model.actors.map(() => new Map());
-    this.#runCounts = core.model.actors.map(() => 0);
+    this.#tools = tools;
+    this.#triggers = core.model.actors.map(({ trigger }) => new Trigger(core, tools.monitoring, trigger));
   }
 
   readonly handlers = {
     /** Starts an actor that runs at fixed times (an `at` trigger). Any other actor checks its trigger. */
     actor: (index: number) => {
       const actor = this.#core.model.actors[index] as ActorModel;
-      if (actor.trigger.kind === "at") this.#act(index, NO_OBJECTS);
+      if (actor.trigger.kind === "at") this.#act(index, NO_OBJECTS, this.#core.sim.now);
       else this.#poll(index);
     },
   };
@@ -95,100 +83,115 @@ export class Actors {
     });
   }
 
-  #poll(index: number): void {
-    const { sim, store } = this.#core;
-    sim.after(POLL_US, sim.kinds.actor, index);
-    const { trigger } = this.#core.model.actors[index] as ActorModel;
-    if (trigger.kind === "at") return;
-    if (trigger.kind === "noEtcdLeader" || trigger.kind === "etcdMemberDown") {
-      const members = this.#matchingMembers(trigger.kind);
-      const due = this.#due(index, members, () => sim.now, trigger.forUs);
-      if (due.length > 0) this.#act(index, { ...NO_OBJECTS, members: due.map(({ id }) => id) });
-      return;
-    }
-    // The remaining triggers need the API.
-    if (firstCentreWithApi(this.#core) < 0) return;
-    if (trigger.kind === "nodeNotReady") {
-      const notReady = store.nodes.filter(({ exists, ready }) => exists && ready !== "True");
-      const due = this.#due(index, notReady, () => sim.now, trigger.forUs);
-      if (due.length > 0) this.#act(index, { ...NO_OBJECTS, nodes: due.map(({ id }) => id) });
-      return;
-    }
-    if (trigger.kind === "rolloutFailed") {
-      const failed = store.deployments.filter(
-        ({ workload, progress }) =>
-          workload === trigger.of && progress?.reason === "ProgressDeadlineExceeded",
-      );
-      if (this.#due(index, failed, () => sim.now, 0).length > 0) this.#act(index, NO_OBJECTS);
-      return;
-    }
-    const pods = [...store.livePods].filter(({ node, deletingUs }) =>
-      trigger.kind === "podTerminating" ? deletingUs >= 0 : node < 0,
-    );
-    const since = (pod: PodRecord): Micros =>
-      trigger.kind === "podTerminating" ? pod.deletingUs : pod.createdUs;
-    const due = this.#due(index, pods, since, trigger.forUs);
-    if (due.length === 0) return;
-    const nodes = [...new Set(due.map(({ node }) => node))].filter((node) => node >= 0);
-    this.#act(index, { ...NO_OBJECTS, nodes, pods: due });
+  networkChanged(): void {
+    this.#tools.monitoring.refresh();
+  }
+
+  get runs(): RunbookRun[] {
+    return this.#logs.map((log) => log.toRun());
   }
 
   /**
-   * Returns the etcd members that match the trigger. For `etcdMemberDown`, these are the voters that are
-   * down. For `noEtcdLeader`, it is a single placeholder entry while etcd has no leader.
+   * Returns the last time at which an actor was about to be triggered, was deciding or was at work. To wait for a state
+   * is no work, because the state may need a repair.
    */
-  #matchingMembers(kind: "noEtcdLeader" | "etcdMemberDown"): { readonly id: number }[] {
-    const { etcd } = this.#core;
-    if (kind === "noEtcdLeader") return etcd.leader() < 0 ? [{ id: NO_MEMBER }] : [];
-    const down = etcd.voters().filter((member) => !etcd.memberUp(member));
-    return down.map((id) => ({ id }));
+  get lastBusyUs(): Micros {
+    const { now } = this.#core.sim;
+    if (this.#triggers.some(({ isPending }) => isPending)) return now;
+    return this.#logs.reduce((latest, { steps, endUs }) => {
+      const last = steps.at(-1);
+      return Math.max(latest, endUs ?? (last?.kind === "waitUntil" ? last.startUs : now));
+    }, 0);
   }
 
-  /** Returns the objects that have matched the trigger for `forUs` and have not been acted on yet. */
-  #due<Item extends { readonly id: number }>(
-    index: number,
-    items: readonly Item[],
-    since: (item: Item) => Micros,
-    forUs: Micros,
-  ): Item[] {
-    const known = this.#matches[index] as Map<number, { readonly sinceUs: Micros; acted: boolean }>;
-    const ids = new Set(items.map(({ id }) => id));
-    for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
-    return items.filter((item) => {
-      const match = known.get(item.id) ?? { sinceUs: since(item), acted: false };
-      known.set(item.id, match);
-      if (match.acted || this.#core.sim.now - match.sinceUs < forUs) return false;
-      match.acted = true;
-      return true;
+  #poll(index: number): void {
+    const { sim, model } = this.#core;
+    sim.after(POLL_US, sim.kinds.actor, index);
+    // People who are handling an outage do not start the same runbook a second time.
+    if (model.actors[index]?.trigger.kind === "outage" && this.#latest.get(index)?.log.endUs === null) return;
+    const trigger = present(this.#triggers[index], "the event names an actor");
+    const triggering = trigger.poll();
+    if (triggering !== undefined) this.#act(index, triggering, trigger.sinceUs);
+  }
+
+  #act(index: number, triggering: Triggering, sinceUs: Micros): void {
+    const { sim, model } = this.#core;
+    const actor = model.actors[index] as ActorModel;
+    const { name, trigger, afterUs } = actor;
+    const log = new RunbookLog(name, sinceUs, sim.now);
+    const execution = { actor, ordinal: (this.#latest.get(index)?.ordinal ?? -1) + 1, triggering, log };
+    this.#latest.set(index, execution);
+    this.#logs.push(log);
+    this.#spend(afterUs, `actor/${name}`, execution, () => {
+      // A disaster is not declared if the outage has ended in the meantime.
+      const isOver = trigger.kind === "outage" && this.#tools.monitoring.sinceUs(trigger.state) === undefined;
+      if (isOver) log.endUs = sim.now;
+      else this.#step(execution, 0);
     });
   }
 
-  #act(index: number, triggering: Triggering): void {
-    const { streams, model } = this.#core;
-    const { name, afterUs, steps } = model.actors[index] as ActorModel;
-    const runIndex = this.#runCounts[index] ?? 0;
-    this.#runCounts[index] = runIndex + 1;
-    const delay = quantile(afterUs, streams.counted(`actor/${name}`).uniform(runIndex));
-    this.#kubectl.wait(Math.max(0, Math.round(delay)), () => this.#step(name, steps, 0, triggering));
+  #spend(timeUs: Variate, stream: string, { ordinal }: Execution, then: () => void): void {
+    const us = quantile(timeUs, this.#core.streams.counted(stream).uniform(ordinal));
+    this.#tools.kubectl.wait(Math.max(0, Math.round(us)), then);
   }
 
-  #step(name: string, steps: readonly ActorStep[], nth: number, triggering: Triggering): void {
-    const step = steps[nth];
-    if (step === undefined) return;
-    this.#core.observer.actor(name, step.kind);
-    const next = (): void => this.#step(name, steps, nth + 1, triggering);
-    const kubectl = this.#kubectl;
+  #step(execution: Execution, nth: number): void {
+    const { sim, model, observer } = this.#core;
+    const { actor, triggering, log } = execution;
+    const step = actor.steps[nth];
+    if (step === undefined) {
+      log.endUs = sim.now;
+      return;
+    }
+    const text = stepText(step, model);
+    log.beginStep(step.kind, text, sim.now);
+    const perform = (): void => {
+      observer.actor(actor.name, step.kind);
+      this.#perform(actor.name, step, triggering, (refusal) => {
+        log.endStep(sim.now, refusal);
+        if (refusal === undefined) this.#step(execution, nth + 1);
+        else this.#stop(execution, text, refusal);
+      });
+    };
+    if (step.takesUs === undefined) perform();
+    else this.#spend(step.takesUs, `actor/${actor.name}/step/${nth}`, execution, perform);
+  }
+
+  #stop({ actor, ordinal, log }: Execution, text: string, cause: CauseName): void {
+    const { sim, observer } = this.#core;
+    log.endUs = sim.now;
+    // etcd's refusals have a row of their own, with its reason.
+    if (cause === "etcdRefused") return;
+    observer.condition(`runbook/${actor.name}/${ordinal}`, {
+      of: `actor/${actor.name}`,
+      condition: "stepRefused",
+      cause,
+      amount: 1,
+      unit: "times",
+      detail: text,
+    });
+  }
+
+  #perform(name: string, step: ActorStep, triggering: Triggering, done: StepDone): void {
+    const { kubectl, etcdctl, upgrades } = this.#tools;
+    const next = (): void => done();
     switch (step.kind) {
+      case "waitUntil":
+        this.#await(step.state, next);
+        return;
+      case "addNodes":
+        done(this.#addNodes(step.centre, step.added));
+        return;
       case "wait":
         kubectl.wait(step.forUs, next);
         return;
       case "reconfigure":
-        this.#reconfigure(step);
+        this.#tools.reconfigure(step);
         next();
         return;
       case "shiftTrafficFrom":
       case "restoreTrafficTo":
-        this.#shiftTraffic(step.centres, step.kind === "shiftTrafficFrom");
+        this.#tools.shiftTraffic(step.centres, step.kind === "shiftTrafficFrom");
         next();
         return;
       case "scale":
@@ -198,29 +201,25 @@ export class Actors {
         kubectl.undoRollout(this.#workloadOf(step.workload ?? "Deployment", step).id, next);
         return;
       case "forceNewCluster":
-        this.#etcdctl.forceNewCluster(step.member, name, next);
+        etcdctl.forceNewCluster(step.member, name, done);
         return;
       case "backup":
-        this.#etcdctl.backUp(step.member);
+        etcdctl.backUp(step.member);
         next();
         return;
       case "restore":
-        this.#etcdctl.restore(step.members, name, next);
+        etcdctl.restore(step.members, name, done);
         return;
       case "addMember":
       case "promote":
       case "removeMember": {
         const request = requestOf(step.kind);
         const members = step.member === "observed" ? triggering.members : [step.member];
-        inParallel(members, (member, done) => this.#etcdctl.change({ ...request, member }, done), next);
+        inParallel(members, (member, done) => etcdctl.change({ ...request, member }, done), next);
         return;
       }
       case "upgrade":
-        this.#upgrades.run(
-          step.nodes === "observed" ? triggering.nodes : this.#nodesOf(step.nodes),
-          step,
-          next,
-        );
+        upgrades.run(step.nodes === "observed" ? triggering.nodes : this.#nodesOf(step.nodes), step, next);
         return;
       case "deletePods":
         inParallel(
@@ -244,11 +243,24 @@ export class Actors {
     }
   }
 
+  #await(state: AwaitedState, done: () => void): void {
+    const { monitoring, kubectl } = this.#tools;
+    if (monitoring.holds(state)) done();
+    else kubectl.wait(POLL_US, () => this.#await(state, done));
+  }
+
+  #addNodes(centre: number, nodes: readonly number[]): CauseName | undefined {
+    const { instances } = this.#tools;
+    if (!this.#core.network.isCentrePowered(centre)) return "centreDown";
+    for (const node of nodes) if (!instances.exists(node)) instances.deliver(node);
+    return undefined;
+  }
+
   #deleteNode(node: number, done: () => void): void {
     if (!this.#core.store.node(node).exists) done();
     else
-      this.#kubectl.deleteNode(node, () => {
-        this.#groups?.nodeDeleted(node);
+      this.#tools.kubectl.deleteNode(node, () => {
+        this.#tools.groups?.nodeDeleted(node);
         done();
       });
   }

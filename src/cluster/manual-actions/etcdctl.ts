@@ -5,6 +5,7 @@ import type { EtcdMembers } from "../etcd/etcd.js";
 import type { LostWrites, MemberChange } from "../etcd/etcd-membership.js";
 import type { EtcdLoss } from "../results/etcd-losses.js";
 import type { Kubectl } from "./kubectl.js";
+import type { StepDone } from "./runbook-log.js";
 
 /** The assumed time after which an operator retries a failed command. */
 const RETRY_US = SECOND;
@@ -50,10 +51,8 @@ export class Etcdctl {
     if (!isFinished) this.#kubectl.wait(COMMAND_TIMEOUT_US, () => onResult("no answer"));
   }
 
-  /**
-   * Restarts one member as a single-member cluster. If that fails, the actor stops and `done` is not called.
-   */
-  forceNewCluster(member: number, actor: string, done: () => void): void {
+  /** Restarts one member as a single-member cluster. */
+  forceNewCluster(member: number, actor: string, done: StepDone): void {
     const name = this.#core.model.controlPlane.etcd.members[member]?.name;
     const untilUs = this.#etcd.writtenUntilUs;
     this.#recover("forceNewCluster", untilUs, this.#etcd.forceNewCluster(member), `${name}: `, actor, done);
@@ -64,8 +63,8 @@ export class Etcdctl {
     this.#etcd.backUp(member);
   }
 
-  /** Restores the members from the last backup. If that fails, the actor stops and `done` is not called. */
-  restore(members: readonly number[], actor: string, done: () => void): void {
+  /** Restores the members from the last backup. */
+  restore(members: readonly number[], actor: string, done: StepDone): void {
     const untilUs = this.#etcd.writtenUntilUs;
     this.#recover("restore", untilUs, this.#etcd.restore(members), "", actor, done);
   }
@@ -76,7 +75,7 @@ export class Etcdctl {
     outcome: string | LostWrites,
     prefix: string,
     actor: string,
-    done: () => void,
+    done: StepDone,
   ): void {
     const { observer, sim } = this.#core;
     if (typeof outcome !== "string") {
@@ -94,5 +93,6 @@ export class Etcdctl {
       unit: "members",
       detail: `${prefix}${outcome}`,
     });
+    done("etcdRefused");
   }
 }

@@ -9,7 +9,12 @@ import type { PolicyModel } from "./model.js";
  * One manual action of an operator or a runbook. The value `seen` selects the objects that triggered the
  * action: the matching nodes, the nodes of the matching pods, or the matching etcd members.
  */
-export type ActorStep =
+export type ActorStep = Action & {
+  /** The time that people need for the step, after which it acts. */
+  readonly takesUs?: Variate;
+};
+
+type Action =
   | { readonly kind: "shiftTrafficFrom" | "restoreTrafficTo"; readonly centres: readonly number[] }
   | {
       readonly kind: "cordon" | "uncordon" | "drain" | "outOfService" | "inService" | "deleteNode";
@@ -56,7 +61,32 @@ export type ActorStep =
       readonly nodeMonitorGracePeriodUs?: Micros;
       readonly policy?: PolicyModel;
     }
+  /** Delivers machines that are in the topology, but absent until then. */
+  | { readonly kind: "addNodes"; readonly centre: number; readonly added: readonly number[] }
+  | { readonly kind: "waitUntil"; readonly state: AwaitedState }
   | { readonly kind: "wait"; readonly forUs: Micros };
+
+export interface ServiceName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export type AwaitedState =
+  | { readonly kind: "reachable"; readonly centres: readonly number[] }
+  | ({ readonly kind: "serviceUp" } & ServiceName)
+  | {
+      readonly kind: "podsReady";
+      readonly workload: ScalableWorkload["kind"];
+      readonly namespace: string;
+      readonly name: string;
+    }
+  | { readonly kind: "nodesReady"; readonly nodes: readonly FailureTarget[] }
+  | { readonly kind: "etcdHasLeader" };
+
+/** An outage that monitoring outside the cluster reports. `below` is a success rate, and defaults to that of a recovery. */
+export type OutageState =
+  | { readonly kind: "unreachable"; readonly centres: readonly number[] }
+  | ({ readonly kind: "serviceDown"; readonly below?: number } & ServiceName);
 
 /** The states that an operator can react to, as shown by the API or by monitoring of etcd. */
 export type TriggerKind =
@@ -76,6 +106,7 @@ export interface ActorModel {
   readonly trigger:
     | { readonly kind: "at"; readonly timesUs: readonly Micros[] }
     | { readonly kind: TriggerKind; readonly forUs: Micros }
+    | { readonly kind: "outage"; readonly state: OutageState; readonly forUs: Micros }
     /** `of` names a Deployment as `deployment/namespace/name`. */
     | { readonly kind: "rolloutFailed"; readonly of: string };
   /** The reaction time from the trigger to the first step, in µs. */

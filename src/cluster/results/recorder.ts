@@ -47,7 +47,7 @@ const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings"
 type CountedMetric = (typeof COUNTED)[number];
 
 /** These steps of an operator are maintenance, and end no outage. */
-const ROUTINE_STEPS: readonly string[] = ["wait", "backup", "cordon", "drain", "upgrade"];
+const ROUTINE_STEPS: readonly string[] = ["wait", "waitUntil", "backup", "cordon", "drain", "upgrade"];
 
 export class ClusterRecorder implements Observer {
   readonly #containerListeners: ((pod: PodRecord, delta: 1 | -1) => void)[] = [];

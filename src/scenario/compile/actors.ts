@@ -2,8 +2,14 @@
  * Compiles `spec.actors`, which describes the human operators and runbooks of a scenario. The names of nodes,
  * workloads and etcd members in their steps are resolved here.
  */
-import type { ActorModel, ActorStep, TriggerKind } from "../../cluster/model/manual-actions.js";
-import type { PolicyModel } from "../../cluster/model/model.js";
+import type {
+  ActorModel,
+  ActorStep,
+  AwaitedState,
+  ServiceName,
+  TriggerKind,
+} from "../../cluster/model/manual-actions.js";
+import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import {
   isScalable,
@@ -12,17 +18,20 @@ import {
   type WorkloadController,
 } from "../../kube/rules/workload-kinds.js";
 import { keysGiven } from "../fields.js";
-import { durationUs, fullReference, variateUs } from "../scalars.js";
+import { durationUs, fractionOf, fullReference, variateUs } from "../scalars.js";
 import type { ActorInput, StepInput } from "../schema/actors.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import type { AddedNodes } from "./added-nodes.js";
 import { resolveScope, type ScopeContext } from "./failures.js";
 import type { ScenarioObjects } from "./objects.js";
 
 /** Looks up a policy by name. If there is none, it reports an error at `place`. */
 export type PolicyLookup = (name: string, place: Place) => PolicyModel | undefined;
 
-type ActorContext = ScopeContext & Pick<ScenarioSpec, "provider"> & { readonly policyOf: PolicyLookup };
+type ActorContext = ScopeContext &
+  Pick<ScenarioSpec, "provider"> &
+  Pick<Model, "traffic"> & { readonly policyOf: PolicyLookup; readonly addedNodes: AddedNodes["byStep"] };
 
 /** Compiles the actors. `place` is the location of `spec` in the scenario file, for error messages. */
 export function compileActors(
@@ -59,17 +68,37 @@ export function compileActors(
           problems,
         );
       }
-      return compiled ?? [];
+      checkTakes(step, below, problems);
+      if (compiled === undefined) return [];
+      return step.takes === undefined ? compiled : { ...compiled, takesUs: variateUs(step.takes) };
     });
-    if (actor.when?.rolloutFailed !== undefined) {
-      const input = actor.when.rolloutFailed;
-      scalableOf(input, "Deployment", cluster.loaded, placeBelow(at, "when"), "rolloutFailed", problems);
+    const trigger = triggerOf(actor, cluster, placeBelow(at, "when"), problems);
+    if (trigger.kind === "outage" && actor.after === undefined) {
+      const message = "expected after, the time that people need to decide, because it has no default";
+      addProblem(at, [], { message }, problems);
     }
-    return { name: actor.name, trigger: triggerOf(actor), afterUs: variateUs(actor.after ?? "0s"), steps };
+    return { name: actor.name, trigger, afterUs: variateUs(actor.after ?? "0s"), steps };
   });
 }
 
-type Condition = Exclude<keyof NonNullable<ActorInput["when"]>, "rolloutFailed">;
+function checkTakes(step: StepInput, place: Place, problems: Problems): void {
+  if (step.takes === undefined && step.addNodes !== undefined) {
+    const message = "expected takes, the time until the new nodes register, because it has no default";
+    addProblem(place, [], { message }, problems);
+  }
+  if (step.takes !== undefined && (step.wait ?? step.waitUntil) !== undefined)
+    addProblem(
+      place,
+      ["takes"],
+      { message: "expected no takes for a wait; add a step wait instead" },
+      problems,
+    );
+}
+
+type Condition = Exclude<
+  keyof NonNullable<ActorInput["when"]>,
+  "rolloutFailed" | "serviceDown" | "unreachable"
+>;
 
 const TRIGGER_KINDS: Readonly<Record<Condition, TriggerKind>> = {
   nodeNotReadyFor: "nodeNotReady",
@@ -79,9 +108,31 @@ const TRIGGER_KINDS: Readonly<Record<Condition, TriggerKind>> = {
   etcdMemberDownFor: "etcdMemberDown",
 };
 
-function triggerOf({ at, when }: ActorInput): ActorModel["trigger"] {
-  if (when?.rolloutFailed !== undefined)
+function triggerOf(
+  { at, when }: ActorInput,
+  cluster: ActorContext,
+  place: Place,
+  problems: Problems,
+): ActorModel["trigger"] {
+  if (when?.rolloutFailed !== undefined) {
+    scalableOf(when.rolloutFailed, "Deployment", cluster.loaded, place, "rolloutFailed", problems);
     return { kind: "rolloutFailed", of: fullReference(when.rolloutFailed) };
+  }
+  if (when?.serviceDown !== undefined) {
+    const { service, below, for: length } = when.serviceDown;
+    const name = serviceOf(service, cluster, placeBelow(place, "serviceDown", "service"), problems);
+    const state = {
+      kind: "serviceDown",
+      ...name,
+      ...(below !== undefined && { below: fractionOf(below) }),
+    } as const;
+    return { kind: "outage", state, forUs: durationUs(length) };
+  }
+  if (when?.unreachable !== undefined) {
+    const { location, for: length } = when.unreachable;
+    const centres = centresOf(location, cluster, placeBelow(place, "unreachable", "location"), problems);
+    return { kind: "outage", state: { kind: "unreachable", centres }, forUs: durationUs(length) };
+  }
   if (when !== undefined) {
     const condition = keysGiven(when)[0] as Condition;
     return { kind: TRIGGER_KINDS[condition], forUs: durationUs(when[condition] ?? "0s") };
@@ -96,8 +147,17 @@ function stepOf(
   place: Place,
   problems: Problems,
 ): ActorStep | undefined {
-  const key = keysGiven(step)[0] as keyof StepInput;
+  const key = keysGiven(step).find((one) => one !== "takes") as Exclude<keyof StepInput, "takes">;
   switch (key) {
+    case "waitUntil": {
+      const state = awaitedStateOf(step.waitUntil ?? {}, cluster, placeBelow(place, key), problems);
+      return state && { kind: key, state };
+    }
+    case "addNodes": {
+      const added = cluster.addedNodes.get(step) ?? [];
+      const centre = cluster.topology.nodes[added[0] ?? -1]?.centre;
+      return centre === undefined ? undefined : { kind: key, centre, added };
+    }
     case "wait":
       return { kind: "wait", forUs: durationUs(step.wait ?? "0s") };
     case "reconfigure": {
@@ -107,17 +167,8 @@ function stepOf(
       return found && { kind: key, policy: found };
     }
     case "shiftTrafficFrom":
-    case "restoreTrafficTo": {
-      const value = step[key] ?? "";
-      const { centres, sites } = cluster.topology;
-      const named = centres.filter(({ name, site }) => name === value || sites[site]?.name === value);
-      const centre = named.filter(({ name }) => name === value);
-      if (named.length > 0)
-        return { kind: key, centres: (centre.length > 0 ? centre : named).map(({ id }) => id) };
-      const known = [...centres, ...sites].map(({ name }) => name);
-      addUnknown(place, [key], { what: "a centre or a site", value, known }, problems);
-      return undefined;
-    }
+    case "restoreTrafficTo":
+      return { kind: key, centres: centresOf(step[key] ?? "", cluster, placeBelow(place, key), problems) };
     case "deletePods": {
       const { of, force = false } = step.deletePods ?? {};
       return { kind: "deletePods", of: of === undefined ? undefined : fullReference(of), force };
@@ -173,6 +224,58 @@ function stepOf(
       return { kind: key, nodes: groups.flatMap(({ targets }) => targets) };
     }
   }
+}
+
+function awaitedStateOf(
+  { reachable, serviceUp, podsReady, nodesReady }: NonNullable<StepInput["waitUntil"]>,
+  cluster: ActorContext,
+  place: Place,
+  problems: Problems,
+): AwaitedState | undefined {
+  if (reachable !== undefined)
+    return {
+      kind: "reachable",
+      centres: centresOf(reachable, cluster, placeBelow(place, "reachable"), problems),
+    };
+  if (serviceUp !== undefined)
+    return { kind: "serviceUp", ...serviceOf(serviceUp, cluster, placeBelow(place, "serviceUp"), problems) };
+  if (podsReady !== undefined) {
+    const found = scalableOf(podsReady, undefined, cluster.loaded, place, "podsReady", problems);
+    return found && { kind: "podsReady", ...found };
+  }
+  if (nodesReady === undefined) return { kind: "etcdHasLeader" };
+  const groups = resolveScope(nodesReady, cluster, placeBelow(place, "nodesReady"), problems);
+  return { kind: "nodesReady", nodes: groups.flatMap(({ targets }) => targets) };
+}
+
+/** Returns the ids of a centre, or of a site's centres. An unknown name is reported at `place`. */
+export function centresOf(
+  value: string,
+  { topology: { centres, sites } }: Pick<ScopeContext, "topology">,
+  place: Place,
+  problems: Problems,
+): number[] {
+  const centre = centres.filter(({ name }) => name === value);
+  const named = centre.length > 0 ? centre : centres.filter(({ site }) => sites[site]?.name === value);
+  if (named.length === 0) {
+    const known = [...centres, ...sites].map(({ name }) => name);
+    addUnknown(place, [], { what: "a centre or a site", value, known }, problems);
+  }
+  return named.map(({ id }) => id);
+}
+
+/** Only a Service with users has a success rate. */
+function serviceOf(
+  value: string,
+  { traffic, loaded }: ActorContext,
+  place: Place,
+  problems: Problems,
+): ServiceName {
+  const [name = "", namespace = "default"] = value.split("/").reverse();
+  const known = traffic.map((users) => `${users.namespace}/${users.service}`);
+  if (loaded.complete && !known.includes(`${namespace}/${name}`))
+    addUnknown(place, [], { what: "a Service with traffic", value, known }, problems);
+  return { namespace, name };
 }
 
 /**

@@ -37,6 +37,7 @@ import { checkStandby } from "../standby.js";
 import { usersOfServices } from "../traffic.js";
 import { withTypicalPods } from "../typical-pods.js";
 import { compileActors, type PolicyLookup } from "./actors.js";
+import { withAddedNodes } from "./added-nodes.js";
 import { compileAutoscaling } from "./autoscaling.js";
 import {
   checkFeatureGates,
@@ -300,7 +301,8 @@ function compileModel(
   const counts = nodePoolCount === undefined ? nodePoolCounts : [...nodePoolCounts, nodePoolCount];
   const declared = compileTopology(spec.topology ?? {}, allNodes, counts, place, problems);
   if (declared === undefined) return undefined;
-  const machines = hasSurgeUpgrade(spec) ? withSurgeNodes(declared) : declared;
+  const added = withAddedNodes(declared, spec.actors ?? [], place, problems);
+  const machines = hasSurgeUpgrade(spec) ? withSurgeNodes(added.topology) : added.topology;
   const { jobs, cronJobs } = compileCronJobs(
     objects,
     spec.startsAt ?? SCENARIO_DEFAULTS.startsAt,
@@ -381,7 +383,12 @@ function compileModel(
     rollouts,
     traffic,
     failures: compileFailures(spec.failures ?? [], cluster, place, problems),
-    actors: compileActors(spec.actors ?? [], cluster, place, problems),
+    actors: compileActors(
+      spec.actors ?? [],
+      { ...cluster, traffic, addedNodes: added.byStep },
+      place,
+      problems,
+    ),
     metrics: {
       ...compileMetrics(spec.metrics ?? {}, fittingIntervalUs(spec, horizonUs, traces.arrivals)),
       ...(measuresLatency(spec) ? { latency: true } : {}),

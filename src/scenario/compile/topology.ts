@@ -21,7 +21,7 @@ import {
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
 import { bytesPerSecondOf, durationUs, fractionOf, quantityOf, variateUs } from "../scalars.js";
 import type { TopologyInput } from "../schema/topology.js";
-import { addProblem, addUnknown, type Place } from "../shape.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { deviceLabels } from "./devices.js";
 
 /** Overrides the node count of one pool, which is named `<centre>/<pool>`. */
@@ -64,7 +64,11 @@ export function compileTopology(
     },
     withinCentreUs: variateUs(latency.withinCentre ?? TOPOLOGY_DEFAULTS.withinCentre),
   });
-  return withJoining(topology, joiningSpecs(input.joining ?? [], topology, place, problems));
+  return (input.joining ?? []).reduce((joined, one, index) => {
+    const at = placeBelow(place, "topology", "joining", index);
+    const spec = joiningSpec(one, durationUs(one.at), joined, at, problems);
+    return spec === undefined ? joined : withJoining(joined, [spec]);
+  }, topology);
 }
 
 /** Returns a test of whether a name has the form of a pool's node, `<centre>-<pool>-<ordinal>`. */
@@ -77,41 +81,41 @@ export function poolNodeTest({ sites = [] }: TopologyInput): (name: string) => b
   return (name) => pools.has(name.replace(/-\d+$/, ""));
 }
 
-function joiningSpecs(
-  input: NonNullable<TopologyInput["joining"]>,
+/** Resolves a group of nodes that joins at `atUs`. `place` is the group's location in the scenario file. */
+export function joiningSpec(
+  { name, count = 1, like, centre }: Omit<NonNullable<TopologyInput["joining"]>[number], "at">,
+  atUs: number,
   { nodes, centres }: Topology,
   place: Place,
   problems: Problems,
-): JoiningSpec[] {
-  const nodesByName = new Map(nodes.map((node) => [node.name, node]));
-  const taken = new Set(nodesByName.keys());
-  return input.flatMap(({ name, at, count = 1, like, centre }, index) => {
-    const path = ["topology", "joining", index];
-    const model = nodesByName.get(like);
-    if (model === undefined) {
-      const known = [...nodesByName.keys()];
-      addUnknown(place, [...path, "like"], { what: "a node", value: like, known }, problems);
-      return [];
-    }
-    const targetCentre = centres.find((one) =>
-      centre === undefined ? one.id === model.centre : one.name === centre,
+): JoiningSpec | undefined {
+  const model = nodes.find((node) => node.name === like);
+  if (model === undefined) {
+    addUnknown(
+      place,
+      ["like"],
+      { what: "a node", value: like, known: nodes.map((one) => one.name) },
+      problems,
     );
-    if (targetCentre === undefined) {
-      const known = centres.map((one) => one.name);
-      addUnknown(place, [...path, "centre"], { what: "a centre", value: centre ?? "", known }, problems);
-      return [];
-    }
-    for (let ordinal = 0; ordinal < count; ordinal++) {
-      const own = `${targetCentre.name}-${name}-${ordinal}`;
-      if (taken.has(own)) {
-        const message = `expected unique node names, but ${own} already exists`;
-        addProblem(place, [...path, "name"], { message, value: name }, problems);
-        return [];
-      }
-      taken.add(own);
-    }
-    return [{ name, count, atUs: durationUs(at), like: model, centre: targetCentre }];
-  });
+    return undefined;
+  }
+  const target = centres.find((one) =>
+    centre === undefined ? one.id === model.centre : one.name === centre,
+  );
+  if (target === undefined) {
+    const known = centres.map((one) => one.name);
+    addUnknown(place, ["centre"], { what: "a centre", value: centre ?? "", known }, problems);
+    return undefined;
+  }
+  const taken = new Set(nodes.map((node) => node.name));
+  for (let ordinal = 0; ordinal < count; ordinal++) {
+    const own = `${target.name}-${name}-${ordinal}`;
+    if (!taken.has(own)) continue;
+    const message = `expected unique node names, but ${own} already exists`;
+    addProblem(place, ["name"], { message, value: name }, problems);
+    return undefined;
+  }
+  return { name, count, atUs, like: model, centre: target };
 }
 
 type SiteInput = NonNullable<TopologyInput["sites"]>[number];

@@ -1,12 +1,14 @@
 /** The schema of `spec.actors`: operators and runbooks, with their triggers and steps. */
 import { z } from "zod";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { exactlyOne, flag, optional, withExactlyOneOf } from "../fields.js";
+import { exactlyOne, flag, keysGiven, optional, trueOnly, withExactlyOneOf } from "../fields.js";
 import {
   distribution,
   duration,
+  fraction,
   locationName,
   name,
+  namespacedName,
   positiveDuration,
   wholeNumber,
   workloadReference,
@@ -28,7 +30,19 @@ const nodes = nodeTarget.optional();
 
 const workload = workloadReference;
 
-const step = exactlyOne({
+const awaitedState = exactlyOne({
+  reachable: locationName
+    .describe("All centres of this centre or site have power, and are connected to most of the others.")
+    .optional(),
+  serviceUp: namespacedName
+    .describe("The success rate of this Service's users is at least `metrics.recoveryThreshold`.")
+    .optional(),
+  podsReady: workload.describe("All replicas of this workload are Ready in the API.").optional(),
+  nodesReady: nodeScope.describe("These nodes are Ready in the API.").optional(),
+  etcdHasLeader: trueOnly.describe("etcd has a leader.").optional(),
+});
+
+const actions = {
   cordon: nodes.describe("Marks nodes as unschedulable (kubectl cordon)."),
   uncordon: nodes.describe("Marks nodes as schedulable again (kubectl uncordon)."),
   drain: nodes.describe(
@@ -145,10 +159,63 @@ const step = exactlyOne({
       "Changes a setting of a control plane component. All of its instances restart at once, so the component does no work until one of them becomes the leader.",
     )
     .optional(),
+  addNodes: z
+    .strictObject({
+      like: locationName.describe("An existing node, whose resources, labels and taints the new nodes copy."),
+      count: wholeNumber(1, 10_000).describe("The number of new nodes."),
+      centre: optional(locationName, "The centre of the new nodes. Default: that of the node in `like`."),
+      name: name
+        .describe(
+          "The nodes are named `<centre>-<name>-<ordinal>`. Default: `added`, then `added2` and so on.",
+        )
+        .optional(),
+    })
+    .describe(
+      "Adds nodes, which register when the step's `takes` has passed. That field is required here. If the step runs again, it adds no further nodes.",
+    )
+    .optional(),
   wait: positiveDuration.describe("Waits for this duration.").optional(),
-});
+  waitUntil: awaitedState.describe("Waits until a condition holds, which is checked every 10 s.").optional(),
+};
+
+const ACTIONS = Object.keys(actions);
+
+const step = z
+  .strictObject({
+    ...actions,
+    takes: optional(
+      distribution,
+      "Beside any step but a wait: the time that people need for it. The step acts when this time has passed. Default: it acts at once.",
+    ),
+  })
+  .refine((value) => keysGiven(value).filter((key) => key !== "takes").length === 1, {
+    error: `expected exactly one of ${ACTIONS.join(", ")}`,
+    params: { alternatives: ACTIONS },
+  })
+  .meta({ oneOf: ACTIONS.map((key) => ({ required: [key] })) });
+
+const outageLength = duration.describe("How long that must last without a break.");
 
 const condition = exactlyOne({
+  serviceDown: z
+    .strictObject({
+      service: namespacedName.describe("A Service with traffic, as `namespace/name`."),
+      for: outageLength,
+      below: optional(
+        fraction,
+        "The success rate below which the Service counts as down. Default: `metrics.recoveryThreshold`.",
+      ),
+    })
+    .describe(
+      "Triggers when a Service has been down for its users. It requires `after`. If the outage has ended by then, no step runs.",
+    )
+    .optional(),
+  unreachable: z
+    .strictObject({ location: locationName.describe("A centre or a site."), for: outageLength })
+    .describe(
+      "Triggers when every centre of a location has been without power, or cut off from the largest group of centres. It requires `after`. If the outage has ended by then, no step runs.",
+    )
+    .optional(),
   nodeNotReadyFor: positiveDuration
     .describe("Triggers when a node has been NotReady for this duration.")
     .optional(),
@@ -178,12 +245,18 @@ export const actor = withExactlyOneOf(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
       "The time or times at which the actor is triggered.",
     ),
-    when: optional(
-      condition,
-      "The condition that triggers the actor. The actor polls the Kubernetes API or the etcd members every 10 s.",
+    when: optional(condition, "The condition that triggers the actor. The actor checks it every 10 s."),
+    after: optional(
+      distribution,
+      "The reaction time, from the trigger to the first step. The triggers `serviceDown` and `unreachable` require it, and so does any `when` with a step on data.",
+      "0s",
     ),
-    after: optional(distribution, "The reaction time, from the trigger to the first step.", "0s"),
-    do: z.array(step).min(1).describe("The steps, in order. Each starts when the previous one has finished."),
+    do: z
+      .array(step)
+      .min(1)
+      .describe(
+        "The steps, in order. Each starts when the previous one has finished. If one cannot work, the actor stops there.",
+      ),
   }),
   ["at", "when"],
 );

@@ -1,0 +1,28 @@
+/** What the actors of a run did. The times are measured from the start of the run. */
+import type { Micros } from "../units/time.js";
+import type { CauseName } from "./conditions.js";
+
+/** One execution of an actor's steps. */
+export interface RunbookRun {
+  readonly actor: string;
+  /** When the condition of its trigger began to hold. With `at`, it equals `triggeredUs`. */
+  readonly sinceUs: Micros;
+  /** The reaction time (`after`) lasts from here until the first step. */
+  readonly triggeredUs: Micros;
+  /** The steps that began. An execution that ended without any was called off, because its condition had cleared. */
+  readonly steps: readonly RunbookStep[];
+  /** It is null if the execution lasted beyond the run. */
+  readonly endUs: Micros | null;
+}
+
+export interface RunbookStep {
+  /** The step's key in the scenario file. */
+  readonly kind: string;
+  /** For example `scale shop/web to 6`. */
+  readonly text: string;
+  /** The step's `takes` begins here. */
+  readonly startUs: Micros;
+  readonly endUs: Micros | null;
+  /** Why the step could not work. No further step follows it. */
+  readonly refusal?: CauseName;
+}

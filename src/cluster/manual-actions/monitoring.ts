@@ -1,0 +1,106 @@
+/**
+ * What operators can tell about centres, Services and pods. Their monitoring is outside the cluster, so it also works
+ * without the API. It cannot tell a centre without power from one that is cut off.
+ */
+import { present, unreachable } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import { firstCentreWithApi } from "../api-servers/api-access.js";
+import type { ClusterCore } from "../core.js";
+import { nodesOf, resolveTargets } from "../failures/failure-targets.js";
+import type { AwaitedState, OutageState, ServiceName } from "../model/manual-actions.js";
+import { findScaleTarget } from "../store/scale-targets.js";
+import type { Traffic } from "../traffic/traffic.js";
+
+export class Monitoring {
+  readonly #core: ClusterCore;
+  readonly #traffic: Pick<Traffic, "successRate">;
+  /** The outages that trigger actors, and since when each has lasted without a break. */
+  readonly #sinceUs = new Map<OutageState, Micros | undefined>();
+
+  constructor(core: ClusterCore, traffic: Pick<Traffic, "successRate" | "onSuccessRate">) {
+    this.#core = core;
+    this.#traffic = traffic;
+    for (const { trigger } of core.model.actors)
+      if (trigger.kind === "outage") this.#sinceUs.set(trigger.state, undefined);
+    if (this.#sinceUs.size > 0) traffic.onSuccessRate(() => this.refresh());
+  }
+
+  /** Must be called whenever a centre's power or links change. */
+  refresh(): void {
+    for (const [state, sinceUs] of this.#sinceUs)
+      this.#sinceUs.set(state, this.#lasts(state) ? (sinceUs ?? this.#core.sim.now) : undefined);
+  }
+
+  /** Returns undefined if there is no such outage now. */
+  sinceUs(state: OutageState): Micros | undefined {
+    return this.#sinceUs.get(state);
+  }
+
+  holds(state: AwaitedState): boolean {
+    const { etcd, store, model } = this.#core;
+    switch (state.kind) {
+      case "reachable":
+        return state.centres.every((centre) => this.#reachableCentres().has(centre));
+      case "serviceUp":
+        return this.#successRateOf(state) >= model.metrics.recoveryThreshold;
+      case "etcdHasLeader":
+        return etcd.leader() >= 0;
+      case "podsReady":
+        return firstCentreWithApi(this.#core) >= 0 && this.#areAllReady(state);
+      case "nodesReady": {
+        const nodes = resolveTargets(state.nodes, store.livePods)
+          .flatMap((target) => nodesOf(model.topology, target))
+          .map((node) => store.node(node))
+          .filter(({ exists }) => exists);
+        const areReady = nodes.length > 0 && nodes.every(({ ready }) => ready === "True");
+        return areReady && firstCentreWithApi(this.#core) >= 0;
+      }
+      default:
+        return unreachable(state);
+    }
+  }
+
+  #lasts(state: OutageState): boolean {
+    if (state.kind === "unreachable") return !state.centres.some((one) => this.#reachableCentres().has(one));
+    return this.#successRateOf(state) < (state.below ?? this.#core.model.metrics.recoveryThreshold);
+  }
+
+  /** Returns the largest group of centres that reach each other, directly or not. A tie leaves none. */
+  #reachableCentres(): ReadonlySet<number> {
+    const { network, model } = this.#core;
+    const left = new Set(
+      model.topology.centres.map(({ id }) => id).filter((id) => network.isCentrePowered(id)),
+    );
+    const groups: Set<number>[] = [];
+    for (const first of left) {
+      const group = new Set([first]);
+      for (const member of group) {
+        left.delete(member);
+        for (const other of left) if (network.connected(member, other)) group.add(other);
+      }
+      groups.push(group);
+    }
+    const [largest = new Set<number>(), second] = groups.sort((a, b) => b.size - a.size);
+    return largest.size === second?.size ? new Set() : largest;
+  }
+
+  #successRateOf({ namespace, name }: ServiceName): number {
+    const service = this.#core.store.services.find((one) => one.namespace === namespace && one.name === name);
+    return this.#traffic.successRate(present(service, "an actor names a Service of the model").id);
+  }
+
+  #areAllReady(state: Extract<AwaitedState, { kind: "podsReady" }>): boolean {
+    const { store } = this.#core;
+    const target = findScaleTarget(store, state.workload, state);
+    if (target === undefined) return false;
+    const tables = {
+      Deployment: store.deployments,
+      StatefulSet: store.statefulSets,
+      ReplicaSet: store.replicaSets,
+    };
+    const ready = [...store.livePods].filter(
+      (pod) => pod.workload === target.workload && pod.ready && pod.deletingUs < 0,
+    );
+    return ready.length >= (tables[target.kind][target.id]?.replicas ?? 0);
+  }
+}

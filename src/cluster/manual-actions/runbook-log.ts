@@ -1,0 +1,33 @@
+/** Records the executions of actors and their steps. */
+import type { CauseName } from "../../base/metrics/conditions.js";
+import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
+import type { Micros } from "../../base/units/time.js";
+
+/** Ends a step. With a cause, the step was refused, and the runbook stops. */
+export type StepDone = (refusal?: CauseName) => void;
+
+export class RunbookLog implements RunbookRun {
+  readonly steps: RunbookStep[] = [];
+  endUs: Micros | null = null;
+
+  constructor(
+    readonly actor: string,
+    readonly sinceUs: Micros,
+    readonly triggeredUs: Micros,
+  ) {}
+
+  beginStep(kind: string, text: string, startUs: Micros): void {
+    this.steps.push({ kind, text, startUs, endUs: null });
+  }
+
+  endStep(endUs: Micros, refusal?: CauseName): void {
+    const step = this.steps.pop();
+    if (step !== undefined) this.steps.push({ ...step, endUs, ...(refusal && { refusal }) });
+  }
+
+  /** Returns plain data, which does not change if the simulation continues. */
+  toRun(): RunbookRun {
+    const { actor, sinceUs, triggeredUs, steps, endUs } = this;
+    return { actor, sinceUs, triggeredUs, steps: [...steps], endUs };
+  }
+}

@@ -1,0 +1,98 @@
+/** Describes the steps of runbooks in a few words, which complete "time to ...". */
+import { unreachable } from "../../base/assert.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import { countText, listText, nameText } from "../../base/words.js";
+import type { Topology } from "../../topology/topology.js";
+import type { ActorStep, AwaitedState } from "../model/manual-actions.js";
+import type { Model } from "../model/model.js";
+
+export function stepText(step: ActorStep, { topology, controlPlane }: Model): string {
+  const member = (id: number | "observed"): string =>
+    id === "observed" ? "the etcd members that are down" : (controlPlane.etcd.members[id]?.name ?? "");
+  switch (step.kind) {
+    case "wait":
+      return "wait";
+    case "waitUntil":
+      return `wait until ${stateText(step.state, topology)}`;
+    case "shiftTrafficFrom":
+      return `move traffic away from ${locationText(step.centres, topology)}`;
+    case "restoreTrafficTo":
+      return `move traffic back to ${locationText(step.centres, topology)}`;
+    case "cordon":
+    case "uncordon":
+    case "drain":
+    case "upgrade":
+      return `${step.kind} ${nodesText(step.nodes, topology)}`;
+    case "outOfService":
+      return `mark ${nodesText(step.nodes, topology)} as out of service`;
+    case "inService":
+      return `put ${nodesText(step.nodes, topology)} back in service`;
+    case "deleteNode":
+      return `delete ${nodesText(step.nodes, topology)}`;
+    case "addNodes":
+      return `add ${countText(step.added.length, "node")} in ${locationText([step.centre], topology)}`;
+    case "deletePods":
+      return step.of === undefined ? "delete the affected pods" : `delete the pods of ${nameText(step.of)}`;
+    case "scale":
+      return `scale ${workloadText(step)} to ${step.replicas}`;
+    case "rolloutUndo":
+      return `roll back ${workloadText(step)}`;
+    case "addMember":
+      return `add ${member(step.member)}`;
+    case "promote":
+      return `promote ${member(step.member)}`;
+    case "removeMember":
+      return `remove ${member(step.member)}`;
+    case "backup":
+      return `back up ${member(step.member)}`;
+    case "forceNewCluster":
+      return `restart etcd from ${member(step.member)}`;
+    case "restore":
+      return "restore etcd from its backup";
+    case "reconfigure":
+      return "reconfigure the control plane";
+    default:
+      return unreachable(step);
+  }
+}
+
+/** Returns the name of the site that consists of exactly these centres, or else the centres' names. */
+export function locationText(ids: readonly number[], { centres, sites }: Topology): string {
+  const site = centres[ids[0] ?? -1]?.site ?? -1;
+  const isSite = ids.length > 1 && centres.every((one) => ids.includes(one.id) === (one.site === site));
+  return isSite ? (sites[site]?.name ?? "") : listText(ids.map((id) => centres[id]?.name ?? ""));
+}
+
+function stateText(state: AwaitedState, topology: Topology): string {
+  switch (state.kind) {
+    case "reachable":
+      return `${locationText(state.centres, topology)} is reachable`;
+    case "serviceUp":
+      return `${workloadText(state)} is up`;
+    case "podsReady":
+      return `the pods of ${workloadText(state)} are Ready`;
+    case "nodesReady":
+      return `Kubernetes reports ${nodesText(state.nodes, topology)} as Ready`;
+    case "etcdHasLeader":
+      return "etcd has a leader";
+    default:
+      return unreachable(state);
+  }
+}
+
+function workloadText({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
+  return namespace === "default" ? name : `${namespace}/${name}`;
+}
+
+function nodesText(targets: readonly FailureTarget[] | "observed", topology: Topology): string {
+  if (targets === "observed") return "the affected nodes";
+  return listText(
+    targets.map((target) => {
+      if (target.kind === "node") return `node ${topology.nodes[target.node]?.name}`;
+      if (target.kind === "rack") return `the nodes of ${topology.racks[target.rack]?.name}`;
+      if (target.kind === "centre") return `the nodes of ${topology.centres[target.centre]?.name}`;
+      if (target.kind === "site") return `the nodes of ${topology.sites[target.site]?.name}`;
+      return target.kind === "nodeOf" ? `the node of ${nameText(target.workload)}` : "nodes";
+    }),
+  );
+}
