@@ -49,7 +49,8 @@ export abstract class ClusterBase {
     protected readonly options: RunOptions,
   ) {
     const { stepsMax } = options;
-    const model = withTimeToFinish(given);
+    // A run that ends early changes the horizon of its model.
+    const model = given.earlyEnd ? { ...given } : withTimeToFinish(given);
     this.model = model;
     this.horizonUs = given.horizonUs;
     this.isReference = options.reference ?? options.literal ?? false;

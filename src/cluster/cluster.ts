@@ -25,6 +25,7 @@ import { ControllerManager } from "./controllers/controller-manager.js";
 import { CronJobController } from "./controllers/cron-job.js";
 import { disruptionBudgets } from "./controllers/pod-disruption-budget.js";
 import { CallProbes } from "./discovery/call-probes.js";
+import { EarlyEnd } from "./early-end.js";
 import { EtcdMembers } from "./etcd/etcd.js";
 import { ExternalEtcd } from "./etcd/external-etcd.js";
 import { Failures } from "./failures/failures.js";
@@ -207,6 +208,9 @@ export class Cluster extends ClusterBase {
       shiftTraffic: (centres, isAway) => this.traffic.shiftTraffic(centres, isAway),
     }),
   );
+  readonly earlyEnd = this.add(
+    this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors),
+  );
   readonly descheduler = this.add(
     this.model.descheduler && new Descheduler(this.core, this.model.descheduler),
   );
@@ -237,9 +241,12 @@ export class Cluster extends ClusterBase {
 
   /** Simulates up to the end of the run. */
   run(): void {
-    this.sim.run(this.horizonUs);
-    if (this.model.finishJobs !== true) return;
-    finishJobs(this.model, this.sim, this.store, () => this.arrivals.isCreating);
+    if (this.earlyEnd !== undefined) this.earlyEnd.run(this.horizonUs);
+    else {
+      this.sim.run(this.horizonUs);
+      if (this.model.finishJobs !== true) return;
+      finishJobs(this.model, this.sim, this.store, () => this.arrivals.isCreating);
+    }
     // The model is this run's own copy, from which all components read the end of the run for their results.
     Object.assign(this.model, { horizonUs: this.sim.now });
   }
@@ -258,7 +265,10 @@ export class Cluster extends ClusterBase {
       components.warnings(),
       this.options.pendingReasons,
     );
-    const end = model.finishJobs && { endUs: model.horizonUs };
+    const end = (model.finishJobs ?? model.earlyEnd) && {
+      endUs: model.horizonUs,
+      ...(this.earlyEnd?.isSettled && { isSettled: true as const }),
+    };
     const { runs: runbooks } = this.actors;
     const results = components.appendResults(
       { ...run, ...end, ...(runbooks.length > 0 && { runbooks }), etcdSteps: this.etcd.steps },

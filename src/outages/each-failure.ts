@@ -34,6 +34,7 @@ export async function withEachFailure(
     const expected = `expected more than ${durationText(atUs)}, when --each-failure injects the failures`;
     throw new BadInput([`--horizon: ${expected}, got ${durationText(horizonUs)}`]);
   }
+  const earlyEnd = options.horizon === undefined ? earlyEndOf(own, atUs, horizonUs) : undefined;
   const { compiled, ...rest } = horizonUs === own.horizonUs ? valid : await recompile(horizonUs);
   const ownTurns = Math.max(1, own.failures.filter(({ separateRuns }) => separateRuns).length);
   const ownRounds = parsed.scenario.spec.replications && valid.compiled.replications / ownTurns;
@@ -57,17 +58,18 @@ export async function withEachFailure(
         ratesOf(one) === undefined && one.occurrence.kind === kind ? one.name : [],
       ),
     );
+  const endUs = earlyEnd?.fromUs ?? horizonUs;
   const notes = [
     namesOf("at") !== "" && `replaces the file's ${namesOf("at")}`,
     namesOf("random") !== "" && `cannot use the rates of ${namesOf("random")} without timeToRepair`,
-    horizonUs !== own.horizonUs &&
-      `ends the runs at ${durationText(horizonUs)} instead of ${durationText(own.horizonUs)} (--horizon)`,
+    endUs !== own.horizonUs &&
+      `ends the runs at ${durationText(endUs)}${earlyEnd ? ", or after their runbooks," : ""} instead of ${durationText(own.horizonUs)} (--horizon)`,
   ].filter((note) => note !== false);
   return {
     ...rest,
     compiled: {
       ...compiled,
-      model: { ...compiled.model, failures },
+      model: { ...compiled.model, failures, ...(earlyEnd && { earlyEnd }) },
       replications: rounds * failures.length,
       wantedReplications: rounds,
       assumptions: compiled.assumptions?.filter(({ field }) => field !== "failures") ?? [],
@@ -92,6 +94,15 @@ function fittingHorizonUs(model: Model, atUs: Micros): Micros {
   const { failures, horizonUs } = model;
   const hasRandom = failures.some(({ occurrence }) => occurrence.kind === "random");
   return Math.max(atUs + settlingUs(model), hasRandom ? Math.min(horizonUs, atUs + HOUR) : horizonUs);
+}
+
+/** A failure that triggers no runbook is simulated for as long as it would be in a file without runbooks. */
+function earlyEndOf(model: Model, atUs: Micros, horizonUs: Micros): Model["earlyEnd"] {
+  const unaided = { ...model, actors: model.actors.filter(({ trigger }) => trigger.kind === "at") };
+  const fromUs = fittingHorizonUs(unaided, atUs);
+  return fromUs < horizonUs && model.finishJobs !== true
+    ? { fromUs, quietUs: settlingUs(unaided) }
+    : undefined;
 }
 
 export interface TrialOptions {

@@ -26,6 +26,7 @@ export type OutageRun = Pick<
   | "policy"
   | "replication"
   | "endUs"
+  | "isSettled"
   | "metrics"
   | "failures"
   | "unfelt"
@@ -122,7 +123,7 @@ export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean)
   const endUs = run.endUs ?? facts.horizonUs;
   const isSettled = injected.every(({ failure, atUs, endedUs }) => {
     const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
-    if (isStuck && own?.getsHelp !== true) return true;
+    if (run.isSettled === true || (isStuck && own?.getsHelp !== true)) return true;
     return own !== undefined && endUs - (endedUs ?? atUs) >= own.settlingUs;
   });
   // After the repair, nothing is left to wait for, and the simulation cannot tell when the harm will end.

@@ -29,6 +29,8 @@ export const BEFORE_FAILURE_US = 2 * MINUTE;
 const SETTLING_MIN_US = 15 * MINUTE;
 /** The time for the control plane to elect its leaders, and for the proxies to follow. */
 const REACTION_US = MINUTE;
+/** A restore can take days. A runbook that takes even longer counts as one that never ends. */
+const RUNBOOK_MAX_US = 7 * DAY;
 
 /**
  * Returns the time to settle in whole minutes. Without `failure`, it is enough for the loss of any node, rack, centre
@@ -171,7 +173,8 @@ function runbookUs({ actors }: Model): Micros {
       (own, step) => own + (step.kind === "wait" ? step.forUs : longestUs(step.takesUs)),
       0,
     );
-    return sum + longest([trigger.forUs + longestUs(afterUs) + waitsUs]);
+    const ownUs = trigger.forUs + longestUs(afterUs) + waitsUs;
+    return ownUs <= RUNBOOK_MAX_US ? sum + ownUs : sum;
   }, 0);
 }
 

@@ -247,8 +247,10 @@ export interface Replication {
   /** The number of this run among the repetitions with different random numbers, counted from 0. */
   readonly replication: number;
   readonly seed: string;
-  /** With `finishJobs`: the time at which the run ended. Any other run ends at the horizon. */
+  /** With `finishJobs` or an early end: the time at which the run ended. Any other run ends at the horizon. */
   readonly endUs?: Micros;
+  /** Set if the run ended early, because the cluster had settled after its failure and its runbooks. */
+  readonly isSettled?: true;
   readonly metrics: readonly MetricValue[];
   readonly failures: readonly FailureRow[];
   /** The failures that affected no workload; undefined if there are none. */

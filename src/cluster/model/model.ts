@@ -46,6 +46,8 @@ export interface Model {
   readonly horizonUs: Micros;
   /** Set if only the arrivals end at the horizon, and the run continues until its jobs have finished. */
   readonly finishJobs?: true;
+  /** If set, a run ends before the horizon: from `fromUs` on, once no runbook has worked for `quietUs`. */
+  readonly earlyEnd?: { readonly fromUs: Micros; readonly quietUs: Micros } | undefined;
   readonly topology: Topology;
   /** Who repairs and upgrades the nodes. `providerOfNode` gives that of each node. */
   readonly provider?: ProviderName;

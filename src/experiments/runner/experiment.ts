@@ -146,7 +146,7 @@ export function resultOf<Run extends CompactRun>(
       : [],
   );
   const { rows, comparison } = summarise(policies, replications);
-  const { name, seed, kubernetesVersion, warmUpUs, horizonUs, finishJobs } = scenario.model;
+  const { name, seed, kubernetesVersion, warmUpUs, horizonUs, finishJobs, earlyEnd } = scenario.model;
   return {
     header: {
       name,
@@ -155,7 +155,10 @@ export function resultOf<Run extends CompactRun>(
       policies,
       replications: scenario.replications,
       warmUpUs,
-      horizonUs: replications.reduce((latest, { endUs = 0 }) => Math.max(latest, endUs), horizonUs),
+      horizonUs: replications.reduce(
+        (latest, { endUs = 0 }) => Math.max(latest, endUs),
+        earlyEnd?.fromUs ?? horizonUs,
+      ),
       ...(finishJobs && { finishJobs }),
     },
     outcomes,

@@ -67,7 +67,7 @@ export function withFailureCost(results: Replication, ended: EndedSimulation): R
   const run = structuredClone(results);
   const { timeToFailureUs, repairUs } = failure.expected;
   const round = roundOf(model, run.replication);
-  const spanUs = model.horizonUs - atUs;
+  const spanUs = (model.earlyEnd ? cluster.sim.now : model.horizonUs) - atUs;
   const plan = planRepairs(repairUs, spanUs, round);
   const endOf = (afterUs: Micros): Micros => Math.max(spanUs, afterUs + RETURN_US);
   const intervalUs = SECOND * Math.ceil((atUs + endOf(plan.lateUs)) / SECOND / SERIES_ROWS_MAX);

@@ -87,7 +87,7 @@ export class RepairRuns {
     const horizonUs = atUs + lengthUs;
     // Nothing but the success rates is read, so the other measurements are left out.
     const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs: horizonUs };
-    const changed = { ...model, failures, metrics, horizonUs };
+    const changed = { ...model, failures, metrics, horizonUs, earlyEnd: undefined };
     return this.#successRates(runCluster(changed, policy, round, { audit: false }, registry));
   }
 

@@ -243,7 +243,13 @@ function awaitedStateOf(
     const found = scalableOf(podsReady, undefined, cluster.loaded, place, "podsReady", problems);
     return found && { kind: "podsReady", ...found };
   }
-  if (nodesReady === undefined) return { kind: "etcdHasLeader" };
+  if (nodesReady === undefined) {
+    if (cluster.controlPlane.etcd.members.length === 0) {
+      const message = "expected a control plane with etcd members, because a managed one always has a leader";
+      addProblem(place, ["etcdHasLeader"], { message }, problems);
+    }
+    return { kind: "etcdHasLeader" };
+  }
   const groups = resolveScope(nodesReady, cluster, placeBelow(place, "nodesReady"), problems);
   return { kind: "nodesReady", nodes: groups.flatMap(({ targets }) => targets) };
 }

@@ -1,0 +1,45 @@
+/**
+ * Ends a failure trial once it has settled. A scenario's horizon must be long enough for its slowest runbook, which can
+ * take hours, although most failures trigger none. Each run therefore lasts only until the runbooks that it has
+ * triggered have ended, and the cluster has had time to settle after them.
+ */
+import type { Micros } from "../base/units/time.js";
+import type { Simulation } from "../engine/simulation.js";
+import type { EventName } from "./events.js";
+import type { Actors } from "./manual-actions/actors.js";
+import type { Model } from "./model/model.js";
+
+export class EarlyEnd {
+  /** Whether the run has ended because nothing more was to be expected. */
+  isSettled = false;
+  readonly #sim: Simulation<EventName>;
+  readonly #model: NonNullable<Model["earlyEnd"]>;
+  readonly #actors: Pick<Actors, "lastBusyUs">;
+  #repairedUs: Micros = 0;
+
+  constructor(
+    sim: Simulation<EventName>,
+    model: NonNullable<Model["earlyEnd"]>,
+    actors: Pick<Actors, "lastBusyUs">,
+  ) {
+    this.#sim = sim;
+    this.#model = model;
+    this.#actors = actors;
+  }
+
+  failureEnded(): void {
+    this.#repairedUs = this.#sim.now;
+  }
+
+  /** Simulates until the run has settled, or else until the horizon. */
+  run(horizonUs: Micros): void {
+    const sim = this.#sim;
+    const { fromUs, quietUs } = this.#model;
+    let untilUs = fromUs;
+    while (!this.isSettled && sim.now < horizonUs) {
+      sim.run(Math.min(untilUs, horizonUs));
+      untilUs = Math.max(fromUs, Math.max(this.#repairedUs, this.#actors.lastBusyUs) + quietUs);
+      this.isSettled = untilUs <= sim.now;
+    }
+  }
+}
