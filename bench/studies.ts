@@ -12,7 +12,7 @@ import { NODE_FAILURES, quietCluster } from "./quiet-cluster.js";
 import { measurements } from "./report.js";
 
 const ROUNDS = process.argv.includes("small") ? 1 : 3;
-const BANK = ["run", "docs/examples/bank.yaml", "--each-failure", "--replications", "1"];
+const BANK = ["run", "bench/bank.yaml", "--each-failure", "--replications", "1"];
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
 const other = otherCheckout();
