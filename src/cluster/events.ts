@@ -198,6 +198,8 @@ export const EVENT_NAMES = [
   "entry-point-view",
   /** A DNS entry point updates its state. The event's subject is the index of the entry point. */
   "entry-point-dns",
+  /** A DNS entry point requests the Service that it checks. The subject is the same. */
+  "entry-point-check",
   "route-view",
   /** The proxies of a mesh eject a pod, or use it again. */
   "mesh-view",

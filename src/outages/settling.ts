@@ -43,7 +43,8 @@ export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">
     Math.max(detectionUs + evictionUs, providerRepairUs(model, failure?.targets)) +
     newNodeUs(model) +
     startUs +
-    longest((model.applications ?? []).map(failoverUs));
+    longest((model.applications ?? []).map(failoverUs)) +
+    longest((model.network.entryPoints ?? []).map(returnUs));
   const totalUs =
     runbookUs(model) + REACTION_US + Math.max(replacementUs, clientsUs(model)) + model.metrics.recoveryHoldUs;
   return Math.max(SETTLING_MIN_US, Math.ceil(totalUs / MINUTE) * MINUTE);
@@ -186,6 +187,12 @@ function clientsUs({ network, traffic, discovery }: Model): Micros {
     ...(discovery?.calls ?? []).map(({ keepAlive }) => keepAlive?.deadAfterUs ?? 0),
   ];
   return Math.max(entryUs, longest([longestUs(network.entryFailoverUs), ...connectionsUs]));
+}
+
+/** A check that requests a Service passes only once that has recovered, and users follow over one TTL. */
+function returnUs(entry: EntryPointModel): Micros {
+  if (entry.kind !== "dns" || entry.checkedService === undefined) return 0;
+  return entry.check.successes * entry.check.everyUs + entry.ttlUs;
 }
 
 function withdrawalUs(entry: EntryPointModel): Micros {

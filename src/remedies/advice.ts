@@ -142,6 +142,9 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   entryFailover: () =>
     "move clients sooner, with faster health checks or a shorter DNS TTL (in the scenario: an entry point, or network.entryFailover)",
   noCentreLeft: () => "run the application in one more location, which does not fail together with these",
+  noHealthyCentre: () =>
+    "name a location that survives in whenAllUnhealthy: { fallback: NAME }, or lower check.successes and the ttl",
+  manualFailback: () => "add restoreTrafficTo to a runbook, or use failback: automatic",
   entryPoint: ({ object, facts }) =>
     facts.hasSeveralHosts
       ? `make ${object} fail over sooner, with a shorter VRRP advert interval, BFD or faster health checks, and keep its hosts from failing together`

@@ -184,7 +184,7 @@ function servicesOf({ objects }: ScenarioObjects): ServiceName[] {
   );
 }
 
-function serviceNamed(
+export function serviceNamed(
   input: string,
   loaded: ScenarioObjects,
   place: Place,

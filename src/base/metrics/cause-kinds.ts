@@ -100,6 +100,19 @@ export const CAUSE_KINDS = {
     anywhere: () => "every location that clients could use was down",
     isCircumstantial: true,
   },
+  noHealthyCentre: {
+    description:
+      "Every centre had failed the health checks of a DNS name, which gave no address or that of a centre that was down, although another centre could serve.",
+    sentence: ({ object }) => `${object} found no healthy location, although one could serve`,
+    setting: "whenAllUnhealthy",
+    isCircumstantial: true,
+  },
+  manualFailback: {
+    description: "The only healthy centres of a DNS name were waiting for a manual failback.",
+    sentence: ({ object }) => `${object} kept users from a healthy location that waited for its failback`,
+    setting: "failback",
+    isCircumstantial: true,
+  },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",
     sentence: ({ object }) => `${object} was down or sent requests to a target that was down`,

@@ -68,6 +68,8 @@ export const SETTINGS = {
   "node-monitor-grace-period": undefined,
   "node.kubernetes.io/out-of-service": undefined,
   "network.entryFailover": undefined,
+  whenAllUnhealthy: undefined,
+  failback: undefined,
   "load_balancing.cross_zone.enabled": undefined,
 } as const satisfies Record<string, FieldPlace | undefined>;
 

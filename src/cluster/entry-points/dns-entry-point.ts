@@ -1,23 +1,34 @@
 /**
- * Models DNS failover, in which a name resolves to the nearest centre that passes its health checks.
+ * Models DNS failover, in which a name resolves to the nearest or preferred centre that passes its health checks.
  * Resolvers cache the record, and their copies expire at different times. After the record changes, users
  * therefore move to the new centre at a constant rate over one TTL. That movement is simulated in steps.
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { Topology } from "../../topology/topology.js";
 import { distance } from "./bgp-entry-point.js";
 import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
+import { answerFor, type Candidates, type CentreStates } from "./rules/dns-answer.js";
 import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
 import type { DnsEntryPointModel } from "./rules/model.js";
+import { ServiceCheck } from "./service-check.js";
 
 /** The number of steps in which users move to a changed DNS record during one TTL. */
 const STEPS = 50;
-/** Stands in for a centre id when the name does not resolve. */
+/** Stands in for a centre id while the name's servers are down. */
 const NOWHERE = -1;
+/** Stands in for a centre id if the servers answer without an address. Resolvers cache that too, as with k8gb. */
+const NO_ADDRESS = -2;
 
-interface UserGroup {
-  /** The candidate centres, nearest first. */
-  readonly preferred: readonly number[];
+/** Why users get no working address, and a centre with power that they might have used. */
+export interface StrandedUsers {
+  readonly kind: "noHealthyCentre" | "manualFailback";
+  readonly unused: number;
+  /** False if a centre is in use again, and only the resolvers' caches are behind. */
+  readonly isCurrent: boolean;
+}
+
+interface UserGroup extends Candidates {
   /** The centre to which the name currently resolves. */
   answer: number;
   /**
@@ -41,25 +52,48 @@ export class DnsEntryPoint implements EntryPoint {
    */
   readonly #checks: ReadonlyMap<number, number>;
   readonly #users: readonly UserGroup[];
+  readonly #serviceCheck: ServiceCheck | undefined;
+  /**
+   * Under manual failback, the centres that users have left. A `released` one has been restored by an operator, and is
+   * used as soon as it is healthy.
+   */
+  readonly #failbacks = new Map<number, "held" | "released">();
+  readonly #states: CentreStates;
+  /** Without a rule of its own, the name lacks a healthy centre only while no centre answers. */
+  readonly #canStrandUsers: boolean;
   readonly #step: () => void;
   #isStepScheduled = false;
 
-  /** `step` must schedule a call to {@link advance} after the given delay. */
-  constructor(model: DnsEntryPointModel, context: EntryPointContext, step: (afterUs: Micros) => void) {
+  /** The events of `schedule` must call {@link advance} and {@link checkService}. */
+  constructor(
+    model: DnsEntryPointModel,
+    checkedService: number | undefined,
+    context: EntryPointContext,
+    schedule: (event: "entry-point-dns" | "entry-point-check", atUs: Micros) => void,
+  ) {
     this.#model = model;
     this.#context = context;
-    const { topology } = context.core.model;
+    const { views, core } = context;
     this.#checks = new Map(
-      model.centres.map((centre) => [centre, context.views.add((sinceUs) => this.#updateRecords(sinceUs))]),
+      model.centres.map((centre) => [centre, views.add((sinceUs) => this.#verdictChanged(sinceUs))]),
     );
-    this.#users = topology.centres.map(({ id }) => {
-      const preferred = [...model.centres].sort(
-        (a, b) => distance(topology, id, a) - distance(topology, id, b) || a - b,
+    if (checkedService !== undefined)
+      this.#serviceCheck = new ServiceCheck(model, checkedService, context, this.#checks, (atUs) =>
+        schedule("entry-point-check", atUs),
       );
-      const answer = preferred[0] ?? NOWHERE;
-      return { preferred, answer, answerUs: 0, sinceUs: 0, cached: new Map([[answer, 1]]), stepsLeft: 0 };
+    this.#canStrandUsers = (checkedService ?? model.whenAllUnhealthy ?? model.isFailbackManual) !== undefined;
+    this.#states = {
+      isHealthy: (centre) => views.isObservedUp(this.#checks.get(centre) ?? 0),
+      isHeld: (centre) => this.#failbacks.get(centre) === "held",
+      isAvoided: context.isAvoided,
+    };
+    this.#users = core.model.topology.centres.map(({ id }) => {
+      const candidates = candidatesOf(model, core.model.topology, id);
+      const answer = candidates.preferred[0] ?? NOWHERE;
+      return { ...candidates, answer, answerUs: 0, sinceUs: 0, cached: new Map([[answer, 1]]), stepsLeft: 0 };
     });
-    this.#step = () => step(Math.max(1, Math.round(model.ttlUs / STEPS)));
+    const stepUs = Math.max(1, Math.round(model.ttlUs / STEPS));
+    this.#step = () => schedule("entry-point-dns", core.sim.now + stepUs);
   }
 
   handles(): boolean {
@@ -69,12 +103,57 @@ export class DnsEntryPoint implements EntryPoint {
   forward(centre: number): readonly CentreFraction[] {
     const cached = [...(this.#users[centre]?.cached ?? [])];
     return cached
-      .filter(([to]) => to !== NOWHERE)
+      .filter(([to]) => to >= 0)
       .sort(([a], [b]) => a - b)
       .map(([to, fraction]) => ({ centre: to, fraction }));
   }
 
+  /** Returns undefined if the name's rules do not explain why requests of the centre's users are lost. */
+  strandedUsers(home: number): StrandedUsers | undefined {
+    const users = this.#users[home];
+    if (!this.#canStrandUsers || users === undefined || users.answer === NOWHERE) return undefined;
+    const { isHealthy, isHeld } = this.#states;
+    const isCurrent = users.preferred.every((centre) => isHeld(centre) || !isHealthy(centre));
+    if (!isCurrent && !users.cached.has(NO_ADDRESS)) return undefined;
+    const held = users.preferred.find((centre) => isCurrent && isHealthy(centre));
+    const unused = held ?? users.preferred.find((one) => this.#context.core.network.isCentrePowered(one));
+    return {
+      kind: held === undefined ? "noHealthyCentre" : "manualFailback",
+      unused: unused ?? -1,
+      isCurrent: isCurrent && unused !== undefined,
+    };
+  }
+
   refresh(): void {
+    if (this.#serviceCheck === undefined) this.#checkCentres();
+    else this.#serviceCheck.wake();
+    // The name's authoritative servers may also have failed or recovered.
+    this.#updateRecords(this.#context.core.sim.now);
+  }
+
+  pathsChanged(): void {
+    this.#serviceCheck?.wake();
+  }
+
+  checkService(): void {
+    this.#serviceCheck?.run();
+    this.#holdFailedCentres();
+  }
+
+  /** A shift and its end take effect at once, whereas a failback changes the record. */
+  trafficShifted(restored: readonly number[]): void {
+    for (const users of this.#users) {
+      const [before, answer] = [users.answer, this.#answerFor(users)];
+      if (answer === before) continue;
+      users.answer = answer;
+      users.cached = movedTo(users.cached, answer, (from) => (from === before ? 1 : 0));
+    }
+    for (const centre of restored) if (this.#states.isHeld(centre)) this.#failbacks.set(centre, "released");
+    this.#updateRecords(this.#context.core.sim.now);
+  }
+
+  /** The checks that only test whether a centre answers. */
+  #checkCentres(): void {
     const { views, core } = this.#context;
     const check = checkTimingOf(this.#model.check);
     for (const [centre, index] of this.#checks) {
@@ -90,8 +169,6 @@ export class DnsEntryPoint implements EntryPoint {
         );
       });
     }
-    // The name's authoritative servers may also have failed or recovered.
-    this.#updateRecords(core.sim.now);
   }
 
   get description(): string {
@@ -122,15 +199,45 @@ export class DnsEntryPoint implements EntryPoint {
     });
   }
 
+  #verdictChanged(changedUs: Micros): void {
+    const sinceUs = this.#serviceCheck?.sinceUs ?? changedUs;
+    this.#updateRecords(sinceUs);
+    // The cause of lost requests can change although the record does not.
+    if (this.#canStrandUsers)
+      this.#context.changed({ sinceUs, milestones: [{ stage: "checks", atUs: this.#context.core.sim.now }] });
+  }
+
+  /**
+   * Holds back each centre that is unhealthy and still failing while another one serves. A failure that all centres
+   * share, such as the failover of their database, is no reason to prefer one, so it holds back none. At least one
+   * centre therefore always returns by itself.
+   */
+  #holdFailedCentres(): void {
+    const { views, core } = this.#context;
+    if (this.#model.isFailbackManual !== true || core.sim.now < core.model.warmUpUs) return;
+    const { isHealthy, isHeld } = this.#states;
+    const passes = (centre: number): boolean =>
+      this.#serviceCheck?.passes(centre) ?? views.isUp(this.#checks.get(centre) ?? 0);
+    const isServed = this.#model.centres.some((one) => isHealthy(one) && passes(one) && !isHeld(one));
+    for (const centre of this.#model.centres) {
+      const state = this.#failbacks.get(centre);
+      if (state === "released" && isHealthy(centre)) this.#failbacks.delete(centre);
+      else if (state === undefined && isServed && !isHealthy(centre) && !passes(centre))
+        this.#failbacks.set(centre, "held");
+    }
+  }
+
+  #answerFor(users: UserGroup): number {
+    const isServerUp = this.#model.hosts.every((host) => this.#context.isUp(host));
+    return isServerUp ? (answerFor(users, this.#states) ?? NO_ADDRESS) : NOWHERE;
+  }
+
   /** Updates the record for each group of users from the current health check results. */
   #updateRecords(sinceUs: Micros): void {
-    const { views, core } = this.#context;
-    const isServerUp = this.#model.hosts.every((host) => this.#context.isUp(host));
-    const isHealthy = (centre: number): boolean => views.isObservedUp(this.#checks.get(centre) ?? 0);
+    const { core } = this.#context;
+    this.#holdFailedCentres();
     for (const users of this.#users) {
-      // If all centres fail their checks, DNS fails open and returns the nearest one.
-      const best = users.preferred.find(isHealthy) ?? users.preferred[0] ?? NOWHERE;
-      const answer = isServerUp ? best : NOWHERE;
+      const answer = this.#answerFor(users);
       if (answer === users.answer) continue;
       Object.assign(users, { answer, answerUs: core.sim.now, sinceUs, stepsLeft: STEPS });
       // Resolvers that have no cached record keep querying, so they get the new record immediately.
@@ -146,6 +253,15 @@ export class DnsEntryPoint implements EntryPoint {
     this.#isStepScheduled = true;
     this.#step();
   }
+}
+
+function candidatesOf(model: DnsEntryPointModel, topology: Topology, home: number): Candidates {
+  const { centres, prefer = [], whenAllUnhealthy } = model;
+  const nearestFirst = (some: readonly number[]): number[] =>
+    some.toSorted((a, b) => distance(topology, home, a) - distance(topology, home, b) || a - b);
+  const preferred = [...new Set([...prefer, centres].flatMap(nearestFirst))];
+  if (whenAllUnhealthy === "noAddress") return { preferred, lastResort: [] };
+  return { preferred, lastResort: [...nearestFirst(whenAllUnhealthy?.fallback ?? []), ...preferred] };
 }
 
 /**

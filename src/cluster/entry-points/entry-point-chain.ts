@@ -7,8 +7,9 @@
  * changes.
  */
 import { unreachable } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import { shortestClientWaitUs } from "../traffic/client-wait.js";
+import { retriesWithin, shortestClientWaitUs } from "../traffic/client-wait.js";
 import { DelayedViews } from "../traffic/delayed-views.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
 import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
@@ -33,6 +34,14 @@ export type EntryLoss = { readonly fraction: number } & (
   | { readonly kind: "centre"; readonly centre: number }
   | { readonly kind: "ingress"; readonly service: number; readonly centre: number }
   | { readonly kind: "down" | "capacity"; readonly name: string }
+  /** A DNS name had no healthy centre. `centre` is its answer or -1, and `unused` the best one that has power. */
+  | {
+      readonly kind: "noHealthyCentre" | "manualFailback";
+      readonly name: string;
+      readonly centre: number;
+      readonly service: number;
+      readonly unused: number;
+    }
   | { readonly kind: "deadTarget"; readonly name: string; readonly nodes: readonly number[] }
   | ({
       readonly kind: "noTarget";
@@ -48,6 +57,7 @@ export class EntryPointChain {
   readonly #outcomes: RequestOutcomes;
   readonly #models: readonly EntryPointModel[];
   readonly #entryPoints: readonly EntryPoint[];
+  readonly #names: readonly DnsEntryPoint[];
   readonly #paths: ServicePaths;
   readonly #serving: ServingPods;
   readonly #proxies: ObservedEndpoints;
@@ -99,6 +109,7 @@ export class EntryPointChain {
     this.#hosts = hostsOf(models);
     this.#machines = new Machines(core, this.#views, () => this.#onBooted());
     this.#entryPoints = models.map((model, position) => this.#create(model, position));
+    this.#names = this.#entryPoints.filter((one) => one instanceof DnsEntryPoint);
     this.#lastProxy = models.findLastIndex(({ kind }) => kind === "ingress" || kind === "nginx");
     const proxy = models[this.#lastProxy];
     if (proxy?.kind === "ingress" || proxy?.kind === "nginx")
@@ -119,6 +130,10 @@ export class EntryPointChain {
         const entryPoint = this.#entryPoints[position];
         if (entryPoint instanceof DnsEntryPoint) entryPoint.advance();
       },
+      "entry-point-check": (position: number) => {
+        const entryPoint = this.#entryPoints[position];
+        if (entryPoint instanceof DnsEntryPoint) entryPoint.checkService();
+      },
     };
   }
 
@@ -126,6 +141,7 @@ export class EntryPointChain {
     readonly "entry-point-view": () => void;
     /** The event's subject is the entry point's index in the chain. */
     readonly "entry-point-dns": (position: number) => void;
+    readonly "entry-point-check": (position: number) => void;
   };
 
   /**
@@ -169,7 +185,9 @@ export class EntryPointChain {
     const untargeted = entryPoint.withoutTarget?.(centre, target) ?? [];
     const failed = untargeted.reduce((rest, one) => rest - one.fraction, 1 - sent);
     const lost = fraction * failed;
+    const stranded = entryPoint instanceof DnsEntryPoint ? entryPoint.strandedUsers(centre) : undefined;
     const own = (): EntryLoss[] => {
+      if (stranded !== undefined) return [{ ...stranded, name, service, centre: -1, fraction: lost }];
       if (entryPoint instanceof CloudLoadBalancer)
         return [{ kind: "deadTarget", name, nodes: entryPoint.deadNodes(target), fraction: lost }];
       if (!isPowered && (position > 0 || entryPoint instanceof IngressEntryPoint))
@@ -195,7 +213,11 @@ export class EntryPointChain {
       ...forwarded.flatMap((next) =>
         this.#losses(position + 1, next.centre, service, fraction * next.fraction * withinCapacity),
       ),
-    ].filter((loss) => loss.fraction > 0);
+    ]
+      .filter((loss) => loss.fraction > 0)
+      .map((loss) =>
+        stranded?.isCurrent && loss.kind === "centre" ? { ...loss, ...stranded, name, service } : loss,
+      );
   }
 
   onChange(listener: () => void): void {
@@ -207,6 +229,16 @@ export class EntryPointChain {
     const withNodes = this.#hasTargetGroups || this.#entryPoints.some((one) => one instanceof NodeBalancer);
     this.#machines.refresh(this.#hosts, withNodes);
     this.#refreshBefore(this.#entryPoints.length);
+  }
+
+  /** Must be called when the success rate of a request that has entered the cluster may have changed. */
+  pathsChanged(): void {
+    for (const name of this.#names) name.pathsChanged();
+  }
+
+  /** Must be called when an operator has shifted traffic, or has sent it back to the centres `restored`. */
+  trafficShifted(restored: readonly number[]): void {
+    for (const name of this.#names) name.trafficShifted(restored);
   }
 
   /**
@@ -244,8 +276,8 @@ export class EntryPointChain {
     const context = this.#contextOf(position);
     switch (model.kind) {
       case "dns":
-        return new DnsEntryPoint(model, context, (afterUs) =>
-          sim.after(afterUs, sim.kinds["entry-point-dns"], position),
+        return new DnsEntryPoint(model, this.#paths.checked[position], context, (event, atUs) =>
+          sim.schedule(atUs, sim.kinds[event], position),
         );
       case "vrrp":
         return new VrrpEntryPoint(model, context);
@@ -290,6 +322,8 @@ export class EntryPointChain {
       checkedService: this.#paths.nextService(position, -1),
       failureModeOf: (host) => this.#failureModeOf(host),
       hasBackendFrom: (centre) => this.#route(position + 1, centre, -1).length > 0,
+      request: (centre, service, timeoutUs) => this.#request(position + 1, centre, service, timeoutUs),
+      isAvoided: (centre) => this.#outcomes.shifts.isAvoided(centre),
       randomFor: (subject) => {
         const stream = core.streams.counted(`door/${subject}`);
         const atUs = core.sim.now;
@@ -297,6 +331,27 @@ export class EntryPointChain {
         return () => stream.uniform(atUs, nth++);
       },
       changed: (change) => this.#changed(position, change),
+    };
+  }
+
+  /** A request that fails in a call counts as timed out, because the pod may wait for its callee. */
+  #request(position: number, centre: number, service: number, timeoutUs: Micros) {
+    const outcomes = this.#outcomes;
+    const client = { ...outcomes.users, retryPolicy: retriesWithin(this.retryPolicyOf(service), timeoutUs) };
+    const entries = this.#route(position, centre, service);
+    const refuses = (entry: CentreFraction): boolean => {
+      const path = outcomes.walk(service, entry.centre, client);
+      return (
+        typeof path === "string" ||
+        path.every(({ targets }) => targets.endpoints.every(({ fate }) => fate === "refused"))
+      );
+    };
+    return {
+      successRate: entries.reduce(
+        (sum, entry) => sum + entry.fraction * outcomes.successRateFrom(service, entry.centre, client),
+        0,
+      ),
+      isRefused: this.#core.network.isCentrePowered(centre) && entries.every(refuses),
     };
   }
 

@@ -1,4 +1,5 @@
 /** The interface that all entry points implement, and the context that their chain provides to them. */
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DelayedViews } from "../traffic/delayed-views.js";
 import type { EndpointGroup, EndpointSelection } from "../traffic/endpoint-selection.js";
@@ -83,6 +84,17 @@ export interface EntryPointContext {
   failureModeOf(host: EntryPointHost): HostFailureMode;
   /** Whether any request from this centre gets through the inner entry points. */
   hasBackendFrom(centre: number): boolean;
+  /**
+   * Follows a request for the Service from this centre through the inner entry points, to the pods and their calls.
+   * `isRefused` means that it fails without waiting for `timeoutUs`.
+   */
+  request(
+    centre: number,
+    service: number,
+    timeoutUs: Micros,
+  ): { readonly successRate: number; readonly isRefused: boolean };
+  /** Whether an operator has shifted traffic away from the centre. */
+  isAvoided(centre: number): boolean;
   /**
    * Returns a source of random numbers that depend only on `subject` and the current time. Callers that react
    * to the same failure with the same subject therefore get the same numbers.

@@ -14,8 +14,10 @@ interface Ingress {
 
 export class ServicePaths {
   readonly #ingresses: readonly Ingress[];
-  /** The Services that have clients outside the cluster. */
+  /** The Services that have clients outside the cluster, which include health checks. */
   readonly #external: readonly number[];
+  /** For each entry point, the Service that its health check requests. */
+  readonly checked: readonly (number | undefined)[];
 
   constructor({ store, model }: ClusterCore, models: readonly EntryPointModel[]) {
     const ids = new Map(store.services.map(({ id, namespace, name }) => [`${namespace}/${name}`, id]));
@@ -29,9 +31,15 @@ export class ServicePaths {
       const service = idOf(`${one.namespace}/${one.service}`);
       return [{ position, service, bypassedBy: new Set(one.bypassedBy?.map(idOf)) }];
     });
-    this.#external = model.traffic
-      .filter(({ inCluster }) => !inCluster)
-      .map(({ namespace, service }) => idOf(`${namespace}/${service}`));
+    this.checked = models.map((one) =>
+      one.kind === "dns" && one.checkedService !== undefined ? idOf(one.checkedService) : undefined,
+    );
+    this.#external = [
+      ...model.traffic
+        .filter(({ inCluster }) => !inCluster)
+        .map(({ namespace, service }) => idOf(`${namespace}/${service}`)),
+      ...this.checked.filter((service) => service !== undefined),
+    ];
   }
 
   /** Whether the Service's requests skip the entry point at `position`. */

@@ -105,6 +105,27 @@ export class PathDiagnosis {
         blame.addAll(this.#whyNoTarget(loss), 1, loss.isIngress ? this.#via(loss.service) : undefined);
         return blame;
       }
+      case "noHealthyCentre":
+      case "manualFailback": {
+        const { kind, name, service, unused } = loss;
+        const object = `entryPoint/${name}`;
+        if (unused < 0)
+          return Blame.of({
+            kind: "noCentreLeft",
+            object,
+            effect: "direct",
+            detail: `every location of ${name}`,
+            failure,
+          });
+        // The name is not to blame for the requests that would have failed in that centre too.
+        const causes = this.ofUsers(service, unused);
+        const failing =
+          causes.total > 0 ? 1 - this.#outcomes.successRateFrom(service, unused, this.#outcomes.users) : 0;
+        const blame = new Blame();
+        blame.addAll(causes, failing);
+        blame.add({ kind, object, effect: "direct", failure }, 1 - failing);
+        return blame;
+      }
       case "deadTarget":
         return Blame.of({
           kind: "deadTarget",

@@ -1,5 +1,6 @@
 /** How long users wait for a server that does not respond, which decides whether a proxy's next try is in time. */
 import type { Micros } from "../../base/units/time.js";
+import type { RetryPolicy } from "../entry-points/entry-point.js";
 import { SILENCE_US } from "../load/rules/outcome.js";
 import type { Model } from "../model/model.js";
 import type { TrafficModel } from "../model/network.js";
@@ -7,6 +8,12 @@ import type { TrafficModel } from "../model/network.js";
 export function clientWaitUs({ load }: Model, { namespace, service }: TrafficModel): Micros {
   const timeoutUs = load?.users.get(`${namespace}/${service}`)?.timeoutUs ?? Infinity;
   return Number.isFinite(timeoutUs) ? timeoutUs : SILENCE_US;
+}
+
+/** A proxy's retry after a timeout helps only a client that is still waiting. */
+export function retriesWithin(policy: RetryPolicy, waitUs: Micros): RetryPolicy {
+  const onTimeout = (policy.connectTimeoutUs ?? Infinity) < waitUs;
+  return onTimeout === policy.onTimeout ? policy : { ...policy, onTimeout };
 }
 
 /** For the decisions that an entry point makes for all Services at once. */

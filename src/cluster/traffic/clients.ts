@@ -4,7 +4,7 @@ import type { ClusterCore } from "../core.js";
 import type { CentreFraction } from "../entry-points/entry-point.js";
 import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.js";
 import type { TrafficModel } from "../model/network.js";
-import { clientWaitUs } from "./client-wait.js";
+import { clientWaitUs, retriesWithin } from "./client-wait.js";
 import type { Flow, Flows } from "./flows.js";
 import { IN_CLUSTER, inClusterEntries } from "./in-cluster-clients.js";
 import type { RequestOutcomes } from "./request-outcomes.js";
@@ -84,8 +84,7 @@ export class Clients {
   of(service: number): Client {
     if (this.#inCluster.has(service)) return internalClient(IN_CLUSTER);
     const policy = this.#entries instanceof EntryPointChain ? this.#entries.retryPolicyOf(service) : NO_RETRY;
-    const onTimeout = (policy.connectTimeoutUs ?? Infinity) < (this.#clientWaitUs.get(service) ?? 0);
-    const retryPolicy = onTimeout === policy.onTimeout ? policy : { ...policy, onTimeout };
+    const retryPolicy = retriesWithin(policy, this.#clientWaitUs.get(service) ?? 0);
     return { ...this.#outcomes.users, retryPolicy };
   }
 

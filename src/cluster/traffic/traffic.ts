@@ -95,6 +95,7 @@ export class Traffic {
     const entryPointHandlers = this.entryPoints?.handlers ?? {
       "entry-point-view": none,
       "entry-point-dns": none,
+      "entry-point-check": none,
     };
     this.outcomes.routes.onChange((nodes) => {
       const isAffected = ({ node }: PodRecord): boolean => nodes?.has(node) !== false;
@@ -172,6 +173,7 @@ export class Traffic {
   }
 
   #notifyPaths(service: number | undefined, podsChanged: boolean): void {
+    this.entryPoints?.pathsChanged();
     for (const listener of this.#pathsListeners) listener(service, podsChanged);
   }
 
@@ -187,6 +189,7 @@ export class Traffic {
   /** Moves traffic away from the centres, or back to them. */
   shiftTraffic(centres: readonly number[], isAway: boolean): void {
     for (const centre of centres) this.outcomes.shifts.set(centre, isAway);
+    this.entryPoints?.trafficShifted(isAway ? [] : centres);
     this.#entries.networkChanged();
     this.#clientsMoved("shifted");
   }

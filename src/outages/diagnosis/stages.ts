@@ -56,6 +56,8 @@ const WAITS: Partial<Record<CauseKindName, OutageStage>> = {
   noQuorum: "quorum",
   noPrimary: "failover",
   entryFailover: "clients",
+  noHealthyCentre: "clients",
+  manualFailback: "clients",
 };
 
 /** The outages without a primary that do not end with a failover. */

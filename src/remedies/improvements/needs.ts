@@ -97,7 +97,13 @@ const MEMBERS = ofManifests(MORE_MEMBERS);
 const FEWER_RULES = ofManifests(UNBLOCK);
 
 const LOST_PODS: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "nodeNotReady", "partition"];
-const SLOW_ENTRY: readonly CauseKindName[] = ["entryFailover", "entryPoint", "deadTarget", "nodeWithoutPod"];
+const SLOW_ENTRY: readonly CauseKindName[] = [
+  "entryFailover",
+  "noHealthyCentre",
+  "entryPoint",
+  "deadTarget",
+  "nodeWithoutPod",
+];
 
 function remediesFor({ cause, object, chain, field }: Diagnosis, { applications = [] }: Model): Wanted[] {
   const { kind, effect, facts: { outage } = {} } = cause;

@@ -18,6 +18,7 @@ import { keysGiven } from "../fields.js";
 import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
 import type { check, EntryPointInput, ejection } from "../schema/entry-points.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { dnsRules } from "./dns-entry-point.js";
 import { annotatedRetries, ingressRetries } from "./ingress-annotations.js";
 import type { ScenarioObjects } from "./objects.js";
 
@@ -25,7 +26,7 @@ type Kind = EntryPointInput["kind"];
 
 /** The fields that each kind of entry point accepts, in addition to `name` and `kind`. */
 const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
-  dns: ["in", "check", "ttl"],
+  dns: ["in", "check", "ttl", "prefer", "whenAllUnhealthy", "failback"],
   vrrp: ["in", "nodes", "check", "advert", "preempt", "followsEndpoints", "hostCapacity"],
   bgp: ["in", "nodes", "check", "hold", "bfd", "paths", "followsEndpoints", "hostCapacity"],
   loadBalancer: ["in", "nodes", "check", "to", "redispatch", "connectTimeout", "hostCapacity"],
@@ -71,6 +72,12 @@ export function compileEntryPoints(
       const owners = kinds.map(([kind]) => kind).join(", ");
       report([key], `an entry point of kind ${one.kind} has no ${key}; it applies only to ${owners}`);
     }
+    if (one.check?.service !== undefined && one.kind !== "dns" && FIELDS[one.kind].includes("check"))
+      report(
+        ["check", "service"],
+        "expected kind: dns, the only kind that checks a Service",
+        one.check.service,
+      );
     if (one.in !== undefined && one.nodes !== undefined)
       report(["nodes"], "expected at most one of in and nodes");
     if (one.followsEndpoints !== undefined && FIELDS[one.kind].includes("followsEndpoints")) {
@@ -109,17 +116,20 @@ function compileEntryPoint(
   const capacity = one.hostCapacity === undefined ? {} : { hostCapacity: ratePerSecond(one.hostCapacity) };
   const base = { name, hosts: [] as readonly EntryPointHost[], ...capacity };
   switch (kind) {
-    case "dns":
+    case "dns": {
+      const checked = centres("in");
       return [
         {
           ...base,
           kind,
           hosts: [{ name, centre: -1, node: -1 }],
-          centres: centres("in"),
+          centres: checked,
           ttlUs: durationUs(one.ttl ?? ENTRY_POINT_DEFAULTS.ttl),
           check: healthCheckOf(one.check, ENTRY_POINT_DEFAULTS.nameCheck),
+          ...dnsRules(one, checked, topology, objects, at, problems),
         },
       ];
+    }
     case "nginx":
       return [
         {

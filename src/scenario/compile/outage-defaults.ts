@@ -27,6 +27,7 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
   const shiftsTraffic = model.actors.some(({ steps }) =>
     steps.some(({ kind }) => kind === "shiftTrafficFrom"),
   );
+  const dns = model.network.entryPoints?.find((one) => one.kind === "dns");
   const all: (Omit<OutageDefault, "file"> | false)[] = [
     network?.entryFailover === undefined && {
       decides: "entryFailover",
@@ -38,6 +39,13 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
         decides: "isolatedEntry",
         text: `users stay in an isolated ${centre}`,
         field: "actors",
+      },
+    dns !== undefined &&
+      dns.checkedService === undefined &&
+      !shiftsTraffic && {
+        decides: "isolatedEntry",
+        text: `${dns.name} checks no Service, so users stay in an isolated ${centre}`,
+        field: "network.entryPoints[].check.service",
       },
     controlPlane?.controllerManager?.nodeMonitorGracePeriod === undefined && {
       decides: "nodeDetection",

@@ -94,6 +94,8 @@ function noteEntryPoints({ spec, users, services, warn, assume }: Context): void
     const at = (field: string): Path => ["network", "entryPoints", index, field];
     if (one.hostCapacity !== undefined && external.some(({ input }) => input.shape !== undefined))
       warn(at("hostCapacity"), "this limit is compared with the rates in `from`, without their `shape`");
+    if (one.check?.service !== undefined && spec.workload?.load !== undefined)
+      assume(at("check"), `the health checks of ${one.name} succeed on an overloaded pod`);
     if (one.redispatch && one.connectTimeout === undefined && external.some(({ input }) => input.timeout))
       assume(at("connectTimeout"), `${one.name} gives up on a dead node before its clients time out`);
     if (one.kind === "cloudLoadBalancer" && one.type !== "application" && keepsConnections)

@@ -88,7 +88,11 @@ const actions = {
       "Moves traffic away from a centre or site, as a zonal shift does. Users enter at the other centres, and Services stop using the pods there unless they have no others. The pods keep running.",
     )
     .optional(),
-  restoreTrafficTo: locationName.describe("Undoes `shiftTrafficFrom` for a centre or site.").optional(),
+  restoreTrafficTo: locationName
+    .describe(
+      "Undoes `shiftTrafficFrom` for a centre or site, and lets a DNS entry point with `failback: manual` use it again.",
+    )
+    .optional(),
   promote: name
     .describe(
       "Promotes an etcd learner to a voting member (etcdctl member promote). The step is retried every second until it succeeds.",

@@ -5,7 +5,7 @@ import { oneOf, optional, withExactlyOneOf } from "../fields.js";
 import { duration, name, positiveDuration } from "../scalars.js";
 import { nodeAutoscaler } from "./autoscaling.js";
 import { source } from "./check-sources.js";
-import { entryPoint } from "./entry-points.js";
+import { entryPoint, check as healthCheck } from "./entry-points.js";
 import { scenarioSchema } from "./scenario.js";
 import { workload } from "./workload.js";
 
@@ -107,7 +107,6 @@ const cloudLoadBalancer = entryPoint
     provider: true,
     type: true,
     targets: true,
-    check: true,
     registration: true,
     deregistration: true,
     readinessGate: true,
@@ -120,6 +119,7 @@ const cloudLoadBalancer = entryPoint
         error: "expected cloudLoadBalancer, the only entry point that a check can be given",
       })
       .describe("The kind of entry point."),
+    check: optional(healthCheck, "The health check. Default: that of the provider."),
   });
 
 const { apiVersion, spec: scenarioSpec } = scenarioSchema.shape;

@@ -11,6 +11,7 @@ import {
   fraction,
   locationName,
   name,
+  namespacedName,
   positiveDuration,
   positiveRate,
   wholeNumber,
@@ -53,6 +54,8 @@ export const ejection = z.strictObject({
   ),
 });
 
+const ALL_UNHEALTHY_EXPECTED = "expected failOpen, noAddress or { fallback: CENTRE }";
+
 export const entryPoint = z.strictObject({
   name: name.describe("A unique name, used in results and in failure scopes."),
   kind: oneOf([
@@ -76,13 +79,40 @@ export const entryPoint = z.strictObject({
     "For `vrrp`, `bgp`, `loadBalancer` and `nginx`: the cluster nodes that the entry point runs on. Use it instead of `in`, which creates dedicated hosts.",
   ),
   check: optional(
-    check,
+    check.extend({
+      service: optional(
+        namespacedName,
+        "For `dns`: the Service that the check requests through each centre. The check then fails if the Service's pods or their calls do. By default, it only tests whether the centre answers.",
+      ),
+    }),
     "The health check. For `dns`, `loadBalancer` and `cloudLoadBalancer`, it detects failed backends. A cloud load balancer has its provider's defaults. For `vrrp` and `bgp`, it models a script that makes a host give up the address when none of its backends responds. By default, those two kinds have no health check.",
   ),
   ttl: optional(
     duration,
     "For `dns`: the TTL of the record, for which the clients' resolvers cache an answer. For `cloudLoadBalancer` on AWS: the TTL of its name, 60s by default.",
     ENTRY_POINT_DEFAULTS.ttl,
+  ),
+  prefer: optional(
+    z.array(locationName).min(1),
+    "For `dns`: centres or sites in the order in which all users are sent to them, as in an active-passive pair. Those that are not listed come last. Default: each user goes to the nearest healthy centre.",
+  ),
+  whenAllUnhealthy: optional(
+    z.union(
+      [
+        z.enum(["failOpen", "noAddress"], { error: ALL_UNHEALTHY_EXPECTED }),
+        z.strictObject({
+          fallback: locationName.describe("The centre or site that gets the users, whatever its health."),
+        }),
+      ],
+      { error: ALL_UNHEALTHY_EXPECTED },
+    ),
+    "For `dns`: the answer if every centre fails its check. `failOpen`: the nearest or the preferred centre, as if all were healthy (Route 53). `noAddress`: none (k8gb). `{ fallback: CENTRE }`: that centre or site (Cloudflare's fallback pool).",
+    "failOpen",
+  ),
+  failback: optional(
+    oneOf(["automatic", "manual"]),
+    "For `dns`: whether users return to a withdrawn centre as soon as it passes its checks, or only after an actor's `restoreTrafficTo`.",
+    "automatic",
   ),
   advert: optional(
     positiveDuration,

@@ -46,6 +46,13 @@ export interface DnsEntryPointModel extends EntryPointBase {
   readonly centres: readonly number[];
   readonly ttlUs: Micros;
   readonly check: HealthCheck;
+  /** The Service that the check requests, as `NAMESPACE/NAME`. Without it, the check only reaches the centre. */
+  readonly checkedService?: string;
+  /** Groups of centres that come before all others, however near those are. */
+  readonly prefer?: readonly (readonly number[])[];
+  /** By default, the name fails open. */
+  readonly whenAllUnhealthy?: "noAddress" | { readonly fallback: readonly number[] };
+  readonly isFailbackManual?: true;
 }
 
 /** A virtual IP address that one host holds at a time (keepalived). */

@@ -582,6 +582,24 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       d.add("topology.links", { between: ["east", "west"], oneWay: "40ms", loss: d.pick([0, 0.01]) }),
   },
   dnsEntryPoint: { chance: 0.2, apply: (d) => d.add("network.entryPoints", { name: "name", kind: "dns" }) },
+  dnsFailover: {
+    chance: 0.2,
+    centres: 2,
+    excludes: ["dnsEntryPoint"],
+    apply(d) {
+      const [first, second] = [d.pick(d.centres), d.pick(d.centres)];
+      d.add("network.entryPoints", {
+        name: "name",
+        kind: "dns",
+        ...d.sometimes({ prefer: [first] }),
+        ...(d.chance(0.8) && { check: { service: "shop/web", failures: d.pick([1, 3]) } }),
+        whenAllUnhealthy: d.pick(["failOpen", "noAddress", { fallback: second }]),
+        failback: d.pick(["automatic", "manual"]),
+      });
+      if (d.chance(0.5))
+        d.add("actors", { name: "failback", at: d.time(), do: [{ restoreTrafficTo: first }] });
+    },
+  },
   loadBalancer: {
     chance: 0.35,
     apply(d) {

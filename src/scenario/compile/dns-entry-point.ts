@@ -1,0 +1,50 @@
+/** Compiles the rules by which a `dns` entry point checks its centres and chooses among them. */
+import type { DnsEntryPointModel } from "../../cluster/entry-points/rules/model.js";
+import type { Problems } from "../../kube/read/problems.js";
+import type { Topology } from "../../topology/topology.js";
+import { serviceNamed } from "../discovery.js";
+import type { EntryPointInput } from "../schema/entry-points.js";
+import { addProblem, type Place, placeBelow } from "../shape.js";
+import { centresOf } from "./actors.js";
+import type { ScenarioObjects } from "./objects.js";
+
+type Rules = Pick<DnsEntryPointModel, "checkedService" | "prefer" | "whenAllUnhealthy" | "isFailbackManual">;
+
+/** `centres` are those of the field `in`, and `at` is the location of the entry point. */
+export function dnsRules(
+  { check, prefer, whenAllUnhealthy, failback }: EntryPointInput,
+  centres: readonly number[],
+  topology: Topology,
+  objects: ScenarioObjects,
+  at: Place,
+  problems: Problems,
+): Rules {
+  const named = (value: string, ...path: (string | number)[]): number[] =>
+    centresOf(value, { topology }, placeBelow(at, ...path), problems);
+  const found =
+    check?.service && serviceNamed(check.service, objects, placeBelow(at, "check", "service"), problems);
+  const ranked = new Set<number>();
+  const groups = prefer?.map((value, index) => {
+    const group = named(value, "prefer", index);
+    const added = group.filter((centre) => centres.includes(centre) && !ranked.has(centre));
+    if (group.length > 0 && added.length === 0) {
+      const message = "expected a location that is listed in `in`, and that no earlier item covers";
+      addProblem(at, ["prefer", index], { message, value }, problems);
+    }
+    for (const centre of added) ranked.add(centre);
+    return added;
+  });
+  if (failback === "manual" && new Set(centres).size === 1) {
+    const message = "expected at least two centres in `in`, because users never leave the only one";
+    addProblem(at, ["failback"], { message, value: failback }, problems);
+  }
+  return {
+    ...(found && { checkedService: `${found.namespace}/${found.service}` }),
+    ...(groups && { prefer: groups }),
+    ...(whenAllUnhealthy === "noAddress" && { whenAllUnhealthy }),
+    ...(typeof whenAllUnhealthy === "object" && {
+      whenAllUnhealthy: { fallback: named(whenAllUnhealthy.fallback, "whenAllUnhealthy", "fallback") },
+    }),
+    ...(failback === "manual" && { isFailbackManual: true }),
+  };
+}

@@ -1,0 +1,62 @@
+/** Tests how a DNS name judges its centres, and which one it chooses. */
+import { describe, expect, it } from "vitest";
+import {
+  afterCheck,
+  healthyCheckers,
+  isAtRest,
+  isHealthy,
+} from "../../../src/cluster/entry-points/rules/checkers.js";
+import { answerFor } from "../../../src/cluster/entry-points/rules/dns-answer.js";
+
+const FRESH = healthyCheckers({ failures: 3, successes: 2 });
+
+/** Returns `+` for each healthy verdict, and `-` for each other. */
+function verdicts(successRates: readonly number[]): string {
+  let checkers = FRESH;
+  return successRates
+    .map((successRate) => {
+      checkers = afterCheck(checkers, successRate);
+      return isHealthy(checkers) ? "+" : "-";
+    })
+    .join("");
+}
+
+describe("the checkers of a DNS name", () => {
+  it("need the configured number of failures and successes in a row", () => {
+    expect(verdicts([0, 0, 1, 0, 0, 0, 1, 0, 1, 1])).toBe("+++++----+");
+  });
+
+  it("keep a centre at which half of the requests fail", () => {
+    expect(verdicts(new Array(200).fill(0.5))).not.toContain("-");
+  });
+
+  it("take longer to withdraw a centre at which some requests succeed", () => {
+    // 0.9³ = 73 % of the checkers give up at the third check, 7 % at the fourth and 7 % at the fifth.
+    expect(verdicts([0.1, 0.1, 0.1, 0.1, 0.1])).toBe("++++-");
+  });
+
+  it.each([0, 0.2, 0.5, 0.8, 1])("come to rest at a constant success rate of %d", (successRate) => {
+    let checkers = FRESH;
+    for (let check = 0; check < 100; check++) checkers = afterCheck(checkers, successRate);
+    expect(isAtRest(checkers, afterCheck(checkers, successRate))).toBe(true);
+    expect(isAtRest(checkers, afterCheck(checkers, successRate === 0 ? 1 : 0))).toBe(false);
+  });
+});
+
+describe("the answer of a DNS name", () => {
+  it.each([
+    ["the first healthy centre", [1, 2], [], [], [0], 1],
+    ["the last resort if none is healthy", [], [], [], [2, 0], 2],
+    ["missing if there is no last resort", [], [], [], [], undefined],
+    ["never a centre that waits for its failback", [0], [0], [], [0, 1], 1],
+    ["not a centre from which traffic was shifted", [0, 2], [], [0], [0], 2],
+    ["such a centre if no other one is healthy", [0], [], [0], [1], 0],
+  ])("is %s", (_, healthy: number[], held: number[], avoided: number[], lastResort, expected) => {
+    const states = {
+      isHealthy: (centre: number) => healthy.includes(centre),
+      isHeld: (centre: number) => held.includes(centre),
+      isAvoided: (centre: number) => avoided.includes(centre),
+    };
+    expect(answerFor({ preferred: [0, 1, 2], lastResort }, states)).toBe(expected);
+  });
+});
