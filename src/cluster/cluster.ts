@@ -52,7 +52,7 @@ import { NodeLeases } from "./nodes/leases.js";
 import { PlaybackRecorder } from "./playback/playback-recorder.js";
 import { KueueController } from "./queues/kueue-controller.js";
 import { createRecorder } from "./results/create-recorder.js";
-import { DataCopies } from "./results/data-copies.js";
+import { DataItems } from "./results/data-items.js";
 import { EtcdLosses } from "./results/etcd-losses.js";
 import { Scheduler } from "./scheduler/scheduler.js";
 import { Latency } from "./traffic/latency.js";
@@ -202,6 +202,7 @@ export class Cluster extends ClusterBase {
       }),
       groups: this.nodeGroups,
       instances: this.instances,
+      applications: this.applications,
       monitoring: new Monitoring(this.core, this.traffic),
       etcdctl: new Etcdctl(this.core, this.kubectl, this.etcd, (loss) => this.components.etcdRestored(loss)),
       reconfigure: (settings) => this.components.reconfigure(settings),
@@ -216,7 +217,7 @@ export class Cluster extends ClusterBase {
   );
 
   // Data loss
-  readonly data = this.add(this.model.data && new DataCopies(this.core, this.model.data));
+  readonly data = this.add(this.model.data && new DataItems(this.core, this.model.data));
   readonly etcdLosses = this.add(new EtcdLosses());
 
   // The recording for playback comes last, so that it sees the state that the other components have reached.

@@ -71,6 +71,7 @@ function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
 const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
   "notStarted",
   "drain",
+  "catchingUp",
   "nodeRepair",
   "shutOut",
   "unscheduled",
@@ -116,6 +117,7 @@ function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   if (row.facts?.reason !== undefined) parts.push(row.facts.reason);
   // Without a cause, the detail is the centre of the best remaining copy.
   if (condition === "dataLost" && cause === null && of !== "etcd") parts.push(row.detail);
+  if (condition === "catchingUp") parts.push(row.detail);
   if (row.facts?.repair !== undefined) parts.push(row.facts.repair.provider);
   if (condition === "rollOut") parts.push(fromUs);
   if (condition === "unanswered") parts.push(fromUs === 0);
@@ -132,6 +134,7 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "unanswered",
   "noNames",
   "stepRefused",
+  "twoWriters",
   "dataLost",
   "noQuorum",
   "noPrimary",
@@ -167,6 +170,7 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "nodesAdded",
   "nodesRemoved",
   "nodesKept",
+  "intervention",
 ];
 
 function rankOf(row: ConditionRow): number {

@@ -184,6 +184,17 @@ function textOf(group: ConditionGroup): string {
     }
     case "dataLost":
       return dataLostText(row, amounts);
+    case "twoWriters": {
+      const lost = Math.max(...amounts) > 0 ? rangeText(amounts.map(Math.round), "write") : "writes";
+      return `${subjectText(of)} had two writers ${whenWithStart}: its old members in ${detail} were not fenced, and accepted ${lost} that the new primary does not have`;
+    }
+    case "catchingUp":
+      return row.cause === null
+        ? `${subjectText(of)} was copying its data to ${detail} ${whenWithStart}`
+        : `${subjectText(of)} cannot catch up in ${detail}: ${CAUSES[row.cause]}`;
+    // The timeline of the runbook shows these.
+    case "intervention":
+      return "";
     case "unscheduled":
       return `${rangeText(amounts, "pod")} of ${listText(subjects.toSorted().map(subjectText))} ${was} still Pending at the end: ${schedulerMessage(facts.filterMessage ?? detail)}`;
     case "volume": {
@@ -399,6 +410,8 @@ function dataLostText(
     return `no copy of the data of ${owner} was left at ${when}: ${suffix}`;
   }
   if (lost === 0) return "";
+  if (cause === "sinceBackup")
+    return `restoring ${owner} from its backup in ${detail} loses ${writes} from before ${when}`;
   const subject = of === "etcd" ? "the remaining members" : `the copy in ${detail}`;
   if (untilUs !== null) return `a failover of ${owner} to ${subject} at ${when} would have lost ${writes}`;
   return `a failover of ${owner} to ${subject} loses ${writes} from before ${when}`;

@@ -17,6 +17,7 @@ const POSITIVE_DURATION_PATTERN = /^(?=.*[1-9])(([0-9]+(\.[0-9]*)?|\.[0-9]+)(us|
 const POSITIVE_RATE_PATTERN = /^(?=.*[1-9])([0-9]+(\.[0-9]+)?|\.[0-9]+)\/(s|m|min|h|d)$/;
 const RATE_PATTERN = /^([0-9]+(?:\.[0-9]+)?|\.[0-9]+)\/(s|m|min|h|d)$/;
 const BANDWIDTH_PATTERN = /^(?=.*[1-9])([0-9]+(?:\.[0-9]+)?)([kKMGT]?)(bit\/s|bps|B\/s)$/;
+const SIZE_PATTERN = /^(?=.*[1-9])([0-9]+(?:\.[0-9]+)?)(?:([kKMGTP]?)B|([KMGTP])iB?)$/;
 const PERCENT_PATTERN = /^(100(\.0+)?|[0-9]{1,2}(\.[0-9]+)?)%$/;
 const QUANTITY_PATTERN = /^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)(Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]+|[numkMGTPE]?)$/;
 const NAME_PATTERN = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
@@ -63,6 +64,10 @@ export const bandwidth = text(
   BANDWIDTH_PATTERN,
   'expected a bandwidth above 0 such as "1Gbit/s", "100Mbit/s" or "125MB/s"',
 ).meta({ title: "bandwidth" });
+
+export const byteSize = text(SIZE_PATTERN, 'expected a size above 0 such as "2TB", "500Gi" or "200B"').meta({
+  title: "size",
+});
 
 /** A fraction from 0 to 1, written as a number or a percentage. */
 export const fraction = z
@@ -244,7 +249,24 @@ export function ratePerSecond(input: string): number {
   return Number(found[1]) / present(SECONDS_PER[found[2] ?? ""], "a rate's unit is known");
 }
 
-const DECIMAL_PREFIXES: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, G: 1e9, T: 1e12 };
+const DECIMAL_PREFIXES: Readonly<Record<string, number>> = {
+  k: 1e3,
+  K: 1e3,
+  M: 1e6,
+  G: 1e9,
+  T: 1e12,
+  P: 1e15,
+};
+
+/** Converts a validated size to bytes. */
+export function bytesOf(input: string): number {
+  const [, amount, decimal = "", binary] = present(
+    SIZE_PATTERN.exec(input),
+    `the schema accepted ${input} as a size`,
+  );
+  if (binary === undefined) return Number(amount) * (DECIMAL_PREFIXES[decimal] ?? 1);
+  return [..."KMGTP".slice(0, "KMGTP".indexOf(binary) + 1)].reduce((bytes) => bytes * 1024, Number(amount));
+}
 
 /** Converts a validated bandwidth to bytes per second. */
 export function bytesPerSecondOf(input: string): number {

@@ -23,6 +23,10 @@ export const CONDITIONS = {
   noQuorum: "1 for a period in which an application does not serve because it has no quorum",
   noPrimary: "1 for a period in which an application has no primary or leader that accepts writes",
   dataLost: "acknowledged writes that no surviving replica had when the primary was lost",
+  twoWriters:
+    "acknowledged writes that a replaced primary or a second quorum accepted, and that are lost (detail: its centre); 0 if the rate of writes is unknown",
+  catchingUp: "members of an application that were copying data from its primary (detail: their centre)",
+  intervention: "1 for a step of a runbook that changed an application (detail: the kind of step)",
   unanswered:
     "the fraction of requests that failed in the row's period, for a Service that had not recovered by the end of the run",
   notStarted:
@@ -113,6 +117,18 @@ export const CAUSES = {
   memberLost: "writes were waiting for a lost member, until the others had removed it",
   tooFewMasters: "no member reached a majority of the shards' masters",
   shardLost: "a shard had neither a master nor a replica that could be promoted",
+  manualFailover: "a runbook was promoting a member",
+  fenced: "a runbook had fenced its primary",
+  noReplica: "no member that could do so was running there",
+  noSource: "the application had no primary",
+  replicaBehind: "the member was fenced or left out, or had not caught up",
+  tooFewReplicas: "too few replicas had caught up, so that writes would have stopped",
+  primaryServes:
+    "the primary was serving and could be reached, so a restore would have lost writes needlessly",
+  backupUnreachable: "the backup's centre was down or could not be reached",
+  noBandwidth: "the scenario gives neither a bandwidth for the path from the primary nor a `copyRate`",
+  writesOutrunLink: "the writes alone need more bandwidth than the path from the primary has",
+  sinceBackup: "the writes were newer than the last backup (detail: its centre)",
   pullAlways: "the image was on the node, but `imagePullPolicy: Always` needs the registry at every start",
   noCopy: "no replica of the data survived",
   restored:

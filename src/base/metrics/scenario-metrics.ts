@@ -123,7 +123,7 @@ export const SCENARIO_METRICS = {
     subjects: ["data", "etcdObjects"],
     label: "Data loss (RPO)",
     description:
-      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts. If no copy survived, the value is only a lower bound. It is reported for each item of `spec.data`, for each application with a primary, and for `etcd/objects` after etcd was restored from a backup or from one member.",
+      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts. The time for which a second primary accepted writes is added. If neither a copy nor a backup survived, the value is only a lower bound. It is reported for each item of `spec.data`, for each application with a primary, and for `etcd/objects` after etcd was restored from a backup or from one member.",
     better: "lower",
     onlyAfterFailure: true,
   },
@@ -132,7 +132,25 @@ export const SCENARIO_METRICS = {
     subjects: ["data", "etcdObjects"],
     label: "Lost writes",
     description:
-      "The number of acknowledged writes that no surviving copy had when the primary was lost. It is reported for each item of `spec.data`, and for `etcd/objects` after etcd was restored from a backup or from one member.",
+      "The number of acknowledged writes that no surviving copy had when the primary was lost. For an application, all losses of the run add up, and include `writesStranded`. It is reported for each item of `spec.data`, and for `etcd/objects` after etcd was restored from a backup or from one member.",
+    better: "lower",
+    onlyAfterFailure: true,
+  },
+  writesStranded: {
+    unit: "writes",
+    subjects: ["data"],
+    label: "Stranded writes",
+    description:
+      "The acknowledged writes that a replaced primary or a second quorum accepted, because nothing had fenced it. They are counted at the full rate of writes. It is reported for an application with a `size` or a `backup`, or on which a runbook acts.",
+    better: "lower",
+    onlyAfterFailure: true,
+  },
+  singleCopy: {
+    unit: "s",
+    subjects: ["data"],
+    label: "Time without a second copy",
+    description:
+      "The total time for which fewer than two running members had the acknowledged data, apart from the normal replication lag. A backup does not count. If that lasts until the end of the run, the value is only a lower bound.",
     better: "lower",
     onlyAfterFailure: true,
   },

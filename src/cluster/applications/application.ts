@@ -1,13 +1,17 @@
 /** The state of one application during a run: its leader, the pods that serve, and the leader's label. */
 import type { CauseName } from "../../base/metrics/conditions.js";
+import { measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
+import { DataSteps } from "./data-steps.js";
 import { createElection, type Election } from "./elections.js";
 import { Leadership } from "./leadership.js";
+import type { LinkShares } from "./link-shares.js";
 import { type Member, Members } from "./members.js";
 import { Removals } from "./removals.js";
 import { Replication } from "./replication.js";
+import { Rivals } from "./rivals.js";
 import type { ApplicationModel, Role } from "./rules/model.js";
 import { Shards } from "./shards.js";
 
@@ -38,10 +42,14 @@ export class Application {
   /** The ids of the pods used by clients that follow the application's own view, in ascending order. */
   advertised: readonly number[] = [];
   outage: Outage | undefined;
+  /** The pods that run, but answer nothing because they are fenced, detached or behind. */
+  withheld: ReadonlySet<PodRecord> = new Set();
+  readonly steps: DataSteps;
   readonly #core: ClusterCore;
   readonly #election: Election;
   readonly #replication: Replication;
   readonly #leadership: Leadership;
+  readonly #rivals: Rivals;
   readonly #removals: Removals | undefined;
   /** If there are shards, they take the place of the one leadership and its replication. */
   readonly #shards: Shards | undefined;
@@ -61,16 +69,23 @@ export class Application {
     model: ApplicationModel,
     isRunning: (pod: PodRecord) => boolean,
     onLabelled: () => void,
+    shares: LinkShares,
   ) {
     this.#core = core;
     this.model = model;
     this.#onLabelled = onLabelled;
     this.members = new Members(core, model, isRunning);
     this.#election = createElection(core, model, this.members, () => [...this.operators].filter(isRunning));
-    this.#replication = new Replication(core, model, this.members);
-    this.#leadership = new Leadership(core, model, this.members, this.#election, this.#replication);
+    const { members } = this;
+    const election = this.#election;
+    const replication = new Replication(core, model, members, shares);
+    this.#rivals = new Rivals(core, model, members);
+    const leadership = new Leadership(core, model, members, election, replication, this.#rivals);
+    this.#replication = replication;
+    this.#leadership = leadership;
+    this.steps = new DataSteps(core, model, { members, election, replication, leadership });
     this.#removals = model.removal && new Removals(core, model, this.members);
-    this.#shards = model.shards && new Shards(core, model, model.shards, isRunning);
+    this.#shards = model.shards && new Shards(core, model, model.shards, isRunning, shares);
     const hasLabels = model.services.some(({ endpoints }) => endpoints.endsWith("Label"));
     this.#client = hasLabels ? core.api.client(model.name, () => this.#labellingCentre(), 0, 0) : undefined;
   }
@@ -81,6 +96,8 @@ export class Application {
       (this.#shards ?? this.#leadership).nextUs,
       this.#removals?.nextUs ?? Infinity,
       this.#replication.waitsUntilUs,
+      this.#replication.transfers.nextUs,
+      this.#rivals.nextUs,
       this.#labelRetryUs,
       this.#rediscoversUs,
       ...this.#dropsUs.values(),
@@ -96,11 +113,10 @@ export class Application {
     this.#replication.advance();
     members.refresh();
     this.#shards?.update();
-    const serving =
-      this.#shards?.serving ??
-      (this.model.serves === "quorum"
-        ? members.running.filter((one) => members.hasQuorum(one))
-        : this.#led());
+    const working =
+      this.#shards?.serving ?? (this.model.serves === "quorum" ? this.#leaderless() : this.#led());
+    if (this.model.recovery !== undefined) this.#followRecovery();
+    const serving = working.filter(({ pod }) => !this.withheld.has(pod));
     this.serving = new Set(serving.map(({ pod }) => pod));
     this.#hasServed ||= serving.length > 0;
     this.outage = this.#hasServed && serving.length === 0 ? this.whyNotServing() : undefined;
@@ -121,6 +137,9 @@ export class Application {
       return { condition: cause === "tooFewMasters" ? "noQuorum" : "noPrimary", cause };
     }
     if (this.serving.size > 0) return { condition, cause: "membersCutOff" };
+    if (this.#leadership.successor !== undefined) return { condition: "noPrimary", cause: "manualFailover" };
+    if (this.#leadership.leader?.standing === "fenced" && !this.#leadership.isFailingOver)
+      return { condition: "noPrimary", cause: "fenced" };
     if (this.#removals?.blocksWrites) return { condition: "noPrimary", cause: "memberLost" };
     if (this.#leadership.isInOffice) return { condition: "noPrimary", cause: "noSyncReplica" };
     const obstacle = serves === "quorum" ? "tooFewMembers" : this.#election.obstacle();
@@ -133,8 +152,37 @@ export class Application {
   }
 
   results(): ReturnType<Replication["results"]> {
-    if (!this.model.reportsData) return { metrics: [], conditions: [] };
-    return this.#shards?.results() ?? this.#replication.results(this.#leadership.leader);
+    const { name, reportsData, recovery, writesPerSecond } = this.model;
+    const rows = [...this.#rivals.rows(), ...this.steps.rows];
+    if (!reportsData) return { metrics: [], conditions: rows };
+    const { strandedUs } = this.#rivals;
+    const { metrics, conditions } =
+      this.#shards?.results() ?? this.#replication.results(this.#leadership.leader, strandedUs);
+    if (recovery !== undefined && writesPerSecond !== undefined)
+      metrics.push(measurement("writesStranded", name, (strandedUs / SECOND) * writesPerSecond));
+    return { metrics, conditions: [...conditions, ...rows] };
+  }
+
+  /** The data of an application without a leader is not modelled, so its members have nothing to catch up on. */
+  #leaderless(): readonly Member[] {
+    const { members } = this;
+    for (const one of members.running) members.restoreVote(one);
+    return members.running.filter((one) => members.hasQuorum(one));
+  }
+
+  #followRecovery(): void {
+    const { members, model } = this;
+    const { transfers } = this.#replication;
+    const { leader, successor } = this.#leadership;
+    for (const one of members.running)
+      if (!one.holdsData && model.serves === "primary") members.restoreVote(one);
+    this.#rivals.update(successor ?? leader);
+    const isWithheld = (one: Member): boolean =>
+      one.standing !== "active" || (model.serves !== "quorum" && transfers.isBehind(one));
+    const withheld = members.started.filter(isWithheld).map(({ pod }) => pod);
+    if (withheld.length !== this.withheld.size || withheld.some((pod) => !this.withheld.has(pod)))
+      this.withheld = new Set(withheld);
+    transfers.report(leader);
   }
 
   /** Advances the failover, and returns the members that reach a leader that accepts writes. */
@@ -146,7 +194,7 @@ export class Application {
     this.#replication.follow(this.#removals?.blocksWrites ? undefined : leader);
     if (leader === undefined && this.model.sharded && this.#hasServed)
       return this.members.running.filter((one) => this.members.hasQuorum(one));
-    if (leader === undefined || !this.#replication.isWritable) return [];
+    if (leader === undefined || !this.#replication.log.isWritable) return [];
     return this.members.running.filter((one) => this.members.reaches(one, leader));
   }
 

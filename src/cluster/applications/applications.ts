@@ -13,19 +13,21 @@ import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore, RoleLabels } from "../core.js";
 import type { StartedPods } from "../discovery/discovery.js";
+import type { StepDone } from "../manual-actions/runbook-log.js";
 import type { PodRecord } from "../store/records.js";
 import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
 import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
 import { Application, type NamedOutage, type Outage } from "./application.js";
+import { LinkShares } from "./link-shares.js";
 import { isSelected } from "./rules/labels.js";
-import type { ApplicationModel, ApplicationService, Role } from "./rules/model.js";
+import type { ApplicationModel, ApplicationService, DataStep, Role } from "./rules/model.js";
 
 /** An application, and what has been announced about it so far. */
 interface Entry {
   readonly index: number;
   readonly application: Application;
   readonly services: ReadonlyMap<number, ApplicationService>;
-  announced: Pick<Application, "serving" | "primary" | "labelled" | "advertised" | "outage">;
+  announced: Pick<Application, "serving" | "primary" | "labelled" | "advertised" | "outage" | "withheld">;
   wakesUs: Micros;
 }
 
@@ -55,7 +57,10 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     this.#kubelets = kubelets;
     this.#proxies = proxies;
     const ids = new Map(core.store.services.map(({ namespace, name, id }) => [`${namespace}/${name}`, id]));
-    this.#entries = models.map((model, index) => this.#createEntry(model, index, ids));
+    const shares = new LinkShares(core.network, () => {
+      for (const entry of this.#entries) this.#wake(entry, core.sim.now);
+    });
+    this.#entries = models.map((model, index) => this.#createEntry(model, index, ids, shares));
     for (const pod of core.store.livePods) this.#add(pod);
     core.store.listen((change) => {
       if (!("pod" in change)) return;
@@ -77,7 +82,10 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       const entry = present(this.#entries[index], "the event names an application");
       if (entry.wakesUs !== this.#core.sim.now) return;
       entry.wakesUs = Infinity;
-      this.#update(entry);
+      const { steps } = entry.application;
+      this.#refresh(entry);
+      steps.advance();
+      this.#wake(entry, steps.nextUs);
     },
   };
 
@@ -94,11 +102,19 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     for (const entry of this.#entries) this.#update(entry);
   }
 
+  /** Carries out a step of a runbook. */
+  run(step: DataStep, done: StepDone): void {
+    const { entry } = present(this.#memberships.get(step.of), "a step on data names an application");
+    entry.application.steps.add(step, done);
+    this.#wake(entry, this.#core.sim.now);
+  }
+
   /** Without `service`, returns whether the pod is part of its working application. */
   isServing(pod: PodRecord, service?: number): boolean {
     if (!this.#kubelets.isServing(pod)) return false;
     const entry = this.#memberships.get(pod.workload)?.entry;
     if (entry === undefined) return true;
+    if (entry.application.withheld.has(pod)) return false;
     const needs = service === undefined ? "member" : (entry.services.get(service)?.needs ?? "running");
     if (needs === "running") return true;
     const { serving, primary } = entry.application;
@@ -113,6 +129,8 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     const application = this.#memberships.get(pod.workload)?.entry.application;
     if (application === undefined || !this.#kubelets.isServing(pod) || this.isServing(pod, service))
       return undefined;
+    if (application.withheld.has(pod) && application.outage === undefined)
+      return { condition: "noPrimary", cause: "replicaBehind", of: application.model.name };
     // A working replica refuses writes until its clients have found the new primary.
     const isReplica = application.serving.has(pod) && application.primary !== undefined;
     const outage: Outage = isReplica
@@ -144,7 +162,12 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     });
   }
 
-  selected(service: number, pods: readonly number[]): readonly number[] {
+  /** A pod that is withheld is assumed to fail its readiness probe. */
+  selected(service: number, ready: readonly number[]): readonly number[] {
+    const withheld = this.#entries.flatMap(({ application }) =>
+      [...application.withheld].map(({ id }) => id),
+    );
+    const pods = withheld.length === 0 ? ready : ready.filter((id) => !withheld.includes(id));
     const entry = this.#byService.get(service);
     if (entry === undefined) return pods;
     const { endpoints } = entry.services.get(service) ?? {};
@@ -163,9 +186,14 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     return this.#entries.flatMap(({ application }) => application.results().conditions);
   }
 
-  #createEntry(model: ApplicationModel, index: number, ids: ReadonlyMap<string, number>): Entry {
+  #createEntry(
+    model: ApplicationModel,
+    index: number,
+    ids: ReadonlyMap<string, number>,
+    shares: LinkShares,
+  ): Entry {
     const isRunning = (pod: PodRecord): boolean => this.#kubelets.isServing(pod);
-    const application = new Application(this.#core, model, isRunning, () => this.#update(entry));
+    const application = new Application(this.#core, model, isRunning, () => this.#update(entry), shares);
     const idOf = ({ namespace, name }: ApplicationService): number | undefined =>
       ids.get(`${namespace}/${name}`);
     const services = new Map(
@@ -206,6 +234,12 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
 
   #update(entry: Entry): void {
     if (!this.#isStarted) return;
+    this.#refresh(entry);
+    // A failure may be only half injected, so the steps look at the new state in an event of their own.
+    if (entry.application.steps.isBusy) this.#wake(entry, this.#core.sim.now);
+  }
+
+  #refresh(entry: Entry): void {
     entry.application.update();
     this.#wake(entry, entry.application.nextUs);
     this.#announce(entry);
@@ -234,15 +268,18 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       (now.advertised.length <= before.advertised.length && before.advertised.some(isDropped))
     )
       observer.failedOver([...services.keys()]);
-    for (const pod of new Set([...before.serving, ...now.serving])) {
-      const isSame = before.serving.has(pod) === now.serving.has(pod) && now.primary === before.primary;
+    for (const pod of new Set([...before.serving, ...now.serving, ...before.withheld, ...now.withheld])) {
+      const isSame =
+        before.serving.has(pod) === now.serving.has(pod) &&
+        before.withheld.has(pod) === now.withheld.has(pod) &&
+        now.primary === before.primary;
       if (!isSame) for (const listener of this.#servingListeners) listener(pod);
     }
     for (const id of redirected) {
       for (const centre of model.topology.centres)
         for (const listener of this.#endpointListeners) listener(id, centre.id);
     }
-    if (now.labelled === before.labelled) return;
+    if (now.labelled === before.labelled && now.withheld === before.withheld) return;
     for (const id of services.keys()) for (const listener of this.#labelListeners) listener(id);
   }
 
@@ -256,6 +293,13 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   }
 }
 
-function viewOf({ serving, primary, labelled, advertised, outage }: Application): Entry["announced"] {
-  return { serving, primary, labelled, advertised, outage };
+function viewOf({
+  serving,
+  primary,
+  labelled,
+  advertised,
+  outage,
+  withheld,
+}: Application): Entry["announced"] {
+  return { serving, primary, labelled, advertised, outage, withheld };
 }

@@ -10,18 +10,23 @@ import type { ClusterCore } from "../core.js";
 import type { Election } from "./elections.js";
 import type { Member, Members } from "./members.js";
 import type { Replication } from "./replication.js";
+import type { Rivals } from "./rivals.js";
 import type { ApplicationModel } from "./rules/model.js";
+import { NO_DATA } from "./write-log.js";
 
 export class Leadership {
   /** The last member that was promoted. It may be down or have stepped down. */
   leader: Member | undefined;
   /** Whether the leader runs and has not stepped down. */
   isInOffice = false;
+  /** The member that a runbook is promoting. */
+  successor: Member | undefined;
   readonly #core: ClusterCore;
   readonly #model: ApplicationModel;
   readonly #members: Members;
   readonly #election: Election;
   readonly #replication: Replication;
+  readonly #rivals: Rivals | undefined;
   #phase: "led" | "detecting" | "vacant" | "promoting" = "led";
   #phaseEndsUs: Micros = Infinity;
   #stepsDownUs: Micros = Infinity;
@@ -36,12 +41,14 @@ export class Leadership {
     members: Members,
     election: Election,
     replication: Replication,
+    rivals?: Rivals,
   ) {
     this.#core = core;
     this.#model = model;
     this.#members = members;
     this.#election = election;
     this.#replication = replication;
+    this.#rivals = rivals;
   }
 
   /** When {@link update} must be called even if nothing else changes. */
@@ -54,26 +61,69 @@ export class Leadership {
     return this.#bestCandidate() !== undefined;
   }
 
+  /** Whether the loss of the leader is being detected, or a successor is being promoted. */
+  get isFailingOver(): boolean {
+    return this.#phase === "detecting" || this.#phase === "promoting";
+  }
+
   /** Whether the members know that they have no leader. A handover leaves no such gap. */
   get isVacant(): boolean {
     if (this.leader === undefined || this.#phase === "vacant") return true;
     return this.#phase === "promoting" && !this.#isHandover;
   }
 
+  /**
+   * Begins to promote a member at the order of a runbook. In a planned switchover the leader stops accepting writes,
+   * and the successor first fetches those that it lacks. Otherwise the leader is not asked.
+   */
+  order(successor: Member, isPlanned: boolean): void {
+    const { name, promotionUs } = this.#model;
+    if (!isPlanned) this.#depose(successor);
+    this.successor = successor;
+    this.isInOffice = false;
+    this.#isHandover = isPlanned;
+    const drainUs = isPlanned ? this.#replication.log.missingUs(successor) : 0;
+    this.#enter("promoting", drainUs + this.#core.noise.us(`promotion/${name}`, promotionUs));
+  }
+
   update(): void {
+    if (this.successor !== undefined) this.#carryOutOrder(this.successor);
+    if (this.successor !== undefined) return;
     this.#placeFirstLeader();
     const { leader } = this;
     if (leader === undefined) return;
     const { now } = this.#core.sim;
-    const runs = this.#members.runs(leader);
+    const runs = this.#members.canResume(leader);
     const isConfirmed = runs && this.#election.isConfirmed(leader);
     if (isConfirmed) this.#resetTimers();
     else if (this.#stepsDownUs === Infinity) this.#stepsDownUs = now + this.#timerUs(this.#model.stepDownUs);
     // Once its loss has been detected, a leader that has left office must be elected like any other member.
     const mayResume = this.isInOffice || this.#phase === "led" || this.#phase === "detecting";
     this.isInOffice = runs && (isConfirmed ? mayResume : this.isInOffice && now < this.#stepsDownUs);
-    if (mayResume && !this.#election.isSuspected(leader, isConfirmed)) this.#enter("led", Infinity);
+    const isSuspected = leader.positionUs === NO_DATA || this.#election.isSuspected(leader, isConfirmed);
+    if (mayResume && !isSuspected) this.#enter("led", Infinity);
     else this.#failOver(leader);
+  }
+
+  #carryOutOrder(successor: Member): void {
+    const { leader } = this;
+    const members = this.#members;
+    const isAlive = members.canResume(successor);
+    if (isAlive && this.#core.sim.now < this.#phaseEndsUs) return;
+    this.successor = undefined;
+    if (!isAlive) {
+      this.#enter("detecting", 0);
+      return;
+    }
+    const isLeaderReached =
+      leader !== undefined && members.runs(leader) && members.reaches(leader, successor);
+    this.#replication.promote(successor, this.#isHandover && isLeaderReached);
+    this.#install(successor);
+  }
+
+  #depose(successor: Member): void {
+    if (this.leader !== undefined && this.leader !== successor)
+      this.#rivals?.depose(this.leader, this.isInOffice, this.#stepsDownUs);
   }
 
   #failOver(leader: Member): void {
@@ -99,8 +149,11 @@ export class Leadership {
     }
     if (this.#phase !== "promoting") this.#enter("promoting", noise.us(`promotion/${name}`, promotionUs));
     if (sim.now < this.#phaseEndsUs) return;
-    if (candidate !== leader && this.#model.election !== "none")
-      this.#replication.promote(candidate, this.#isHandover);
+    if (candidate !== leader && this.#model.election !== "none") {
+      this.#depose(candidate);
+      const isConnected = candidate.syncedUs === this.#replication.log.lastWriteUs;
+      this.#replication.promote(candidate, this.#isHandover && isConnected);
+    }
     this.#install(candidate);
   }
 
@@ -128,6 +181,7 @@ export class Leadership {
 
   #install(leader: Member): void {
     this.leader = leader;
+    leader.needsRebuild = false;
     this.isInOffice = true;
     this.#installedUs = this.#core.sim.now;
     this.#resetTimers();
@@ -149,13 +203,14 @@ export class Leadership {
 
   /** The most up-to-date member wins. Ties go to a preferred centre, and are then broken at random. */
   #bestCandidate(): Member | undefined {
-    const missingUs = (member: Member): Micros => this.#replication.missingUs(member);
+    const missingUs = (member: Member): Micros => this.#replication.log.missingUs(member);
     const { leader } = this;
     const { election, replication } = this.#model;
+    const promotesAny = replication.promoteAsync || this.#replication.isRelaxed;
     return this.#electable()
       .filter((one) => one !== leader || !this.isInOffice)
       .filter((one) =>
-        election === "none" ? this.#standsForLeader(one) : replication.promoteAsync || missingUs(one) === 0,
+        election === "none" ? this.#standsForLeader(one) : promotesAny || missingUs(one) === 0,
       )
       .sort(
         (a, b) =>
@@ -177,7 +232,11 @@ export class Leadership {
 
   #electable(): Member[] {
     return this.#members.running.filter(
-      (one) => one.canLead && one.pod.deletingUs < 0 && this.#election.isElectable(one),
+      (one) =>
+        one.canLead &&
+        one.pod.deletingUs < 0 &&
+        one.positionUs !== NO_DATA &&
+        this.#election.isElectable(one),
     );
   }
 

@@ -6,16 +6,24 @@ import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { type ApplicationModel, ROLES, type Role } from "./rules/model.js";
 import { majorityOf, reachesQuorum } from "./rules/quorum.js";
+import { type Copy, NO_DATA } from "./write-log.js";
 
 /** A member keeps its identity and its data when a pod of the same name replaces its pod. */
-export interface Member {
-  readonly votes: boolean;
+export interface Member extends Copy {
+  votes: boolean;
   readonly holdsData: boolean;
   readonly canLead: boolean;
   /** A random number that breaks ties in elections. */
   readonly rank: number;
   pod: PodRecord;
+  /** The node on which it last ran, or -1. */
+  node: number;
+  /** The time of the last write when it last followed the leader, or -1. */
   syncedUs: Micros;
+  /** A runbook has stopped a `fenced` member, and has gone on without a `detached` one, which does not know that. */
+  standing: "active" | "fenced" | "detached";
+  /** Whether it must copy the whole store before it follows the leader again. */
+  needsRebuild: boolean;
 }
 
 interface VotingWorkload {
@@ -28,7 +36,11 @@ interface VotingWorkload {
 
 export class Members {
   /** The members whose processes ran at the last {@link refresh}. */
+  started: readonly Member[] = [];
+  /** Those of them that are neither fenced nor detached. */
   running: readonly Member[] = [];
+  /** The voters that a forced quorum has left out. */
+  readonly outvoted = new Set<Member>();
   readonly #core: ClusterCore;
   readonly #model: ApplicationModel;
   readonly #isRunning: (pod: PodRecord) => boolean;
@@ -36,6 +48,8 @@ export class Members {
   readonly #voting: readonly VotingWorkload[];
   /** The results of {@link hasQuorum} since the last refresh. All members of a centre reach the same others. */
   readonly #hasQuorumIn = new Map<number, boolean>();
+  /** How many voters a forced quorum has left out, including those without a pod. */
+  #outvotedCount = 0;
 
   constructor(core: ClusterCore, model: ApplicationModel, isRunning: (pod: PodRecord) => boolean) {
     this.#core = core;
@@ -57,8 +71,22 @@ export class Members {
     if (known !== undefined) known.pod = pod;
     else {
       const rank = this.#core.noise.uniform("application-rank");
-      this.#byName.set(pod.name, { ...ROLES[role], rank, pod, syncedUs: -1 });
+      const { replicas = 0 } = this.#model.members.find(({ workload }) => workload === pod.workload) ?? {};
+      const isAdded = pod.owner.kind === "StatefulSet" && pod.ordinal >= replicas;
+      const needsRebuild = isAdded && ROLES[role].holdsData && this.#model.recovery !== undefined;
+      const state = { node: -1, syncedUs: -1, standing: "active", needsRebuild } as const;
+      this.#byName.set(pod.name, {
+        ...ROLES[role],
+        rank,
+        pod,
+        positionUs: needsRebuild ? NO_DATA : 0,
+        ...state,
+      });
     }
+  }
+
+  get all(): Member[] {
+    return [...this.#byName.values()];
   }
 
   of(pod: PodRecord): Member | undefined {
@@ -70,16 +98,85 @@ export class Members {
     for (const [name, { pod }] of this.#byName) {
       if (pod.removed && pod.owner.kind === "ReplicaSet" && !this.#isRunning(pod)) this.#byName.delete(name);
     }
-    this.running = [...this.#byName.values()].filter(({ pod }) => pod.node >= 0 && this.#isRunning(pod));
-    this.#hasQuorumIn.clear();
+    this.started = this.all.filter(({ pod }) => pod.node >= 0 && this.#isRunning(pod));
+    for (const member of this.started) if (member.node !== member.pod.node) this.#moveToPod(member);
+    this.#findRunning();
+    this.#rejoin();
     for (const one of this.#voting) {
       const started = this.running.filter(({ pod }) => pod.workload === one.workload).length;
       one.voters = Math.max(one.initial, Math.min(one.scaled?.replicas ?? 0, Math.max(one.voters, started)));
     }
   }
 
+  /** Goes on without the members that `survivor` does not reach. With `outvotes`, they no longer count as voters. */
+  detachFrom(survivor: Member, outvotes: boolean): void {
+    const kept = this.running.filter((one) => this.reaches(survivor, one));
+    if (outvotes)
+      this.#outvotedCount = Math.max(0, this.#allVoters - kept.filter(({ votes }) => votes).length);
+    for (const member of this.all.filter((one) => !kept.includes(one))) {
+      if (member.standing === "active") member.standing = "detached";
+      if (!outvotes || !member.votes) continue;
+      member.votes = false;
+      this.outvoted.add(member);
+    }
+    this.#findRunning();
+  }
+
+  readmit(member: Member): void {
+    member.standing = "active";
+    this.#findRunning();
+  }
+
+  /** Returns whether the member had lost its vote. */
+  restoreVote(member: Member): boolean {
+    if (!this.outvoted.delete(member)) return false;
+    member.votes = true;
+    this.#outvotedCount = Math.max(0, this.#outvotedCount - 1);
+    this.#hasQuorumIn.clear();
+    return true;
+  }
+
+  #findRunning(): void {
+    this.running = this.started.filter(({ standing }) => standing === "active");
+    this.#hasQuorumIn.clear();
+  }
+
+  /**
+   * Detached members adopt the newer configuration when they meet it, as Sentinels do. A Raft group keeps its old
+   * one, and a primary without an election has none.
+   */
+  #rejoin(): void {
+    const { serves, election } = this.#model;
+    if (serves === "majority" || (serves === "primary" && election === "none")) return;
+    for (const member of this.started.filter(({ standing }) => standing === "detached"))
+      if (this.running.some((other) => this.reaches(member, other))) this.readmit(member);
+  }
+
+  /** Without a persistent volume, the data stays behind on the old node, and so does a fence around it. */
+  #moveToPod(member: Member): void {
+    const { pod, node, holdsData } = member;
+    const home = this.homeOf(member);
+    member.node = pod.node;
+    if (node < 0 || !holdsData || this.#model.recovery === undefined) return;
+    if (pod.template.spec.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate)) return;
+    member.positionUs = NO_DATA;
+    member.needsRebuild = true;
+    member.syncedUs = -1;
+    if (member.standing === "fenced" && this.homeOf(member) !== home) member.standing = "active";
+  }
+
+  /** Returns the centre in which the member last ran, or else that of its pod, or -1. */
+  homeOf({ node, pod }: Member): number {
+    return this.#core.model.topology.nodes[node < 0 ? pod.node : node]?.centre ?? -1;
+  }
+
   runs(member: Member): boolean {
     return this.running.includes(member);
+  }
+
+  /** A former leader that has restarted without its data cannot simply continue. */
+  canResume(leader: Member): boolean {
+    return this.runs(leader) && leader.positionUs !== NO_DATA;
   }
 
   /**
@@ -87,11 +184,21 @@ export class Members {
    * because the others still expect it.
    */
   get voters(): number {
+    if (this.#outvotedCount === 0) return this.#allVoters;
+    return Math.max(this.#allVoters - this.#outvotedCount, this.running.filter(({ votes }) => votes).length);
+  }
+
+  get #allVoters(): number {
     return this.#voting.reduce((sum, { voters }) => sum + voters, 0);
   }
 
   get quorum(): number {
-    return this.#model.quorum ?? majorityOf(this.voters);
+    return this.#outvotedCount === 0 ? this.fullQuorum : Math.min(this.fullQuorum, majorityOf(this.voters));
+  }
+
+  /** The quorum of all voters, including those that a forced quorum has left out. */
+  get fullQuorum(): number {
+    return this.#model.quorum ?? majorityOf(this.#allVoters);
   }
 
   readonly reaches = (a: Member, b: Member): boolean =>

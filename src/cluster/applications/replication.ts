@@ -1,70 +1,84 @@
 /**
- * Tracks which replicas have the leader's writes, and so what a failover loses. Writes arrive continuously, so
- * a replica's position is the time at which it last had all of them.
+ * Decides which replicas receive the leader's writes and which confirm them, and records what each promotion loses.
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import { type DataLoss, dataLossMetrics, dataLossRows } from "../results/data-copies.js";
+import { type DataLoss, dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
+import type { LinkShares } from "./link-shares.js";
 import type { Member, Members } from "./members.js";
 import type { ApplicationModel } from "./rules/model.js";
+import { Transfers } from "./transfers.js";
+import { type Copy, WriteLog } from "./write-log.js";
 
 export class Replication {
-  /** Whether writes are acknowledged now. */
-  isWritable = false;
+  readonly log: WriteLog;
+  readonly transfers: Transfers;
+  /** Whether a runbook has made the replication asynchronous. */
+  isRelaxed = false;
   /** When the leader stops waiting for confirmations, or Infinity if it does not wait or never stops. */
   waitsUntilUs: Micros = Infinity;
   readonly #core: ClusterCore;
   readonly #model: ApplicationModel;
   readonly #members: Members;
-  /** The leader and the replicas that receive its writes. */
+  /** The leader and the replicas that receive its writes as they happen. */
   #receiving: readonly Member[] = [];
   #confirming: readonly Member[] = [];
-  /** The members that have confirmed the last acknowledged write, including its leader. */
-  #confirmed: readonly Member[] = [];
+  /** How many members have confirmed the last acknowledged write, including its leader. */
+  #confirmedCount = 0;
   /** When writes stop waiting for the replicas that are missing. */
   #resumesUs: Micros = 0;
   /** When each confirming replica that went silent is replaced by another. */
   readonly #replacedUs = new Map<Member, Micros>();
-  #lastWriteUs: Micros = -1;
+  /**
+   * A failure can come just before the next backup, so the last one is taken to be a whole interval old. That also
+   * holds for an interval that is longer than the run.
+   */
+  readonly #backup: Copy;
+  #isBackingUp = false;
   #latencyUs: Micros = 0;
   #hasFailureBegun = false;
   #advancedUs: Micros = 0;
-  #accountedToUs: Micros;
-  readonly #totals = { stoppedUs: 0, writableUs: 0, latency: 0 };
+  readonly #totals = { writableUs: 0, latency: 0 };
   readonly #losses: DataLoss[] = [];
 
-  constructor(core: ClusterCore, model: ApplicationModel, members: Members) {
+  constructor(core: ClusterCore, model: ApplicationModel, members: Members, shares: LinkShares) {
     this.#core = core;
     this.#model = model;
     this.#members = members;
-    this.#accountedToUs = core.model.warmUpUs;
+    this.log = new WriteLog(core.model.warmUpUs);
+    this.transfers = new Transfers(core, model, members, this.log, shares);
+    this.#backup = { positionUs: -(model.recovery?.backup?.everyUs ?? Infinity) };
   }
 
-  get hasWrites(): boolean {
-    return this.#lastWriteUs >= 0;
+  /** Whether the leader has the replicas without which its configured mode acknowledges nothing. */
+  get canConfirm(): boolean {
+    const isStrict = this.#model.replication.timeoutUs === Infinity;
+    return !isStrict || this.#confirmersAmong(this.#receiving.slice(1)).length >= this.#needed;
+  }
+
+  get #needed(): number {
+    const { confirmations } = this.#model.replication;
+    return confirmations === "majority" ? this.#members.quorum - 1 : confirmations;
   }
 
   /** Accounts for the time since the last change. It must be called before the state changes. */
   advance(): void {
+    const { log } = this;
     const { now } = this.#core.sim;
-    // One failure stops several members in turn at the same instant. No write happens in between.
     if (now === this.#advancedUs) return;
     this.#advancedUs = now;
-    if (this.isWritable) {
-      this.#lastWriteUs = now;
-      this.#confirmed = this.#confirming;
-    }
-    for (const member of this.#receiving) member.syncedUs = this.#lastWriteUs;
-    const spanUs = now - this.#accountedToUs;
-    if (spanUs <= 0) return;
-    this.#accountedToUs = now;
-    if (!this.isWritable) this.#totals.stoppedUs += spanUs;
-    else if (!this.#hasFailureBegun) {
-      this.#totals.writableUs += spanUs;
-      this.#totals.latency += spanUs * this.#latencyUs;
-    }
+    const measuredUs = log.advanceTo(now);
+    this.transfers.advance();
+    for (const member of this.#receiving) member.syncedUs = log.lastWriteUs;
+    const { everyUs = Infinity } = this.#model.recovery?.backup ?? {};
+    if (this.#isBackingUp) this.#backup.positionUs = Math.max(this.#backup.positionUs, log.headUs - everyUs);
+    if (!log.isWritable) return;
+    this.#confirmedCount = this.#confirming.length;
+    if (this.#hasFailureBegun) return;
+    this.#totals.writableUs += measuredUs;
+    this.#totals.latency += measuredUs * this.#latencyUs;
   }
 
   /** The write latency describes normal operation, so its measurement ends with the first failure. */
@@ -75,72 +89,92 @@ export class Replication {
 
   /** Sets the member that accepts writes. Its nearest replicas are the ones that confirm them. */
   follow(leader: Member | undefined): void {
+    const { log, transfers } = this;
+    const members = this.#members;
+    const { lagUs } = this.#model.replication;
+    this.#isBackingUp = leader !== undefined && this.reachesBackup(leader);
     if (leader === undefined) {
+      const isComplete = (one: Member): boolean => !transfers.isBehind(one) && log.missingUs(one) <= lagUs;
       this.#receiving = [];
-      this.isWritable = false;
       this.waitsUntilUs = Infinity;
+      log.follow(false, new Map(), this.#survivors().filter(isComplete).length);
+      transfers.schedule(undefined, []);
       return;
     }
-    const members = this.#members;
-    const { now } = this.#core.sim;
-    const { confirmations, timeoutUs } = this.#model.replication;
-    const isByMajority = confirmations === "majority";
-    const needed = isByMajority ? members.quorum - 1 : confirmations;
     // In a Raft or Paxos group every voter confirms writes. The arbiter of a primary has nothing to confirm.
     const receives = (one: Member): boolean =>
-      one.holdsData || (one.votes && this.#model.serves === "majority");
-    const replicas = members.running
+      one.holdsData || ((one.votes || members.outvoted.has(one)) && this.#model.serves === "majority");
+    const reached = members.running
       .filter((one) => one !== leader && receives(one) && members.reaches(leader, one))
       .sort((a, b) => members.roundTripUs(leader, a) - members.roundTripUs(leader, b));
-    const confirming = replicas.filter(({ votes }) => votes || !isByMajority).slice(0, needed);
-    this.#followSilentReplicas(leader);
-    if (confirming.length >= needed) this.#resumesUs = Math.max(now, ...this.#replacedUs.values());
-    else if (timeoutUs === Infinity) this.#resumesUs = Infinity;
-    // A new primary adds replicas as they connect (Patroni's process_sync_replication_prepromote).
-    else if (leader !== this.#receiving[0]) this.#resumesUs = now;
-    else if (1 + confirming.length < this.#confirming.filter((one) => !this.#resigns(one, leader)).length)
-      this.#resumesUs = now + timeoutUs;
-    this.isWritable = this.#resumesUs <= now;
-    this.waitsUntilUs = this.isWritable ? Infinity : this.#resumesUs;
+    leader.positionUs = log.headUs;
+    const replicas = transfers.inStep(leader, reached);
+    // A voter that returns counts only once it has caught up, because writes would wait for it until then.
+    for (const one of replicas) members.restoreVote(one);
+    const needed = this.isRelaxed ? 0 : this.#needed;
+    const confirming = this.#confirmersAmong(replicas).slice(0, needed);
+    const isWritable = this.#isAcknowledging(leader, confirming.length, needed);
     this.#receiving = [leader, ...replicas];
     this.#latencyUs = Math.max(0, ...confirming.map((one) => members.roundTripUs(leader, one)));
     this.#confirming = [leader, ...confirming];
+    const lagOf = (one: Member): Micros => (isWritable && this.#confirming.includes(one) ? 0 : lagUs);
+    const lagsUs = new Map(this.#receiving.map((one) => [one, lagOf(one)]));
+    log.follow(isWritable, lagsUs, this.#receiving.filter(({ holdsData }) => holdsData).length);
+    transfers.schedule(leader, reached);
   }
 
-  /** Returns the length of the period whose acknowledged writes the member lacks. */
-  missingUs(member: Member): Micros {
-    if (this.#lastWriteUs < 0 || this.#confirmed.includes(member)) return 0;
-    const missingUs = this.#lastWriteUs - member.syncedUs + this.#model.replication.lagUs;
-    return Math.min(this.#lastWriteUs, missingUs);
+  /** Whether the member is the leader, or receives its writes as they happen. */
+  isInStep(member: Member): boolean {
+    return this.#receiving.includes(member);
+  }
+
+  reachesBackup({ pod }: Member): boolean {
+    const centres = this.#model.recovery?.backup?.centres;
+    if (centres === undefined) return false;
+    const own = this.#members.centreOf(pod);
+    return own >= 0 && centres.some((centre) => this.#core.network.connected(own, centre));
   }
 
   /** Records the loss from promoting a member. A leader that hands over sends its last writes first. */
   promote(member: Member, isHandover: boolean): void {
-    const isComplete = isHandover && member.syncedUs === this.#lastWriteUs;
-    if (!isComplete && this.missingUs(member) > 0) this.#losses.push(this.#lossAt(member));
-    this.#confirmed = [member];
+    if (isHandover) member.positionUs = this.log.headUs;
+    this.#continueFrom(member, this.#lossAt(member));
+  }
+
+  /** Replaces the member's data by the backup, from which the log then continues. */
+  restoreBackup(member: Member): void {
+    const loss = this.#backupLoss();
+    member.positionUs = this.#backup.positionUs;
+    this.#continueFrom(member, loss);
+    for (const other of this.#members.all) if (other !== member && other.holdsData) other.needsRebuild = true;
   }
 
   /**
    * If the leader is still down at the end of the run, the losses include what a manual promotion of the best
-   * surviving replica would lose.
+   * surviving replica, or a restore of a newer backup, would lose.
    */
   losses(leader: Member | undefined): DataLoss[] {
-    if (leader === undefined || this.#members.runs(leader)) return this.#losses;
-    const survivors = this.#members.running.filter(({ holdsData }) => holdsData);
+    if (leader === undefined || this.#members.canResume(leader)) return this.#losses;
+    const promoted = this.#lossAt(this.log.best(this.#survivors()));
+    const restored = this.#backupLoss();
     return [
       ...this.#losses,
-      this.#lossAt(survivors.sort((a, b) => this.missingUs(a) - this.missingUs(b))[0]),
+      restored.centre >= 0 && restored.missingUs < promoted.missingUs ? restored : promoted,
     ];
   }
 
-  results(leader: Member | undefined): { metrics: Measurement[]; conditions: ConditionRow[] } {
+  /** `strandedUs` is the time for which a second primary accepted writes. */
+  results(
+    leader: Member | undefined,
+    strandedUs: Micros,
+  ): { metrics: Measurement[]; conditions: ConditionRow[] } {
     this.advance();
+    const { log } = this;
     const { name: of, writesPerSecond } = this.#model;
     const losses = this.losses(leader);
-    const { stoppedUs, writableUs, latency } = this.#totals;
-    const measured = dataLossMetrics(of, writesPerSecond, losses, stoppedUs);
-    const metrics = this.hasWrites ? measured : withoutWrites(measured);
+    const { writableUs, latency } = this.#totals;
+    const measured = dataLossMetrics(of, writesPerSecond, { losses, stoppedUs: log.stoppedUs, strandedUs });
+    const metrics = log.hasWrites ? [...measured, log.singleCopy(of)] : withoutWrites(measured);
     if (writableUs > 0) metrics.push(measurement("writeLatency", of, latency / writableUs / MILLISECOND));
     const reported = losses.filter(({ missingUs }) => missingUs > 0);
     const { topology } = this.#core.model;
@@ -149,10 +183,50 @@ export class Replication {
     return { metrics, conditions };
   }
 
+  #confirmersAmong(replicas: readonly Member[]): Member[] {
+    return replicas.filter(({ votes }) => votes || this.#model.replication.confirmations !== "majority");
+  }
+
+  /** Returns whether writes are acknowledged with this many confirming replicas, and notes how long they wait if not. */
+  #isAcknowledging(leader: Member, count: number, needed: number): boolean {
+    const { now } = this.#core.sim;
+    const { timeoutUs, promoteAsync } = this.#model.replication;
+    this.#followSilentReplicas(leader);
+    if (count >= needed) this.#resumesUs = Math.max(now, ...this.#replacedUs.values());
+    else if (timeoutUs === Infinity) this.#resumesUs = Infinity;
+    // A new primary adds replicas as they connect (Patroni's process_sync_replication_prepromote).
+    else if (leader !== this.#receiving[0]) this.#resumesUs = now;
+    else if (1 + count < this.#confirming.filter((one) => !this.#resigns(one, leader)).length)
+      this.#resumesUs = now + timeoutUs;
+    this.waitsUntilUs = this.#resumesUs > now ? this.#resumesUs : Infinity;
+    // Patroni gives up a synchronous standby only after it has recorded that beside its lock, so that the standby of
+    // a primary that is cut off stays safe to promote (docs/replication_modes.rst, Synchronous mode implementation).
+    const givesUpStandby =
+      this.#model.election === "lease" && !promoteAsync && 1 + count < this.#confirmedCount;
+    return this.#resumesUs <= now && !(givesUpStandby && !this.#members.reachesApi(leader.pod));
+  }
+
+  #continueFrom(member: Member, loss: DataLoss): void {
+    const { recovery } = this.#model;
+    this.#confirmedCount = 1;
+    member.needsRebuild = false;
+    if (loss.missingUs === 0) return;
+    this.#losses.push(loss);
+    this.#backup.positionUs = Math.min(this.#backup.positionUs, member.positionUs);
+    for (const diverged of this.log.truncate(member.positionUs, this.#members.all))
+      diverged.needsRebuild ||= diverged.holdsData && recovery !== undefined && recovery.rewinds !== true;
+    this.transfers.logTruncated();
+  }
+
+  /** A fenced member keeps its data, but a runbook that has fenced it does not rely on it. */
+  #survivors(): Member[] {
+    return this.#members.running.filter(({ holdsData }) => holdsData);
+  }
+
   #followSilentReplicas(leader: Member): void {
     const { replacementUs } = this.#model.replication;
     if (replacementUs === undefined) return;
-    if (leader !== this.#receiving[0]) {
+    if (leader !== this.#receiving[0] || this.isRelaxed) {
       this.#replacedUs.clear();
       return;
     }
@@ -175,15 +249,17 @@ export class Replication {
 
   #lossAt(member: Member | undefined): DataLoss {
     return {
-      atUs: this.#lastWriteUs,
+      atUs: this.log.lastWriteUs,
       untilUs: null,
-      missingUs: member === undefined ? Infinity : this.missingUs(member),
+      missingUs: member === undefined ? Infinity : this.log.missingUs(member),
       centre: member === undefined ? -1 : this.#members.centreOf(member.pod),
     };
   }
-}
 
-/** A store that never accepted a write had nothing to lose, which says nothing about its RPO. */
-export function withoutWrites(metrics: readonly Measurement[]): Measurement[] {
-  return metrics.map((one) => (one.metric === "writesStopped" ? one : { ...one, untouched: true }));
+  #backupLoss(): DataLoss {
+    const { centres = [] } = this.#model.recovery?.backup ?? {};
+    const centre = centres.find((one) => this.#core.network.isCentrePowered(one)) ?? -1;
+    const missingUs = this.log.missingUs(this.#backup);
+    return { atUs: this.log.lastWriteUs, untilUs: null, missingUs, centre, isBackup: true };
+  }
 }

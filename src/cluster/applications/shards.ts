@@ -7,12 +7,13 @@ import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import { dataLossMetrics, dataLossRows } from "../results/data-copies.js";
+import { dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
 import type { PodRecord } from "../store/records.js";
 import type { Election } from "./elections.js";
 import { Leadership } from "./leadership.js";
+import type { LinkShares } from "./link-shares.js";
 import { type Member, Members } from "./members.js";
-import { Replication, withoutWrites } from "./replication.js";
+import { Replication } from "./replication.js";
 import type { ApplicationModel, Role, ShardLayout } from "./rules/model.js";
 import { majorityOf } from "./rules/quorum.js";
 
@@ -41,6 +42,7 @@ export class Shards {
     model: ApplicationModel,
     layout: ShardLayout,
     isRunning: (pod: PodRecord) => boolean,
+    shares: LinkShares,
   ) {
     this.#core = core;
     this.#model = model;
@@ -50,7 +52,7 @@ export class Shards {
       const [firstPrimary = ""] = pods;
       const own = { ...model, firstPrimary };
       const members = new Members(core, own, isRunning);
-      const replication = new Replication(core, own, members);
+      const replication = new Replication(core, own, members, shares);
       const leadership = new Leadership(core, own, members, this.#electionIn(index), replication);
       return { pods, members, replication, leadership };
     });
@@ -101,16 +103,12 @@ export class Shards {
   results(): { metrics: Measurement[]; conditions: ConditionRow[] } {
     this.#advance();
     const { name: of, writesPerSecond } = this.#model;
-    const written = this.#shards.filter(({ replication }) => replication.hasWrites);
-    const byShard = written
-      .map(({ replication, leadership }) =>
-        replication.losses(leadership.leader).filter(({ missingUs }) => missingUs > 0),
-      )
-      .filter((losses) => losses.length > 0);
-    const losses = byShard.flat();
+    const written = this.#shards.filter(({ replication }) => replication.log.hasWrites);
+    const losses = written.flatMap(({ replication, leadership }) =>
+      replication.losses(leadership.leader).filter(({ missingUs }) => missingUs > 0),
+    );
     const rate = writesPerSecond === undefined ? undefined : writesPerSecond / this.#shards.length;
-    // The metrics count the worst loss, but one failure can take the masters of several shards.
-    const metrics = dataLossMetrics(of, rate && rate * byShard.length, losses, this.#stoppedUs);
+    const metrics = dataLossMetrics(of, rate, { losses, stoppedUs: this.#stoppedUs });
     return {
       metrics:
         written.length === 0 ? withoutWrites(metrics) : [...metrics, measurement("writeLatency", of, 0)],
@@ -122,7 +120,7 @@ export class Shards {
     const { now } = this.#core.sim;
     for (const { replication } of this.#shards) replication.advance();
     if (now <= this.#accountedToUs) return;
-    if (this.#shards.some(({ replication }) => !replication.isWritable))
+    if (this.#shards.some(({ replication }) => !replication.log.isWritable))
       this.#stoppedUs += now - this.#accountedToUs;
     this.#accountedToUs = now;
   }

@@ -10,6 +10,7 @@ import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { quantile } from "../../engine/variates.js";
+import type { Applications } from "../applications/applications.js";
 import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf, podKey, resolveTargets } from "../failures/failure-targets.js";
@@ -45,6 +46,7 @@ export interface ActorTools {
   readonly groups: NodeGroups | undefined;
   readonly instances: Pick<Instances, "deliver" | "exists">;
   readonly monitoring: Monitoring;
+  readonly applications: Pick<Applications, "run"> | undefined;
   /** Writes the control-plane components' configuration files and asks their processes to exit. */
   readonly reconfigure: (settings: Extract<ActorStep, { kind: "reconfigure" }>) => void;
   /** Moves traffic away from the centres, or back to them. */
@@ -181,6 +183,16 @@ export class Actors {
         return;
       case "addNodes":
         done(this.#addNodes(step.centre, step.added));
+        return;
+      case "fence":
+      case "promoteReplica":
+      case "relaxReplication":
+      case "restoreReplication":
+      case "forceQuorum":
+      case "restoreData":
+      case "rebuildReplica":
+      case "switchover":
+        present(this.#tools.applications, "a step on data has an application").run(step, done);
         return;
       case "wait":
         kubectl.wait(step.forUs, next);

@@ -49,6 +49,22 @@ export function stepText(step: ActorStep, { topology, controlPlane }: Model): st
       return `restart etcd from ${member(step.member)}`;
     case "restore":
       return "restore etcd from its backup";
+    case "fence":
+      return `fence ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
+    case "promoteReplica":
+      return `promote ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
+    case "relaxReplication":
+      return `make ${nameText(step.of)} asynchronous`;
+    case "restoreReplication":
+      return `make ${nameText(step.of)} synchronous again`;
+    case "forceQuorum":
+      return `force a quorum of ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
+    case "restoreData":
+      return `restore ${nameText(step.of)} in ${locationText(step.centres, topology)} from its backup`;
+    case "rebuildReplica":
+      return `rebuild ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
+    case "switchover":
+      return `switch ${nameText(step.of)} over to ${locationText(step.centres, topology)}`;
     case "reconfigure":
       return "reconfigure the control plane";
     default:

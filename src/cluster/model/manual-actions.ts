@@ -3,6 +3,7 @@ import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { ScalableWorkload } from "../../kube/rules/workload-kinds.js";
+import type { DataStep } from "../applications/rules/model.js";
 import type { PolicyModel } from "./model.js";
 
 /**
@@ -15,6 +16,7 @@ export type ActorStep = Action & {
 };
 
 type Action =
+  | DataStep
   | { readonly kind: "shiftTrafficFrom" | "restoreTrafficTo"; readonly centres: readonly number[] }
   | {
       readonly kind: "cordon" | "uncordon" | "drain" | "outOfService" | "inService" | "deleteNode";

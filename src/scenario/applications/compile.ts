@@ -280,13 +280,14 @@ function replicationOf({ serves, replication }: ApplicationSettings, derived: De
   const usualUs = derived.syncTimeoutUs ?? durationUs(APPLICATION_DEFAULTS.timeout);
   const timeoutUs = timeout === undefined ? usualUs : durationUs(timeout);
   const mode = serves === "majority" ? "majority" : (replication?.mode ?? "async");
+  const isSync = mode === "sync" || mode === "semiSync";
+  const promoteAsync = replication?.promoteAsync ?? !(isSync && derived.promotesOnlySync);
   return {
     confirmations: mode === "majority" ? mode : mode === "async" ? 0 : replicas,
     timeoutUs: mode === "semiSync" ? timeoutUs : Infinity,
-    ...(derived.choosesSyncReplicas &&
-      (mode === "sync" || mode === "semiSync") && { replacementUs: timeoutUs }),
+    ...(derived.choosesSyncReplicas && isSync && { replacementUs: timeoutUs }),
     lagUs: durationUs(lag),
     // Under the rule `majority`, the election itself refuses a candidate that is behind.
-    promoteAsync: serves === "majority" || (mode !== "majority" && (replication?.promoteAsync ?? true)),
+    promoteAsync: serves === "majority" || (mode !== "majority" && promoteAsync),
   };
 }

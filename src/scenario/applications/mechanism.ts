@@ -36,6 +36,8 @@ export interface Derived
   readonly syncTimeoutUs?: Micros;
   /** Whether only the replicas that the primary has chosen confirm writes, and not any that are fastest. */
   readonly choosesSyncReplicas?: boolean;
+  /** Whether only a replica that has every acknowledged write is promoted in the modes `sync` and `semiSync`. */
+  readonly promotesOnlySync?: boolean;
   readonly shards?: { readonly replicas: number; readonly needsAll: boolean };
 }
 

@@ -2,6 +2,8 @@
  * Compiles `spec.actors`, which describes the human operators and runbooks of a scenario. The names of nodes,
  * workloads and etcd members in their steps are resolved here.
  */
+
+import { DATA_STEPS } from "../../cluster/applications/rules/model.js";
 import type {
   ActorModel,
   ActorStep,
@@ -23,7 +25,9 @@ import type { ActorInput, StepInput } from "../schema/actors.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { AddedNodes } from "./added-nodes.js";
+import { dataStepOf } from "./data-steps.js";
 import { resolveScope, type ScopeContext } from "./failures.js";
+import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
 
 /** Looks up a policy by name. If there is none, it reports an error at `place`. */
@@ -73,7 +77,9 @@ export function compileActors(
       return step.takes === undefined ? compiled : { ...compiled, takesUs: variateUs(step.takes) };
     });
     const trigger = triggerOf(actor, cluster, placeBelow(at, "when"), problems);
-    if (trigger.kind === "outage" && actor.after === undefined) {
+    const actsOnData =
+      trigger.kind !== "at" && actor.do.some((step) => DATA_STEPS.some((kind) => step[kind]));
+    if ((trigger.kind === "outage" || actsOnData) && actor.after === undefined) {
       const message = "expected after, the time that people need to decide, because it has no default";
       addProblem(at, [], { message }, problems);
     }
@@ -158,6 +164,15 @@ function stepOf(
       const centre = cluster.topology.nodes[added[0] ?? -1]?.centre;
       return centre === undefined ? undefined : { kind: key, centre, added };
     }
+    case "fence":
+    case "promoteReplica":
+    case "relaxReplication":
+    case "restoreReplication":
+    case "forceQuorum":
+    case "restoreData":
+    case "rebuildReplica":
+    case "switchover":
+      return dataStepOf(key, step[key] ?? { of: "" }, cluster.topology, placeBelow(place, key), problems);
     case "wait":
       return { kind: "wait", forUs: durationUs(step.wait ?? "0s") };
     case "reconfigure": {
@@ -252,22 +267,6 @@ function awaitedStateOf(
   }
   const groups = resolveScope(nodesReady, cluster, placeBelow(place, "nodesReady"), problems);
   return { kind: "nodesReady", nodes: groups.flatMap(({ targets }) => targets) };
-}
-
-/** Returns the ids of a centre, or of a site's centres. An unknown name is reported at `place`. */
-export function centresOf(
-  value: string,
-  { topology: { centres, sites } }: Pick<ScopeContext, "topology">,
-  place: Place,
-  problems: Problems,
-): number[] {
-  const centre = centres.filter(({ name }) => name === value);
-  const named = centre.length > 0 ? centre : centres.filter(({ site }) => sites[site]?.name === value);
-  if (named.length === 0) {
-    const known = [...centres, ...sites].map(({ name }) => name);
-    addUnknown(place, [], { what: "a centre or a site", value, known }, problems);
-  }
-  return named.map(({ id }) => id);
 }
 
 /** Only a Service with users has a success rate. */

@@ -407,14 +407,12 @@ function compileModel(
       },
       context,
     ),
-    ...compileData(
-      spec.data,
-      compileApplications(found, resolved, topology, problems),
+    ...compileData(spec, compileApplications(found, resolved, topology, problems), {
       topology,
       loaded,
-      placeBelow(place, "data"),
+      place,
       problems,
-    ),
+    }),
     ...unreplicatedStores(objects, found.found),
     ...(load === undefined ? {} : { load }),
     ...(autoscaling === undefined ? {} : { autoscaling }),

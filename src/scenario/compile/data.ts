@@ -1,35 +1,42 @@
 /** Compiles `spec.data` and resolves the centres and workloads that it names. */
-import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import type { ApplicationModel, RecoveryModel } from "../../cluster/applications/rules/model.js";
 import type { DataModel } from "../../cluster/model/data.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
-import { durationUs, fullReference, ratePerSecond } from "../scalars.js";
+import { linkBetween, type Topology } from "../../topology/topology.js";
+import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { bytesOf, bytesPerSecondOf, durationUs, fullReference, ratePerSecond } from "../scalars.js";
 import type { DataInput } from "../schema/data.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { type DataContext, noteMissingVolume, ownerOf, withDataSteps } from "./data-steps.js";
+import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
 
 /**
  * Compiles the data items. An item for a workload without `copies` gives the write rate of its application,
- * which tracks its own replicas. `place` is the location of `spec.data` in the scenario file.
+ * which tracks its own replicas.
  */
 export function compileData(
-  input: readonly DataInput[] | undefined,
+  spec: ScenarioSpec,
   applications: readonly ApplicationModel[],
-  topology: Topology,
-  loaded: ScenarioObjects,
-  place: Place,
-  problems: Problems,
+  context: DataContext,
 ): Pick<Model, "data" | "applications"> {
+  const { data: input } = spec;
+  const { topology, loaded, problems } = context;
+  const place = placeBelow(context.place, "data");
+  const recoveries = new Map<ApplicationModel, RecoveryModel>();
   const rates = new Map<ApplicationModel, number>();
   const listed = new Set<ApplicationModel>();
   const caches = new Set<ApplicationModel>();
-  for (const [index, { of, copies, writes, cache }] of (input ?? []).entries()) {
+  for (const [index, item] of (input ?? []).entries()) {
+    const { of, copies, writes, cache } = item;
+    const owner = of === "etcd" ? undefined : ownerOf(of, applications);
+    const recovery = recoveryOf(item, owner, placeBelow(place, index), context);
+    if (owner !== undefined && recovery !== undefined) recoveries.set(owner, recovery);
     if (of === "etcd") continue;
-    const owner = applications.find(({ members }) =>
-      members.some(({ workload }) => workload === fullReference(of)),
-    );
     if (owner !== undefined && cache === true) caches.add(owner);
     if (copies !== undefined) {
       // The copies that the user lists take the place of the application's own in the results.
@@ -44,19 +51,68 @@ export function compileData(
   }
   const withRates = applications.map((application) => {
     const writesPerSecond = rates.get(application);
+    const recovery = recoveries.get(application);
     const reportsData =
       writesPerSecond !== undefined || (application.reportsData && !listed.has(application));
     return {
       ...application,
       reportsData,
+      ...(recovery && { recovery }),
       ...(writesPerSecond === undefined ? {} : { writesPerSecond }),
       ...(caches.has(application) && { isCache: true as const }),
     };
   });
+  const withSteps = withDataSteps(withRates, spec, context);
   return {
     ...(input === undefined ? {} : { data: compileCopies(input, topology, loaded, place, problems) }),
-    ...(applications.length === 0 ? {} : { applications: withRates }),
+    ...(applications.length === 0 ? {} : { applications: withSteps }),
   };
+}
+
+/** Returns undefined if the item has neither a size nor a backup. */
+function recoveryOf(
+  { of, copies, size, writeSize, copyRate, rewind, backup }: DataInput,
+  owner: ApplicationModel | undefined,
+  at: Place,
+  context: DataContext,
+): RecoveryModel | undefined {
+  if (size === undefined && backup === undefined) return undefined;
+  const { topology, problems } = context;
+  if (of === "etcd" || copies !== undefined || owner?.shards !== undefined) {
+    const field = size === undefined ? "backup" : "size";
+    const message = `expected ${field} only for an application, and not for etcd, copies or the shards of Redis Cluster`;
+    addProblem(at, [field], { message }, problems);
+    return undefined;
+  }
+  if (owner === undefined) return undefined;
+  const name = qualifiedName(owner.name);
+  noteMissingVolume(owner, at, context);
+  if (backup !== undefined)
+    addAssumption(at, ["backup"], `the last backup of ${name} is a whole interval old`, problems);
+  if (size !== undefined && writeSize === undefined)
+    addAssumption(at, [], `the writes of ${name} take no bandwidth, because it has no writeSize`, problems);
+  if (size !== undefined && copyRate === undefined && hasUnlimitedLink(topology))
+    addKeyAssumption(at, [], `copying ${name} takes no time over a link without a bandwidth`, problems);
+  return {
+    ...(size !== undefined && { sizeBytes: bytesOf(size) }),
+    ...(writeSize !== undefined && { writeBytes: bytesOf(writeSize) }),
+    ...(copyRate !== undefined && { copyBytesPerSecond: bytesPerSecondOf(copyRate) }),
+    ...(rewind === true && { rewinds: true }),
+    ...(backup && {
+      backup: {
+        everyUs: durationUs(backup.every),
+        centres: centresOf(backup.in, context, placeBelow(at, "backup", "in"), problems),
+        restoreUs: durationUs(backup.restore),
+      },
+    }),
+  };
+}
+
+function hasUnlimitedLink(topology: Topology): boolean {
+  const used = [...new Set(topology.nodes.map(({ centre }) => centre))];
+  return used.some((a) =>
+    used.some((b) => a !== b && linkBetween(topology, a, b).bytesPerSecond === undefined),
+  );
 }
 
 function compileCopies(

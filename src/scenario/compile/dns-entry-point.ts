@@ -5,7 +5,7 @@ import type { Topology } from "../../topology/topology.js";
 import { serviceNamed } from "../discovery.js";
 import type { EntryPointInput } from "../schema/entry-points.js";
 import { addProblem, type Place, placeBelow } from "../shape.js";
-import { centresOf } from "./actors.js";
+import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
 
 type Rules = Pick<DnsEntryPointModel, "checkedService" | "prefer" | "whenAllUnhealthy" | "isFailbackManual">;

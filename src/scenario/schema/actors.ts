@@ -13,6 +13,7 @@ import {
   wholeNumber,
   workloadReference,
 } from "../scalars.js";
+import { dataSteps } from "./data-steps.js";
 
 const nodeScope = exactlyOne({
   node: name.describe("One node, by name.").optional(),
@@ -163,6 +164,7 @@ const actions = {
       "Changes a setting of a control plane component. All of its instances restart at once, so the component does no work until one of them becomes the leader.",
     )
     .optional(),
+  ...dataSteps,
   addNodes: z
     .strictObject({
       like: locationName.describe("An existing node, whose resources, labels and taints the new nodes copy."),

@@ -35,8 +35,7 @@ const replication = z.strictObject({
   ),
   promoteAsync: optional(
     flag,
-    "Whether a replica that may lack acknowledged writes can be promoted. It cannot with `majority`.",
-    true,
+    "Whether a replica that may lack acknowledged writes can be promoted automatically. It cannot with `majority`. Default: `true`, except for Patroni with `sync` or `semiSync`.",
   ),
 });
 

@@ -1,7 +1,7 @@
 /** The schema of `spec.data`: data that must survive a failure, and how it is replicated. */
 import { z } from "zod";
 import { flag, oneOf, optional } from "../fields.js";
-import { duration, locationName, positiveDuration, positiveRate } from "../scalars.js";
+import { bandwidth, byteSize, duration, locationName, positiveDuration, positiveRate } from "../scalars.js";
 
 const copies = z.strictObject({
   from: locationName.describe("The centre of the primary, which accepts the writes."),
@@ -15,6 +15,14 @@ const copies = z.strictObject({
     "For `semiSync`: how long the primary waits for the replica (MySQL `rpl_semi_sync_source_timeout`).",
     "10s",
   ),
+});
+
+const backup = z.strictObject({
+  every: positiveDuration.describe("The interval. A failure is assumed to come just before the next backup."),
+  in: locationName.describe(
+    "The centre or site that keeps the backups. None succeeds while it is unreachable.",
+  ),
+  restore: duration.describe("The time that the step `restoreData` needs."),
 });
 
 export const cache = optional(
@@ -35,6 +43,24 @@ export const dataItem = z
       "The rate of acknowledged writes. Only a cache without `copies` may omit it.",
     ),
     cache,
+    size: optional(
+      byteSize,
+      "For an application: the size of one member's data. Default: members that were away catch up at once.",
+    ),
+    writeSize: optional(
+      byteSize,
+      "With `size`: the bytes that one write adds to the replication stream. Default: writes take no bandwidth.",
+    ),
+    copyRate: optional(
+      bandwidth,
+      "With `size`: the highest rate at which one member receives data, also within a centre. Default: only the `bandwidth` of the links limits it.",
+    ),
+    rewind: optional(
+      flag,
+      "With `size`: whether a member with writes that a promotion has lost undoes them (pg_rewind), instead of copying the whole store.",
+      false,
+    ),
+    backup: optional(backup, "For an application: its regular backup."),
   })
   .refine(
     ({ writes, copies: input, cache }) => writes !== undefined || (cache === true && input === undefined),

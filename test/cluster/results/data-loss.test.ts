@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterCore } from "../../../src/cluster/core.js";
 import type { DataCopyModel, DataModel } from "../../../src/cluster/model/data.js";
-import { DataCopies } from "../../../src/cluster/results/data-copies.js";
+import { DataItems } from "../../../src/cluster/results/data-items.js";
 import { EtcdLosses } from "../../../src/cluster/results/etcd-losses.js";
 import { partly, seconds, TOPOLOGY, valuesOf } from "../../hand-made.js";
 
@@ -33,20 +33,20 @@ function lossOf(
       memberCentre,
     },
   });
-  const copies = new DataCopies(core, [{ of: "db", writesPerSecond: 10, ...source }]);
+  const copies = new DataItems(core, [{ of: "db", writesPerSecond: 10, ...source }]);
   for (const change of changes) {
     [sim.now, down, unreachable] = [seconds(change[0]), change[1], change[2]];
     copies.networkChanged();
   }
   sim.now = seconds(1000);
-  return { values: Object.values(valuesOf(copies.metrics())), rows: copies.conditions() };
+  return { values: Object.values(valuesOf(copies.metrics())).slice(0, 3), rows: copies.conditions() };
 }
 
 describe("the RPO, the lost writes and the time without writes", () => {
   const copy = (mode: DataCopyModel["mode"], centre = 1, lag = 2): DataCopyModel => ({
     centre,
     mode,
-    lagUs: seconds(lag),
+    lagUs: mode === "sync" ? 0 : seconds(lag),
     timeoutUs: mode === "semiSync" ? seconds(30) : 0,
   });
   const partitionThenLoss: Change[] = [

@@ -76,7 +76,44 @@ export interface ApplicationModel {
   readonly isCache?: true;
   /** The rate of writes from `spec.data`, if it has an item for the application. */
   readonly writesPerSecond?: number;
+  /** Set if `spec.data` gives its size or its backup, or if a step of a runbook acts on it. */
+  readonly recovery?: RecoveryModel;
   readonly services: readonly ApplicationService[];
+}
+
+export interface RecoveryModel {
+  /** Without a size, members catch up at once. */
+  readonly sizeBytes?: number;
+  readonly writeBytes?: number;
+  /** The highest rate at which one member receives data, whatever its path. */
+  readonly copyBytesPerSecond?: number;
+  /** Whether a member that has diverged undoes its own writes, instead of copying the whole store. */
+  readonly rewinds?: boolean;
+  readonly backup?: {
+    readonly everyUs: Micros;
+    readonly centres: readonly number[];
+    readonly restoreUs: Micros;
+  };
+}
+
+export const DATA_STEPS = [
+  "fence",
+  "promoteReplica",
+  "relaxReplication",
+  "restoreReplication",
+  "forceQuorum",
+  "restoreData",
+  "rebuildReplica",
+  "switchover",
+] as const;
+
+/** A step of a runbook that acts on an application. */
+export interface DataStep {
+  readonly kind: (typeof DATA_STEPS)[number];
+  /** Any workload of the application. */
+  readonly of: string;
+  /** Where it acts. It is empty for the steps that change the replication mode. */
+  readonly centres: readonly number[];
 }
 
 export interface RemovalModel {

@@ -32,7 +32,7 @@ export const CLOUDNATIVEPG_CLUSTER: Operator = {
     other: [
       "replica inheritedMetadata stopDelay managed services additional serviceTemplate enablePDB cluster",
       "pvcTemplate enablePodAntiAffinity additionalPodAffinity additionalPodAntiAffinity walStorage",
-      "tablespaces failoverDelay primaryLease leaseDurationSeconds postgresql synchronous",
+      "tablespaces failoverDelay primaryLease leaseDurationSeconds postgresql synchronous failoverQuorum",
       "maxSyncReplicas minSyncReplicas",
     ],
   },
@@ -162,9 +162,11 @@ function replicationOf(spec: Field, instances: number): Mapping {
       ? replicas
       : 0
     : Math.min(replicas, spec.at("minSyncReplicas").integerOr(0, { min: 0 }));
-  return {
-    replication: required > 0 ? { mode: "sync", replicas: required } : { mode: "semiSync", replicas },
-  };
+  const mode = required > 0 ? { mode: "sync", replicas: required } : { mode: "semiSync", replicas };
+  // The operator promotes the best replica that it reaches, unless `failoverQuorum` makes it check that this one has
+  // every confirmed write (docs/src/failover.md).
+  const checksQuorum = synchronous.present && synchronous.at("failoverQuorum").booleanOr(false);
+  return { replication: { ...mode, ...(checksQuorum && { promoteAsync: false }) } };
 }
 
 function servicesOf(name: string, managed: Field, instances: number): Manifest[] {

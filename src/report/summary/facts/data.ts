@@ -1,5 +1,6 @@
 /** The loss of acknowledged writes, if the scenario measures it. */
 
+import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
@@ -45,24 +46,42 @@ export function dataFacts(sources: FactSources): Fact[] {
 /** Says why the writes were lost, and what prevents that. */
 function lossCause(results: PolicyResults, of: string): Pick<Fact, "cause" | "highlight"> {
   const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
-  const row = results
-    .run(replication)
-    ?.conditions?.find((one) => one.condition === "dataLost" && one.of === of);
-  const copy =
-    row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
-  const [sentence, remedy] = censored
-    ? [`Every copy of ${nameText(of)} failed.`, "Keep a copy where this failure does not reach."]
-    : parseSubject(of).kind === "etcd"
-      ? [
-          "The members or the backup that were left did not have them.",
-          "Place the members so that a quorum survives.",
-        ]
-      : [
-          `The primary of ${nameText(of)} failed or was cut off before ${copy} had them.`,
-          "Replicate synchronously to a copy that survives.",
-        ];
+  const rows = (results.run(replication)?.conditions ?? []).filter((one) => one.of === of);
+  const [sentence, remedy] = lossReason(of, censored, rows);
   const highlight = { title: "Why writes were lost", rows: [], sentences: [sentence, `Fix: ${remedy}`] };
   return { highlight, cause: { sentence, remedy } };
+}
+
+function lossReason(
+  of: string,
+  isTotal: boolean,
+  rows: readonly ConditionRow[],
+): [sentence: string, remedy: string] {
+  const name = nameText(of);
+  if (isTotal) return [`Every copy of ${name} failed.`, "Keep a copy where this failure does not reach."];
+  if (parseSubject(of).kind === "etcd")
+    return [
+      "The members or the backup that were left did not have them.",
+      "Place the members so that a quorum survives.",
+    ];
+  const rival = rows.find(({ condition }) => condition === "twoWriters");
+  if (rival !== undefined)
+    return [
+      `The old members of ${name} in ${rival.detail} kept accepting writes.`,
+      "Fence them before the promotion.",
+    ];
+  const row = rows.find(({ condition }) => condition === "dataLost");
+  if (row?.cause === "sinceBackup")
+    return [
+      `They were newer than the last backup of ${name}.`,
+      "Back up more often, or keep a replica that survives.",
+    ];
+  const copy =
+    row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
+  return [
+    `The primary of ${name} failed or was cut off before ${copy} had them.`,
+    "Replicate synchronously to a copy that survives.",
+  ];
 }
 
 function lossClauses(results: PolicyResults, of: string): string[] {

@@ -10,6 +10,7 @@
  * In synchronous mode the primary names its synchronous standbys, and replaces a silent one only when it has dropped out
  * of the members or of pg_stat_replication (_ReplicaList). That time is estimated as `ttl`. A standby that is shut down
  * gives up its role first (while_not_sync_standby). With `synchronous_mode: quorum`, any standby confirms.
+ * Only a synchronous standby is promoted automatically (docs/replication_modes.rst, Synchronous mode).
  */
 import { SECOND } from "../../../base/units/time.js";
 import { between, mechanism, type Profile } from "../mechanism.js";
@@ -52,11 +53,8 @@ export const PATRONI: Profile = {
   },
   overrides: [
     { when: "failsafe_mode\\W+true", failsafe: true },
-    {
-      when: "synchronous_mode\\W+(true|on|quorum)",
-      replication: { mode: "semiSync", promoteAsync: false },
-    },
-    { when: "synchronous_mode_strict\\W+(true|on)", replication: { mode: "sync", promoteAsync: false } },
+    { when: "synchronous_mode\\W+(true|on|quorum)", replication: { mode: "semiSync" } },
+    { when: "synchronous_mode_strict\\W+(true|on)", replication: { mode: "sync" } },
   ],
   mechanism: mechanism(
     {
@@ -75,6 +73,7 @@ export const PATRONI: Profile = {
         stepDownUs: between(retriesUs, retriesUs + loopWait),
         syncTimeoutUs: ttl,
         choosesSyncReplicas: !quorumCommit,
+        promotesOnlySync: true,
       };
     },
   ),

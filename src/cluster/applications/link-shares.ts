@@ -1,0 +1,35 @@
+/** Divides the bandwidth of each link equally between the transfers of all applications that cross it. */
+import type { Network } from "../core.js";
+
+/** The centres from which and to which data is copied. */
+export type Flow = readonly [from: number, to: number];
+
+export class LinkShares {
+  readonly #network: Network;
+  readonly #onChange: () => void;
+  /** For each owner, one entry for each link that each of its flows crosses. */
+  readonly #crossed = new Map<object, readonly string[]>();
+
+  /** `onChange` is called when the shares of the other owners may have changed. */
+  constructor(network: Network, onChange: () => void) {
+    this.#network = network;
+    this.#onChange = onChange;
+  }
+
+  /** Replaces the flows of one owner, and returns the bytes per second of each. Infinity means no known limit. */
+  share(owner: object, flows: readonly Flow[]): number[] {
+    const paths = flows.map((flow) => this.#linksOf(flow));
+    const own = paths.flat().map(String);
+    const hasChanged = own.join(" ") !== (this.#crossed.get(owner) ?? []).join(" ");
+    this.#crossed.set(owner, own);
+    if (hasChanged) this.#onChange();
+    const all = [...this.#crossed.values()].flat();
+    const shareOf = (link: Flow): number =>
+      (this.#network.bytesPerSecond(...link) ?? Infinity) / all.filter((one) => one === String(link)).length;
+    return paths.map((links) => Math.min(...links.map(shareOf)));
+  }
+
+  #linksOf([from, to]: Flow): Flow[] {
+    return from === to ? [] : [[from, to]];
+  }
+}

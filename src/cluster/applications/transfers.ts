@@ -1,0 +1,167 @@
+/**
+ * Brings the replicas that are behind up to date. One that was only away fetches its backlog, and one that has no data
+ * or has diverged fetches the whole store first. The primary keeps writing meanwhile, so the gap closes at the
+ * bandwidth minus the rate of writes. Both are constant between two changes, from which the end follows.
+ */
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { ClusterCore } from "../core.js";
+import type { Flow, LinkShares } from "./link-shares.js";
+import type { Member, Members } from "./members.js";
+import type { ApplicationModel, RecoveryModel } from "./rules/model.js";
+import { NO_DATA, type WriteLog } from "./write-log.js";
+
+interface Transfer {
+  /** The position that the replica will have once `baseBytes` have arrived. */
+  readonly basePositionUs: Micros;
+  /** What is left to copy of the whole store. */
+  baseBytes: number;
+  /** 0 while the transfer is paused. */
+  bytesPerUs: number;
+  endsUs: Micros;
+}
+
+export class Transfers {
+  readonly #core: ClusterCore;
+  readonly #name: string;
+  readonly #members: Members;
+  readonly #log: WriteLog;
+  readonly #shares: LinkShares;
+  readonly #recovery: RecoveryModel;
+  readonly #lagUs: Micros;
+  readonly #writtenBytesPerUs: number;
+  readonly #transfers = new Map<Member, Transfer>();
+  #advancedUs: Micros = 0;
+
+  constructor(
+    core: ClusterCore,
+    { name, recovery = {}, replication, writesPerSecond = 0 }: ApplicationModel,
+    members: Members,
+    log: WriteLog,
+    shares: LinkShares,
+  ) {
+    this.#core = core;
+    this.#name = name;
+    this.#members = members;
+    this.#log = log;
+    this.#shares = shares;
+    this.#recovery = recovery;
+    this.#lagUs = replication.lagUs;
+    this.#writtenBytesPerUs = (writesPerSecond * (recovery.writeBytes ?? 0)) / SECOND;
+  }
+
+  get nextUs(): Micros {
+    return Math.min(...[...this.#transfers.values()].map(({ endsUs }) => endsUs));
+  }
+
+  isBehind(member: Member): boolean {
+    return this.#transfers.has(member) || member.needsRebuild || member.positionUs === NO_DATA;
+  }
+
+  /** Whether the replica never catches up, because the writes alone fill its path. */
+  isOutrun(leader: Member, replica: Member): boolean {
+    return this.bytesPerSecond(leader, replica) / SECOND <= this.#writtenBytesPerUs;
+  }
+
+  /** The rate of a transfer that has its path to itself, or Infinity if the scenario gives no limit. */
+  bytesPerSecond(leader: Member, replica: Member): number {
+    const onPath = this.#core.network.bytesPerSecond(...this.#flowOf(leader, replica));
+    return Math.min(onPath ?? Infinity, this.#recovery.copyBytesPerSecond ?? Infinity);
+  }
+
+  /** Accounts for the time since the last call. The log must have been advanced first. */
+  advance(): void {
+    const { now } = this.#core.sim;
+    for (const [member, transfer] of this.#transfers) {
+      const sentBytes = transfer.bytesPerUs * (now - this.#advancedUs);
+      const backlogBytes = sentBytes - transfer.baseBytes;
+      transfer.baseBytes = Math.max(0, -backlogBytes);
+      if (now >= transfer.endsUs) this.#complete(member);
+      else if (backlogBytes > 0 && this.#writtenBytesPerUs > 0) {
+        const fromUs = member.positionUs === NO_DATA ? transfer.basePositionUs : member.positionUs;
+        const reachedUs = Math.floor(fromUs + backlogBytes / this.#writtenBytesPerUs);
+        member.positionUs = Math.max(fromUs, Math.min(reachedUs, this.#log.headUs - this.#lagUs));
+      }
+    }
+    this.#advancedUs = now;
+  }
+
+  /** Begins the transfers that the leader's replicas need, and returns the replicas that need none. */
+  inStep(leader: Member, replicas: readonly Member[]): Member[] {
+    this.#transfers.delete(leader);
+    return replicas.filter((replica) => {
+      const { sizeBytes } = this.#recovery;
+      const isTimed = sizeBytes !== undefined && replica.holdsData;
+      if (isTimed && this.bytesPerSecond(leader, replica) < Infinity) this.#begin(leader, replica, sizeBytes);
+      else if (this.isBehind(replica)) this.#complete(replica);
+      return !this.#transfers.has(replica);
+    });
+  }
+
+  /** Sets the rates until the next change. A transfer pauses while its replica is not among `replicas`. */
+  schedule(leader: Member | undefined, replicas: readonly Member[]): void {
+    if (this.#recovery.sizeBytes === undefined) return;
+    const { now } = this.#core.sim;
+    const served = replicas.filter((one) => this.#transfers.has(one));
+    const shares = this.#shares.share(this, leader ? served.map((one) => this.#flowOf(leader, one)) : []);
+    for (const [member, transfer] of this.#transfers) {
+      const share = shares[served.indexOf(member)] ?? 0;
+      transfer.bytesPerUs = Math.min(share, this.#recovery.copyBytesPerSecond ?? Infinity) / SECOND;
+      const gainPerUs = transfer.bytesPerUs - (this.#log.isWritable ? this.#writtenBytesPerUs : 0);
+      const positionUs = member.positionUs === NO_DATA ? transfer.basePositionUs : member.positionUs;
+      const gapBytes = transfer.baseBytes + this.#backlogBytes(positionUs);
+      const ends = leader !== undefined && gainPerUs > 0 && !this.isOutrun(leader, member);
+      transfer.endsUs = ends ? now + Math.ceil(gapBytes / gainPerUs) : Infinity;
+    }
+  }
+
+  /** Reports the running replicas that are behind as a condition, one for each centre. */
+  report(leader: Member | undefined): void {
+    const { observer, model } = this.#core;
+    const behind = this.#members.running.filter((one) => this.#transfers.has(one));
+    for (const { id, name: detail } of model.topology.centres) {
+      const there = behind.filter((one) => this.#members.homeOf(one) === id);
+      const isOutrun = leader !== undefined && there.some((one) => this.isOutrun(leader, one));
+      const fact = { of: this.#name, condition: "catchingUp", unit: "members", detail } as const;
+      const cause = isOutrun ? "writesOutrunLink" : null;
+      const key = `catching-up/${this.#name}/${id}`;
+      observer.condition(key, there.length === 0 ? undefined : { ...fact, cause, amount: there.length });
+    }
+  }
+
+  /** A copy of the whole store begins again if the log is cut before the position at which it was taken. */
+  logTruncated(): void {
+    for (const [member, { basePositionUs }] of this.#transfers)
+      if (basePositionUs > this.#log.headUs) this.#transfers.delete(member);
+  }
+
+  #begin(leader: Member, replica: Member, sizeBytes: number): void {
+    const hasLostData = replica.positionUs === NO_DATA && !this.#transfers.has(replica);
+    const paused = { bytesPerUs: 0, endsUs: Infinity };
+    if (replica.needsRebuild || hasLostData) {
+      replica.needsRebuild = false;
+      replica.positionUs = NO_DATA;
+      const basePositionUs = this.#log.headUs - this.#lagUs;
+      this.#transfers.set(replica, { basePositionUs, baseBytes: sizeBytes, ...paused });
+    } else if (!this.#transfers.has(replica)) {
+      // The run begins with replicas that are in step, although their pods start one after the other.
+      const hasBacklog = replica.syncedUs >= 0 && this.#backlogBytes(replica.positionUs) > 0;
+      if (hasBacklog || this.isOutrun(leader, replica))
+        this.#transfers.set(replica, { basePositionUs: NO_DATA, baseBytes: 0, ...paused });
+    }
+  }
+
+  #complete(member: Member): void {
+    this.#transfers.delete(member);
+    member.needsRebuild = false;
+    member.syncedUs = this.#log.lastWriteUs;
+    this.#log.bringUpToDate(member, this.#lagUs);
+  }
+
+  #backlogBytes(positionUs: Micros): number {
+    return Math.max(0, this.#log.headUs - this.#lagUs - positionUs) * this.#writtenBytesPerUs;
+  }
+
+  #flowOf(leader: Member, replica: Member): Flow {
+    return [this.#members.homeOf(leader), this.#members.homeOf(replica)];
+  }
+}

@@ -1,0 +1,74 @@
+/** Turns the losses of a store's acknowledged writes into metrics and conditions. */
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Topology } from "../../topology/topology.js";
+
+/** One loss of the primary. */
+export interface DataLoss {
+  readonly atUs: Micros;
+  /** When the primary came back without having been replaced, or null. */
+  untilUs: Micros | null;
+  /** How many µs of acknowledged writes are on no surviving copy. Infinity if no copy survived. */
+  missingUs: Micros;
+  /** The centre of the most up-to-date copy. It is -1 if there is none, and for etcd's own data. */
+  centre: number;
+  /** Set if that copy is the backup. */
+  readonly isBackup?: true;
+}
+
+export interface LossTotals {
+  readonly losses: readonly DataLoss[];
+  /** The time for which the store accepted no writes. */
+  readonly stoppedUs: Micros;
+  /** The time for which a second primary accepted writes, all of which are lost. */
+  readonly strandedUs?: Micros;
+  /** Set if no copy took over, so that each loss is one that might have happened. Only the worst then counts. */
+  readonly isHypothetical?: true;
+}
+
+/** Lost writes are counted only if the rate of writes is known. */
+export function dataLossMetrics(
+  of: string,
+  writesPerSecond: number | undefined,
+  { losses, stoppedUs, strandedUs = 0, isHypothetical }: LossTotals,
+): Measurement[] {
+  // If neither a replica nor a backup survived, everything is lost. The run does not know how much that is, so it
+  // reports the writes since its own start as a lower bound.
+  const total = losses.find(({ missingUs }) => missingUs === Number.POSITIVE_INFINITY);
+  const isLowerBound = total !== undefined;
+  const partial = losses.map(({ missingUs }) => missingUs).filter(Number.isFinite);
+  const worstUs = Math.max(0, ...partial);
+  const allUs = isHypothetical ? worstUs : partial.reduce((sum, us) => sum + us, 0);
+  const seconds = (us: Micros): number => (Math.max(total?.atUs ?? 0, us) + strandedUs) / SECOND;
+  return [
+    measurement("rpo", of, seconds(worstUs), isLowerBound),
+    ...(writesPerSecond === undefined
+      ? []
+      : [measurement("writesLost", of, seconds(allUs) * writesPerSecond, isLowerBound)]),
+    measurement("writesStopped", of, stoppedUs / SECOND),
+  ];
+}
+
+export function dataLossRows(
+  of: string,
+  writesPerSecond: number,
+  losses: readonly DataLoss[],
+  { centres }: Topology,
+): ConditionRow[] {
+  return losses.map(({ atUs, untilUs, missingUs, centre, isBackup }) => ({
+    of,
+    condition: "dataLost",
+    cause: missingUs === Number.POSITIVE_INFINITY ? "noCopy" : isBackup ? "sinceBackup" : null,
+    amount: missingUs === Number.POSITIVE_INFINITY ? 0 : (missingUs / SECOND) * writesPerSecond,
+    unit: "writes",
+    fromUs: atUs,
+    untilUs,
+    detail: centres[centre]?.name ?? "",
+  }));
+}
+
+/** A store that never accepted a write had nothing to lose, which says nothing about its RPO. */
+export function withoutWrites(metrics: readonly Measurement[]): Measurement[] {
+  return metrics.map((one) => (one.metric === "writesStopped" ? one : { ...one, untouched: true }));
+}

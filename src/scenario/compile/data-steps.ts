@@ -1,0 +1,165 @@
+/** Checks the steps of runbooks that act on data against the applications that they name. */
+import { unreachable } from "../../base/assert.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import {
+  type ApplicationModel,
+  DATA_STEPS,
+  type DataStep,
+  quorumOf,
+  ROLES,
+} from "../../cluster/applications/rules/model.js";
+import type { Problems } from "../../kube/read/problems.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { linkBetween, type Topology } from "../../topology/topology.js";
+import { addKeyAssumption } from "../assumptions.js";
+import { fullReference } from "../scalars.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { centresOf } from "./locations.js";
+import type { ScenarioObjects } from "./objects.js";
+
+export interface DataContext {
+  readonly topology: Topology;
+  readonly loaded: ScenarioObjects;
+  /** The location of `spec` in the scenario file. */
+  readonly place: Place;
+  readonly problems: Problems;
+}
+
+/** The steps after which members have to catch up. */
+const FORCING: readonly DataStep["kind"][] = ["promoteReplica", "forceQuorum", "restoreData"];
+
+/** Compiles one step, whose mapping is at `place`. {@link withDataSteps} checks its application later. */
+export function dataStepOf(
+  kind: DataStep["kind"],
+  input: { readonly of: string; readonly in?: string; readonly to?: string },
+  topology: Topology,
+  place: Place,
+  problems: Problems,
+): DataStep {
+  const field = kind === "switchover" ? "to" : "in";
+  const value = input[field];
+  const centres =
+    value === undefined ? [] : centresOf(value, { topology }, placeBelow(place, field), problems);
+  if (centres.length > 0 && !topology.nodes.some(({ centre }) => centres.includes(centre)))
+    addProblem(place, [field], { message: "expected a centre or a site that has nodes", value }, problems);
+  return { kind, of: fullReference(input.of), centres };
+}
+
+/** Returns the applications, of which those that a step names follow their recovery and report their data. */
+export function withDataSteps(
+  applications: readonly ApplicationModel[],
+  { actors = [], data = [] }: ScenarioSpec,
+  context: DataContext,
+): ApplicationModel[] {
+  const { loaded, place, problems } = context;
+  const steps = actors.flatMap((actor, index) =>
+    actor.do.flatMap((step, nth) =>
+      DATA_STEPS.flatMap((kind) => {
+        const input = step[kind];
+        if (input === undefined) return [];
+        const at = placeBelow(place, "actors", index, "do", nth, kind);
+        return { kind, input, at, owner: ownerOf(input.of, applications) };
+      }),
+    ),
+  );
+  for (const { kind, input, at, owner } of steps) {
+    if (owner === undefined) {
+      const known = applications.flatMap(({ members }) => members.map(({ workload }) => workload));
+      const what = "a workload with a serving rule (spec.applications)";
+      if (loaded.complete) addUnknown(at, ["of"], { what, value: input.of, known }, problems);
+      continue;
+    }
+    const isRelaxed = steps.some((one) => one.kind === "relaxReplication" && one.owner === owner);
+    const hasCopies = data.some(({ of, copies }) => copies && ownerOf(of, applications) === owner);
+    const expected = hasCopies
+      ? "an application without copies in spec.data, because steps act on its pods"
+      : (unmetNeed(kind, owner, context.topology, "in" in input ? input.in : "") ??
+        (kind === "restoreReplication" && !isRelaxed && "an application that a step relaxReplication names"));
+    if (expected) addProblem(at, ["of"], { message: `expected ${expected}`, value: input.of }, problems);
+  }
+  return applications.map((application) => {
+    const own = steps.filter(({ owner }) => owner === application);
+    const [first] = own;
+    if (first === undefined) return application;
+    const { name, serves, recovery = {} } = application;
+    const forcing = own.find(({ kind }) => FORCING.includes(kind));
+    if (forcing !== undefined && serves !== "quorum" && recovery.sizeBytes === undefined) {
+      const text = `${qualifiedName(name)} has no size in spec.data, so members that rejoin it catch up at once`;
+      addKeyAssumption(forcing.at, [], text, problems);
+    }
+    if (application.recovery === undefined) noteMissingVolume(application, first.at, context);
+    return { ...application, recovery, reportsData: serves !== "quorum" };
+  });
+}
+
+export function ownerOf(of: string, applications: readonly ApplicationModel[]): ApplicationModel | undefined {
+  return applications.find(({ members }) => members.some(({ workload }) => workload === fullReference(of)));
+}
+
+export function noteMissingVolume(
+  { name, members, serves }: ApplicationModel,
+  at: Place,
+  { loaded, problems }: DataContext,
+): void {
+  const holders = members.flatMap(({ workload, role }) => (ROLES[role].holdsData ? workload : []));
+  const lacksVolume = loaded.objects.some(
+    (object) =>
+      holders.includes(subjectOf(object)) &&
+      podSpecOf(object)?.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate) === false,
+  );
+  const text = `${qualifiedName(name)} has no persistent volume, so a pod that moves to another node starts empty`;
+  if (lacksVolume && serves !== "quorum") addKeyAssumption(at, [], text, problems);
+}
+
+/** Returns what the step expects of its application, if that is not so. `location` is its field `in`. */
+function unmetNeed(
+  kind: DataStep["kind"],
+  application: ApplicationModel,
+  topology: Topology,
+  location: string,
+): string | undefined {
+  const { serves, shards, members, replication, recovery } = application;
+  if (shards !== undefined)
+    return "an application without shards, because no step acts on those of Redis Cluster";
+  const leaders = members.reduce((sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0), 0);
+  const lacksReplica = leaders < 2 ? "an application with a replica that can be promoted" : undefined;
+  switch (kind) {
+    case "fence":
+      return undefined;
+    case "promoteReplica":
+      return serves === "primary"
+        ? lacksReplica
+        : "an application with a primary; use forceQuorum for this one";
+    case "switchover":
+      return serves === "quorum" ? "an application with a primary or a leader" : lacksReplica;
+    case "relaxReplication":
+    case "restoreReplication":
+      return serves === "primary" && replication.confirmations !== 0
+        ? undefined
+        : "an application with a primary and synchronous replication";
+    case "forceQuorum":
+      return quorumOf(application)
+        ? undefined
+        : "an application with a quorum; use promoteReplica for this one";
+    case "restoreData":
+      return recovery?.backup ? undefined : "an application with a backup in spec.data";
+    case "rebuildReplica":
+      if (serves === "quorum") return undefined;
+      if (recovery?.sizeBytes === undefined) return "an application with a size in spec.data";
+      return recovery.copyBytesPerSecond !== undefined || hasBandwidth(location, topology)
+        ? undefined
+        : `a copyRate in spec.data, or a bandwidth on a link to ${location}`;
+    default:
+      return unreachable(kind);
+  }
+}
+
+/** An unknown location has an error of its own. */
+function hasBandwidth(location: string, topology: Topology): boolean {
+  const { centres, sites } = topology;
+  const targets = centres.filter(({ name, site }) => name === location || sites[site]?.name === location);
+  const isLimited = (from: number, to: number): boolean =>
+    from !== to && linkBetween(topology, from, to).bytesPerSecond !== undefined;
+  return targets.length === 0 || targets.some((to) => centres.some((from) => isLimited(from.id, to.id)));
+}

@@ -1,0 +1,37 @@
+/** The schemas of the steps of runbooks that act on an application's data. */
+import { z } from "zod";
+import { locationName, workloadReference } from "../scalars.js";
+
+const of = workloadReference.describe("A workload of the application, as `kind/namespace/name`.");
+const location = locationName.describe("A centre or a site.");
+
+const application = z.strictObject({ of }).optional();
+const located = z.strictObject({ of, in: location }).optional();
+
+export const dataSteps = {
+  fence: located.describe(
+    "Stops an application's members in a location, even if they cannot be reached. They accept no writes until `rebuildReplica`.",
+  ),
+  promoteReplica: located.describe(
+    "Makes the most up-to-date replica in a location the primary (patronictl failover). The writes that it lacks are lost.",
+  ),
+  relaxReplication: application.describe(
+    "Makes an application's replication asynchronous, so that its primary accepts writes without a replica.",
+  ),
+  restoreReplication: application.describe("Undoes `relaxReplication`."),
+  forceQuorum: located.describe(
+    "Lets the members in a location, and those that they reach, continue without the others. The writes that they lack are lost.",
+  ),
+  restoreData: located.describe(
+    "Restores the `backup` of `spec.data` into a member in a location, which becomes the primary. The writes since the backup are lost.",
+  ),
+  rebuildReplica: located.describe(
+    "Lets the fenced or left-out members in a location join again, and ends when all members there have caught up. It needs a `size` in `spec.data`, and a bandwidth.",
+  ),
+  switchover: z
+    .strictObject({ of, to: location })
+    .optional()
+    .describe(
+      "Hands the primary's role to a replica that has caught up (patronictl switchover). Writes pause, and none is lost.",
+    ),
+};

@@ -1,0 +1,306 @@
+/** Tests the steps on data, and the copying of data, in whole runs. Failures begin at 300s, and runs end at 1200s. */
+import { describe, expect, it } from "vitest";
+import { cityCutOff, cityLost, cut, disaster, inZone, lost, OBJECTS, RELAX, UNRELAX } from "./disasters.js";
+import { DB, service, workload } from "./harness.js";
+
+const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
+const patroni = (mode: string, more: object = {}) => ({
+  profile: "patroni",
+  replication: { mode, lag: "2s", ...more },
+});
+const PROMOTE = inZone("promoteReplica", "c");
+const FORCE = inZone("forceQuorum", "c");
+const FENCE = inZone("fence", "city");
+const REBUILD = inZone("rebuildReplica", "city");
+const RESTORE = inZone("restoreData", "c");
+/** The writes take half of a link, so a whole copy takes 100 MB / 0.5 MB/s = 200s. */
+const SIZED = { size: "100MB", writeSize: "5KB" };
+
+describe("synchronous Patroni", () => {
+  it.each(["sync", "semiSync"])("does not promote an asynchronous replica by itself with %s", (mode) => {
+    expect(disaster({ rule: patroni(mode), failures: [cityLost()] }).zones).toBe("");
+    expect(disaster({ rule: patroni(mode, { promoteAsync: true }), failures: [cityLost()] }).zones).toBe("c");
+  });
+
+  it("promotes the synchronous standby, and then the one that took its place", () => {
+    const { zones, values } = disaster({
+      rule: patroni("semiSync"),
+      failures: [lost("a"), lost("b", { at: "10m" })],
+    });
+    expect([zones, ...values("rpo")]).toEqual(["bc", 0]);
+  });
+
+  it("waits for a primary that had continued alone", () => {
+    const failures = [lost("b", { for: "4m" }), lost("c"), lost("a", { at: "8m", for: "5m" })];
+    const { zones, values } = disaster({ rule: patroni("semiSync"), failures });
+    expect([zones, ...values("rpo")]).toEqual(["a", 0]);
+  });
+
+  it("does not let a primary that has lost the API continue alone", () => {
+    const failures = ["b", "c", "control"].map((other) => cut("a", other));
+    const { zones, values } = disaster({ rule: patroni("semiSync", { timeout: "2s" }), failures });
+    expect([zones, ...values("rpo")]).toEqual(["b", 0]);
+  });
+});
+
+describe("promoteReplica", () => {
+  it("loses the lag, and a strictly synchronous primary accepts writes only after relaxReplication", () => {
+    const runbooks = { "8m": [PROMOTE], "10m": [RELAX] };
+    const { ends, values, metric } = disaster({ rule: patroni("sync"), failures: [cityLost()], runbooks });
+    expect(ends).toEqual([485, 600]);
+    expect(values("rpo", "writesLost", "writesStopped")).toEqual([2, 200, 300]);
+    expect(metric("singleCopy")).toMatchObject({ value: 900, censored: true });
+  });
+
+  it.each([
+    ["none", {}],
+    ["members", { stepDown: "never" }],
+  ])("works with the election %s", (election, more) => {
+    const rule = { ...ASYNC, election, ...more };
+    const { zones, values } = disaster({ rule, failures: [cityLost()], runbooks: { "8m": [PROMOTE] } });
+    expect([zones, ...values("rpo", "writesStopped")]).toEqual(["c", 2, 185]);
+  });
+
+  it("hands over without loss if the primary can be reached", () => {
+    const { zones, values } = disaster({
+      rule: { ...ASYNC, election: "operator" },
+      runbooks: { "8m": [PROMOTE] },
+    });
+    expect([zones, ...values("rpo", "writesStopped")]).toEqual(["c", 0, 2 + 5]);
+  });
+});
+
+describe("a step whose goal holds", () => {
+  it("ends at once and harms nothing", () => {
+    const steps = ["promoteReplica", "switchover", "forceQuorum", "restoreData", "rebuildReplica"];
+    const data = { ...SIZED, backup: { every: "1m", in: "c", restore: "1m" } };
+    const runbooks = { "8m": steps.map((kind) => inZone(kind, "city")) };
+    const { ends, values } = disaster({ rule: ASYNC, data, runbooks });
+    expect([...ends, ...values("writesStopped", "singleCopy")]).toEqual([480, 480, 480, 480, 480, 0, 0]);
+  });
+});
+
+describe("a step that cannot work is refused", () => {
+  const backup = (location: string) => ({ backup: { every: "1m", in: location, restore: "1m" } });
+  it.each<[string, object, object[], object[], object?]>([
+    ["noReplica", ASYNC, [lost("c")], [PROMOTE]],
+    ["noApiAccess", patroni("sync"), [cityLost(), lost("control")], [PROMOTE]],
+    ["tooFewMembers", ASYNC, [cityLost()], [PROMOTE]],
+    ["backupUnreachable", ASYNC, [cityLost()], [RESTORE], backup("b")],
+    ["primaryServes", ASYNC, [], [RESTORE], backup("b")],
+    ["membersCutOff", ASYNC, [cut("a", "c")], [inZone("switchover", "c")]],
+    ["noSource", ASYNC, [cityLost()], [inZone("switchover", "c")]],
+    ["replicaBehind", ASYNC, [], [inZone("fence", "c"), inZone("switchover", "c")]],
+    ["tooFewReplicas", patroni("sync"), [cityLost()], [PROMOTE, RELAX, UNRELAX]],
+    ["writesOutrunLink", ASYNC, [], [inZone("rebuildReplica", "c")], { size: "1MB", writeSize: "10KB" }],
+  ])("with %s", (cause, rule, failures, steps, data = {}) => {
+    expect(disaster({ rule, failures, data, runbooks: { "8m": steps } }).ends.at(-1)).toBe(cause);
+  });
+});
+
+describe("two writers", () => {
+  const manual = { ...ASYNC, election: "none" };
+
+  it("strand the writes of a primary that is cut off, until it is fenced", () => {
+    const runbooks = { "8m": [PROMOTE], "10m": [FENCE] };
+    const { values, periods } = disaster({ rule: manual, failures: cityCutOff(), runbooks });
+    expect(values("writesStranded", "writesLost")).toEqual([120 * 100, (2 + 180 + 120) * 100]);
+    expect(periods("twoWriters")).toEqual([["a", 480, 600]]);
+  });
+
+  it("do not arise after fence", () => {
+    const runbooks = { "8m": [FENCE, PROMOTE] };
+    const { values } = disaster({ rule: manual, failures: cityCutOff({ for: "5m" }), runbooks });
+    expect(values("writesStranded", "writesLost")).toEqual([0, (2 + 180) * 100]);
+  });
+
+  it("arise when an old primary returns, unless a lock stops it", () => {
+    const stranded = (rule: object) =>
+      disaster({ rule, failures: [cityLost({ for: "5m" })], runbooks: { "8m": [PROMOTE] } }).periods(
+        "twoWriters",
+      );
+    expect(stranded(manual)).toEqual([["a", expect.any(Number), null]]);
+    expect(stranded(patroni("semiSync"))).toEqual([]);
+  });
+
+  it("end when Sentinels meet again", () => {
+    const rule = { ...ASYNC, stepDown: "never" };
+    const { periods, zones } = disaster({
+      rule,
+      failures: cityCutOff({ for: "5m" }),
+      runbooks: { "8m": [PROMOTE] },
+    });
+    expect([zones, periods("twoWriters")]).toEqual(["c", [["a", 480, 600]]]);
+  });
+});
+
+describe("forceQuorum", () => {
+  it.each([
+    ["a Raft group", { serves: "majority" }, 1],
+    [
+      "a primary that writes to a majority",
+      { serves: "primary", replication: { mode: "majority", lag: "2s" } },
+      2,
+    ],
+  ])("lets a minority of %s continue", (_, rule, rpo) => {
+    const { values } = disaster({ rule, failures: [cityLost()], runbooks: { "8m": [FORCE] } });
+    expect(values("rpo", "writesStopped")).toEqual([rpo, 185]);
+  });
+
+  it("lets a minority without a leader continue, and the others rejoin by themselves", () => {
+    const failures = [cityLost({ for: "5m" }), lost("b", { at: "15m" }), lost("a", { at: "15m" })];
+    const { periods } = disaster({
+      rule: { serves: "quorum" },
+      data: null,
+      failures,
+      runbooks: { "8m": [FORCE] },
+    });
+    expect(periods("noQuorum").map(([, ...times]) => times)).toEqual([
+      [300, 480],
+      [900, null],
+    ]);
+  });
+
+  it("leaves a Raft group a second quorum, until rebuildReplica brings back the full membership", () => {
+    const failures = [...cityCutOff({ for: "5m" }), lost("c", { at: "18m" })];
+    const runbooks = { "8m": [FORCE], "12m": [REBUILD] };
+    const { ends, periods, zones, values } = disaster({
+      rule: { serves: "majority" },
+      data: SIZED,
+      failures,
+      runbooks,
+    });
+    expect(periods("twoWriters").map(([, ...times]) => times)).toEqual([[480, 720]]);
+    expect(ends).toEqual([485, 920]);
+    expect(zones).toBe("ca");
+    expect(values("writesStopped")).toEqual([5 + 25]);
+  });
+});
+
+describe("a backup", () => {
+  const data = { backup: { every: "1h", in: "control", restore: "4m" } };
+  const everything = [cityLost(), lost("c")];
+
+  it("gives the RPO if no replica survives, even if its interval is longer than the run", () => {
+    const { metric } = disaster({ rule: ASYNC, data, failures: everything });
+    expect([metric("rpo").value, metric("rpo").censored]).toEqual([3600, undefined]);
+  });
+
+  it("ages while its centre is unreachable", () => {
+    const failures = [cut("a", "control", { at: "4m" }), ...everything];
+    expect(disaster({ rule: ASYNC, data, failures }).values("rpo")).toEqual([3660]);
+  });
+
+  it("is restored in its time, and the other members then copy everything", () => {
+    const { ends, values, periods } = disaster({
+      rule: ASYNC,
+      data: { ...data, ...SIZED },
+      failures: cityCutOff({ for: "10m" }),
+      runbooks: { "5m": [FENCE, RESTORE], "16m": [REBUILD] },
+    });
+    expect(ends).toEqual([300, 545, 1160]);
+    expect(values("rpo", "writesStranded")).toEqual([3600, 0]);
+    expect(periods("catchingUp")).toHaveLength(2);
+  });
+});
+
+describe("a replica with a size", () => {
+  it("catches up its backlog at the bandwidth minus the writes", () => {
+    const { periods } = disaster({ rule: ASYNC, data: SIZED, failures: [cut("a", "c", { for: "100s" })] });
+    expect(periods("catchingUp")).toEqual([["c", 400, 500]]);
+  });
+
+  it("pauses while its path is cut, and falls further behind", () => {
+    const failures = [cut("a", "c", { for: "100s" }), cut("a", "c", { at: "450s", for: "30s" })];
+    expect(disaster({ rule: ASYNC, data: SIZED, failures }).periods("catchingUp")).toEqual([["c", 400, 560]]);
+  });
+
+  it("shares a link with the copy of another application", () => {
+    const other = "statefulset/default/other";
+    const more = {
+      applications: { rules: [DB, other].map((of) => ({ of, ...ASYNC, primaryIn: ["a"] })) },
+      data: [
+        { of: DB, writes: "1/s", size: "100MB" },
+        { of: other, writes: "1/s", size: "20MB" },
+      ],
+    };
+    const again = (of: string) => [{ fence: { of, in: "c" } }, { rebuildReplica: { of, in: "c" } }];
+    const runbooks = { "5m": again(DB), "300s": again(other) };
+    const { ends } = disaster({ rule: ASYNC, runbooks, more }, [
+      ...OBJECTS,
+      workload("other", ["a", "b", "c"]),
+    ]);
+    expect(ends).toEqual([300, 420, 300, 340]);
+  });
+
+  it("is promoted while it is behind only with the loss of what it lacks", () => {
+    const failures = [cut("a", "c", { for: "100s" }), cityLost({ at: "450s" })];
+    const { zones, values } = disaster({ rule: { ...ASYNC, election: "lease" }, data: SIZED, failures });
+    expect([zones, ...values("rpo")]).toEqual(["c", 52]);
+  });
+
+  it("confirms no write while it is behind", () => {
+    const failures = [cut("a", "c", { for: "100s" }), lost("b", { at: "400s" })];
+    const rule = { serves: "primary", election: "lease", replication: { mode: "sync", lag: "0s" } };
+    // Without new writes, the backlog of 50 MB has the link to itself.
+    expect(disaster({ rule, data: SIZED, failures }).values("writesStopped")).toEqual([50]);
+  });
+
+  it("leaves the endpoints while it is behind", () => {
+    const objects = [workload("db", ["a", "b", "c"]), service("db", { app: "db" })];
+    const rule = { serves: "majority", clients: "service" };
+    const runbooks = { "5m": [inZone("fence", "c"), inZone("rebuildReplica", "c")] };
+    const { outageSeconds, ends } = disaster({ rule, data: SIZED, runbooks }, objects);
+    expect(ends).toEqual([300, 500]);
+    expect(outageSeconds()).toBeLessThan(1);
+  });
+
+  it.each([
+    ["copies the whole store", {}, 200],
+    ["only undoes its own writes with rewind", { rewind: true }, 90],
+  ])("that was the primary %s", (_, more, seconds) => {
+    const failures = ["b", "c", "control"].map((other) => cut("a", other, { for: "117s" }));
+    const { periods } = disaster({
+      rule: { ...ASYNC, election: "lease" },
+      data: { ...SIZED, ...more },
+      failures,
+    });
+    expect(periods("catchingUp")).toEqual([["a", 417, 417 + seconds]]);
+  });
+});
+
+describe("published failovers", () => {
+  // blog.github.com/2018-10-30-oct21-post-incident-analysis
+  it("GitHub, 2018: a partition of 43s moves the primary for good, strands writes, and forbids a quick failback", () => {
+    const failures = ["b", "c"].map((other) => cut("a", other, { for: "43s" }));
+    const back = inZone("switchover", "a");
+    const { zones, ends, periods, values } = disaster({
+      rule: { ...ASYNC, stepDown: "never" },
+      data: SIZED,
+      failures,
+      runbooks: { "6m": [back], "8m": [inZone("rebuildReplica", "a"), back] },
+    });
+    expect(periods("twoWriters")).toEqual([["a", 325, 343]]);
+    expect(values("writesLost")).toEqual([(2 + 43) * 100]);
+    expect(ends).toEqual(["replicaBehind", 543, 550]);
+    expect(zones).toBe("ba");
+  });
+
+  // wikitech.wikimedia.org/wiki/Switch_Datacenter
+  it("Wikimedia: in a switchover, reads continue, writes pause, and nothing is lost", () => {
+    const objects = [
+      workload("db", ["a", "b", "c"]),
+      service("db", { app: "db", role: "primary" }),
+      service("reads", { app: "db", role: "replica" }),
+    ];
+    const labels = { primaryLabel: ["role=primary"], replicaLabel: ["role=replica"], clients: "service" };
+    const traffic = ["db", "reads"].map((name) => ({ service: name, from: { c: "10/s" } }));
+    const { zones, values, outageSeconds } = disaster({
+      rule: { ...ASYNC, ...labels, election: "none", promotion: "160s" },
+      runbooks: { "5m": [inZone("switchover", "c")] },
+      more: { workload: { objects, traffic } },
+    });
+    expect([zones, ...values("writesStopped", "writesLost")]).toEqual(["c", 162, 0]);
+    expect(outageSeconds("reads")).toBeCloseTo(0, 6);
+  });
+});
