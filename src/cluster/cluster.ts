@@ -53,7 +53,9 @@ import { PlaybackRecorder } from "./playback/playback-recorder.js";
 import { KueueController } from "./queues/kueue-controller.js";
 import { createRecorder } from "./results/create-recorder.js";
 import { DataItems } from "./results/data-items.js";
+import { withCallees } from "./results/dependencies.js";
 import { EtcdLosses } from "./results/etcd-losses.js";
+import { withRunbookStages } from "./results/runbook-stages.js";
 import { Scheduler } from "./scheduler/scheduler.js";
 import { Latency } from "./traffic/latency.js";
 import { Proxies } from "./traffic/proxies.js";
@@ -271,10 +273,12 @@ export class Cluster extends ClusterBase {
       ...(this.earlyEnd?.isSettled && { isSettled: true as const }),
     };
     const { runs: runbooks } = this.actors;
-    const results = components.appendResults(
+    const tables = components.appendResults(
       { ...run, ...end, ...(runbooks.length > 0 && { runbooks }), etcdSteps: this.etcd.steps },
       model.horizonUs,
     );
+    const neededBy = (workload: string) => withCallees(model, this.store, [workload]);
+    const results = { ...tables, failures: withRunbookStages(tables, neededBy) };
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

@@ -21,6 +21,7 @@ import {
   slowerFirst,
   wasDownBefore,
 } from "./recovery-time.js";
+import { disasterResults } from "./timeline.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
 import {
   type Course,
@@ -148,6 +149,10 @@ function outcomeOf(
   const settledUs = rows.some(({ rto }) => rto?.course === "unknown")
     ? runs.reduce((last, run) => Math.max(last, settledAtUs(run, sources)), 0)
     : 0;
+  const result = resultOf(verdicts, first.result === "warn", bounded);
+  const shown = decidingRow({ ...result, rows }) ?? slowest;
+  const disaster = didOccur ? disasterResults(runs, shown, sources) : {};
+  const assumed = disaster.carriedLoad?.isAssumed && ({ assumesCapacity: true } as const);
   return {
     failure,
     ...(facts?.kind && { kind: facts.kind }),
@@ -165,7 +170,7 @@ function outcomeOf(
     lostWrites: data.lostWrites,
     noQuorum: hasEtcd && didOccur ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
     manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
-    ...resultOf(verdicts, first.result === "warn", bounded),
+    ...result,
     ...(downtime && { downtimePerYear: downtime }),
     ...undecided,
     course,
@@ -173,8 +178,20 @@ function outcomeOf(
     quorums,
     stores,
     capacity: capacityLeft(runs, sources),
-    rows: rows.map((row) => (row.result === "missed" ? { ...row, ...undecided } : row)),
+    ...disaster,
+    ...assumed,
+    rows: rows.map((row) => ({ ...row, ...(row.result === "missed" && undecided), ...(row.rto && assumed) })),
   };
+}
+
+/** Returns the slowest Service whose RTO objective decides the result of a failure, if there is one. */
+export function decidingRow({
+  result,
+  rows,
+}: Pick<FailureOutcome, "result" | "rows">): RecoveryRow | undefined {
+  const isDeciding = ({ rto, missed, bounded }: RecoveryRow): boolean =>
+    rto !== null && (result === "met" ? bounded : missed).includes("rto");
+  return rows.filter(isDeciding).sort(slowerRowFirst)[0];
 }
 
 function storesOf({ runs, verdicts, bounded, didOccur, facts, caches }: FailureSources): StoreOutcome[] {
@@ -200,7 +217,12 @@ export function importantStoreFirst(a: StoreOutcome, b: StoreOutcome): number {
 }
 
 function rowsOf(sources: FailureSources, stores: readonly StoreOutcome[]): RecoveryRow[] {
-  const losses = stores.map(({ objective: _, ...loss }) => loss);
+  const losses = stores.map(({ store, rpo, lostWrites, isCache }) => ({
+    store,
+    rpo,
+    lostWrites,
+    ...(isCache && { isCache }),
+  }));
   const { runs, verdicts } = sources;
   const backends = new Map<string, Set<string>>();
   for (const [service, workloads] of runs.flatMap((run) => Object.entries(run.backends ?? {})))
@@ -249,9 +271,10 @@ function serviceRecovery(
 
 /** A store that never accepted a write has no values. */
 function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
-  const values = runs.flatMap(({ replication, metrics }) =>
-    metrics.filter(({ metric }) => DATA_METRICS.includes(metric)).map((one) => ({ ...one, replication })),
-  );
+  const values = runs.flatMap(({ replication, metrics }) => {
+    const stores = new Set(metrics.flatMap(({ metric, of }) => (DATA_METRICS.includes(metric) ? of : [])));
+    return metrics.filter(({ of }) => stores.has(of)).map((one) => ({ ...one, replication }));
+  });
   return Array.from(
     groupedBy(values, ({ of }) => of),
     ([store, own]) => {
@@ -261,7 +284,14 @@ function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
             .filter(({ metric, untouched }) => metric === name && untouched !== true)
             .map(({ value, censored = false, replication }) => ({ value, censored, replication })),
         );
-      return { store, rpo: worstOf("rpo"), lostWrites: worstOf("writesLost") };
+      const [singleCopy, strandedWrites] = [worstOf("singleCopy"), worstOf("writesStranded")];
+      return {
+        store,
+        rpo: worstOf("rpo"),
+        lostWrites: worstOf("writesLost"),
+        ...(singleCopy !== null && singleCopy.value > 0 && { singleCopy }),
+        ...(strandedWrites !== null && strandedWrites.value > 0 && { strandedWrites }),
+      };
     },
   );
 }

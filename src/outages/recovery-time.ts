@@ -34,6 +34,7 @@ export type OutageRun = Pick<
   | "causes"
   | "backends"
   | "facts"
+  | "runbooks"
   | "failureCost"
 >;
 
@@ -205,7 +206,7 @@ export function isWithoutQuorum({ of, condition }: ConditionRow): boolean {
   return of === "etcd" && condition === "noLeader";
 }
 
-function rowsOf({ failures, backends }: OutageRun, service: string): FailureRow[] {
+export function rowsOf({ failures, backends }: OutageRun, service: string): FailureRow[] {
   const workloads = backends?.[service] ?? [];
   return failures.filter(({ workload }) => workloads.includes(workload));
 }
@@ -253,9 +254,12 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
     )
     .map((one) => quorumEnd(run, one));
   if (waits.includes("repair")) return "repair";
-  // Any other recovery ends with a timer, whatever an operator does meanwhile.
-  const isOpenToHelp = neededPods || stages.includes("shifted") || stages.includes("load");
-  const wasHelped = waits.includes("operator") || (isOpenToHelp && hasIntervention(run, atUs, untilUs));
+  // A run that an older version stored has no runbooks. Any other recovery than these ends with a timer.
+  const isOpenToHelp = run.runbooks === undefined && (neededPods || stages.includes("load"));
+  const wasHelped =
+    waits.includes("operator") ||
+    stages.includes("step") ||
+    ((isOpenToHelp || stages.includes("shifted")) && hasIntervention(run, atUs, untilUs));
   return wasHelped ? "operator" : "automatic";
 }
 

@@ -6,6 +6,7 @@ import type { Micros } from "../base/units/time.js";
 import { repairOf } from "../cluster/failures/node-repairs.js";
 import { cachesOf } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
+import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
@@ -25,6 +26,8 @@ export interface TrialFacts {
   readonly caches?: readonly string[];
   /** Set if jobs arrive, whose end can free capacity for a Pending pod at any time. */
   readonly hasArrivals?: boolean;
+  /** The actors that react to a state, or that have a step of a recovery or of the way back. */
+  readonly runbooks?: readonly string[];
   readonly failures?: readonly FailureFacts[];
 }
 
@@ -49,8 +52,30 @@ export function trialFactsOf(model: Model): TrialFacts {
     applications: (model.applications ?? []).map(({ name }) => name),
     caches: cachesOf(model),
     hasArrivals: model.arrivals.length > 0,
+    runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
     failures: failureFactsOf(model),
   };
+}
+
+/** At a fixed time, these steps are ordinary work, unless they turn out to end an outage. */
+const ORDINARY_STEPS: readonly ActorStep["kind"][] = [
+  "wait",
+  "waitUntil",
+  "backup",
+  "cordon",
+  "uncordon",
+  "drain",
+  "upgrade",
+  "scale",
+  "rolloutUndo",
+  "deletePods",
+  "deleteNode",
+  "reconfigure",
+];
+
+function isRunbook({ trigger, steps }: ActorModel): boolean {
+  if (trigger.kind === "at") return steps.some(({ kind }) => !ORDINARY_STEPS.includes(kind));
+  return trigger.kind !== "rolloutFailed";
 }
 
 function failureFactsOf(model: Model): FailureFacts[] {

@@ -3,6 +3,7 @@ import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
 import type { Certainty } from "../base/metrics/replication.js";
+import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.js";
 
 /** A value of the worst run. */
 export interface Measured {
@@ -77,6 +78,10 @@ export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites" | "
   readonly store: string;
   /** The result of the objectives on its data under this failure. It is absent if none applies. */
   readonly objective?: "met" | "missed";
+  /** The time for which its data had no second complete copy. It is absent if that never happened. */
+  readonly singleCopy?: Measured;
+  /** The writes that an old primary accepted beside the new one. It is absent if there were none. */
+  readonly strandedWrites?: Measured;
 }
 
 /** It is `unknown` if an outage outlasted the run, and nothing shows that it could not end by itself. */
@@ -146,6 +151,8 @@ export interface RecoveryRow {
   readonly result: RecoveryResult;
   /** Set if the result is `missed` only because the run ended before the time that an RTO objective allows. */
   readonly isUndecided?: true;
+  /** Set if the RTO rests on too few pods, whose overload is not simulated. See `carriedLoad`. */
+  readonly assumesCapacity?: true;
   /** The metrics whose objectives were missed. */
   readonly missed: readonly string[];
   /** The metrics that have an objective under this failure. */
@@ -175,6 +182,10 @@ export interface FailureOutcome extends RecoveryRow {
   /** One that misses an objective comes first, then those that have one, and caches last. */
   readonly stores: readonly StoreOutcome[];
   readonly capacity: CapacityLeft;
+  /** Set for the loss of a centre or site in a scenario with traffic. */
+  readonly carriedLoad?: CarriedLoad;
+  /** Set if the scenario has a runbook. */
+  readonly timeline?: RecoveryTimeline;
   /** The worst comes first. */
   readonly rows: readonly RecoveryRow[];
 }

@@ -4,8 +4,8 @@ import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { isDown } from "../base/metrics/down.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
-import { importantStoreFirst, slowerRowFirst } from "../outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow, StoreOutcome, YearlyDowntime } from "../outages/types.js";
+import { decidingRow, importantStoreFirst, slowerRowFirst } from "../outages/recovery-table.js";
+import type { FailureOutcome, StoreOutcome, YearlyDowntime } from "../outages/types.js";
 import { resultCell, rpoCell } from "./recovery-text.js";
 
 /** Failures of one kind that end alike. */
@@ -64,9 +64,7 @@ export function worstStores(failures: readonly FailureOutcome[]): StoreOutcome[]
 
 /** The result must stand beside the figures that it is about, so the Service with an objective replaces the slowest one. */
 function shownOutcome(outcome: FailureOutcome): FailureOutcome {
-  const isDeciding = ({ rto, missed, bounded }: RecoveryRow): boolean =>
-    rto !== null && (outcome.result === "met" ? bounded : missed).includes("rto");
-  const [row] = outcome.rows.filter(isDeciding).sort(slowerRowFirst);
+  const row = decidingRow(outcome);
   return row === undefined ? outcome : { ...outcome, of: row.of, rto: row.rto, failing: row.failing };
 }
 

@@ -104,6 +104,7 @@ export function resultCell({
   store,
   isCache,
   isUndecided,
+  assumesCapacity,
 }: RecoveryRow): string {
   if (isUndecided) return "not decided";
   if (result === "none") return "no objective";
@@ -111,13 +112,21 @@ export function resultCell({
   if (result === "met") {
     const met = bounded.map((metric) => METRIC_NAMES[metric] ?? metric);
     const figures = [...(rto === null ? [] : ["RTO"]), ...(store === null || isCache ? [] : ["RPO"])];
-    if (figures.every((name) => met.includes(name))) return "met";
+    const mark = assumesCapacity && met.includes("RTO") ? "*" : "";
+    if (figures.every((name) => met.includes(name))) return `met${mark}`;
     const figure = figures.find((name) => met.includes(name));
-    return figure === undefined ? "no objective" : `${figure} met`;
+    return figure === undefined ? "no objective" : `${figure} met${mark}`;
   }
   const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
   if (names.has(undefined)) return "missed";
   return `${names.size > 1 ? "both" : [...names].join()} missed`;
+}
+
+/** Explains the mark of {@link resultCell}, or returns "". */
+export function markText(rows: readonly RecoveryRow[]): string {
+  return rows.some((row) => resultCell(row).endsWith("*"))
+    ? "* If the remaining pods can carry the load."
+    : "";
 }
 
 export const RESULT_HEALTH: Readonly<Record<RecoveryResult, Health>> = {

@@ -83,7 +83,7 @@ describe("an objective that every run meets", () => {
 });
 
 describe("the verdict", () => {
-  it("shows a long time without an etcd leader, as a lower bound if the run ended first", () => {
+  it("shows a long time without an etcd leader, as unknown if the run ended first", () => {
     const row = {
       of: "etcd",
       condition: "noLeader",
@@ -95,7 +95,7 @@ describe("the verdict", () => {
     const numbersWith = (untilUs: number | null) =>
       numbersOf(inputOf([runOf(0, [], { conditions: [{ ...row, fromUs: 60 * SECOND, untilUs }] })]));
     expect(numbersWith(null)).toEqual([
-      { label: "etcd without a leader", value: "> 19m", notes: [], health: "down" },
+      { label: "etcd without a leader", value: "unknown", notes: ["after 19m"], health: "down" },
     ]);
     expect(numbersWith(62 * SECOND)).toEqual([]);
   });

@@ -29,6 +29,9 @@ export const USER_STAGES = {
   connections: "the clients give up their dead connections",
   shifted: "an operator has shifted the traffic",
   load: "the pods can handle the load again",
+  triggered: "the runbook is triggered",
+  reacted: "the operators have decided to act",
+  step: "a step of the runbook is done",
 } as const;
 
 /** The stages until the workload has all its replicas again, each with the event that ends it. */
@@ -60,6 +63,13 @@ export interface StageSpan<Stage extends string = string> {
   readonly stage: Stage;
   readonly fromUs: Micros;
   readonly toUs: Micros;
+}
+
+export interface UserSpan extends StageSpan<UserStage> {
+  /** The name of the actor, for the stages of a runbook. */
+  readonly runbook?: string;
+  /** For the stage `step`, which alone can be empty: what the step does. */
+  readonly step?: string;
 }
 
 /**

@@ -10,7 +10,8 @@ import type { ConditionRow } from "./conditions.js";
 import type { IsolationTables } from "./isolation.js";
 import type { PendingReasons } from "./pending-reasons.js";
 import type { QueueRow } from "./queues.js";
-import type { CapacityStage, StageSpan, UserStage } from "./recovery-breakdown.js";
+import type { CapacityStage, StageSpan, UserSpan } from "./recovery-breakdown.js";
+import type { RemainingCapacity } from "./remaining-capacity.js";
 import type { RunbookRun } from "./runbooks.js";
 import type { WaitHistogram } from "./waits.js";
 
@@ -112,7 +113,7 @@ export interface FailureRow extends InjectedFailure {
   /** The recovery of each of the workload's Services. It is set only if they did not all recover alike. */
   readonly services?: readonly ServiceRecovery[];
   /** The breakdown of `rtoUs` into stages. It is empty if `rtoUs` is null or 0. */
-  readonly users?: readonly StageSpan<UserStage>[];
+  readonly users?: readonly UserSpan[];
   readonly capacity?: CapacityLoss;
 }
 
@@ -271,6 +272,8 @@ export interface Replication {
   readonly facts?: {
     /** The times at which an operator intervened. */
     readonly interventionsUs?: readonly Micros[];
+    /** An entry for each loss of a centre or site. */
+    readonly remainingCapacity?: readonly RemainingCapacity[];
     readonly waits?: readonly WaitHistogram[];
   };
   readonly pods: readonly PodRow[];

@@ -20,8 +20,12 @@ export interface RunbookStep {
   readonly kind: string;
   /** For example `scale shop/web to 6`. */
   readonly text: string;
+  /** The workload on which the step acts, as `NAMESPACE/NAME`, if it names one. */
+  readonly of?: string;
   /** The step's `takes` begins here. */
   readonly startUs: Micros;
+  /** When the step acted, after its `takes`. It is undefined if the run ended first. */
+  readonly actedUs?: Micros;
   readonly endUs: Micros | null;
   /** Why the step could not work. No further step follows it. */
   readonly refusal?: CauseName;

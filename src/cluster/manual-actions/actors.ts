@@ -23,7 +23,7 @@ import type { Kubectl } from "./kubectl.js";
 import type { Monitoring } from "./monitoring.js";
 import type { NodeUpgrades } from "./node-upgrades.js";
 import { RunbookLog, type StepDone } from "./runbook-log.js";
-import { stepText } from "./step-text.js";
+import { stepText, stepWorkload } from "./step-text.js";
 import { NO_OBJECTS, Trigger, type Triggering } from "./triggers.js";
 
 /** The assumed refresh interval of a dashboard or an alert. */
@@ -149,6 +149,7 @@ export class Actors {
     log.beginStep(step.kind, text, sim.now);
     const perform = (): void => {
       observer.actor(actor.name, step.kind);
+      log.act(sim.now, stepWorkload(step));
       this.#perform(actor.name, step, triggering, (refusal) => {
         log.endStep(sim.now, refusal);
         if (refusal === undefined) this.#step(execution, nth + 1);

@@ -20,6 +20,11 @@ export class RunbookLog implements RunbookRun {
     this.steps.push({ kind, text, startUs, endUs: null });
   }
 
+  act(actedUs: Micros, of: string | undefined): void {
+    const step = this.steps.pop();
+    if (step !== undefined) this.steps.push({ ...step, actedUs, ...(of !== undefined && { of }) });
+  }
+
   endStep(endUs: Micros, refusal?: CauseName): void {
     const step = this.steps.pop();
     if (step !== undefined) this.steps.push({ ...step, endUs, ...(refusal && { refusal }) });

@@ -1,6 +1,7 @@
 /** Describes the steps of runbooks in a few words, which complete "time to ...". */
 import { unreachable } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { countText, listText, nameText } from "../../base/words.js";
 import type { Topology } from "../../topology/topology.js";
 import type { ActorStep, AwaitedState } from "../model/manual-actions.js";
@@ -70,6 +71,12 @@ export function stepText(step: ActorStep, { topology, controlPlane }: Model): st
     default:
       return unreachable(step);
   }
+}
+
+/** Returns the workload that a step names, as `NAMESPACE/NAME`. */
+export function stepWorkload(step: ActorStep): string | undefined {
+  if ("namespace" in step) return `${step.namespace}/${step.name}`;
+  return "of" in step && step.of?.startsWith("pod/") === false ? qualifiedName(step.of) : undefined;
 }
 
 /** Returns the name of the site that consists of exactly these centres, or else the centres' names. */

@@ -36,6 +36,7 @@ import type { SuccessRates } from "./recorder-users.js";
 import { RecoveryTracker } from "./recovery.js";
 import { RecoveryCauses } from "./recovery-causes.js";
 import { recoveryMetrics } from "./recovery-time.js";
+import { RemainingCapacities } from "./remaining-capacity.js";
 import { workloadNameOf } from "./shortfall.js";
 import { SplitBrains } from "./split-brains.js";
 import { Usage } from "./usage.js";
@@ -60,6 +61,7 @@ export class ClusterRecorder implements Observer {
   readonly #usage: Usage;
   readonly #recovery: RecoveryTracker;
   readonly #causes: RecoveryCauses;
+  readonly #capacities: RemainingCapacities;
   readonly #conditions: Conditions;
   readonly #losses: PodLosses;
   readonly #splitBrains = new SplitBrains();
@@ -94,6 +96,9 @@ export class ClusterRecorder implements Observer {
     this.#usage = new Usage(model, this.#users.services);
     this.#recovery = new RecoveryTracker(model, store, this.#users.workloads);
     this.#causes = new RecoveryCauses(store);
+    this.#capacities = new RemainingCapacities(model, store, this.#users.workloads, (node) =>
+      this.#recovery.isDown(node),
+    );
     this.#conditions = new Conditions(model, store, this.#recovery);
     this.#losses = losses;
     store.listen((change) => this.#onChange(change));
@@ -172,6 +177,7 @@ export class ClusterRecorder implements Observer {
       backends: this.#users.backends(),
       facts: {
         interventionsUs: this.#interventionsUs,
+        remainingCapacity: this.#capacities.results(),
         waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
       },
       failures,
@@ -250,6 +256,7 @@ export class ClusterRecorder implements Observer {
         break;
       case "nodeAdded":
         this.#usage.setNodePresent(this.#store.node(change.node), now, true);
+        this.#capacities.mayHaveGrown(now);
         break;
       case "replicaSet": {
         const { deployment, workload } = this.#store.replicaSet(change.replicaSet);
@@ -258,6 +265,7 @@ export class ClusterRecorder implements Observer {
       }
       case "workload":
         this.#recovery.demandChanged(now, workloadNameOf(this.#store, change));
+        this.#capacities.workloadChanged(workloadNameOf(this.#store, change), now);
         break;
       case "podNominated":
       case "podGates":
@@ -492,10 +500,12 @@ export class ClusterRecorder implements Observer {
     if (action === "begin") {
       const started = { failure, occurrence, targets, repairDueUs };
       this.#recovery.begin(started, now, this.#store.livePods, this.#leaders);
+      this.#capacities.begin(failure, occurrence, targets, now);
       this.#conditions.failureBegan();
       this.#losses.failureBegan(failure, occurrence, targets);
     } else {
       this.#recovery.end(failure, occurrence, now);
+      this.#capacities.end(failure, occurrence);
       this.#losses.failures.end(failure, occurrence);
     }
     this.#log.failure(action, failure, occurrence, now);

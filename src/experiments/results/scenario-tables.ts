@@ -1,5 +1,5 @@
 /** The result tables of a scenario. docs/reference/output-files.md explains every column. */
-import type { StageSpan } from "../../base/metrics/recovery-breakdown.js";
+import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import { isAudited } from "../../cluster/isolation/is-audited.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -21,6 +21,7 @@ import { ISOLATION_FILES, isolationTables } from "./isolation-tables.js";
 import { byRuns, type WritableRun } from "./run-table.js";
 
 export const QUEUES_FILE = "queues.csv";
+export const RUNBOOKS_FILE = "runbooks.csv";
 export const EVENTS_FILE = "events.csv";
 
 /** The files of {@link tablesOf}, as far as they can be known before the runs. */
@@ -30,6 +31,7 @@ export function scenarioTableNames({ model, policies, eventsOf }: ScenarioModel)
     ...["replications.csv", "summary.csv", "comparison.csv", "failures.csv", "ledgers.csv"],
     ...["conditions.csv", "causes.csv", "pods.csv", "nodes.csv", "timeseries.csv"],
     ...(isAudited(model) ? ISOLATION_FILES : []),
+    ...(model.actors.length > 0 ? [RUNBOOKS_FILE] : []),
     ...(hasQueues ? [QUEUES_FILE] : []),
     ...(eventsOf === undefined ? [] : [EVENTS_FILE]),
   ];
@@ -56,6 +58,7 @@ export function runTablesOf(replications: readonly WritableRun[], events: boolea
     nodesTable(replications),
     timeseriesTable(replications),
     ...isolationTables(replications),
+    ...runbookTables(replications),
     ...queueTables(replications),
     ...(events ? [eventsTable(replications)] : []),
   ];
@@ -148,20 +151,62 @@ function breakdownsTable(replications: readonly WritableRun[]): Table {
       "fromSeconds",
       "toSeconds",
       "seconds",
+      "runbook",
+      "step",
     ],
     rowsOf: (run) =>
       run.failures.flatMap(({ failure, workload, users = [], capacity }) => {
-        const rows = (breakdown: string, spans: readonly StageSpan[]): TableCell[][] =>
-          spans.map(({ stage, fromUs, toUs }) => [
+        const rows = (
+          breakdown: string,
+          spans: readonly (StageSpan & Omit<UserSpan, "stage">)[],
+        ): TableCell[][] =>
+          spans.map(({ stage, fromUs, toUs, runbook = null, step = null }) => [
             failure,
             workload,
             breakdown,
             stage,
             ...[fromUs, toUs, toUs - fromUs].map(seconds),
+            runbook,
+            step,
           ]);
         return [...rows("users", users), ...rows("capacity", capacity?.spans ?? [])];
       }),
   });
+}
+
+/** Builds runbooks.csv. Each execution has a row for its trigger, one for its reaction time and one for each step. */
+function runbookTables(replications: readonly WritableRun[]): Table[] {
+  if (!replications.some(({ runbooks }) => runbooks !== undefined)) return [];
+  return [
+    byRuns(replications, {
+      file: RUNBOOKS_FILE,
+      header: [
+        "policy",
+        "replication",
+        "runbook",
+        "execution",
+        "kind",
+        "step",
+        "fromSeconds",
+        "untilSeconds",
+        "refusal",
+      ],
+      rowsOf: ({ runbooks = [] }) =>
+        runbooks.flatMap(({ actor, sinceUs, triggeredUs, steps, endUs }, execution) => [
+          [actor, execution, "when", null, seconds(sinceUs), seconds(triggeredUs), null],
+          [actor, execution, "after", null, seconds(triggeredUs), seconds(steps[0]?.startUs ?? endUs), null],
+          ...steps.map(({ kind, text, startUs, endUs: untilUs, refusal = null }) => [
+            actor,
+            execution,
+            kind,
+            text,
+            seconds(startUs),
+            seconds(untilUs),
+            refusal,
+          ]),
+        ]),
+    }),
+  ];
 }
 
 function conditionsTable(replications: readonly WritableRun[]): Table {

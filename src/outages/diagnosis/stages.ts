@@ -18,6 +18,7 @@ import type { DiagnosedRun, Period } from "./types.js";
 /** Each stage with the event that ends it. */
 export const OUTAGE_STAGES = {
   ...USER_STAGES,
+  step: "the runbook's steps are done",
   restarted: "the provider restarts the node",
   terminated: "the provider terminates the node",
   tainted: "the lost nodes get the NoExecute taint",

@@ -11,6 +11,7 @@ import {
   hiddenText,
   horizonText,
   lostWritesCell,
+  markText,
   quorumCell,
   RESULT_HEALTH,
   resultCell,
@@ -107,6 +108,7 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
       ...(shown.some(({ members }) => members.length > 1)
         ? ["A row with a count has the worst values of its failures."]
         : []),
+      markText(outcomes.flatMap(({ outcome }) => [outcome, ...outcome.rows])),
       ...notesOf(outcomes.flatMap(({ outcome }) => outcome.rows)),
       horizonText(outcomes.map(({ outcome }) => outcome)),
     ].filter(Boolean),
@@ -182,7 +184,9 @@ function etcdCell(outcome: FailureOutcome): RecoveryCell {
 /** Meeting objectives that the user did not choose is no pass. */
 function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
   if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
-  return { text: resultCell(row), health: row.isUndecided ? "unknown" : RESULT_HEALTH[row.result] };
+  const text = resultCell(row);
+  if (text.endsWith("*")) return { text, health: "degraded" };
+  return { text, health: row.isUndecided ? "unknown" : RESULT_HEALTH[row.result] };
 }
 
 function yearlyText(tables: readonly RecoveryTable[]): string {

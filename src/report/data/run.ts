@@ -2,6 +2,7 @@
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
+import { disasterCaveats } from "../disaster-text.js";
 import { measuredText, type ReportInput } from "../report-input.js";
 import type { Highlight } from "../summary/facts/fact.js";
 import { dividedAssumptions, proseOf, unstated } from "../summary/prose.js";
@@ -13,6 +14,7 @@ import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Cause, causesOf } from "./run-causes.js";
+import { type Course, coursesOf, courseTexts } from "./run-courses.js";
 import { type FailureResults, resultsByFailure } from "./run-failures.js";
 import { highlightsOf } from "./run-highlights.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
@@ -24,6 +26,7 @@ export interface RunReport extends ReportBase {
   /** The assumptions on which the verdict rests, or "". */
   readonly deciding: string;
   readonly recovery: RecoveryData | null;
+  readonly courses: readonly Course[];
   readonly advice: Advice;
   readonly screen: RunScreenData;
   readonly sections: RunSectionsData;
@@ -83,19 +86,23 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const { sentences, notes } = summary.opening;
   const caveats = unmodelledSentences(summary.unmodelled ?? []);
   const { incident, findings } = unstated(summary);
+  const courses = coursesOf(summary.recovery?.failures ?? []);
   return {
     kind: "run",
     name: input.name,
     verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...caveats].join(" ") },
-    deciding: dividedAssumptions(summary).deciding.join(" "),
+    deciding: [...disasterCaveats(summary), ...dividedAssumptions(summary).deciding].join(" "),
     text: [
       ...summary.verdict.sentences.slice(sentences.length),
+      ...disasterCaveats(summary),
       ...recoveryTexts(recovery),
+      ...courses.slice(0, 1).flatMap(courseTexts),
       ...paragraphs.slice(1),
       ...items,
       ...summary.objectives.map(({ text }) => `Objective ${text}`),
     ],
     recovery,
+    courses,
     advice: adviceOf(summary, byFailure),
     screen: runScreenOf(parts, byFailure),
     sections: {

@@ -4,6 +4,7 @@ import {
   type CapacityStage,
   type StageSpan,
   USER_STAGES,
+  type UserSpan,
   type UserStage,
 } from "../../base/metrics/recovery-breakdown.js";
 import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.js";
@@ -17,6 +18,9 @@ import type { Lane, Segment, StageGroup } from "./timeline-types.js";
 const STAGE_LABELS: Readonly<Record<UserStage | CapacityStage, readonly [string, StageGroup]>> = {
   repaired: ["wait for repair", "repair"],
   shifted: ["manual traffic shift", "repair"],
+  triggered: ["wait for the trigger", "detect"],
+  reacted: ["decision", "evict"],
+  step: ["runbook step", "repair"],
   notNeeded: ["scale-down", "repair"],
   controlPlane: ["wait for leaders", "elect"],
   failover: ["application failover", "elect"],
@@ -49,12 +53,13 @@ const REPEATED_LABELS: Readonly<Partial<Record<UserStage | CapacityStage, string
 
 /** Labels the span at `index`. */
 export function stageLabel(
-  spans: readonly StageSpan<UserStage | CapacityStage>[],
+  spans: readonly (StageSpan<UserStage | CapacityStage> & Pick<UserSpan, "step">)[],
   index: number,
 ): readonly [string, StageGroup] {
   const stage = spans[index]?.stage ?? "controlPlane";
   const [label, group] = STAGE_LABELS[stage];
-  return [(spans[index - 1]?.stage === stage ? REPEATED_LABELS[stage] : undefined) ?? label, group];
+  const repeated = spans[index - 1]?.stage === stage ? REPEATED_LABELS[stage] : undefined;
+  return [spans[index]?.step ?? repeated ?? label, group];
 }
 
 /**

@@ -79,10 +79,11 @@ function valueText({ objective, value, worst, unit }: EvaluatedObjective, needsR
       amount,
       unit,
     );
+  if (needsRepair && objective.metric === "rto" && worst !== null) return "until repair";
   if (value === null) {
     if (DATA_METRICS.includes(objective.metric)) return "everything (no copy is left)";
     if (worst === null) return "unknown (a run ended first)";
-    return needsRepair && objective.metric === "rto" ? "until repair" : `unknown after ${text(worst.value)}`;
+    return `unknown after ${text(worst.value)}`;
   }
   if (worst === null || text(worst.value) === text(value)) return text(value);
   const { runsFraction } = objective;

@@ -110,9 +110,13 @@ function resultOf(
       ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
   const fails = missed.length > 0 || worst.sharedWith !== undefined;
   const isOpen = fails && missed.every((one) => isUndecided([one], outcomeOf(one)?.course));
-  const unrecovered =
-    outcomeOf(worst)?.rows.filter((row) => row.rto?.censored && row.missed.includes("rto")) ?? [];
-  const needsRepair = unrecovered.length > 0 && unrecovered.every(({ rto }) => rto?.course === "untilRepair");
+  const outages =
+    outcomeOf(worst)?.rows.flatMap(({ rto, missed }) => (missed.includes("rto") && rto) || []) ?? [];
+  // The worst verdict is about an outage that did not end, or else about the longest one.
+  const deciding = outages.some(({ censored }) => censored)
+    ? outages.filter(({ censored }) => censored)
+    : outages.toSorted((a, b) => b.value - a.value).slice(0, 1);
+  const needsRepair = deciding.length > 0 && deciding.every(({ course }) => course === "untilRepair");
   const words = {
     worst,
     group,

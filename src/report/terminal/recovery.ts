@@ -12,6 +12,7 @@ import {
   horizonText,
   lostWritesCell,
   manualActionCell,
+  markText,
   NOT_MEASURED,
   quorumCell,
   resultCell,
@@ -83,6 +84,7 @@ export function recoverySection(
     objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
   const result = hasObjectives ? [RESULT] : [];
   const scope = [
+    markText(failures.flatMap((outcome) => (failures.length > 1 && !showAll ? outcome : outcome.rows))),
     horizonText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "",

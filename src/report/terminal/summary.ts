@@ -7,6 +7,8 @@ import { SECOND } from "../../base/units/time.js";
 import { capitalised, nameText } from "../../base/words.js";
 import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import type { RankedCause } from "../causes.js";
+import { withCourses } from "../course-text.js";
+import { disasterCaveats } from "../disaster-text.js";
 import { wasTriedInVain } from "../improvement-text.js";
 import { rankingTable } from "../ranking-table.js";
 import { yearlySentences } from "../recovery-text.js";
@@ -28,6 +30,7 @@ import {
 import { isHarmed, REQUEST_METRICS } from "../summary/services.js";
 import type { Headline, ObjectiveResult, Opening, Status, Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
+import { courseParagraphs } from "./course.js";
 import { improvementLines } from "./improvements.js";
 import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
@@ -68,6 +71,7 @@ export function summaryParagraphs(
   const table = summary.worseRecovery ?? summary.recovery;
   const recovery = recoverySection(table, summary, width, showAll);
   const yearly = table === null ? [] : yearlySentences(table);
+  const hasCourse = withCourses(table?.failures ?? []).length > 0;
   const hasTable = recovery.length > 0 || rankings.length > 0;
   // The table of several failures is the answer. What concerns only the worst of them is kept short.
   const isBrief = !showAll && recovery.length > 0 && table !== null && table.failures.length > 1;
@@ -84,7 +88,7 @@ export function summaryParagraphs(
   const { sentences, notes } = fittingOpening(summary, width);
   const caveats = [
     [whole(0, showAll ? [] : prose(unmodelledSentences(summary.unmodelled ?? [])))],
-    [whole(0, prose(deciding))],
+    [whole(0, prose([...disasterCaveats(summary), ...deciding]))],
   ];
   // The tables and causes of the baseline would distract from the choice.
   if (summary.choice !== undefined && !showAll) {
@@ -100,13 +104,15 @@ export function summaryParagraphs(
       [assumptionSection(assumptions, line, false)],
     ];
   }
+  // The timeline tells the course of the outage better than the sentences about it.
+  const isTold = hasCourse && !showAll;
   const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
   const findings = summary.facts.filter(
     ({ isFinding, isStated, warns }) =>
-      isFinding && !isStated && (!isBrief || (warns && verdict.status === "warn")),
+      isFinding && !isStated && (!(isBrief || isTold) || (warns && verdict.status === "warn")),
   );
   // A note can be the reason for a WARN. Otherwise the causes of several failures matter more.
-  const areNotesLast = isBrief && verdict.status !== "warn";
+  const areNotesLast = (isBrief || isTold) && verdict.status !== "warn";
   const noted = showAll
     ? []
     : growing(areNotesLast ? [2] : RANKS.notes, notes.length, false, (count) => prose(notes.slice(0, count)));
@@ -117,6 +123,7 @@ export function summaryParagraphs(
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
+    ...courseParagraphs(table?.failures ?? [], line, showAll),
     [areNotesLast ? [] : noted],
     [whole(hasTable ? 9 : 1, services)],
     [
@@ -135,7 +142,9 @@ export function summaryParagraphs(
     ...findings
       .slice(0, showAll ? undefined : RANKS.findings.length)
       .map((finding, index) => [whole(RANKS.findings[index] ?? 0, prose(finding.sentences))]),
-    isBrief && summary.worstRun?.stages.length === 0 ? [] : worstRunSections(summary, width, program),
+    isTold || (isBrief && summary.worstRun?.stages.length === 0)
+      ? []
+      : worstRunSections(summary, width, program),
     [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
     objectiveSections(summary, line, showAll, isBrief),
     [growing(RANKS.yearly, yearly.length, showAll, (count) => prose(yearly.slice(0, count)))],

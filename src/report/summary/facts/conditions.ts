@@ -10,7 +10,14 @@ import {
 } from "../../condition-sentences.js";
 import { incidentSentence, incidentsOf } from "../../incidents.js";
 import type { Spread } from "../types.js";
-import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
+import {
+  durationNumber,
+  type Fact,
+  type FactNumber,
+  type FactSources,
+  outcomeIn,
+  worstNumber,
+} from "./fact.js";
 
 interface Topic {
   matches(row: ConditionRow, sources: FactSources): boolean;
@@ -40,7 +47,8 @@ export function conditionFacts(sources: FactSources): Fact[] {
   );
   return conditions.flatMap((condition): Fact[] => {
     const { row, subjects, sentences } = condition;
-    const warns = row.condition === "unanswered" || isJobFailure(row) || isStuck(row);
+    const warns =
+      row.condition === "unanswered" || row.condition === "stepRefused" || isJobFailure(row) || isStuck(row);
     const fact = leading.get(condition)?.fact(sources) ?? { severity: "detail" };
     const root = pendingRootSentence(condition);
     return [
@@ -161,7 +169,11 @@ const LONG_LEADERLESS_SECONDS = 10;
 function leaderlessFact(sources: FactSources): Fact {
   const periods = longestPeriods(sources, isLeaderless);
   if (periods === null || periods.worst.value < LONG_LEADERLESS_SECONDS) return { severity: "result" };
-  const number = { ...worstNumber("etcd without a leader", periods, "s"), health: "down" } as const;
+  const course = outcomeIn(sources)?.quorums.find(({ of }) => of === "etcd")?.lostFor.course;
+  const number = {
+    ...durationNumber("etcd without a leader", periods, periods.worst.censored ? course : undefined),
+    health: "down",
+  } as const;
   return { severity: "result", isEssential: true, number };
 }
 

@@ -1,5 +1,6 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
-import type { RecoveryTable } from "../../../outages/types.js";
+import { secondsText } from "../../../base/units/duration-text.js";
+import type { Course, FailureOutcome, RecoveryTable } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";
@@ -102,6 +103,23 @@ export function worstNumber(
     ...number,
     notes: [text === usual ? `worst of ${runs} runs` : `worst of ${runs}, median ${usual}`],
   };
+}
+
+/** Like {@link worstNumber}, for a harm with this course. The length of the run or of the repair is no result. */
+export function durationNumber(label: string, spread: Spread, course: Course | undefined): FactNumber {
+  const { worst, median } = spread;
+  if (course !== "untilRepair" && !worst.censored) return worstNumber(label, spread, "s");
+  const number = worstNumber(label, { ...spread, median: median.censored ? worst : median }, "s");
+  if (course === "untilRepair") return { ...number, text: "until repair" };
+  return { ...number, text: "unknown", notes: [`after ${secondsText(worst.value)}`, ...number.notes] };
+}
+
+/** Returns the outcome of the failure that the runs have, or else of the one that is named. */
+export function outcomeIn(
+  { input, recovery }: FactSources,
+  name = input.failure,
+): FailureOutcome | undefined {
+  return recovery?.failures.find(({ failure }) => failure === (name ?? failure));
 }
 
 const ROWS_MAX = 4;

@@ -3,17 +3,26 @@
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../../base/metrics/ranking.js";
-import { durationText, secondsText } from "../../../base/units/duration-text.js";
+import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
 import { importantStoreFirst } from "../../../outages/recovery-table.js";
+import type { Course } from "../../../outages/types.js";
 import { type EvaluatedObjective, measuredText } from "../../report-input.js";
 import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed, REQUEST_METRICS } from "../services.js";
 import { metricPhrase, metricTitle, metricTitleParts, runValueText } from "../spread.js";
 import type { KeyNumber, Spread } from "../types.js";
-import { type Fact, type FactNumber, type FactSources, type Severity, worstNumber } from "./fact.js";
+import {
+  durationNumber,
+  type Fact,
+  type FactNumber,
+  type FactSources,
+  outcomeIn,
+  type Severity,
+  worstNumber,
+} from "./fact.js";
 import { replicaRecovery } from "./recovery.js";
 
 export function askedMetricFacts(sources: FactSources): Fact[] {
@@ -172,7 +181,8 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
   const number = {
     ...value,
     ...(isTotalLoss && { text: "all" }),
-    ...unendedOutage(sources, metric, value),
+    ...((name === "rto" || name === "fullCapacity") &&
+      durationNumber(label, spread, courseOf(sources, metric))),
     ...titleOf(sources, metric, label),
   };
   return [
@@ -198,18 +208,16 @@ function spreadFor(
   return spread && { ...spread, failure };
 }
 
-/** The length of the run is no recovery time. */
-function unendedOutage(
-  { recovery }: FactSources,
-  { metric, worst, failure: own }: KeyNumber,
-  { notes }: Pick<FactNumber, "notes">,
-): Partial<FactNumber> {
-  if (metric !== "rto" || !worst.censored) return {};
-  const outcome = recovery?.failures.find(({ failure }) => failure === (own ?? failure));
-  const isKnown = outcome?.rows.every(({ rto }) => rto?.course !== "unknown") === true;
-  return isKnown
-    ? { text: "until repair" }
-    : { text: "unknown", notes: [`after ${secondsText(worst.value)}`, ...notes] };
+/** Returns the course that the recovery table has for the worst value of a recovery time. */
+function courseOf(sources: FactSources, { metric, of, worst, failure }: KeyNumber): Course | undefined {
+  const outcome = outcomeIn(sources, failure);
+  if (outcome === undefined) return undefined;
+  if (metric === "fullCapacity") return worst.censored ? outcome.capacity.course : undefined;
+  if (worst.censored)
+    return outcome.rows.some(({ rto }) => rto?.course === "unknown") ? "unknown" : "untilRepair";
+  const backends = sources.results.run(worst.replication)?.backends ?? {};
+  return outcome.rows.find((row) => backends[row.of]?.includes(of) && row.rto?.value === worst.value)?.rto
+    ?.course;
 }
 
 function titleOf(

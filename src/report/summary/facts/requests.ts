@@ -11,10 +11,12 @@ import { isHarmed, isUnrecovered, serviceState } from "../services.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { ServiceRow } from "../types.js";
 import {
+  durationNumber,
   type Fact,
   type FactNumber,
   type FactSources,
   type HighlightRow,
+  outcomeIn,
   rowsFact,
   type Severity,
   titleFor,
@@ -58,7 +60,8 @@ function asksForSuccessRate(sources: FactSources, service: ServiceRow): boolean 
 }
 
 /** The time for which an entry point lost requests, if that is one of the main causes. */
-export function entryPointFacts({ results, causes }: FactSources): Fact[] {
+export function entryPointFacts(sources: FactSources): Fact[] {
+  const { results, causes } = sources;
   const [of] = causes.find(({ kind, matters }) => kind === "entryPoint" && matters)?.objects ?? [];
   if (of === undefined) return [];
   const values = results.runs.map((run) => {
@@ -71,11 +74,12 @@ export function entryPointFacts({ results, causes }: FactSources): Fact[] {
   });
   const spread = results.spreadOf(values, "lower");
   if (spread === null) return [];
+  const course = spread.worst.censored ? outcomeIn(sources)?.rto?.course : undefined;
   return [
     {
       severity: "answer",
       of,
-      number: { ...worstNumber("Entry point outage", spread, "s"), subject: nameText(of) },
+      number: { ...durationNumber("Entry point outage", spread, course), subject: nameText(of) },
     },
   ];
 }

@@ -4,10 +4,12 @@ import { useState } from "preact/hooks";
 import type { Advice } from "../../data/advice.js";
 import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
 import type { VerdictData } from "../../data/report.js";
+import type { Course } from "../../data/run-courses.js";
 import { Badge, HealthIcon } from "../common/badge.js";
 import { Card } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { Verdict } from "../verdict/verdict.js";
+import { CourseCard } from "./course.js";
 
 interface TableProps {
   /** Returns the function that replays a row's failure, or undefined if the page has no such run. */
@@ -18,10 +20,11 @@ interface OpeningProps extends TableProps {
   readonly verdict: VerdictData;
   readonly deciding?: string;
   readonly recovery: RecoveryData | null;
+  readonly course?: Course | undefined;
   readonly advice?: Advice;
 }
 
-export function Opening({ verdict, deciding, recovery, advice, replayOf }: OpeningProps) {
+export function Opening({ verdict, deciding, recovery, course, advice, replayOf }: OpeningProps) {
   // The table of one failure leaves room for the map, whose side panel then has the advice.
   const [first, second = first, third] = recovery?.failures ?? [];
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
@@ -31,6 +34,7 @@ export function Opening({ verdict, deciding, recovery, advice, replayOf }: Openi
       {recovery && (
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
+          {course && <CourseCard {...course} />}
           {advice && (advice.isTried || advice.items.length > 0) && <AdviceCard {...advice} />}
           {verdict.assumptions.length > 0 && (
             <p class="card opening-assumptions">

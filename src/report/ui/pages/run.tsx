@@ -17,7 +17,7 @@ interface RunPageProps {
 }
 
 export function RunPage({
-  data: { name, verdict, deciding, recovery, advice, screen, sections },
+  data: { name, verdict, deciding, recovery, courses, advice, screen, sections },
   controls,
 }: RunPageProps) {
   const [run, setRun] = useState(screen.runs[0]);
@@ -27,6 +27,8 @@ export function RunPage({
     return worst && (() => setRun(worst));
   };
   const details = detailsUnder(sections, run?.failure);
+  const course =
+    courses.find(({ failure }) => failure === run?.failure && run !== screen.runs[0]) ?? courses[0];
   return (
     <Page
       name={name}
@@ -46,7 +48,7 @@ export function RunPage({
       }
     >
       <RunScreen
-        verdict={<Opening {...{ verdict, deciding, recovery, advice, replayOf }} />}
+        verdict={<Opening {...{ verdict, deciding, recovery, course, advice, replayOf }} />}
         data={screen}
         details={details}
         run={run}

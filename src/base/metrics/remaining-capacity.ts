@@ -1,0 +1,33 @@
+/** How much of what the workloads requested before the loss of a centre or site fits on the remaining nodes. */
+import type { Micros } from "../units/time.js";
+
+/** The resource and the nodes that hold the smallest fraction of what is requested of them. */
+export interface Bottleneck {
+  readonly resource: "cpu" | "memory";
+  /** In cores or bytes. */
+  readonly requested: number;
+  readonly available: number;
+  /** The workloads that can use only these nodes. */
+  readonly workloads: readonly string[];
+}
+
+export interface CapacityFit {
+  /** It is null if no workload that lost pods can use a remaining node, or if none of them has requests. */
+  readonly bottleneck: Bottleneck | null;
+  /** The workloads that lost pods and can use no remaining node. They are not part of the bottleneck. */
+  readonly withoutNodes: readonly string[];
+}
+
+export interface RemainingCapacity {
+  /** The time of the failure. */
+  readonly atUs: Micros;
+  /** The first entry is that of the failure, and each further one a change before the repair. */
+  readonly fits: readonly (CapacityFit & { readonly fromUs: Micros })[];
+  /** The workloads that requests need and that have no cost in `spec.load`, so that one pod serves any load. */
+  readonly unlimited: readonly string[];
+}
+
+/** From 0 to 1. */
+export function fittingFraction(bottleneck: Bottleneck | null): number {
+  return bottleneck === null ? 1 : Math.min(1, bottleneck.available / bottleneck.requested);
+}

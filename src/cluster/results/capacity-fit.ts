@@ -1,0 +1,74 @@
+/**
+ * Compares the requests of workloads with the nodes that they can use.
+ *
+ * Nodes that only some workloads can use must not be added to the others. So the nodes of each workload are compared
+ * with all workloads that are confined to them, and all usable nodes with all workloads. The result is an upper bound,
+ * because it ignores that a pod must fit on one node, and the rules between pods.
+ */
+import type { Bottleneck, CapacityFit } from "../../base/metrics/remaining-capacity.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { PodSpec } from "../../kube/api/pods.js";
+import { untoleratedTaints } from "../../kube/api/tolerations.js";
+import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
+import type { TopologyNode } from "../../topology/topology.js";
+
+/** In millicores and bytes. */
+export type Amounts = Readonly<Record<Bottleneck["resource"], number>>;
+
+export interface Demand {
+  readonly workload: string;
+  readonly spec: Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
+  /** The total of its pods. */
+  readonly requests: Amounts;
+}
+
+export interface FreeNode extends Pick<TopologyNode, "name" | "labels" | "taints"> {
+  readonly free: Amounts;
+}
+
+export function capacityFit(demands: readonly Demand[], nodes: readonly FreeNode[]): CapacityFit {
+  const alike = groupedBy(demands, ({ spec }) =>
+    JSON.stringify([spec.nodeSelector, spec.affinity?.nodeAffinity?.required, spec.tolerations]),
+  );
+  const groups = Array.from(alike.values(), (own) => ({ own, usable: usableNodes(own, nodes) }));
+  const placeable = groups.filter(({ usable }) => usable.length > 0);
+  const pools = [...placeable.map(({ usable }) => usable), placeable.flatMap(({ usable }) => usable)];
+  const bottlenecks = pools.flatMap((pool) => {
+    const members = new Set(pool);
+    const confined = placeable.filter(({ usable }) => usable.every((node) => members.has(node)));
+    return bottlenecksOf(
+      confined.flatMap(({ own }) => own),
+      [...members],
+    );
+  });
+  const [bottleneck = null] = bottlenecks.sort(
+    (a, b) => a.available / a.requested - b.available / b.requested,
+  );
+  return {
+    bottleneck,
+    withoutNodes: workloadsOf(groups.flatMap(({ own, usable }) => (usable.length === 0 ? own : []))),
+  };
+}
+
+/** The demands have the same rules. */
+function usableNodes([first]: readonly Demand[], nodes: readonly FreeNode[]): FreeNode[] {
+  if (first === undefined) return [];
+  const { nodeSelector, affinity, tolerations } = first.spec;
+  const matches = compileRequiredNodeAffinity(nodeSelector, affinity?.nodeAffinity);
+  return nodes.filter(
+    (node) => (matches?.(node) ?? true) && untoleratedTaints(tolerations, node.taints).length === 0,
+  );
+}
+
+function bottlenecksOf(demands: readonly Demand[], nodes: readonly FreeNode[]): Bottleneck[] {
+  return (["cpu", "memory"] as const).flatMap((resource) => {
+    const scale = resource === "cpu" ? 1000 : 1;
+    const requested = demands.reduce((sum, { requests }) => sum + requests[resource], 0) / scale;
+    const available = nodes.reduce((sum, { free }) => sum + Math.max(0, free[resource]), 0) / scale;
+    return requested === 0 ? [] : { resource, requested, available, workloads: workloadsOf(demands) };
+  });
+}
+
+function workloadsOf(demands: readonly Demand[]): string[] {
+  return [...new Set(demands.map(({ workload }) => workload))];
+}

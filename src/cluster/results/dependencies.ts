@@ -1,0 +1,17 @@
+import type { Model } from "../model/model.js";
+import { workloadsBehind } from "../requests/workload-replicas.js";
+import type { ClusterStore } from "../store/store.js";
+
+/** Returns the workloads, and all those that they call directly or through others. */
+export function withCallees(model: Model, store: ClusterStore, workloads: readonly string[]): Set<string> {
+  const found = new Set(workloads);
+  // The loop also visits the entries that it adds.
+  for (const workload of found) {
+    for (const { from, namespace, service } of model.discovery?.calls ?? []) {
+      if (from !== workload) continue;
+      const callee = store.services.find((one) => one.namespace === namespace && one.name === service);
+      for (const one of callee === undefined ? [] : workloadsBehind(store, callee.id)) found.add(one);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,160 @@
+/**
+ * Follows how much of the load the remaining nodes can hold after the loss of a centre or site.
+ *
+ * The load is what the workloads that lost pods requested just before the failure. The pods of other workloads, and
+ * those of DaemonSets, keep their share of the remaining nodes. So do the members of a replicated application, whose
+ * lost members were copies and need no place to carry the load. A pod with a lower priority than all that serve requests
+ * can be preempted, and counts for nothing.
+ */
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Micros } from "../../base/units/time.js";
+import type { PodSpec } from "../../kube/api/pods.js";
+import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
+import { isActive } from "../controllers/pods.js";
+import { nodesOf } from "../failures/failure-targets.js";
+import type { Model } from "../model/model.js";
+import { scalableWorkloads } from "../requests/workload-replicas.js";
+import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import { type Amounts, capacityFit, type Demand, type FreeNode } from "./capacity-fit.js";
+import { withCallees } from "./dependencies.js";
+
+interface Loss extends RemainingCapacity {
+  readonly fits: RemainingCapacity["fits"][number][];
+  readonly lostNodes: ReadonlySet<number>;
+  readonly demands: readonly Demand[];
+  readonly needed: ReadonlySet<string>;
+  readonly priorityMin: number;
+}
+
+export class RemainingCapacities {
+  readonly #model: Model;
+  readonly #store: ClusterStore;
+  readonly #trafficWorkloads: readonly string[];
+  readonly #isDown: (node: number) => boolean;
+  readonly #losses: Loss[] = [];
+  /** The losses that are not repaired, by failure and occurrence. */
+  readonly #open = new Map<string, Loss>();
+  readonly #requests = new Map<PodSpec, Amounts>();
+
+  constructor(
+    model: Model,
+    store: ClusterStore,
+    trafficWorkloads: readonly string[],
+    isDown: (node: number) => boolean,
+  ) {
+    this.#model = model;
+    this.#store = store;
+    this.#trafficWorkloads = trafficWorkloads;
+    this.#isDown = isDown;
+  }
+
+  begin(failure: number, occurrence: number, targets: readonly FailureTarget[], now: Micros): void {
+    const { failures, topology, load, applications = [] } = this.#model;
+    const kind = failures[failure]?.kind;
+    if (kind === undefined || !hasTrait(kind, "disruptsPods") || this.#trafficWorkloads.length === 0) return;
+    if (!targets.some((target) => target.kind === "centre" || target.kind === "site")) return;
+    const lostNodes = new Set(targets.flatMap((target) => nodesOf(topology, target)));
+    const needed = withCallees(this.#model, this.#store, this.#trafficWorkloads);
+    const pods = [...this.#store.livePods].filter((pod) => pod.node >= 0 && isActive(pod));
+    const priorityMin = pods.reduce(
+      (min, pod) => (needed.has(pod.workload) ? Math.min(min, priorityOf(pod)) : min),
+      Infinity,
+    );
+    const replicas = pods.filter(
+      (pod) =>
+        (pod.owner.kind === "ReplicaSet" || pod.owner.kind === "StatefulSet") &&
+        priorityOf(pod) >= priorityMin,
+    );
+    const members = new Set(applications.flatMap((one) => one.members.map(({ workload }) => workload)));
+    const demands = [...groupedBy(replicas, ({ workload }) => workload)]
+      .filter(([workload, own]) => !members.has(workload) && own.some(({ node }) => lostNodes.has(node)))
+      .flatMap(([workload, own]) =>
+        Array.from(
+          groupedBy(own, ({ template }) => template.spec),
+          ([spec, alike]) => ({ workload, spec, requests: this.#totalOf(alike) }),
+        ),
+      );
+    if (demands.length === 0) return;
+    const unlimited = [...needed].filter((workload) => load?.costs.has(workload) !== true);
+    const loss = { atUs: now, fits: [], unlimited, lostNodes, demands, needed, priorityMin };
+    this.#losses.push(loss);
+    this.#open.set(`${failure}/${occurrence}`, loss);
+    this.#measure(loss, now);
+  }
+
+  end(failure: number, occurrence: number): void {
+    this.#open.delete(`${failure}/${occurrence}`);
+  }
+
+  /** A workload that is scaled to zero leaves its capacity to the others. */
+  workloadChanged(name: string, now: Micros): void {
+    if (this.#open.size > 0 && this.#stoppedWorkloads().includes(name)) this.mayHaveGrown(now);
+  }
+
+  mayHaveGrown(now: Micros): void {
+    for (const loss of this.#open.values()) {
+      const last = loss.fits.at(-1);
+      if (last && (fittingFraction(last.bottleneck) < 1 || last.withoutNodes.length > 0))
+        this.#measure(loss, now);
+    }
+  }
+
+  results(): RemainingCapacity[] {
+    return this.#losses.map(({ atUs, fits, unlimited }) => ({ atUs, fits: [...fits], unlimited }));
+  }
+
+  #measure(loss: Loss, now: Micros): void {
+    const stopped = new Set(this.#stoppedWorkloads().filter((workload) => !loss.needed.has(workload)));
+    const demands = loss.demands.filter(({ workload }) => !stopped.has(workload));
+    const ignored = new Set([...stopped, ...demands.map(({ workload }) => workload)]);
+    const nodes = this.#model.topology.nodes.flatMap(({ id, name, labels, allocatable }): FreeNode[] => {
+      const { exists, unschedulable, ownTaints, pods } = this.#store.node(id);
+      if (!exists || unschedulable || loss.lostNodes.has(id) || this.#isDown(id)) return [];
+      const taken = this.#totalOf(
+        [...pods].filter(
+          (pod) => isActive(pod) && !ignored.has(pod.workload) && priorityOf(pod) >= loss.priorityMin,
+        ),
+      );
+      const left = (resource: keyof Amounts): number =>
+        amountOf(resource, allocatable[resource] ?? 0n) - taken[resource];
+      return [{ name, labels, taints: ownTaints, free: { cpu: left("cpu"), memory: left("memory") } }];
+    });
+    const fit = { ...capacityFit(demands, nodes), fromUs: now };
+    const last = loss.fits.at(-1);
+    if (JSON.stringify({ ...last, fromUs: now }) !== JSON.stringify(fit)) loss.fits.push(fit);
+  }
+
+  #stoppedWorkloads(): string[] {
+    return scalableWorkloads(this.#store).flatMap(({ workload, replicas }) =>
+      replicas === 0 ? workload : [],
+    );
+  }
+
+  #totalOf(pods: readonly PodRecord[]): Amounts {
+    const total = { cpu: 0, memory: 0 };
+    for (const { template } of pods) {
+      const { cpu, memory } = this.#requestsOf(template.spec);
+      total.cpu += cpu;
+      total.memory += memory;
+    }
+    return total;
+  }
+
+  #requestsOf(spec: PodSpec): Amounts {
+    let amounts = this.#requests.get(spec);
+    if (amounts === undefined) {
+      const { effective } = podRequestsOf(spec);
+      amounts = { cpu: roundedAmount(effective, "cpu"), memory: roundedAmount(effective, "memory") };
+      this.#requests.set(spec, amounts);
+    }
+    return amounts;
+  }
+}
+
+function priorityOf({ template }: PodRecord): number {
+  return template.spec.priority ?? 0;
+}

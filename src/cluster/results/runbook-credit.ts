@@ -1,0 +1,139 @@
+/**
+ * Decides whether a step of a runbook helped to end an outage.
+ *
+ * The cluster does not record why its state changed, and a step that happens during an outage need not have anything
+ * to do with it. A step therefore counts only if the Service was waiting for the kind of thing that the step provides,
+ * and that thing followed it at once.
+ */
+import type { CauseRow } from "../../base/metrics/causes.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { UserStage } from "../../base/metrics/recovery-breakdown.js";
+import type { PodRow } from "../../base/metrics/replication.js";
+import type { RunbookStep } from "../../base/metrics/runbooks.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+
+/** What is known about an outage that ended. */
+export interface OutageEvidence {
+  /** The stages by which the cluster recovered. */
+  readonly stages: readonly UserStage[];
+  /** The causes of the requests that failed. */
+  readonly causes: readonly CauseRow[];
+  /** The conditions of etcd, and of the workloads that the requests need. */
+  readonly conditions: readonly ConditionRow[];
+  /** The pods of those workloads that became Ready during the outage. */
+  readonly pods: readonly PodRow[];
+}
+
+/** A change reaches the proxies within this time. */
+const PROPAGATION_US = 5 * SECOND;
+/** An eviction can have to wait for the election of a controller manager, and for its first pass over the nodes. */
+const EVICTION_US = 30 * SECOND;
+/** The slowest reaction of a controller: the pod garbage collector waits 40s for a deleted node, and runs every 20s. */
+const REACTION_US = 90 * SECOND;
+
+type Step = RunbookStep & { readonly actedUs: Micros };
+type Test = (step: Step, outage: OutageEvidence) => boolean;
+
+/** The other kinds of step, such as `wait`, `backup` and `fence`, end no outage. */
+const TESTS: Readonly<Record<string, readonly Test[]>> = {
+  forceNewCluster: [restoredEtcd],
+  restore: [restoredEtcd],
+  addMember: [restoredEtcd],
+  promote: [restoredEtcd],
+  removeMember: [restoredEtcd],
+  promoteReplica: [restoredStore],
+  relaxReplication: [restoredStore],
+  forceQuorum: [restoredStore],
+  restoreData: [restoredStore],
+  rebuildReplica: [restoredStore],
+  switchover: [restoredStore],
+  shiftTrafficFrom: [movedTraffic],
+  restoreTrafficTo: [movedTraffic],
+  addNodes: [placedPod],
+  uncordon: [placedPod],
+  inService: [placedPod],
+  reconfigure: [placedPod],
+  scale: [createdPod, placedPod],
+  rolloutUndo: [createdPod, placedPod],
+  deletePods: [createdPod, placedPod, releasedPod],
+  deleteNode: [createdPod, releasedPod],
+  outOfService: [createdPod, releasedPod],
+};
+
+export function hasHelped(step: RunbookStep, outage: OutageEvidence): boolean {
+  const { kind, actedUs, refusal } = step;
+  if (actedUs === undefined || refusal !== undefined) return false;
+  return (TESTS[kind] ?? []).some((test) => test({ ...step, actedUs }, outage));
+}
+
+function restoredEtcd(step: Step, { stages, causes, conditions }: OutageEvidence): boolean {
+  const needsApi = ({ kind, effect, facts, untilUs }: CauseRow): boolean =>
+    untilUs > step.actedUs &&
+    (effect !== "direct" ||
+      kind === "noCentreLeft" ||
+      facts?.outage === "noApiAccess" ||
+      facts?.outage === "noOperator");
+  return (
+    conditions.some(
+      ({ of, condition, untilUs }) =>
+        of === "etcd" && condition === "noLeader" && follows(untilUs, step, REACTION_US),
+    ) &&
+    (stages.includes("controlPlane") || causes.some(needsApi))
+  );
+}
+
+/** An automatic failover that is under way needs no help. */
+function restoredStore({ of: store, actedUs, endUs }: Step, { conditions }: OutageEvidence): boolean {
+  return conditions.some(
+    ({ of, condition, cause, fromUs, untilUs }) =>
+      qualifiedName(of) === store &&
+      (condition === "noPrimary" || condition === "noQuorum") &&
+      cause !== "failover" &&
+      fromUs < actedUs &&
+      (untilUs ?? Infinity) >= Math.max(actedUs, (endUs ?? Infinity) - PROPAGATION_US),
+  );
+}
+
+function movedTraffic(step: Step, { stages, causes }: OutageEvidence): boolean {
+  return stages.includes("shifted") || causes.some(({ untilUs }) => follows(untilUs, step, PROPAGATION_US));
+}
+
+function createdPod(step: Step, outage: OutageEvidence): boolean {
+  return awaitedPods(outage).some(
+    ({ workload, createdUs }) => concerns(step, workload) && follows(createdUs, step, REACTION_US),
+  );
+}
+
+/** Whether a pod that had been Pending got a node. */
+function placedPod(step: Step, outage: OutageEvidence): boolean {
+  return awaitedPods(outage).some(
+    ({ createdUs, scheduledUs }) =>
+      createdUs < step.actedUs - PROPAGATION_US && follows(scheduledUs, step, REACTION_US),
+  );
+}
+
+/** Whether a lost pod gave up its place among the endpoints, or its volume. */
+function releasedPod(step: Step, { causes }: OutageEvidence): boolean {
+  return causes.some(({ kind, effect, object, untilUs }) => {
+    if (!concerns(step, object)) return false;
+    if (kind === "volume" || kind === "multiAttach") return follows(untilUs, step, REACTION_US);
+    return effect === "deadEndpoint" && follows(untilUs, step, EVICTION_US);
+  });
+}
+
+/** More pods do not stop the requests that go to a lost pod or centre. */
+function awaitedPods({ pods, causes }: OutageEvidence): PodRow[] {
+  const waits = causes.filter(({ kind, effect }) => effect !== "deadEndpoint" && kind !== "entryFailover");
+  return pods.filter(({ readyUs }) => waits.some(({ untilUs }) => untilUs >= (readyUs ?? Infinity)));
+}
+
+function concerns({ of }: Step, workload: string): boolean {
+  return of === undefined || of === qualifiedName(workload);
+}
+
+/** A step that has to retry, or that handles several objects, takes effect as late as its end. */
+function follows(atUs: Micros | null, { actedUs, endUs }: Step, withinUs: Micros): boolean {
+  if (atUs === null || atUs < actedUs) return false;
+  return atUs - actedUs <= withinUs || (endUs !== null && Math.abs(atUs - endUs) <= withinUs);
+}

@@ -1,0 +1,201 @@
+/** Builds the {@link RecoveryTimeline} of a failure from its worst run. */
+import { fittingFraction } from "../base/metrics/remaining-capacity.js";
+import { type FailureRow, type InjectedFailure, outageStartUs } from "../base/metrics/replication.js";
+import type { RunbookRun, RunbookStep } from "../base/metrics/runbooks.js";
+import { qualifiedName } from "../base/metrics/subject.js";
+import { type Micros, SECOND } from "../base/units/time.js";
+import { stagesOf } from "./diagnosis/stages.js";
+import { type OutageRun, recoveryIn, rowsOf } from "./recovery-time.js";
+import type {
+  CarriedLoad,
+  RecoveryTimeline,
+  TimelineStage,
+  TimelineStep,
+  WayBack,
+} from "./timeline-types.js";
+import type { TrialFacts } from "./trial-facts.js";
+import type { FailureOutcome, RecoveryRow } from "./types.js";
+
+/** `shown` is the row whose recovery the results describe. They are empty if they do not apply. */
+export function disasterResults(
+  runs: readonly OutageRun[],
+  shown: Pick<RecoveryRow, "of" | "rto" | "failing">,
+  facts: TrialFacts,
+): Pick<FailureOutcome, "timeline" | "carriedLoad"> {
+  const run = runs.find(({ replication }) => replication === shown.rto?.replication) ?? runs[0];
+  if (run === undefined) return {};
+  const row = rowsOf(run, shown.of).find(
+    (one) => recoveryIn(one, shown.of).rtoUs / SECOND === shown.rto?.value,
+  );
+  const failure = row ?? run.failures[0] ?? run.unfelt?.[0];
+  if (failure === undefined) return {};
+  const stages = row && shown.rto?.course === "recovers" ? recoveryStages(run, row, shown.of) : [];
+  const timeline = timelineOf(run, failure, stages, facts);
+  const recoveredUs =
+    row && shown.rto?.course === "recovers"
+      ? outageStartUs({ atUs: row.atUs, ...recoveryIn(row, shown.of) }) + recoveryIn(row, shown.of).rtoUs
+      : undefined;
+  const carriedLoad = carriedLoadOf(run, failure, shown, recoveredUs);
+  return {
+    ...(timeline && { timeline: { of: shown.of, ...timeline } }),
+    ...(carriedLoad && { carriedLoad }),
+  };
+}
+
+/** Returns nothing unless a runbook helped. A Service can recover before the others of its workload. */
+function recoveryStages(run: OutageRun, row: FailureRow, service: string): TimelineStage[] {
+  const { rtoUs, outageAfterUs = 0 } = recoveryIn(row, service);
+  const untilUs = outageAfterUs + rtoUs;
+  const spans = (row.users ?? []).filter(({ fromUs, toUs }) => fromUs >= outageAfterUs && toUs <= untilUs);
+  const head = spans.slice(0, spans.findLastIndex(({ stage }) => stage === "step") + 1);
+  const last = head.at(-1);
+  if (last === undefined || head[0]?.fromUs !== outageAfterUs) return [];
+  const period = { fromUs: row.atUs + last.toUs, untilUs: row.atUs + untilUs, ongoing: false };
+  const causes = (run.causes ?? []).filter(({ of }) => of === service);
+  let atUs = last.toUs;
+  const tail = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => {
+    atUs += durationUs;
+    return { stage, fromUs: atUs - durationUs, toUs: atUs };
+  });
+  return [...head, ...tail].map(({ fromUs, toUs, ...stage }) => ({
+    ...stage,
+    fromSeconds: fromUs / SECOND,
+    toSeconds: toUs / SECOND,
+  }));
+}
+
+function timelineOf(
+  run: OutageRun,
+  failure: InjectedFailure,
+  stages: readonly TimelineStage[],
+  { runbooks: planned = [] }: TrialFacts,
+): Omit<RecoveryTimeline, "of"> | undefined {
+  const { atUs, endedUs } = failure;
+  const names = new Set([...planned, ...stages.flatMap(({ runbook }) => runbook ?? [])]);
+  if (names.size === 0) return undefined;
+  // What begins after a further failure belongs to that one.
+  const overUs = Math.max(endedUs ?? Infinity, atUs + (stages.at(-1)?.toSeconds ?? 0) * SECOND);
+  const nextUs = run.failures.find((one) => one.atUs > overUs)?.atUs ?? Infinity;
+  const runbooks = (run.runbooks ?? []).filter(
+    ({ actor, triggeredUs, endUs }) =>
+      names.has(actor) && (endUs ?? Infinity) >= atUs && triggeredUs < nextUs,
+  );
+  const steps = runbooks
+    .flatMap((one) => stepsOf(run, one, atUs, stages))
+    .sort((a, b) => a.fromSeconds - b.fromSeconds);
+  const wayBack = endedUs === null ? null : wayBackOf(steps, (endedUs - atUs) / SECOND);
+  const withoutSteps = (hasEnded: boolean): string[] =>
+    runbooks.flatMap(({ actor, steps: own, endUs }) =>
+      own.length === 0 && (endUs !== null) === hasEnded ? actor : [],
+    );
+  return {
+    replication: run.replication,
+    stages,
+    steps: steps.filter((step) => !wayBack?.steps.includes(step)),
+    wayBack,
+    notTriggered: planned.filter((name) => !runbooks.some(({ actor }) => actor === name)),
+    calledOff: withoutSteps(true),
+    undecided: withoutSteps(false),
+  };
+}
+
+function stepsOf(
+  run: OutageRun,
+  { actor, steps }: RunbookRun,
+  atUs: Micros,
+  stages: readonly TimelineStage[],
+): TimelineStep[] {
+  return steps.flatMap((step) => {
+    const { kind, text, startUs, endUs, refusal } = step;
+    if (endUs !== null && endUs < atUs) return [];
+    const fromSeconds = Math.max(0, startUs - atUs) / SECOND;
+    const toSeconds = endUs === null ? null : (endUs - atUs) / SECOND;
+    const isStage = stages.some(
+      (one) =>
+        one.runbook === actor &&
+        one.step === text &&
+        one.toSeconds >= fromSeconds &&
+        one.toSeconds <= (toSeconds ?? Infinity),
+    );
+    const pauseUs = kind === "switchover" ? pauseOf(run, step) : 0;
+    return {
+      runbook: actor,
+      kind,
+      step: text,
+      fromSeconds,
+      toSeconds,
+      isStage,
+      ...(refusal && { refusal }),
+      ...(pauseUs > 0 && { pauseSeconds: pauseUs / SECOND }),
+    };
+  });
+}
+
+/** The conditions leave out a short period, and the causes one in which no request needed the store. */
+function pauseOf(
+  { conditions = [], causes = [] }: OutageRun,
+  { of, actedUs = Infinity, endUs }: RunbookStep,
+): Micros {
+  const periods = [
+    ...conditions.filter((row) => row.condition === "noPrimary" && qualifiedName(row.of) === of),
+    ...causes.filter(({ kind, object }) => kind === "noPrimary" && qualifiedName(object) === of),
+  ].filter(({ fromUs }) => fromUs >= actedUs && fromUs <= (endUs ?? Infinity));
+  const startUs = periods.reduce((first, { fromUs }) => Math.min(first, fromUs), Infinity);
+  return periods.reduce((longest, { untilUs }) => Math.max(longest, (untilUs ?? startUs) - startUs), 0);
+}
+
+/** Without one of these, the steps after a repair only continue the response to the failure. */
+const RETURNING_STEPS: readonly string[] = [
+  "waitUntil",
+  "addMember",
+  "inService",
+  "uncordon",
+  "rebuildReplica",
+  "restoreReplication",
+  "switchover",
+  "restoreTrafficTo",
+];
+
+function wayBackOf(all: readonly TimelineStep[], repairedSeconds: number): WayBack | null {
+  const steps = all.filter(
+    ({ kind, fromSeconds, toSeconds, isStage }) =>
+      !isStage && (kind === "waitUntil" ? (toSeconds ?? Infinity) : fromSeconds) >= repairedSeconds,
+  );
+  if (!steps.some(({ kind }) => RETURNING_STEPS.includes(kind))) return null;
+  const isComplete = steps.every(({ toSeconds, refusal }) => toSeconds !== null && refusal === undefined);
+  const lastSeconds = steps.reduce((latest, { toSeconds }) => Math.max(latest, toSeconds ?? 0), 0);
+  return {
+    repairedSeconds,
+    seconds: isComplete ? lastSeconds - repairedSeconds : null,
+    steps,
+  };
+}
+
+function carriedLoadOf(
+  { facts, causes = [] }: OutageRun,
+  { atUs }: InjectedFailure,
+  { of, failing }: Pick<RecoveryRow, "of" | "failing">,
+  recoveredUs: Micros | undefined,
+): CarriedLoad | undefined {
+  // Of failures that begin together, the last has seen all lost nodes.
+  const { fits = [], unlimited = [] } = facts?.remainingCapacity?.findLast((one) => one.atUs === atUs) ?? {};
+  const [fit, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
+  if (fit === undefined || last === undefined) return undefined;
+  const { bottleneck, withoutNodes } = fit;
+  const [fraction, lastFraction] = [fittingFraction(bottleneck), fittingFraction(last.bottleneck)];
+  const grown = fits.find((one) => fittingFraction(one.bottleneck) === lastFraction) ?? last;
+  const isOverloaded = causes.some((one) => one.of === of && one.ongoing && one.effect === "overload");
+  return {
+    fraction,
+    bottleneck,
+    withoutNodes,
+    isAssumed:
+      recoveredUs !== undefined &&
+      fraction < 1 &&
+      unlimited.some((workload) => bottleneck?.workloads.includes(workload)),
+    ...(lastFraction > fraction && {
+      later: { fraction: lastFraction, seconds: (grown.fromUs - atUs) / SECOND },
+    }),
+    ...(isOverloaded && failing !== null && { served: 1 - failing }),
+  };
+}

@@ -1,0 +1,155 @@
+/** Puts the timeline of a disaster into rows, for the terminal and the pages. */
+import { present } from "../base/assert.js";
+import { secondsText } from "../base/units/duration-text.js";
+import { listText, nameText } from "../base/words.js";
+import { OUTAGE_STAGES } from "../outages/diagnosis/stages.js";
+import type { RecoveryTimeline, TimelineStage, TimelineStep, WayBack } from "../outages/timeline-types.js";
+import type { FailureOutcome } from "../outages/types.js";
+
+export interface CourseTable {
+  readonly title: string;
+  readonly rows: readonly CourseRow[];
+}
+
+export interface CourseRow {
+  /** `cluster` is a stage that needs no operator, and `aside` a step for which the recovery did not wait. */
+  readonly kind: "wait" | "step" | "cluster" | "aside";
+  /** The time since the failure. */
+  readonly start: string;
+  readonly length: string;
+  readonly seconds: number;
+  readonly text: string;
+}
+
+/** The times are in seconds after the failure. */
+interface Entry extends Pick<CourseRow, "kind"> {
+  readonly from: number;
+  readonly to: number | null;
+  readonly texts: readonly string[];
+  /** An entry with a remark is never merged. */
+  readonly remark?: string | undefined;
+}
+
+/** Returns the failures under which a runbook performed a step. Those that it ended come first, the slowest in front. */
+export function withCourses(failures: readonly FailureOutcome[]): FailureOutcome[] {
+  const lengthOf = ({ timeline }: FailureOutcome): number => lengthOfStages(timeline?.stages ?? []);
+  return failures
+    .filter(
+      ({ timeline }) => timeline !== undefined && (timeline.steps.length > 0 || timeline.wayBack !== null),
+    )
+    .sort((a, b) => Math.round(lengthOf(b) / 60) - Math.round(lengthOf(a) / 60));
+}
+
+/** Neighbouring rows are merged until there are at most `max`, as far as that is possible. */
+export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseTable | undefined {
+  const { timeline } = outcome;
+  if (timeline === undefined || timeline.steps.length === 0) return undefined;
+  const { stages, steps } = timeline;
+  const hasSeveral = new Set(steps.map(({ runbook }) => runbook)).size > 1;
+  const entries = [
+    ...stages.map((stage) => stageEntry(stage, hasSeveral)),
+    ...steps.flatMap((step) => (step.isStage ? [] : stepEntry(step, stages.length > 0 ? "aside" : "step"))),
+  ];
+  return { title: `Under ${outcome.failure}, ${titleClause(outcome, timeline)}`, rows: rowsOf(entries, max) };
+}
+
+export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): CourseTable | undefined {
+  if (!timeline?.wayBack) return undefined;
+  const { repairedSeconds, steps } = timeline.wayBack;
+  const firstSeconds = Math.max(repairedSeconds, steps[0]?.fromSeconds ?? 0);
+  const entries: Entry[] = [
+    { kind: "wait", from: repairedSeconds, to: firstSeconds, texts: ["until the first step begins"] },
+    ...steps.map((step) =>
+      stepEntry({ ...step, fromSeconds: Math.max(step.fromSeconds, repairedSeconds) }, "step"),
+    ),
+  ];
+  return { title: wayBackTitle(timeline.wayBack), rows: rowsOf(entries, max) };
+}
+
+function wayBackTitle({ repairedSeconds, seconds, steps }: WayBack): string {
+  const repair = `the repair at ${timeText(repairedSeconds)}`;
+  if (seconds !== null) return `The way back to normal operation takes ${timeText(seconds)} from ${repair}`;
+  const isRefused = steps.some(({ refusal }) => refusal !== undefined);
+  return `The way back from ${repair} ${isRefused ? "stopped halfway" : "needs a longer --horizon"}`;
+}
+
+function titleClause({ rows }: FailureOutcome, { of, stages, steps }: RecoveryTimeline): string {
+  const rto = rows.find((row) => row.of === of)?.rto;
+  const names = [...new Set((stages.length > 0 ? stages : steps).flatMap(({ runbook }) => runbook ?? []))];
+  const runbooks = `${names.length > 1 ? "runbooks" : "runbook"} ${listText(names.map((name) => `"${name}"`))}`;
+  if (stages.length > 0)
+    return `${nameText(of)} recovers in ${secondsText(lengthOfStages(stages))} by ${runbooks}`;
+  if (rto?.course === "untilRepair") return `${runbooks} did not end the outage of ${nameText(of)}`;
+  if (rto?.end === "automatic" && rto.value > 0)
+    return `${nameText(of)} recovered without the help of ${runbooks}`;
+  return `${runbooks} performed these steps`;
+}
+
+function lengthOfStages(stages: readonly TimelineStage[]): number {
+  return (stages.at(-1)?.toSeconds ?? 0) - (stages[0]?.fromSeconds ?? 0);
+}
+
+function stageEntry(
+  { stage, runbook, step, fromSeconds: from, toSeconds: to }: TimelineStage,
+  namesRunbook: boolean,
+): Entry {
+  if (step !== undefined) return { kind: "step", from, to, texts: [step] };
+  if (stage === "reacted") return { kind: "wait", from, to, texts: ["to decide"] };
+  const event =
+    stage === "triggered" && namesRunbook ? `runbook "${runbook}" is triggered` : OUTAGE_STAGES[stage];
+  return { kind: stage === "triggered" ? "wait" : "cluster", from, to, texts: [`until ${event}`] };
+}
+
+function stepEntry(
+  { step, fromSeconds, toSeconds, refusal, pauseSeconds }: TimelineStep,
+  kind: Entry["kind"],
+): Entry {
+  const pause =
+    pauseSeconds === undefined ? undefined : `a planned pause of writes for ${secondsText(pauseSeconds)}`;
+  return { kind, from: fromSeconds, to: toSeconds, texts: [step], remark: refusal ? "refused" : pause };
+}
+
+/** The ends are rounded, and not the lengths, so that the rows add up and a step of 2m stays 2m. */
+function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
+  const isShort = all.every(({ to }) => to !== null && to < 10);
+  const rounded = (seconds: number): number => (isShort ? seconds : Math.round(seconds));
+  const entries = all
+    .map((entry) => ({
+      ...entry,
+      from: rounded(entry.from),
+      to: entry.to === null ? null : rounded(entry.to),
+    }))
+    .filter(({ kind, from, to }) => to !== from || kind === "step" || kind === "aside");
+  return merged(entries, max).map(({ kind, from, to, texts, remark }) => {
+    const remarks = [
+      ...(remark === undefined ? [] : [remark]),
+      ...(kind === "aside" ? ["not in the RTO"] : []),
+    ];
+    const text = kind === "step" || kind === "aside" ? `to ${listText(texts, 2)}` : texts.at(-1);
+    return {
+      kind,
+      start: secondsText(from),
+      length: to === null ? "not ended" : secondsText(to - from),
+      seconds: (to ?? from) - from,
+      text: `${text}${remarks.length === 0 ? "" : ` (${remarks.join("; ")})`}`,
+    };
+  });
+}
+
+/** Merges the shortest pair of like entries first. */
+function merged(entries: readonly Entry[], max: number): readonly Entry[] {
+  if (entries.length <= max) return entries;
+  const pairs = entries.slice(1).flatMap((next, index) => {
+    const first = present(entries[index], "an entry precedes each but the first");
+    if (first.kind !== next.kind || first.kind === "wait" || first.remark || next.remark) return [];
+    if (first.to === null || next.to === null) return [];
+    const entry = { ...first, to: Math.max(first.to, next.to), texts: [...first.texts, ...next.texts] };
+    return { index, entry };
+  });
+  const [best] = pairs.sort((a, b) => a.entry.to - a.entry.from - (b.entry.to - b.entry.from));
+  return best === undefined ? entries : merged(entries.toSpliced(best.index, 2, best.entry), max);
+}
+
+function timeText(seconds: number): string {
+  return secondsText(Math.round(seconds));
+}

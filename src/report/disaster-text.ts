@@ -1,0 +1,120 @@
+/** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
+import { CAUSES } from "../base/metrics/conditions.js";
+import { amountText, percentText } from "../base/metrics/metric-text.js";
+import type { Bottleneck } from "../base/metrics/remaining-capacity.js";
+import { secondsText } from "../base/units/duration-text.js";
+import { capitalised, listText, nameText } from "../base/words.js";
+import type { CarriedLoad } from "../outages/timeline-types.js";
+import type { FailureOutcome } from "../outages/types.js";
+import type { Summary } from "./summary/types.js";
+
+/** Returns what must stand beside the verdict: a step that was refused, and an RTO that rests on too few pods. */
+export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Summary): string[] {
+  const failures = (worseRecovery ?? recovery)?.failures ?? [];
+  const under = ({ failure }: FailureOutcome): string => (failures.length > 1 ? ` under ${failure}` : "");
+  const isStated = (runbook: string): boolean =>
+    facts.some(
+      ({ of, sentences: [first = ""] }) => of === `actor/${runbook}` && opening.sentences.includes(first),
+    );
+  const [refused] = failures.flatMap((outcome) =>
+    [...(outcome.timeline?.steps ?? []), ...(outcome.timeline?.wayBack?.steps ?? [])].flatMap(
+      ({ runbook, step, refusal }) =>
+        refusal === undefined || isStated(runbook)
+          ? []
+          : `Runbook "${runbook}" stopped${under(outcome)}, because it could not ${step}: ${CAUSES[refusal]}.`,
+    ),
+  );
+  const short = leastCarried(failures);
+  const assumed =
+    short?.carriedLoad &&
+    `The RTO${under(short)} assumes that the remaining pods can carry the load, but their nodes ${fitText(short.carriedLoad)}.`;
+  return [refused, assumed].filter((text) => text !== undefined);
+}
+
+/** Returns the failure whose RTO rests on the fewest pods. */
+function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | undefined {
+  const fractionOf = ({ carriedLoad }: FailureOutcome): number => carriedLoad?.fraction ?? 1;
+  return failures
+    .filter(({ carriedLoad }) => carriedLoad?.isAssumed)
+    .sort((a, b) => fractionOf(a) - fractionOf(b))[0];
+}
+
+/** Leaves out what {@link disasterCaveats} says about the same `failures`. */
+export function capacitySentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
+  const { carriedLoad } = outcome;
+  if (carriedLoad === undefined) return [];
+  const { bottleneck, withoutNodes, later, served } = carriedLoad;
+  return [
+    bottleneck !== null &&
+      outcome !== leastCarried(failures) &&
+      `The remaining nodes ${fitText(carriedLoad)}.`,
+    later !== undefined &&
+      `After ${secondsText(later.seconds)}, the nodes can hold ${fractionText(later.fraction)} of the load.`,
+    served !== undefined && `The overloaded pods served ${percentText(served)} of the requests.`,
+    withoutNodes.length > 0 &&
+      `${listText(withoutNodes.map(nameText), 2)} can run on none of the remaining nodes.`,
+  ].filter((text) => text !== false);
+}
+
+/** For example `have 90 of the 258 cores that the workloads request (35 %)`. */
+function fitText({ bottleneck, fraction }: CarriedLoad): string {
+  if (bottleneck === null || fraction >= 1) return "can hold all the workloads";
+  const { requested, available, resource, workloads } = bottleneck;
+  const who = workloads.length > 2 ? `${workloads.length} workloads` : listText(workloads.map(nameText));
+  const amounts = `${amountOf(available, resource)} of the ${amountOf(requested, resource)}`;
+  const unit = resource === "cpu" ? "cores" : "GiB of memory";
+  return `have only ${amounts} ${unit} that ${who} ${workloads.length > 1 ? "request" : "requests"} (${fractionText(fraction)})`;
+}
+
+function amountOf(amount: number, resource: Bottleneck["resource"]): string {
+  return amountText(resource === "cpu" ? amount : amount / 2 ** 30, "");
+}
+
+function fractionText(fraction: number): string {
+  return `${fraction < 1 ? Math.min(99, Math.round(100 * fraction)) : 100} %`;
+}
+
+/** Caches are left out, unless they have an objective. */
+export function copySentences({ stores }: FailureOutcome): string[] {
+  const kept = stores.filter(({ isCache, objective }) => !isCache || objective !== undefined);
+  const ended = kept.flatMap(({ store, singleCopy }) =>
+    singleCopy?.censored === false ? `${nameText(store)} for ${secondsText(singleCopy.value)}` : [],
+  );
+  const lasting = kept.flatMap(({ store, singleCopy }) => (singleCopy?.censored ? nameText(store) : []));
+  return [
+    ...kept.flatMap(({ store, strandedWrites }) =>
+      strandedWrites === undefined
+        ? []
+        : `${amountText(Math.round(strandedWrites.value), "writes")} writes to ${nameText(store)} are stranded on an old primary that was not fenced.`,
+    ),
+    ...(ended.length === 0 ? [] : [`Without a second copy: ${ended.join(", ")}.`]),
+    ...(lasting.length === 0 ? [] : [`${listText(lasting)} still had no second copy when the run ended.`]),
+  ];
+}
+
+/** Says why runbooks did nothing, if the outage needed help. */
+export function idleRunbookSentences({ timeline, rto, missed }: FailureOutcome): string[] {
+  if (timeline === undefined || timeline.stages.length > 0) return [];
+  const needsHelp = missed.includes("rto") || (rto !== null && rto.course !== "recovers");
+  const sentence = (names: readonly string[], rest: string): string[] => {
+    const list = listText([...new Set(names)].map((name) => `"${name}"`));
+    const subject = new Set(names).size > 1 ? `runbooks ${list} were` : `runbook ${list} was`;
+    return names.length === 0 ? [] : [capitalised(`${subject} ${rest}.`)];
+  };
+  return [
+    ...sentence(needsHelp ? timeline.notTriggered : [], "never triggered"),
+    ...sentence(timeline.calledOff, "called off, because the outage had ended"),
+    ...sentence(timeline.undecided, "triggered, but the run ended before the first step"),
+  ];
+}
+
+/** Returns the sentences about one failure, which the first of them names if there are several. */
+export function namedSentences(
+  sentences: readonly string[],
+  { failure }: FailureOutcome,
+  failures: readonly FailureOutcome[],
+): string[] {
+  return sentences.map((text, index) =>
+    index === 0 && failures.length > 1 ? `Under ${failure}: ${text}` : text,
+  );
+}
