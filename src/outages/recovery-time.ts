@@ -234,8 +234,6 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
   const isBystander =
     run.failures.some(({ failure }) => failure !== row.failure) &&
     targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
-  const repairedUs = endedUs !== null && endedUs <= untilUs ? endedUs : atUs;
-  if (waitedForDataStep(run, service, Math.max(atUs, repairedUs), untilUs)) return "operator";
   if (stages.includes("repaired") && !isBystander)
     return isProviderRepair(run, endedUs) ? "automatic" : "repair";
   // The stages miss the repair of a link if some other change of the endpoints followed it.
@@ -261,28 +259,6 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
     stages.includes("step") ||
     ((isOpenToHelp || stages.includes("shifted")) && hasIntervention(run, atUs, untilUs));
   return wasHelped ? "operator" : "automatic";
-}
-
-/** Whether a runbook changed an application in this period, while the Service's requests failed for want of it. */
-function waitedForDataStep(
-  { causes = [], conditions = [] }: OutageRun,
-  service: string,
-  fromUs: Micros,
-  untilUs: Micros,
-): boolean {
-  return conditions.some(
-    (step) =>
-      step.condition === "intervention" &&
-      step.fromUs >= fromUs &&
-      step.fromUs <= untilUs &&
-      causes.some(
-        (one) =>
-          one.of === service &&
-          one.object === step.of &&
-          one.fromUs <= step.fromUs &&
-          one.untilUs >= step.fromUs,
-      ),
-  );
 }
 
 function isCutOff({ causes = [] }: OutageRun, service: string, atUs: Micros): boolean {

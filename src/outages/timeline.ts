@@ -1,8 +1,7 @@
 /** Builds the {@link RecoveryTimeline} of a failure from its worst run. */
 import { fittingFraction } from "../base/metrics/remaining-capacity.js";
 import { type FailureRow, type InjectedFailure, outageStartUs } from "../base/metrics/replication.js";
-import type { RunbookRun, RunbookStep } from "../base/metrics/runbooks.js";
-import { qualifiedName } from "../base/metrics/subject.js";
+import { interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
 import { type OutageRun, recoveryIn, rowsOf } from "./recovery-time.js";
@@ -132,14 +131,13 @@ function stepsOf(
 }
 
 /** The conditions leave out a short period, and the causes one in which no request needed the store. */
-function pauseOf(
-  { conditions = [], causes = [] }: OutageRun,
-  { of, actedUs = Infinity, endUs }: RunbookStep,
-): Micros {
+function pauseOf({ conditions = [], causes = [] }: OutageRun, step: RunbookStep): Micros {
+  const change = interventionOf(step, conditions);
+  if (change === undefined) return 0;
   const periods = [
-    ...conditions.filter((row) => row.condition === "noPrimary" && qualifiedName(row.of) === of),
-    ...causes.filter(({ kind, object }) => kind === "noPrimary" && qualifiedName(object) === of),
-  ].filter(({ fromUs }) => fromUs >= actedUs && fromUs <= (endUs ?? Infinity));
+    ...conditions.filter(({ condition, of }) => condition === "noPrimary" && of === change.of),
+    ...causes.filter(({ kind, object }) => kind === "noPrimary" && object === change.of),
+  ].filter(({ fromUs }) => fromUs >= change.fromUs && fromUs <= (change.untilUs ?? Infinity));
   const startUs = periods.reduce((first, { fromUs }) => Math.min(first, fromUs), Infinity);
   return periods.reduce((longest, { untilUs }) => Math.max(longest, (untilUs ?? startUs) - startUs), 0);
 }

@@ -39,6 +39,11 @@ function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | und
     .sort((a, b) => fractionOf(a) - fractionOf(b))[0];
 }
 
+/** Returns the sentences that follow a timeline, the most important first. */
+export function aftermathSentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
+  return [...copySentences(outcome), ...capacitySentences(outcome, failures), ...idleRunbookSentences(outcome)];
+}
+
 /** Leaves out what {@link disasterCaveats} says about the same `failures`. */
 export function capacitySentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
   const { carriedLoad } = outcome;

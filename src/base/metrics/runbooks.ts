@@ -1,6 +1,6 @@
 /** What the actors of a run did. The times are measured from the start of the run. */
 import type { Micros } from "../units/time.js";
-import type { CauseName } from "./conditions.js";
+import type { CauseName, ConditionRow } from "./conditions.js";
 
 /** One execution of an actor's steps. */
 export interface RunbookRun {
@@ -29,4 +29,14 @@ export interface RunbookStep {
   readonly endUs: Micros | null;
   /** Why the step could not work. No further step follows it. */
   readonly refusal?: CauseName;
+}
+
+/** Returns the row with which a step on data changed an application, or undefined if it changed none. */
+export function interventionOf(
+  { kind, endUs }: RunbookStep,
+  conditions: readonly ConditionRow[],
+): ConditionRow | undefined {
+  return conditions.find(
+    ({ condition, detail, untilUs }) => condition === "intervention" && detail === kind && untilUs === endUs,
+  );
 }

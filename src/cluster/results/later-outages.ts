@@ -9,7 +9,7 @@
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { InjectedFailure } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model/model.js";
 import { AFTERMATH_US } from "../requests/recent-failures.js";
 import { dropsIn, type Recovery, recoveryOf, type WorkloadHistory } from "./recovery-time.js";
@@ -36,7 +36,7 @@ export function withLaterOutages(
     // Something else may have lowered the success rate since the recovery.
     const levelAtUs = cause.fromUs > recoveredUs ? cause.fromUs : atUs;
     for (const dropUs of dropsIn(history, cause, levelAtUs, horizonUs, metrics)) {
-      if (dropUs < recoveredUs || !isMainCause(aftermath, dropUs)) continue;
+      if (dropUs < recoveredUs || isSwitchover(causes, dropUs) || !isMainCause(aftermath, dropUs)) continue;
       const later = recoveryOf(history, dropUs, horizonUs, metrics, dropUs, levelAtUs);
       lostRequests += later.lostRequests;
       const measured = { ...later, preShare: first.preShare, outageAfterUs: dropUs - atUs };
@@ -51,6 +51,17 @@ export function withLaterOutages(
     }
   }
   return { ...longest, lostRequests };
+}
+
+/** The proxies learn of a new primary within this time. */
+const PROPAGATION_US = 5 * SECOND;
+
+/** An operator who moves a primary that serves has chosen to pause its writes. */
+function isSwitchover(causes: readonly CauseRow[], nowUs: Micros): boolean {
+  return causes.some(
+    ({ facts, fromUs, untilUs }) =>
+      facts?.outage === "manualFailover" && fromUs <= nowUs && nowUs < untilUs + PROPAGATION_US,
+  );
 }
 
 /** Whether the failure accounts for most of the requests that fail at a time. */

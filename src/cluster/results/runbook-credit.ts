@@ -9,7 +9,7 @@ import type { CauseRow } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { UserStage } from "../../base/metrics/recovery-breakdown.js";
 import type { PodRow } from "../../base/metrics/replication.js";
-import type { RunbookStep } from "../../base/metrics/runbooks.js";
+import { interventionOf, type RunbookStep } from "../../base/metrics/runbooks.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 
@@ -72,6 +72,7 @@ function restoredEtcd(step: Step, { stages, causes, conditions }: OutageEvidence
     untilUs > step.actedUs &&
     (effect !== "direct" ||
       kind === "noCentreLeft" ||
+      kind === "noHealthyCentre" ||
       facts?.outage === "noApiAccess" ||
       facts?.outage === "noOperator");
   return (
@@ -83,15 +84,21 @@ function restoredEtcd(step: Step, { stages, causes, conditions }: OutageEvidence
   );
 }
 
-/** An automatic failover that is under way needs no help. */
-function restoredStore({ of: store, actedUs, endUs }: Step, { conditions }: OutageEvidence): boolean {
+/**
+ * An automatic failover needs no help. A step that directly follows another can remove an obstacle before it shows, as
+ * when replication is relaxed at the moment of a promotion.
+ */
+function restoredStore(step: Step, { conditions }: OutageEvidence): boolean {
+  const change = interventionOf(step, conditions);
+  if (change === undefined) return false;
+  const atUs = step.kind === "rebuildReplica" ? (change.untilUs ?? Infinity) : change.fromUs;
   return conditions.some(
     ({ of, condition, cause, fromUs, untilUs }) =>
-      qualifiedName(of) === store &&
+      of === change.of &&
       (condition === "noPrimary" || condition === "noQuorum") &&
       cause !== "failover" &&
-      fromUs < actedUs &&
-      (untilUs ?? Infinity) >= Math.max(actedUs, (endUs ?? Infinity) - PROPAGATION_US),
+      fromUs < atUs &&
+      (untilUs ?? Infinity) >= atUs - REACTION_US,
   );
 }
 

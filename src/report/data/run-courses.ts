@@ -1,7 +1,7 @@
 /** The timelines of the disasters in a report. */
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import { capacitySentences, copySentences, idleRunbookSentences } from "../disaster-text.js";
+import { aftermathSentences } from "../disaster-text.js";
 
 export interface Course {
   readonly failure: string;
@@ -20,11 +20,7 @@ export function coursesOf(failures: readonly FailureOutcome[]): Course[] {
     tables: [recoveryCourse(outcome, ROWS_MAX), wayBackCourse(outcome, ROWS_MAX)].flatMap(
       (table) => table ?? [],
     ),
-    notes: [
-      ...capacitySentences(outcome, failures),
-      ...copySentences(outcome),
-      ...idleRunbookSentences(outcome),
-    ],
+    notes: aftermathSentences(outcome, failures),
   }));
 }
 

@@ -1,8 +1,8 @@
 /** Prints the timeline of a disaster, the way back, and what the disaster leaves behind. */
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import { capacitySentences, copySentences, idleRunbookSentences, namedSentences } from "../disaster-text.js";
-import { type Paragraph, type Section, whole } from "./screen.js";
+import { aftermathSentences, capacitySentences, copySentences, idleRunbookSentences, namedSentences } from "../disaster-text.js";
+import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { paragraphLines, wrapped } from "./wrap.js";
 
@@ -15,6 +15,8 @@ const FORMS = [
   { rows: 20, rank: 3 },
 ] as const;
 
+const NOTE_RANKS = [0.6, 0.6, 0.6, 0.9, 0.9, 2, 2];
+
 /** The first screen has the timeline of one failure. `showAll` prints those of all. */
 export function courseParagraphs(
   failures: readonly FailureOutcome[],
@@ -23,25 +25,21 @@ export function courseParagraphs(
 ): Paragraph[] {
   const shown = withCourses(failures).slice(0, showAll ? undefined : 1);
   const prose = (sentences: readonly string[]): Line[] => paragraphLines(sentences, width, "  ");
-  const table = (tableOf: (max: number) => CourseTable | undefined): Section =>
+  const table = (tableOf: (max: number) => CourseTable | undefined, hasHeader: boolean): Section =>
     showAll
-      ? whole(0, tableLines(tableOf(Infinity), width))
-      : FORMS.map(({ rows, rank }) => ({ rank, lines: tableLines(tableOf(rows), width) }));
+      ? whole(0, tableLines(tableOf(Infinity), width, true))
+      : FORMS.map(({ rows, rank }) => ({ rank, lines: tableLines(tableOf(rows), width, hasHeader) }));
   const notes = failures
     .filter((outcome) => !shown.includes(outcome))
     .map((outcome) => namedSentences(troubleSentences(outcome, failures), outcome, failures))
     .filter((sentences) => sentences.length > 0);
   return [
     ...shown.flatMap((outcome) => {
-      const sentences = [
-        ...capacitySentences(outcome, failures),
-        ...copySentences(outcome),
-        ...idleRunbookSentences(outcome),
-      ];
+      const sentences = aftermathSentences(outcome, failures);
       return [
-        [table((max) => recoveryCourse(outcome, max))],
-        [table((max) => wayBackCourse(outcome, max))],
-        [whole(0.6, prose(sentences))],
+        [table((max) => recoveryCourse(outcome, max), true)],
+        [table((max) => wayBackCourse(outcome, max), recoveryCourse(outcome) === undefined)],
+        [growing(NOTE_RANKS, sentences.length, showAll, (count) => prose(sentences.slice(0, count)))],
       ];
     }),
     ...notes.slice(0, showAll ? undefined : 1).map((sentences) => [whole(2, prose(sentences))]),
@@ -57,7 +55,7 @@ function troubleSentences(outcome: FailureOutcome, failures: readonly FailureOut
   ];
 }
 
-function tableLines(table: CourseTable | undefined, width: number): Line[] {
+function tableLines(table: CourseTable | undefined, width: number, hasHeader: boolean): Line[] {
   if (table === undefined) return [];
   const rows = [{ start: "AT", length: "TAKES", text: "" }, ...table.rows];
   const startWidth = Math.max(...rows.map(({ start }) => start.length));
@@ -72,7 +70,7 @@ function tableLines(table: CourseTable | undefined, width: number): Line[] {
   });
   return [
     ...styledLines(wrapped(`${table.title}:`, width, "  "), "bold"),
-    ...styledLines([header], "dim"),
+    ...styledLines(hasHeader ? [header] : [], "dim"),
     ...lines,
   ];
 }
