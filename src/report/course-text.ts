@@ -105,8 +105,15 @@ function stepEntry(
   kind: Entry["kind"],
 ): Entry {
   const isAllPause = (pauseSeconds ?? 0) > (toSeconds ?? Infinity) - fromSeconds - 1;
-  const pause = pauseSeconds && `planned pause of writes${isAllPause ? "" : `: ${secondsText(pauseSeconds)}`}`;
-  return { kind, from: fromSeconds, to: toSeconds, texts: [step], remark: refusal ? "refused" : pause || undefined };
+  const pause =
+    pauseSeconds && `planned pause of writes${isAllPause ? "" : `: ${secondsText(pauseSeconds)}`}`;
+  return {
+    kind,
+    from: fromSeconds,
+    to: toSeconds,
+    texts: [step],
+    remark: refusal ? "refused" : pause || undefined,
+  };
 }
 
 /** The ends are rounded, and not the lengths, so that the rows add up and a step of 2m stays 2m. */

@@ -41,7 +41,11 @@ function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | und
 
 /** Returns the sentences that follow a timeline, the most important first. */
 export function aftermathSentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
-  return [...copySentences(outcome), ...capacitySentences(outcome, failures), ...idleRunbookSentences(outcome)];
+  return [
+    ...copySentences(outcome),
+    ...capacitySentences(outcome, failures),
+    ...idleRunbookSentences(outcome),
+  ];
 }
 
 /** Leaves out what {@link disasterCaveats} says about the same `failures`. */

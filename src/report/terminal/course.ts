@@ -1,7 +1,13 @@
 /** Prints the timeline of a disaster, the way back, and what the disaster leaves behind. */
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import { aftermathSentences, capacitySentences, copySentences, idleRunbookSentences, namedSentences } from "../disaster-text.js";
+import {
+  aftermathSentences,
+  capacitySentences,
+  copySentences,
+  idleRunbookSentences,
+  namedSentences,
+} from "../disaster-text.js";
 import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { paragraphLines, wrapped } from "./wrap.js";
