@@ -26,7 +26,10 @@ export interface OutageDefault extends Required<Pick<Assumption, "text" | "file"
     | "failover"
     | "podStart"
     | "rerouting"
+    | "lossyLink"
     | "isolatedEntry";
   /** The workloads to which it applies, if it does not apply to all. */
   readonly workloads?: readonly string[];
+  /** The failures whose outage it does not decide. */
+  readonly exceptFailures?: readonly string[];
 }

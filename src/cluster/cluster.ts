@@ -46,6 +46,7 @@ import { Kubectl } from "./manual-actions/kubectl.js";
 import { Monitoring } from "./manual-actions/monitoring.js";
 import { NodeUpgrades } from "./manual-actions/node-upgrades.js";
 import { NetworkState } from "./network/network.js";
+import { Reroutings } from "./network/reroutings.js";
 import { externalLocation } from "./network/rules/locations.js";
 import { Instances } from "./nodes/instances.js";
 import { NodeLeases } from "./nodes/leases.js";
@@ -75,6 +76,7 @@ export class Cluster extends ClusterBase {
       ? this.etcd
       : new ExternalEtcd(externalLocation(this.model)),
   );
+  readonly reroutings = this.add(this.model.topology.routing && new Reroutings(this.core));
 
   // Nodes and request traffic
   readonly leases = this.add(new NodeLeases(this.core));

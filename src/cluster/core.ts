@@ -5,6 +5,7 @@ import type { Variate } from "../base/units/variate.js";
 import { DelayTable } from "../engine/delay-table.js";
 import { type CounterBasedStream, type RandomStreams, uniformOf } from "../engine/random.js";
 import type { Simulation } from "../engine/simulation.js";
+import type { Route } from "../topology/routing.js";
 import type { EventName } from "./events.js";
 import type { Model } from "./model/model.js";
 import type { Observer } from "./observer.js";
@@ -53,14 +54,14 @@ export interface RoleLabels {
 export interface Network {
   /**
    * Whether messages pass from centre `from` to centre `to`, which requires that both have power and that the
-   * link is up. Within one centre, it is true whenever the centre has power.
+   * path works. Within one centre, it is true whenever the centre has power.
    */
   carries(from: number, to: number): boolean;
   /** Whether messages pass in both directions between two centres, as a TCP connection requires. */
   connected(a: number, b: number): boolean;
   /**
-   * Whether the link from one centre to the other is down. This becomes false as soon as the link is
-   * repaired, whereas `carries` may still have to wait for TCP's next retransmission.
+   * Whether no packets pass from one centre to the other. This becomes false as soon as the link is repaired or
+   * rerouted, whereas `carries` may still have to wait for TCP's next retransmission.
    */
   isCut(from: number, to: number): boolean;
   isCentrePowered(centre: number): boolean;
@@ -81,6 +82,15 @@ export interface Network {
    * scenario gives none for any of those links.
    */
   bytesPerSecond(from: number, to: number): number | undefined;
+  /**
+   * The links of the current path, without the effect of `slow` failures. An interrupted path keeps those that it had.
+   * Within a centre, one link stands for its network.
+   */
+  route(from: number, to: number): Route;
+  /** Whether any traffic takes a detour around a link that is down. */
+  readonly isRerouted: boolean;
+  /** Identifies the routes of all paths. It is empty if none is a detour. */
+  readonly routesKey: string;
 }
 
 /** The etcd cluster, which runs on the Raft model. Members are identified by id. */

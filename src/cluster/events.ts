@@ -240,10 +240,9 @@ export const EVENT_NAMES = [
    * failure.
    */
   "failure-end",
-  /**
-   * The event's subject identifies the link between two centres, as `from` × the number of centres + `to`.
-   */
+  /** The event's subject is the index of the path between two centres. */
   "link-restored",
+  "route-change",
   // Load and autoscalers
   "load-step",
   "metrics-scrape",

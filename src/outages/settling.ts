@@ -17,6 +17,7 @@ import type { FailureModel } from "../cluster/model/failures.js";
 import { MAX_WAIT_FOR_UNMOUNT_US, PROVISION_MAX_US, RESTART_MAX_US } from "../cluster/model/fixed-timers.js";
 import type { PodTimings } from "../cluster/model/kubelet.js";
 import type { Model } from "../cluster/model/model.js";
+import { longestReroutingUs } from "../cluster/network/convergence.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { quantile } from "../engine/variates.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
@@ -39,8 +40,9 @@ const RUNBOOK_MAX_US = 7 * DAY;
 export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">): Micros {
   const detectionUs = Math.max(...gracePeriodsOf(model)) + taintingUs(model, failure?.targets);
   const { evictionUs, startUs } = podTimesOf(model);
+  const reroutingUs = longest([longestReroutingUs(model.topology.routing)]);
   const replacementUs =
-    Math.max(detectionUs + evictionUs, providerRepairUs(model, failure?.targets)) +
+    Math.max(detectionUs + evictionUs, providerRepairUs(model, failure?.targets), reroutingUs) +
     newNodeUs(model) +
     startUs +
     longest((model.applications ?? []).map(failoverUs)) +

@@ -353,6 +353,12 @@ function checkFailureParameters(failure: FailureInput, index: number, report: Re
       report(["failures", index, field], message, { value: failure[field] });
     }
   }
+  const { kind, scope, carrier } = failure;
+  const isOneWay = [scope, ...(scope.all ?? [])].some(({ link }) => link !== undefined);
+  if (carrier !== undefined && (kind !== "linkDown" || isOneWay)) {
+    const message = "expected carrier only with kind: linkDown in both directions (between or eachLink)";
+    report(["failures", index, "carrier"], message, { value: carrier });
+  }
 }
 
 function lastOccurrenceUs(every: string, count: number, start: string | undefined): number {

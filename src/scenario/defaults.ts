@@ -39,6 +39,15 @@ export const TOPOLOGY_DEFAULTS = {
   loss: 0,
 } as const satisfies Defaults;
 
+/** The defaults of FRR 8.4 with its traditional profile (lib/libospf.h, bgpd/bgpd.h, bfdd/bfd.h). */
+export const ROUTING_DEFAULTS = {
+  dead: "40s",
+  hold: "180s",
+  connectRetry: "120s",
+  bfdInterval: "300ms",
+  bfdMultiplier: 3,
+} as const satisfies Defaults;
+
 export const ETCD_DEFAULTS = {
   /** etcd --heartbeat-interval. */
   heartbeatInterval: "100ms",

@@ -22,13 +22,15 @@ interface Rule {
   readonly fields: readonly string[];
   /** Whether the fields are unused. `own` is the mapping at `at`. */
   readonly when: (own: Mapping, spec: ScenarioSpec) => boolean;
+  /** The value with which a flag asks for nothing. It is `false` by default. */
+  readonly offValue?: boolean;
   readonly reason: string;
 }
 
 export function unusedFields(spec: ScenarioSpec): UnusedField[] {
-  return RULES.flatMap(({ at, fields, when, reason }) =>
+  return RULES.flatMap(({ at, fields, when, reason, offValue = false }) =>
     mappingsAt(spec, at === "" ? [] : at.split("."), []).flatMap(([own, path]) => {
-      const given = fields.filter((field) => own[field] !== undefined && own[field] !== false);
+      const given = fields.filter((field) => own[field] !== undefined && own[field] !== offValue);
       return given.length > 0 && when(own, spec)
         ? given.map((field) => ({ path: [...path, field], reason }))
         : [];
@@ -88,6 +90,19 @@ const RULES: readonly Rule[] = [
     reason: "with `at`",
   },
   needs("failures", ["start"], "every"),
+  {
+    at: "failures",
+    fields: ["carrier"],
+    when: (_, { topology }) => topology?.routing?.protocol === undefined,
+    reason: "without `topology.routing.protocol`",
+  },
+  {
+    at: "topology.sites.centres",
+    fields: ["transit"],
+    offValue: true,
+    when: (_, { topology }) => topology?.routing === undefined,
+    reason: "without `topology.routing`",
+  },
   needs("workload.traffic", ["deadConnectionTimeout"], "keepAliveFraction"),
   needs("workload.calls", ["deadConnectionTimeout"], "keepAliveFraction"),
   needsWorkload("workload.calls", ["blocking"], "load"),

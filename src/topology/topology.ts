@@ -9,6 +9,7 @@ import type { Variate } from "../base/units/variate.js";
 import type { Labels, ResourceList } from "../kube/api/metadata.js";
 import type { Taint } from "../kube/api/tolerations.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, machineLabels } from "../kube/api/well-known.js";
+import type { Routing } from "./routing.js";
 
 export { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE };
 /** Seatrial's own label, because Kubernetes has no well-known label for racks. */
@@ -27,6 +28,8 @@ export interface Centre {
   readonly id: number;
   readonly name: string;
   readonly site: number;
+  /** Set if the centre forwards no traffic between other centres. */
+  readonly transit?: false;
 }
 
 export interface Rack {
@@ -86,6 +89,8 @@ export interface Topology {
   readonly links: readonly Link[];
   /** One-way latency in µs between two nodes in the same centre (zone). */
   readonly withinCentreUs: Variate;
+  /** Without it, two centres communicate only over their own link. */
+  readonly routing?: Routing;
 }
 
 /** The validated specification of a node pool. */
@@ -103,6 +108,7 @@ export interface NodePoolSpec {
 export interface CentreSpec {
   readonly name: string;
   readonly racks: number;
+  readonly transit?: boolean | undefined;
   readonly nodePools: readonly NodePoolSpec[];
 }
 
@@ -161,7 +167,12 @@ export function layOutTopology(spec: TopologySpec): Topology {
     sites.push({ id: siteId, name: site.name });
     for (const centre of site.centres) {
       const centreId = centres.length;
-      centres.push({ id: centreId, name: centre.name, site: siteId });
+      centres.push({
+        id: centreId,
+        name: centre.name,
+        site: siteId,
+        ...(centre.transit === false && { transit: false }),
+      });
       firstRackOf.set(centre.name, racks.length);
       for (let ordinal = 1; ordinal <= centre.racks; ordinal++) {
         racks.push({ id: racks.length, name: `${centre.name}-r${ordinal}`, centre: centreId });

@@ -45,7 +45,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   base: [],
   engine: ["base"],
   raft: ["base"],
-  topology: ["base", "kube/api"],
+  topology: ["base", "kube/api", "engine/variates.ts"],
   "kube/api": ["base"],
   "kube/devices": ["base", "kube/api", "kube/read/lazy-dependencies.ts"],
   "kube/machines": ["base", "kube/api", "kube/providers"],

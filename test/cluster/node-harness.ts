@@ -31,6 +31,7 @@ import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { emptyPodSpec, type PodTemplate } from "../../src/kube/api/pods.js";
 import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
 import { layOutTopology } from "../../src/topology/topology.js";
+import { directRoutes } from "./direct-routes.js";
 
 export const constant = (value: number): Variate => ({ kind: "constant", value });
 
@@ -300,7 +301,7 @@ export class NodeHarness {
       nodesConnected: () => true,
       latencyUs: () => 0,
       roundTripLoss: () => (model.topology.nodes.length > 0 ? 0 : 1),
-      bytesPerSecond: () => undefined,
+      ...directRoutes(model.topology),
     };
   }
 
@@ -389,6 +390,8 @@ const SILENT: Observer = {
   primary: () => {},
   failedOver: () => {},
   entryPoint: () => {},
+  resumedOnDetour: () => {},
+  route: () => {},
   condition: () => {},
   failure: () => {},
   process: () => {},

@@ -41,6 +41,7 @@ import { SlotTable } from "../../src/engine/slots.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { emptyPodSpec, type PodSpec, type PodTemplate } from "../../src/kube/api/pods.js";
 import { layOutTopology, type PlacedNodeSpec } from "../../src/topology/topology.js";
+import { directRoutes } from "./direct-routes.js";
 
 export interface HarnessOptions {
   readonly seed?: string;
@@ -345,7 +346,7 @@ export class Harness implements ClusterCore {
       nodesConnected: (a, b) => onNetwork(a) && onNetwork(b) && connected(centreOf(a), centreOf(b)),
       latencyUs: () => 0,
       roundTripLoss: (a, b) => (a === b ? 0 : this.loss),
-      bytesPerSecond: () => undefined,
+      ...directRoutes(this.model.topology),
     };
   }
 }
@@ -429,6 +430,8 @@ function silentObserver(): Observer {
     primary: nothing,
     failedOver: nothing,
     entryPoint: nothing,
+    resumedOnDetour: nothing,
+    route: nothing,
     condition: nothing,
     failure: nothing,
     process: nothing,

@@ -88,7 +88,7 @@ describe("the assumptions of an outage", () => {
 
   it("say that nothing is rerouted if a link is down", async () => {
     expect(await decidingFields({ failure: "kind: linkDown, scope: { between: [a, b] }" })).toEqual([
-      "topology.links",
+      "topology.routing",
     ]);
   });
 

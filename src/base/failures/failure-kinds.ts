@@ -81,7 +81,8 @@ const KINDS = {
     traits: ["partitionsNetwork"],
     label: "down",
     summary: (subject) => `${was(subject)} down`,
-    description: "A link drops all packets, in one direction or in both.",
+    description:
+      "A link drops all packets, in one direction or in both. With `topology.routing`, traffic takes a detour once the routers have noticed that, which depends on `carrier`.",
     button: "Take down",
   },
   slow: {

@@ -29,7 +29,13 @@ export type FailureTarget =
   | { readonly kind: "centre"; readonly centre: number }
   | { readonly kind: "site"; readonly site: number }
   /** One direction of the link between two centres. */
-  | { readonly kind: "link"; readonly from: number; readonly to: number }
+  | {
+      readonly kind: "link";
+      readonly from: number;
+      readonly to: number;
+      /** Set if the router of `from` loses the carrier when the link goes down. */
+      readonly losesCarrier?: true;
+    }
   | { readonly kind: "etcdMember"; readonly member: number }
   | { readonly kind: "apiServer"; readonly instance: number }
   | { readonly kind: "controllerManager"; readonly centre: number }

@@ -78,6 +78,11 @@ export const EVENT_KINDS = {
     subject: "The entry point's name",
     detail: "Where it sends requests from then on",
   },
+  Route: {
+    description: "The traffic between two centres was rerouted, or returned to their own link.",
+    subject: "`CENTRE-CENTRE`",
+    detail: "`through CENTRE`, or `direct`",
+  },
   Availability: {
     ...SERVICE,
     description: "The Service's success rate changed.",

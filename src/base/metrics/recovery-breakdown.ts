@@ -24,6 +24,8 @@ export const USER_STAGES = {
   name: "DNS sends the users to another centre",
   door: "the virtual IP or route leads to a healthy host",
   balancer: "the load balancers switch to other backends",
+  rerouted: "the routers have rerouted the traffic",
+  retransmitted: "TCP retransmits on the new route",
   routes: "the container network has restored its routes",
   names: "the pods can resolve the service's name",
   connections: "the clients give up their dead connections",

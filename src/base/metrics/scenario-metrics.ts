@@ -175,9 +175,25 @@ export const SCENARIO_METRICS = {
     subjects: ["cluster"],
     ...statistic("median", "etcd write latency"),
     description:
-      "The median time of an etcd write while nothing has failed, for a client beside the first member, which is the leader. It takes a simulation of its own, so it is measured only if an objective, `primary` or `also` names it.",
+      "The median time of an etcd write while nothing has failed, for a client beside the first member, which is the leader. It takes a simulation of its own, so it is measured only if an objective, `primary` or `also` names it, or if traffic was rerouted.",
     better: "lower",
     needs: "etcdWriteLatency",
+  },
+  reroutedWriteLatency: {
+    unit: "ms",
+    subjects: ["data"],
+    label: "Added write latency on a detour",
+    description:
+      "Like `writeLatency`, but while traffic is rerouted around a failed link. Only runs with such a detour have it.",
+    better: "lower",
+  },
+  reroutedEtcdWriteLatency: {
+    unit: "ms",
+    subjects: ["cluster"],
+    ...statistic("median", "etcd write latency on a detour"),
+    description:
+      "Like `etcdWriteLatency`, but while traffic is rerouted around a failed link and all centres reach each other. Of several detours, the one that lasted longest counts.",
+    better: "lower",
   },
 
   // Pods and scheduling

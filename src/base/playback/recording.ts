@@ -157,6 +157,8 @@ export interface LogEntry {
 export interface LinkState {
   /** The directions in which all packets are dropped. */
   readonly cut: "none" | "both" | "fromA" | "fromB";
+  /** The centres through which the traffic is rerouted, if it is. The other fields then describe the detour. */
+  readonly via?: string;
   readonly roundTripMs: number;
   /** The fraction of packets that the worse direction loses. */
   readonly loss: number;

@@ -1,4 +1,5 @@
 /** Divides the bandwidth of each link equally between the transfers of all applications that cross it. */
+import type { Link } from "../../topology/topology.js";
 import type { Network } from "../core.js";
 
 /** The centres from which and to which data is copied. */
@@ -19,17 +20,21 @@ export class LinkShares {
   /** Replaces the flows of one owner, and returns the bytes per second of each. Infinity means no known limit. */
   share(owner: object, flows: readonly Flow[]): number[] {
     const paths = flows.map((flow) => this.#linksOf(flow));
-    const own = paths.flat().map(String);
+    const own = paths.flat().map(keyOf);
     const hasChanged = own.join(" ") !== (this.#crossed.get(owner) ?? []).join(" ");
     this.#crossed.set(owner, own);
     if (hasChanged) this.#onChange();
     const all = [...this.#crossed.values()].flat();
-    const shareOf = (link: Flow): number =>
-      (this.#network.bytesPerSecond(...link) ?? Infinity) / all.filter((one) => one === String(link)).length;
+    const shareOf = (link: Link): number =>
+      (link.bytesPerSecond ?? Infinity) / all.filter((one) => one === keyOf(link)).length;
     return paths.map((links) => Math.min(...links.map(shareOf)));
   }
 
-  #linksOf([from, to]: Flow): Flow[] {
-    return from === to ? [] : [[from, to]];
+  #linksOf([from, to]: Flow): readonly Link[] {
+    return from === to ? [] : this.#network.route(from, to);
   }
+}
+
+function keyOf({ from, to }: Link): string {
+  return `${from}/${to}`;
 }

@@ -1,7 +1,6 @@
 /** The pods of one application, and what each of them can reach. */
 import type { Micros } from "../../base/units/time.js";
-import { mean } from "../../engine/variates.js";
-import { linkBetween } from "../../topology/topology.js";
+import { meanDelayUs } from "../../topology/routing.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { type ApplicationModel, ROLES, type Role } from "./rules/model.js";
@@ -245,11 +244,12 @@ export class Members {
     return centre >= 0 && this.#core.api.writable(centre);
   }
 
-  /** The mean round-trip time between two members. It counts as 0 within a centre. */
+  /** The mean round-trip time between two members, on the current routes. It counts as 0 within a centre. */
   roundTripUs(a: Member, b: Member): Micros {
     const { topology } = this.#core.model;
     const [from = -1, to = -1] = [a, b].map(({ pod }) => topology.nodes[pod.node]?.centre);
     if (from === to) return 0;
-    return mean(linkBetween(topology, from, to).oneWayUs) + mean(linkBetween(topology, to, from).oneWayUs);
+    const { network } = this.#core;
+    return meanDelayUs(network.route(from, to)) + meanDelayUs(network.route(to, from));
   }
 }

@@ -39,8 +39,9 @@ export class Replication {
   #isBackingUp = false;
   #latencyUs: Micros = 0;
   #hasFailureBegun = false;
+  #isRerouted = false;
   #advancedUs: Micros = 0;
-  readonly #totals = { writableUs: 0, latency: 0 };
+  readonly #totals = { writableUs: 0, latency: 0, reroutedUs: 0, reroutedLatency: 0 };
   readonly #losses: DataLoss[] = [];
 
   constructor(core: ClusterCore, model: ApplicationModel, members: Members, shares: LinkShares) {
@@ -76,6 +77,10 @@ export class Replication {
     if (this.#isBackingUp) this.#backup.positionUs = Math.max(this.#backup.positionUs, log.headUs - everyUs);
     if (!log.isWritable) return;
     this.#confirmedCount = this.#confirming.length;
+    if (this.#isRerouted) {
+      this.#totals.reroutedUs += measuredUs;
+      this.#totals.reroutedLatency += measuredUs * this.#latencyUs;
+    }
     if (this.#hasFailureBegun) return;
     this.#totals.writableUs += measuredUs;
     this.#totals.latency += measuredUs * this.#latencyUs;
@@ -112,7 +117,8 @@ export class Replication {
     // A voter that returns counts only once it has caught up, because writes would wait for it until then.
     for (const one of replicas) members.restoreVote(one);
     const needed = this.isRelaxed ? 0 : this.#needed;
-    const confirming = this.#confirmersAmong(replicas).slice(0, needed);
+    this.#isRerouted = this.#core.network.isRerouted;
+    const confirming = this.#confirmersAmong(this.#chosenFirst(replicas)).slice(0, needed);
     const isWritable = this.#isAcknowledging(leader, confirming.length, needed);
     this.#receiving = [leader, ...replicas];
     this.#latencyUs = Math.max(0, ...confirming.map((one) => members.roundTripUs(leader, one)));
@@ -172,15 +178,29 @@ export class Replication {
     const { log } = this;
     const { name: of, writesPerSecond } = this.#model;
     const losses = this.losses(leader);
-    const { writableUs, latency } = this.#totals;
+    const { writableUs, latency, reroutedUs, reroutedLatency } = this.#totals;
     const measured = dataLossMetrics(of, writesPerSecond, { losses, stoppedUs: log.stoppedUs, strandedUs });
     const metrics = log.hasWrites ? [...measured, log.singleCopy(of)] : withoutWrites(measured);
     if (writableUs > 0) metrics.push(measurement("writeLatency", of, latency / writableUs / MILLISECOND));
+    if (reroutedUs > 0)
+      metrics.push(measurement("reroutedWriteLatency", of, reroutedLatency / reroutedUs / MILLISECOND));
     const reported = losses.filter(({ missingUs }) => missingUs > 0);
     const { topology } = this.#core.model;
     const conditions =
       writesPerSecond === undefined ? [] : dataLossRows(of, writesPerSecond, reported, topology);
     return { metrics, conditions };
+  }
+
+  /**
+   * A primary that chooses its confirming replicas keeps them if a detour makes them slower than others. That includes
+   * one that is back before it was replaced.
+   */
+  #chosenFirst(replicas: readonly Member[]): readonly Member[] {
+    if (!this.#isRerouted || this.#model.replication.replacementUs === undefined) return replicas;
+    const awaited = replicas.filter((one) => (this.#replacedUs.get(one) ?? 0) > this.#core.sim.now);
+    return [
+      ...new Set([...awaited, ...replicas.filter((one) => this.#confirming.includes(one)), ...replicas]),
+    ];
   }
 
   #confirmersAmong(replicas: readonly Member[]): Member[] {

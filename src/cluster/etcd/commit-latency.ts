@@ -1,5 +1,5 @@
 /**
- * Measures how a cluster's layout affects the latency of etcd writes when nothing has failed. In each centre
+ * Measures how a cluster's layout affects the latency of etcd writes. In each centre
  * with a voting member, a local client writes through a member in that centre. The measurement uses the
  * detailed etcd model, which is validated against a real etcd.
  */
@@ -13,6 +13,7 @@ import { LatencyProbe } from "../../etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../../etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/model.js";
 import { EtcdSimulation } from "../../etcd/simulation.js";
+import { inSeries, type Route } from "../../topology/routing.js";
 import { linkBetween } from "../../topology/topology.js";
 import type { Model } from "../model/model.js";
 import { centreAt } from "../network/rules/locations.js";
@@ -28,12 +29,22 @@ export interface CommitLatency {
   readonly medianUs: Micros;
 }
 
-/** Adds the metric `etcdWriteLatency` to a run, if the scenario asks for it and has etcd members of its own. */
+interface LatencyOptions {
+  /** By default, traffic takes the direct links. */
+  readonly routeOf?: (from: number, to: number) => Route;
+  readonly onlyLeader?: boolean;
+}
+
+/**
+ * Adds the metric `etcdWriteLatency` to a run whose cluster has etcd members of its own, if the scenario asks for it or
+ * the latency on a detour needs it for comparison.
+ */
 export function withEtcdWriteLatency(run: Replication, model: Model): Replication {
-  if (model.metrics.etcdWriteLatency !== true) return run;
-  const latency = commitLatencies({ ...model, seed: run.seed })
-    .slice(0, 1)
-    .map(({ medianUs }) => measurement("etcdWriteLatency", "cluster", medianUs / MILLISECOND));
+  const wasRerouted = run.metrics.some(({ metric }) => metric === "reroutedEtcdWriteLatency");
+  if (model.metrics.etcdWriteLatency !== true && !wasRerouted) return run;
+  const latency = commitLatencies({ ...model, seed: run.seed }, { onlyLeader: true }).map(({ medianUs }) =>
+    measurement("etcdWriteLatency", "cluster", medianUs / MILLISECOND),
+  );
   return { ...run, metrics: [...run.metrics, ...latency] };
 }
 
@@ -41,7 +52,10 @@ export function withEtcdWriteLatency(run: Replication, model: Model): Replicatio
  * Returns the median write latency for each centre that has a voting etcd member, in the order of the
  * members. Leadership is moved to the first member before the measurement.
  */
-export function commitLatencies({ topology, controlPlane, seed }: Model): CommitLatency[] {
+export function commitLatencies(
+  { topology, controlPlane, seed }: Model,
+  { routeOf, onlyLeader }: LatencyOptions = {},
+): CommitLatency[] {
   const { heartbeatIntervalUs, electionTimeoutUs, preVote } = controlPlane.etcd;
   const members = controlPlane.etcd.members.map((member) => ({
     ...member,
@@ -54,7 +68,9 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
   const hostCentres = [...members.map(({ centre }) => centre), ...centres];
   const nameOf = (centre: number): string => topology.centres[centre]?.name ?? "";
   const path = (from: number, to: number): PathModel =>
-    from === to ? { oneWayUs: topology.withinCentreUs, loss: 0 } : linkBetween(topology, from, to);
+    from === to
+      ? { oneWayUs: topology.withinCentreUs, loss: 0 }
+      : inSeries(routeOf?.(from, to) ?? [linkBetween(topology, from, to)]);
   const model: EtcdModel = {
     ...ETCD_MODEL_DEFAULTS,
     hosts: hostCentres.map((centre, host) => ({
@@ -81,7 +97,7 @@ export function commitLatencies({ topology, controlPlane, seed }: Model): Commit
     run(SETTLED_US);
   };
   makeFirstMemberLeader();
-  return centres.map((centre, index) => {
+  return (onlyLeader ? centres.slice(0, 1) : centres).map((centre, index) => {
     const member = members.findIndex((one) => one.centre === centre);
     const probe = new LatencyProbe(etcd.clientHost(members.length + index), {
       client: `probe-${index}`,

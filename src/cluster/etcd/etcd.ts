@@ -11,10 +11,9 @@
 import { present } from "../../base/assert.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { type NestedSimulation, Simulation } from "../../engine/simulation.js";
-import { mean } from "../../engine/variates.js";
 import { ETCD_EVENTS, type EtcdEvent } from "../../etcd/events.js";
 import { EtcdGroup } from "../../etcd/group.js";
-import { type PathModel, raftId } from "../../etcd/model.js";
+import { raftId } from "../../etcd/model.js";
 import { TcpNetwork } from "../../etcd/tcp/tcp.js";
 import type { RaftNode } from "../../raft/node.js";
 import { NONE } from "../../raft/state.js";
@@ -23,6 +22,7 @@ import type { NetworkState } from "../network/network.js";
 import { FIRST_RENEWAL_ID, SlowDisks } from "./etcd-disks.js";
 import { type AppliedLog, EtcdMembership, type LostWrites, type MemberChange } from "./etcd-membership.js";
 import { etcdModelOf } from "./etcd-model.js";
+import { pathCopier } from "./host-paths.js";
 
 /**
  * The members connect and elect a leader before the run begins. These are the polling interval and the time
@@ -57,11 +57,6 @@ export class EtcdMembers implements Etcd, NestedSimulation {
    * leader are not tracked during that phase.
    */
   #isBootstrapping = false;
-  /**
-   * The state of each network link between two members, as last passed to the TCP model. The index is `from ×
-   * number of members + to`.
-   */
-  readonly #links: { isCut: boolean; path: PathModel }[];
   readonly #disks: SlowDisks;
   readonly #membership: EtcdMembership;
   /** For each member, the number of active injected failures that make its peer certificate expire. */
@@ -87,7 +82,6 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     this.#network = network;
     this.#unoptimised = unoptimised;
     const model = etcdModelOf(core.model, network, !unoptimised);
-    this.#links = model.paths.flatMap((paths) => paths.map((path) => ({ isCut: false, path })));
     this.#tcp = new TcpNetwork(this.#sim, model, core.streams);
     this.#group = new EtcdGroup(this.#sim, this.#tcp, model, core.streams, {
       applied: (member, index) => this.#applied(member, index, 0),
@@ -126,7 +120,13 @@ export class EtcdMembers implements Etcd, NestedSimulation {
       "client-timer": noop,
       "etcd-planned": () => this.#disks.renewLeases(),
     });
-    network.onChange(() => this.#syncNetwork());
+    const locations = core.model.controlPlane.etcd.members.map(({ centre }) => centre);
+    const copyPaths = pathCopier(network, this.#tcp, locations);
+    network.onChange(() => {
+      this.#catchUp();
+      copyPaths();
+      this.#scheduleWakeUp();
+    });
   }
 
   /**
@@ -436,30 +436,6 @@ export class EtcdMembers implements Etcd, NestedSimulation {
     const waitsForAll =
       this.#isBootstrapping && this.#core.model.controlPlane.apiServers.etcdMembers === "ownCentre";
     if (!waitsForAll) this.#core.api.availabilityMayHaveChanged();
-  }
-
-  /**
-   * Copies the partitions, latency and packet loss of the cluster's network to the links between the members.
-   */
-  #syncNetwork(): void {
-    this.#catchUp();
-    const { members } = this.#group;
-    for (const { number: from } of members) {
-      const centre = this.memberCentre(from);
-      for (const { number: to } of members) {
-        const link = present(this.#links[from * members.length + to], "every two members have a link");
-        const [a, b] = [centre, this.memberCentre(to)];
-        const isCut = this.#network.isCut(a, b);
-        if (isCut && !link.isCut) this.#tcp.partition(from, to);
-        if (!isCut && link.isCut) this.#tcp.heal(from, to);
-        link.isCut = isCut;
-        const path = this.#network.path(a, b);
-        if (path.loss === link.path.loss && mean(path.oneWayUs) === mean(link.path.oneWayUs)) continue;
-        link.path = path;
-        this.#tcp.setPath(from, to, path);
-      }
-    }
-    this.#scheduleWakeUp();
   }
 
   #processOf(member: number): string {

@@ -177,6 +177,7 @@ export class ClusterFaults implements FaultInjector {
 
   setLinkDown(target: FailureTarget): void {
     this.#parts.network.cut(...endsOf(target));
+    if (target.kind === "link" && target.losesCarrier) this.#parts.network.loseCarrier(...endsOf(target));
   }
 
   setLinkUp(target: FailureTarget): void {

@@ -92,6 +92,9 @@ export class Failures {
       this.#parts.network.carriesAgain(link);
       this.#changed();
     },
+    "route-change": () => {
+      if (this.#parts.network.converge()) this.#changed();
+    },
   };
 
   /**

@@ -1,17 +1,19 @@
 /**
  * The current state of power and connectivity. Failures change it, and all components query it. Overlapping
  * failures are counted, so repairing one does not undo another.
+ *
+ * Failures act on links, and traffic uses paths. Without routing, the path between two centres is always their own link.
  */
 
 import { assert } from "../../base/assert.js";
 import type { Slowdown } from "../../base/failures/fault-injector.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import { DelayTable } from "../../engine/delay-table.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { quantile, scaled } from "../../engine/variates.js";
+import type { Micros } from "../../base/units/time.js";
+import { mean } from "../../engine/variates.js";
+import { inSeries, type Route, type Transmission } from "../../topology/routing.js";
 import { linkBetween } from "../../topology/topology.js";
 import type { ClusterCore, Network } from "../core.js";
+import { LinkState } from "./link-state.js";
+import { Routers } from "./routers.js";
 import {
   centreAt,
   externalLocation,
@@ -20,71 +22,48 @@ import {
   locationOfNode,
   nodeAt,
 } from "./rules/locations.js";
+import {
+  allLostProbability,
+  nextRetransmissionUs,
+  nextRoutedRetransmissionUs,
+} from "./rules/retransmission.js";
 
-/**
- * Linux's initial TCP retransmission timeout on these links, which doubles with each attempt (measured; see
- * docs/concepts/network.md).
- */
-const RETRANSMISSION_US = 0.21 * SECOND;
-/**
- * The longest TCP retransmission interval in the model, about 27 s. It is the last interval that begins
- * before clients give up a broken connection and reconnect, which they do 13 to 39 s into a partition. On a
- * real cluster, centres that were partitioned for 100 and 150 s were back 9 to 16 s after the repair
- * (docs/concepts/network.md).
- */
-const RETRANSMISSION_MAX_US = RETRANSMISSION_US * 2 ** 7;
-
-/**
- * The number of times that a packet is sent before a user gives up. A user waits about 5 s, and TCP
- * retransmits after 0.2, 0.6, 1.4 and 3 s. A request therefore fails only if all five transmissions are lost.
- */
-const TRANSMISSIONS = 5;
-
-interface DirectedLink {
-  readonly from: number;
-  readonly to: number;
-  readonly oneWayUs: Variate;
-  readonly bytesPerSecond: number | undefined;
+/** One direction of the traffic between two centres, or the traffic within one. */
+interface Path {
+  readonly index: number;
+  readonly direct: LinkState;
+  /** Whether the routers may choose other links. The provider's network outside the cluster has no detours. */
+  readonly isRouted: boolean;
   /**
-   * The packet loss of the healthy link. `loss` also includes the packet loss from active failures
-   * (`slowdowns`).
+   * The links of the last route that worked in both directions. TCP measures no round trip in between, so its
+   * retransmission timeout stays that of this route.
    */
-  readonly baseLoss: number;
-  loss: number;
-  /** The factor by which the active slowdowns multiply the latency. */
-  latency: number;
-  readonly slowdowns: Slowdown[];
-  readonly delays: CounterBasedStream;
-  /**
-   * A lookup table for sampling `oneWayUs` quickly. It is used while no failure changes the link's latency.
-   */
-  readonly baseDelays: DelayTable;
-  /** The time of the last latency sample. `counter` numbers the samples within that instant. */
-  lastSampleUs: Micros;
-  counter: number;
-  /**
-   * The number of partitions that are active, or repaired but still waiting for the next TCP retransmission.
-   */
-  blockingPartitions: number;
-  /** The number of partitions that have not been repaired. */
-  activePartitions: number;
-  /** When the current partition began. */
-  partitionStartUs: Micros;
+  links: readonly LinkState[];
+  transmission: Transmission;
+  isCut: boolean;
+  /** The number of interruptions that are active, or have ended but still wait for the next TCP retransmission. */
+  blocks: number;
+  /** When the first of them began, and the mean round trip until then. */
+  blockedSinceUs: Micros;
+  roundTripUs: Micros;
 }
 
 export class NetworkState implements Network {
+  isRerouted = false;
+  routesKey = "";
   readonly #core: ClusterCore;
-  readonly #locationCount: number;
-  /** For each location (locations.ts), the location whose links and power it shares. */
-  readonly #centreAt: Int32Array;
+  /** The number of places that links connect: the centres, and then the provider's network if it exists. */
+  readonly #endCount: number;
+  /** For each location (locations.ts), the end whose links it shares. */
+  readonly #endAt: Int32Array;
   /** For each location, its node or -1. */
   readonly #nodeAt: Int32Array;
-  readonly #links: DirectedLink[] = [];
+  readonly #paths: Path[] = [];
+  readonly #routers: Routers | undefined;
   readonly #centreOutages: number[];
   readonly #nodeOutages: Int32Array;
   readonly #nodeIsolated: Int32Array;
   readonly #centreOfNode: Int32Array;
-  readonly #withinCentreUs: Variate;
   readonly #changeListeners: (() => void)[] = [];
 
   constructor(core: ClusterCore) {
@@ -92,39 +71,35 @@ export class NetworkState implements Network {
     const { topology } = model;
     const external = externalLocation(model);
     const locations = Array.from({ length: locationCount(model) }, (_, location) => location);
+    const ends = [...topology.centres.keys(), ...(external < 0 ? [] : [external])];
     this.#core = core;
-    this.#locationCount = locations.length;
-    this.#centreAt = Int32Array.from(locations, (location) => centreAt(model, location));
+    this.#endCount = ends.length;
+    this.#endAt = Int32Array.from(locations, (location) => ends.indexOf(centreAt(model, location)));
     this.#nodeAt = Int32Array.from(locations, (location) => nodeAt(model, location));
-    this.#withinCentreUs = topology.withinCentreUs;
+    this.#routers = topology.routing && new Routers(core, topology.routing);
     this.#centreOutages = locations.map(() => 0);
     this.#nodeOutages = new Int32Array(topology.nodes.length);
     this.#nodeIsolated = new Int32Array(topology.nodes.length);
     this.#centreOfNode = Int32Array.from(topology.nodes, (node) => node.centre);
-    for (const from of this.#centreAt) {
-      for (const to of this.#centreAt) {
+    for (const from of ends) {
+      for (const to of ends) {
         // A provider runs control plane instances near every zone, so their latency is that within a centre.
         const isNear = from === to || from === external || to === external;
-        const link = isNear ? undefined : linkBetween(topology, from, to);
+        const link = isNear
+          ? { from, to, oneWayUs: topology.withinCentreUs, loss: 0 }
+          : linkBetween(topology, from, to);
         const name = `link/${locationName(model, from)}/${locationName(model, to)}`;
-        const oneWayUs = link?.oneWayUs ?? this.#withinCentreUs;
-        const loss = link?.loss ?? 0;
-        this.#links.push({
-          from,
-          to,
-          oneWayUs,
-          bytesPerSecond: link?.bytesPerSecond,
-          baseLoss: loss,
-          loss,
-          latency: 1,
-          slowdowns: [],
-          delays: core.streams.counted(`noise/${name}`),
-          baseDelays: DelayTable.of(oneWayUs),
-          lastSampleUs: Number.NEGATIVE_INFINITY,
-          counter: 0,
-          blockingPartitions: 0,
-          activePartitions: 0,
-          partitionStartUs: 0,
+        const direct = new LinkState(link, core.streams.counted(`noise/${name}`));
+        this.#paths.push({
+          index: this.#paths.length,
+          direct,
+          isRouted: !isNear && this.#routers !== undefined,
+          links: [direct],
+          transmission: inSeries([link]),
+          isCut: false,
+          blocks: 0,
+          blockedSinceUs: 0,
+          roundTripUs: 0,
         });
       }
     }
@@ -134,7 +109,7 @@ export class NetworkState implements Network {
     return (
       this.isCentrePowered(from) &&
       this.isCentrePowered(to) &&
-      (from === to || (this.#link(from, to).blockingPartitions === 0 && !this.#isEitherIsolated(from, to)))
+      (from === to || (this.#path(from, to).blocks === 0 && !this.#isEitherIsolated(from, to)))
     );
   }
 
@@ -162,24 +137,23 @@ export class NetworkState implements Network {
   }
 
   latencyUs(from: number, to: number): Micros {
-    const link = this.#link(from, to);
-    const { oneWayUs, delays, latency } = link;
-    if (oneWayUs.kind === "constant") return Math.max(0, Math.round(latency * oneWayUs.value));
     const { now } = this.#core.sim;
-    link.counter = link.lastSampleUs === now ? link.counter + 1 : 0;
-    link.lastSampleUs = now;
-    if (latency === 1) return link.baseDelays.us(delays.bits(now, link.counter));
-    return Math.max(0, Math.round(latency * quantile(oneWayUs, delays.uniform(now, link.counter))));
+    let sumUs = 0;
+    for (const link of this.#path(from, to).links) sumUs += link.sampleUs(now);
+    return sumUs;
   }
 
   isCut(from: number, to: number): boolean {
-    return from !== to && (this.#link(from, to).activePartitions > 0 || this.#isEitherIsolated(from, to));
+    return from !== to && (this.#path(from, to).isCut || this.#isEitherIsolated(from, to));
   }
 
   /** Returns the current latency and packet loss between two centres, or within one. */
-  path(from: number, to: number): { readonly oneWayUs: Variate; readonly loss: number } {
-    const { oneWayUs, latency, loss } = this.#link(from, to);
-    return { oneWayUs: latency === 1 ? oneWayUs : scaled(oneWayUs, latency), loss };
+  path(from: number, to: number): Transmission {
+    return this.#path(from, to).transmission;
+  }
+
+  route(from: number, to: number): Route {
+    return this.#path(from, to).links.map(({ link }) => link);
   }
 
   /** Calls `listener` after each change to the power or the connectivity of a location. */
@@ -188,13 +162,14 @@ export class NetworkState implements Network {
   }
 
   roundTripLoss(a: number, b: number): number {
-    const there = 1 - allLostProbability(this.#link(a, b).loss);
-    const back = 1 - allLostProbability(this.#link(b, a).loss);
+    const there = 1 - allLostProbability(this.path(a, b).loss);
+    const back = 1 - allLostProbability(this.path(b, a).loss);
     return 1 - there * back;
   }
 
   bytesPerSecond(from: number, to: number): number | undefined {
-    return this.#link(from, to).bytesPerSecond;
+    const known = this.route(from, to).flatMap(({ bytesPerSecond }) => bytesPerSecond ?? []);
+    return known.length === 0 ? undefined : Math.min(...known);
   }
 
   /**
@@ -203,14 +178,16 @@ export class NetworkState implements Network {
    */
   powerOffCentre(centre: number): void {
     this.#centreOutages[centre] = this.#outagesOf(centre) + 1;
-    this.#notifyChange();
+    if (this.#outagesOf(centre) === 1) this.#routers?.failed(centre, centre);
+    this.#updatePaths();
   }
 
   /** Undoes one {@link powerOffCentre}. Returns true if the centre has power again. */
   powerOnCentre(centre: number): boolean {
     assert(this.#outagesOf(centre) > 0, "a centre is powered on only after it was powered off");
     this.#centreOutages[centre] = this.#outagesOf(centre) - 1;
-    this.#notifyChange();
+    if (this.#outagesOf(centre) === 0) this.#routers?.repaired(centre, centre);
+    this.#updatePaths();
     return this.#outagesOf(centre) === 0;
   }
 
@@ -234,62 +211,108 @@ export class NetworkState implements Network {
     return this.#count(this.#nodeIsolated, node, -1) === 0;
   }
 
-  /** Drops all packets from one centre to another. */
+  /** Drops all packets on the link from one centre to another. */
   cut(from: number, to: number): void {
-    const link = this.#link(from, to);
-    if (link.blockingPartitions++ === 0) link.partitionStartUs = this.#core.sim.now;
-    link.activePartitions++;
-    this.#notifyChange();
+    const path = this.#path(from, to);
+    if (path.isRouted && this.#isIntact(from, to)) this.#routers?.failed(from, to);
+    path.direct.cuts++;
+    this.#updatePaths();
   }
 
-  /** Adds latency or packet loss to a link. The effects of several slowdowns multiply. */
+  /** Lets the router of `end` notice at once that its link to `other` has been cut. */
+  loseCarrier(end: number, other: number): void {
+    this.#routers?.lostCarrier(end, other);
+  }
+
+  /** Undoes one {@link cut}. */
+  heal(from: number, to: number): void {
+    const path = this.#path(from, to);
+    assert(path.direct.cuts > 0, "a link is repaired only after a partition");
+    path.direct.cuts--;
+    if (path.isRouted && this.#isIntact(from, to)) this.#routers?.repaired(from, to);
+    this.#updatePaths();
+  }
+
+  /** Adds latency or packet loss to a link. Routers do not react to that. */
   addSlowdown(from: number, to: number, slowdown: Slowdown): void {
-    const link = this.#link(from, to);
-    link.slowdowns.push(slowdown);
-    applySlowdowns(link);
-    this.#notifyChange();
+    const { direct } = this.#path(from, to);
+    direct.addSlowdown(slowdown);
+    this.#slowdownChanged(direct);
   }
 
   /** Undoes one {@link addSlowdown}. */
   removeSlowdown(from: number, to: number, slowdown: Slowdown): void {
-    const link = this.#link(from, to);
-    const index = link.slowdowns.indexOf(slowdown);
-    assert(index >= 0, "a slowdown is removed only after it was added");
-    link.slowdowns.splice(index, 1);
-    applySlowdowns(link);
+    const { direct } = this.#path(from, to);
+    direct.removeSlowdown(slowdown);
+    this.#slowdownChanged(direct);
+  }
+
+  /** Handles a `route-change` event. Returns false if nothing has changed. */
+  converge(): boolean {
+    if (this.#routers?.converge() !== true) return false;
+    this.#updatePaths();
+    return true;
+  }
+
+  /** Handles a `link-restored` event, which ends the TCP back-off that follows an interruption. */
+  carriesAgain(pathIndex: number): void {
+    const path = this.#paths[pathIndex];
+    assert(path !== undefined && path.blocks > 0, "a link-restored event follows a partition");
+    path.blocks--;
+  }
+
+  #slowdownChanged(link: LinkState): void {
+    for (const path of this.#paths) if (path.links.includes(link)) setLinks(path, path.links);
     this.#notifyChange();
+  }
+
+  /** Brings the paths in line with the links, the power of transit centres and the routes. */
+  #updatePaths(): void {
+    const working = this.#paths.map((path) => this.#workingLinks(path));
+    const resumed = this.#paths.filter(({ isCut, index }) => isCut && working[index] !== undefined);
+    for (const path of this.#paths) {
+      const links = working[path.index];
+      if (links === undefined && !path.isCut) this.#block(path);
+      path.isCut = links === undefined;
+      if (links === undefined || working[this.#reverseOf(path).index] === undefined) continue;
+      if (links.some((link, hop) => link !== path.links[hop])) setLinks(path, links);
+    }
+    const detours = this.#paths.filter(({ links }) => links.length > 1);
+    this.isRerouted = detours.some(({ isCut, direct }) => !isCut && direct.cuts > 0);
+    this.routesKey = detours.map(({ links }) => links.map(({ link }) => [link.from, link.to])).join(" ");
+    this.#notifyChange();
+    for (const path of resumed) this.#unblock(path);
+  }
+
+  /** Returns the links along which packets are sent, or undefined if the packets do not arrive. */
+  #workingLinks({ direct, isRouted }: Path): LinkState[] | undefined {
+    const route = isRouted ? this.#routers?.route(direct.link.from, direct.link.to) : [direct.link];
+    const links = route?.map(({ from, to }) => this.#path(from, to).direct);
+    const works = ({ cuts, link }: LinkState, hop: number): boolean =>
+      cuts === 0 && (hop === 0 || this.isCentrePowered(link.from));
+    return links?.every(works) ? links : undefined;
+  }
+
+  #block(path: Path): void {
+    if (path.blocks++ > 0) return;
+    path.blockedSinceUs = this.#core.sim.now;
+    path.roundTripUs = mean(path.transmission.oneWayUs) + mean(this.#reverseOf(path).transmission.oneWayUs);
   }
 
   /**
-   * Repairs one partition of a link. With `healRetransmission`, the TCP connections that survived the
-   * partition are still in retransmission back-off, so the link carries traffic only from their next
-   * retransmission. The first retransmission is 0.21 s after the start of the partition, and the interval
-   * then doubles up to 27 s. A `link-restored` event marks the time at which traffic resumes.
+   * With `healRetransmission`, the TCP connections that survived the interruption are still in retransmission back-off,
+   * so the path carries traffic only from their next retransmission. A `link-restored` event marks that time.
    */
-  heal(from: number, to: number): void {
+  #unblock(path: Path): void {
     const { sim, model } = this.#core;
-    const link = this.#link(from, to);
-    assert(link.activePartitions > 0, "a link is repaired only after a partition");
-    link.activePartitions--;
-    this.#notifyChange();
-    if (!model.network.healRetransmission || link.blockingPartitions > 1) {
-      link.blockingPartitions--;
+    if (!model.network.healRetransmission || path.blocks > 1) {
+      path.blocks--;
       return;
     }
-    let wait = RETRANSMISSION_US;
-    let at = link.partitionStartUs + wait;
-    while (at < sim.now) {
-      wait = Math.min(RETRANSMISSION_MAX_US, 2 * wait);
-      at += wait;
-    }
-    sim.schedule(Math.ceil(at), sim.kinds["link-restored"], from * this.#locationCount + to);
-  }
-
-  /** Handles a `link-restored` event, which ends the TCP back-off that follows a repaired partition. */
-  carriesAgain(linkIndex: number): void {
-    const link = this.#links[linkIndex];
-    assert(link !== undefined && link.blockingPartitions > 0, "a link-restored event follows a partition");
-    link.blockingPartitions--;
+    const atUs = path.isRouted
+      ? nextRoutedRetransmissionUs(path.blockedSinceUs, sim.now, path.roundTripUs)
+      : nextRetransmissionUs(path.blockedSinceUs, sim.now);
+    sim.schedule(atUs, sim.kinds["link-restored"], path.index);
   }
 
   #notifyChange(): void {
@@ -315,27 +338,20 @@ export class NetworkState implements Network {
     return this.#centreOutages[centre] as number;
   }
 
-  #link(from: number, to: number): DirectedLink {
-    return this.#links[
-      (this.#centreAt[from] as number) * this.#locationCount + (this.#centreAt[to] as number)
-    ] as DirectedLink;
+  #isIntact(a: number, b: number): boolean {
+    return this.#path(a, b).direct.cuts === 0 && this.#path(b, a).direct.cuts === 0;
+  }
+
+  #reverseOf({ direct: { link } }: Path): Path {
+    return this.#path(link.to, link.from);
+  }
+
+  #path(from: number, to: number): Path {
+    return this.#paths[(this.#endAt[from] as number) * this.#endCount + (this.#endAt[to] as number)] as Path;
   }
 }
 
-function applySlowdowns(link: DirectedLink): void {
-  const isHealthy = link.slowdowns.length === 0;
-  link.latency = link.slowdowns.reduce((product, { latency }) => product * latency, 1);
-  link.loss = isHealthy
-    ? link.baseLoss
-    : 1 - link.slowdowns.reduce((delivered, { loss }) => delivered * (1 - loss), 1 - link.baseLoss);
-}
-
-/**
- * Returns the probability that every transmission is lost. It multiplies in a loop because the last bit of
- * `**` depends on the JavaScript engine's version.
- */
-function allLostProbability(loss: number): number {
-  let probability = 1;
-  for (let i = 0; i < TRANSMISSIONS; i++) probability *= loss;
-  return probability;
+function setLinks(path: Path, links: readonly LinkState[]): void {
+  path.links = links;
+  path.transmission = inSeries(links.map(({ transmission }) => transmission));
 }

@@ -5,6 +5,7 @@ import { mean } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { Kubelets } from "../kubelets/kubelet.js";
 import type { NetworkState } from "../network/network.js";
+import { detourText } from "../network/reroutings.js";
 import { ChangeWriter, type RecordingClock, rounded } from "./change-writer.js";
 
 const HEALTHY_NODE: NodeState = { machine: "up", ready: "True", isCordoned: false, isEvicting: false };
@@ -62,8 +63,10 @@ export class InfrastructureChanges {
     const network = this.#network;
     const [there, back] = [network.path(a, b), network.path(b, a)];
     const [fromA, fromB] = [network.isCut(a, b), network.isCut(b, a)];
+    const via = fromA || fromB ? undefined : detourText(this.#core.model.topology, network, a, b);
     return {
       cut: fromA && fromB ? "both" : fromA ? "fromA" : fromB ? "fromB" : "none",
+      ...(via !== undefined && { via }),
       roundTripMs: rounded((mean(there.oneWayUs) + mean(back.oneWayUs)) / MILLISECOND, 2),
       loss: rounded(Math.max(there.loss, back.loss), 2),
     };

@@ -45,6 +45,7 @@ const TRANSITIONS = [
   "door",
   "voters",
   "primary",
+  "route",
 ] as const;
 
 type Transition = (typeof TRANSITIONS)[number];
@@ -119,6 +120,12 @@ export class TransitionLog {
     this.#digest.addText(description);
     this.#mix(now, "door", 0, 0);
     this.#events?.push(eventRow(now, "Door", name, description));
+  }
+
+  route(link: string, description: string, now: Micros): void {
+    this.#digest.addText(`${link} ${description}`);
+    this.#mix(now, "route", 0, 0);
+    this.#events?.push(eventRow(now, "Route", link, description));
   }
 
   successRate(service: number, successRate: number, now: Micros): void {

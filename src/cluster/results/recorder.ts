@@ -446,6 +446,14 @@ export class ClusterRecorder implements Observer {
     this.#playback?.note("entryPoint", name, description);
   }
 
+  route(link: string, via: string | undefined): void {
+    this.#log.route(link, via === undefined ? "direct" : `through ${via}`, this.#now());
+  }
+
+  resumedOnDetour(reroutedUs: Micros): void {
+    this.#causes.resumedOnDetour(reroutedUs, this.#now());
+  }
+
   /** Records the new success rate of a service. */
   successRate(service: number, successRate: number, cause: SuccessRateCause, via = service): void {
     const now = this.#now();

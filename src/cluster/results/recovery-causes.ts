@@ -4,6 +4,7 @@
  * the recovery. This file therefore records the chain of causes behind every rise (pod status, EndpointSlice,
  * proxy sync or entry point), and later turns the chain of the decisive rise into stages.
  */
+import type { FailureTarget } from "../../base/failures/targets.js";
 import {
   type CapacityStage,
   type Milestone,
@@ -42,8 +43,15 @@ interface Sync {
   readonly atUs: Micros;
 }
 
+/** When a detour began to work, and when the interrupted connections resumed on it. */
+interface Rerouting {
+  readonly reroutedUs: Micros;
+  readonly resumedUs: Micros;
+}
+
 /** The times of a fault and of its consequences. */
 export interface FaultTimes {
+  readonly targets: readonly FailureTarget[];
   readonly atUs: Micros;
   /** The absolute time of the repair; null if there was none. */
   readonly endedUs: Micros | null;
@@ -74,6 +82,7 @@ export class RecoveryCauses {
   readonly #chains = new Map<number, Map<Micros, CauseChain>>();
 
   readonly #failedOverUs = new Map<number, Micros>();
+  readonly #reroutings: Rerouting[] = [];
 
   constructor(store: ClusterStore) {
     this.#store = store;
@@ -93,6 +102,10 @@ export class RecoveryCauses {
 
   failedOver(services: readonly number[], now: Micros): void {
     for (const service of services) this.#failedOverUs.set(service, now);
+  }
+
+  resumedOnDetour(reroutedUs: Micros, resumedUs: Micros): void {
+    this.#reroutings.push({ reroutedUs, resumedUs });
   }
 
   /** Records a routing change of the entry points. */
@@ -137,7 +150,12 @@ export class RecoveryCauses {
     const chain = services
       .map((service) => this.#chains.get(service)?.get(atUs))
       .find((one) => one !== undefined);
-    return spansUpTo(milestonesOf(chain ?? { cause: "network" }, fault, rtoUs), rtoUs);
+    const milestones = milestonesOf(chain ?? { cause: "network" }, fault, rtoUs);
+    const rerouting = this.#reroutings.findLast(
+      ({ reroutedUs, resumedUs }) =>
+        reroutedUs >= fault.atUs && reroutedUs < (fault.endedUs ?? Infinity) && resumedUs <= atUs,
+    );
+    return spansUpTo(rerouting ? withRerouting(milestones, rerouting, fault) : milestones, rtoUs);
   }
 
   /**
@@ -168,6 +186,22 @@ export class RecoveryCauses {
     if (added !== undefined && !hasSurvivors && added.readyUs > (noticedUs ?? -1)) return { ...head, added };
     return noticedUs === undefined ? head : { ...head, noticedUs };
   }
+}
+
+/** Once a failed link is bypassed, nothing waits for its repair, even if that comes before the recovery. */
+function withRerouting(
+  milestones: readonly Milestone<UserStage>[],
+  { reroutedUs, resumedUs }: Rerouting,
+  { atUs, targets }: FaultTimes,
+): Milestone<UserStage>[] {
+  const isOfLinks = targets.every(({ kind }) => kind === "link");
+  return [
+    { stage: "rerouted", atUs: reroutedUs - atUs },
+    { stage: "retransmitted", atUs: resumedUs - atUs },
+    ...milestones.filter(
+      ({ stage }, index) => !isOfLinks || stage !== "repaired" || index === milestones.length - 1,
+    ),
+  ];
 }
 
 const LAST_STAGE = {

@@ -6,6 +6,7 @@
  */
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { quantile, type Variate } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import { IN_CLUSTER } from "./in-cluster-clients.js";
 import { PathTimes, RequestRandom } from "./path-times.js";
@@ -33,18 +34,23 @@ interface ServicePaths {
   pods: readonly WeightedPath[];
 }
 
+/** The use of the request paths while one set of routes connected the centres. */
+interface RoutedUse {
+  readonly times: PathTimes;
+  /** Indexed by Service, the users' home centre and the centre at which they enter. */
+  readonly entries: Sums;
+  /** Indexed by Service, the centre at which a request enters and the centre of the pod that serves it. */
+  readonly pods: Sums;
+}
+
 export class Latency {
   readonly #core: ClusterCore;
   readonly #traffic: Traffic;
   readonly #centres: number;
-  readonly #times: PathTimes;
-  /**
-   * How much each path has been used. `#entries` is indexed by Service, the users' home centre and the centre
-   * at which they enter. `#pods` is indexed by Service, the centre at which a request enters and the centre
-   * of the pod that serves it.
-   */
-  readonly #entries: Sums;
-  readonly #pods: Sums;
+  /** The key is the network's `routesKey`. */
+  readonly #uses = new Map<string, RoutedUse>();
+  /** During the run, the use of the current routes. Afterwards, that of the request that is being sampled. */
+  #use: RoutedUse;
   /** The paths of each Service that receives user requests, directly or through calls. */
   readonly #paths = new Map<number, ServicePaths>();
 
@@ -53,10 +59,26 @@ export class Latency {
     this.#core = core;
     this.#traffic = traffic;
     this.#centres = core.model.topology.centres.length;
-    this.#times = new PathTimes(core.model, core.store.services.length);
-    const keys = core.store.services.length * this.#centres * this.#centres;
-    this.#entries = new Float64Array(keys);
-    this.#pods = new Float64Array(keys);
+    this.#use = this.#useOfCurrentRoutes();
+  }
+
+  networkChanged(): void {
+    const use = this.#useOfCurrentRoutes();
+    if (use === this.#use) return;
+    for (const paths of this.#paths.values()) this.#accumulate(paths);
+    this.#use = use;
+  }
+
+  #useOfCurrentRoutes(): RoutedUse {
+    const { network, store } = this.#core;
+    const keys = store.services.length * this.#centres * this.#centres;
+    const use = this.#uses.get(network.routesKey) ?? {
+      times: new PathTimes(this.#core),
+      entries: new Float64Array(keys),
+      pods: new Float64Array(keys),
+    };
+    this.#uses.set(network.routesKey, use);
+    return use;
   }
 
   /** Starts tracking request paths. Called before the run starts. */
@@ -98,8 +120,9 @@ export class Latency {
     paths.sinceUs = sim.now;
     if (spanUs <= 0) return;
     for (const { key, fraction } of paths.entries)
-      this.#entries[key] = (this.#entries[key] ?? 0) + fraction * spanUs;
-    for (const { key, fraction } of paths.pods) this.#pods[key] = (this.#pods[key] ?? 0) + fraction * spanUs;
+      this.#use.entries[key] = (this.#use.entries[key] ?? 0) + fraction * spanUs;
+    for (const { key, fraction } of paths.pods)
+      this.#use.pods[key] = (this.#use.pods[key] ?? 0) + fraction * spanUs;
   }
 
   #entriesOf(service: number): readonly WeightedPath[] {
@@ -158,9 +181,17 @@ export class Latency {
 
   #samples(service: number, home: number, keepAliveFraction: number, random: RequestRandom): Float64Array {
     const samples = new Float64Array(SAMPLES);
+    const first = this.#key(service, home, 0);
+    const uses = [...this.#uses.values()];
+    const weights = uses.map(({ entries }) =>
+      entries.subarray(first, first + this.#centres).reduce((a, b) => a + b),
+    );
+    const turns: Variate = { kind: "empirical", values: [...uses.keys()], weights };
     for (let nth = 0; nth < SAMPLES; nth++) {
       random.begin(nth);
-      const entry = this.#pick(this.#entries, service, home, random);
+      // Each set of routes gets its fraction of the samples.
+      this.#use = uses[quantile(turns, (nth + 0.5) / SAMPLES)] ?? this.#use;
+      const entry = this.#pick(this.#use.entries, service, home, random);
       if (entry < 0) return samples.subarray(0, nth);
       samples[nth] = this.#requestUs(service, home, entry, keepAliveFraction, random);
     }
@@ -177,16 +208,16 @@ export class Latency {
   ): Micros {
     const { entryPoints = [] } = this.#core.model.network;
     const trips = random.happens(keepAliveFraction) ? 1 : 2;
-    const pod = this.#pick(this.#pods, service, entry, random);
+    const pod = this.#pick(this.#use.pods, service, entry, random);
     let us = 0;
     for (let trip = 0; trip < trips; trip++) {
       // Users who enter at another centre first cross the link from their home centre.
       us +=
-        (home === entry ? 0 : this.#times.linkUs(home, entry, random)) +
-        this.#times.tripUs(entry, pod, random);
+        (home === entry ? 0 : this.#use.times.linkUs(home, entry, random)) +
+        this.#use.times.tripUs(entry, pod, random);
       for (const { kind } of entryPoints) {
         if (kind === "loadBalancer" || kind === "nginx" || kind === "ingress")
-          us += this.#times.tripUs(entry, entry, random);
+          us += this.#use.times.tripUs(entry, entry, random);
       }
     }
     return us + this.#callsUs(service, pod, random);
@@ -199,10 +230,10 @@ export class Latency {
     let us = 0;
     for (const { callee, fraction, by } of discovery.callsOf(service)) {
       if (!random.happens(fraction)) continue;
-      const pod = this.#pick(this.#pods, callee, centre, random);
+      const pod = this.#pick(this.#use.pods, callee, centre, random);
       if (pod < 0) continue;
-      if (by === "dns") us += this.#times.tripUs(centre, centre, random);
-      us += 2 * this.#times.tripUs(centre, pod, random) + this.#callsUs(callee, pod, random);
+      if (by === "dns") us += this.#use.times.tripUs(centre, centre, random);
+      us += 2 * this.#use.times.tripUs(centre, pod, random) + this.#callsUs(callee, pod, random);
     }
     return us;
   }

@@ -7,8 +7,8 @@ import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
-import { linkBetween } from "../../topology/topology.js";
-import type { Model } from "../model/model.js";
+import { inSeries } from "../../topology/routing.js";
+import type { ClusterCore } from "../core.js";
 import { hopsUs, proxyUs, RETRANSMISSION_US } from "./rules/path-costs.js";
 
 /** The number of quantiles tabulated for each link's delay. */
@@ -62,20 +62,20 @@ export class PathTimes {
   readonly #hopsUs: Micros;
   readonly #proxyUs: Micros;
 
-  /** `services` is the number of Services for which kube-proxy has rules. */
-  constructor({ topology, network }: Model, services: number) {
-    const { centres, withinCentreUs } = topology;
+  /** Takes the routes as they are now. */
+  constructor(core: ClusterCore) {
+    const { topology, network } = core.model;
+    const { centres } = topology;
     this.#centres = centres.length;
     const direction = (from: number, to: number): LinkDirection => {
-      if (from === to) return { times: timesOf(withinCentreUs), loss: 0 };
-      const { oneWayUs, loss } = linkBetween(topology, from, to);
+      const { oneWayUs, loss } = inSeries(core.network.route(from, to));
       return { times: timesOf(oneWayUs), loss };
     };
     this.#links = centres.flatMap(({ id: from }) =>
       centres.map(({ id: to }) => [direction(from, to), direction(to, from)] as const),
     );
     this.#hopsUs = hopsUs(network.container?.mode);
-    this.#proxyUs = proxyUs(network.proxyMode ?? "iptables", services);
+    this.#proxyUs = proxyUs(network.proxyMode ?? "iptables", core.store.services.length);
   }
 
   /** Samples a round trip between two nodes, including the container network and kube-proxy's rules. */

@@ -6,6 +6,7 @@
  * goes wrong, at the point in its cycle that it would have reached.
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
+import type { HostId } from "../model.js";
 import type { Kernel, TcpEndpoint } from "./endpoint.js";
 import { EndpointState, EndpointTimer } from "./kernel.js";
 import { kernelTimerUs } from "./path.js";
@@ -22,6 +23,7 @@ const INTERVAL_US: Micros = 15 * SECOND;
 const PROBES_MAX = 9;
 
 export class KeepAlive {
+  readonly disabledHosts = new Set<HostId>();
   readonly #kernel: Kernel;
 
   constructor(kernel: Kernel) {
@@ -48,6 +50,7 @@ export class KeepAlive {
   /** Starts the keep-alive timer when something goes wrong with the endpoint's connection. */
   startTimer(endpoint: TcpEndpoint): void {
     if (endpoint.state !== EndpointState.OPEN || endpoint.timers.isArmed(EndpointTimer.KEEP_ALIVE)) return;
+    if (this.disabledHosts.has(endpoint.local)) return;
     const { now } = this.#kernel.clock;
     const idleUs = idleOf(endpoint);
     const silentUs = Math.max(0, now - endpoint.lastReceivedUs);

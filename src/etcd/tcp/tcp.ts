@@ -126,6 +126,11 @@ export class TcpNetwork implements Network {
     this.#handshakes.listen(host, listener);
   }
 
+  /** The host's sockets send no keep-alive probes, which is the default outside Go programs. */
+  disableKeepAlive(host: HostId): void {
+    this.#keepAlive.disabledHosts.add(host);
+  }
+
   // Host failures.
 
   exit(host: HostId): void {

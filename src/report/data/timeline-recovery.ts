@@ -41,6 +41,8 @@ const STAGE_LABELS: Readonly<Record<UserStage | CapacityStage, readonly [string,
   name: ["DNS failover", "route"],
   door: ["virtual IP or route", "route"],
   balancer: ["load balancer", "route"],
+  rerouted: ["rerouting", "route"],
+  retransmitted: ["connections resume", "route"],
   routes: ["pod network routes", "route"],
   names: ["name resolution", "route"],
 };

@@ -145,16 +145,17 @@ export function nodeExplanation(state: ClusterState, node: NodeState): string[] 
 }
 
 export function inspectLink(state: ClusterState, link: number): Findings {
-  const { cut, roundTripMs, loss } = state.links.of(link);
+  const { cut, via, roundTripMs, loss } = state.links.of(link);
   const { a = 0, b = 0, health = "unknown" } = mapLinks(state)[link] ?? {};
   const [first = "", second = ""] = [a, b].map((id) => state.playback.centres[id]?.name);
   const texts = { ok: "up", degraded: "degraded", down: "cut", unknown: "one end has no power" };
   const oneWay = cut === "fromA" ? `${first} to ${second}` : `${second} to ${first}`;
+  const detour = via === undefined ? [] : [`The routers send this link's traffic through ${via}.`];
   return {
-    status: { text: texts[health], health },
+    status: { text: via === undefined ? texts[health] : "rerouted", health },
     explanation:
       cut === "none"
-        ? []
+        ? detour
         : [`All packets ${cut === "both" ? "in both directions" : `from ${oneWay}`} are dropped.`],
     facts: [
       { label: "Round trip", value: `${roundTripMs} ms` },

@@ -94,7 +94,8 @@ export function usualLink(playback: Playback, link: number): LinkState {
 
 const usualLinks = oncePerPlayback(({ changes: { links } }) => {
   const best = new Map<number, LinkState>();
-  forEachChange(links, (_, link, { roundTripMs, loss }) => {
+  forEachChange(links, (_, link, { roundTripMs, loss, via }) => {
+    if (via !== undefined) return;
     const old = best.get(link) ?? { roundTripMs, loss };
     best.set(link, {
       cut: "none",

@@ -113,6 +113,8 @@ export function etcdStatus({ processes }: Playback, etcd: EtcdState): Status {
 export function linkStatus(link: LinkState, usual: LinkState): Status {
   if (link.cut !== "none") return { text: link.cut === "both" ? "cut" : "cut one way", health: "down" };
   const loss = link.loss > usual.loss ? `, ${percentText(link.loss)} loss` : "";
+  if (link.via !== undefined)
+    return { text: `via ${link.via}, ${link.roundTripMs} ms${loss}`, health: "degraded" };
   const isWorse = link.roundTripMs > usual.roundTripMs || link.loss > usual.loss;
   return { text: `${link.roundTripMs} ms${loss}`, health: isWorse ? "degraded" : "ok" };
 }

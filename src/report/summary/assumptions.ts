@@ -70,16 +70,21 @@ function decidingDefaults(
   const isCutOff = outlasted && own.some((cause) => cause.kind === "partition");
   const decided: (Decided | undefined)[] = [
     kind === "linkDown" ? "rerouting" : undefined,
+    kind === "slow" ? "lossyLink" : undefined,
     kind === "isolate" && isCutOff ? "isolatedEntry" : undefined,
     ...(isUnrecovered(service) ? [] : stages)
       .toSorted((a, b) => b.seconds - a.seconds)
       .map(({ stage }) => BY_STAGE[stage]),
   ];
   const involved = [...service.workloads, ...own.flatMap(({ objects }) => objects)];
+  // A later occurrence has its number after the name.
+  const [failure = ""] = row?.failure.split("#") ?? [];
   return decided.flatMap((what) =>
     all.filter(
-      ({ decides, workloads }) =>
-        decides === what && (workloads?.some((one) => involved.includes(one)) ?? true),
+      ({ decides, workloads, exceptFailures = [] }) =>
+        decides === what &&
+        !exceptFailures.includes(failure) &&
+        (workloads?.some((one) => involved.includes(one)) ?? true),
     ),
   );
 }

@@ -93,7 +93,7 @@ function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureMo
   const isPowerLoss = hasTrait(failure.kind, "isPowerLossOnMachines") && group.targets.every(isMachine);
   return {
     kind: isPowerLoss ? "power" : failure.kind,
-    targets: group.targets.map((target) =>
+    targets: withCarrierLoss(group.targets, failure).map((target) =>
       target.kind === "podsOf" && repair !== undefined ? { ...target, untilRepair: true } : target,
     ),
     ...(failure.separateRuns === true && { separateRuns: true }),
@@ -101,6 +101,14 @@ function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureMo
     ...(repair === undefined ? {} : repairOf(failure, timeToFailureUs, variateUs(repair))),
     ...(parameters === undefined ? {} : PARAMETER_GROUPS[parameters].compile(failure)),
   };
+}
+
+/** The targets of a failure with `carrier` are pairs: the direction from the first centre of a link, and the reverse. */
+function withCarrierLoss(targets: readonly FailureTarget[], { carrier }: FailureInput): FailureTarget[] {
+  return targets.map((target, index) => {
+    const isLost = carrier === "lost" || (carrier === "lostAtOneEnd" && index % 2 === 0);
+    return target.kind === "link" && isLost ? { ...target, losesCarrier: true } : target;
+  });
 }
 
 /**

@@ -4,9 +4,11 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { hasRoute } from "../../topology/routing.js";
 import { meanFailoverUs } from "../applications/describe.js";
 import { API_SERVER_DEFAULTS, CONTROLLER_MANAGER_DEFAULTS, NETWORK_DEFAULTS } from "../defaults.js";
 import { durationUs } from "../scalars.js";
@@ -64,12 +66,7 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
       field: "workload.timings",
       workloads: untimed.map(subjectOf),
     },
-    model.topology.centres.length > 2 &&
-      model.network.container?.mode.convergence.kind !== "mesh" && {
-        decides: "rerouting",
-        text: `nothing is rerouted through a third ${centre}`,
-        field: "topology.links",
-      },
+    ...(model.topology.centres.length > 2 ? routingDefaults(model) : []),
     ...(model.applications ?? []).map((application) => {
       const failoverUs = meanFailoverUs(application);
       return (
@@ -84,4 +81,47 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
     }),
   ];
   return all.filter((one) => one !== false).map((one) => ({ ...one, file }));
+}
+
+function routingDefaults(model: Model): Omit<OutageDefault, "file">[] {
+  const { topology, failures, network, terms } = model;
+  const withoutDetour = failures.filter((one) => one.kind === "linkDown" && !hasDetour(one, model));
+  const namesOf = (some: readonly FailureModel[]): string[] => some.map(({ name }) => name);
+  if (topology.routing === undefined) {
+    if (network.container?.mode.convergence.kind === "mesh") return [];
+    const text = `nothing is rerouted through a third ${termFor("centre", terms)}`;
+    return [
+      { decides: "rerouting", text, field: "topology.routing", exceptFailures: namesOf(withoutDetour) },
+    ];
+  }
+  const lossy = {
+    decides: "lossyLink",
+    text: "the routers keep using a slow or lossy link",
+    field: "topology.routing",
+    exceptFailures: namesOf(failures.filter((one) => linksOf(one).length === 0)),
+  } as const;
+  if (topology.routing.kind === "convergence") return [lossy];
+  const noticed = failures.filter((one) => linksOf(one).some(({ losesCarrier }) => losesCarrier));
+  const silent = {
+    decides: "rerouting",
+    text: "a link fails without losing its carrier",
+    field: "failures[].carrier",
+    exceptFailures: namesOf([...withoutDetour, ...noticed]),
+  } as const;
+  return [silent, lossy];
+}
+
+/** Whether a link of the failure could be bypassed, given the links that go down at the same time. */
+function hasDetour(failure: FailureModel, { failures, topology }: Model): boolean {
+  const timesOf = ({ occurrence }: FailureModel) => (occurrence.kind === "at" ? occurrence.timesUs : []);
+  const isSimultaneous = (other: FailureModel): boolean =>
+    other.kind === "linkDown" &&
+    !(other.separateRuns && failure.separateRuns) &&
+    timesOf(other).some((atUs) => timesOf(failure).includes(atUs));
+  const failed = [failure, ...failures.filter(isSimultaneous)].flatMap(linksOf);
+  return linksOf(failure).some(({ from, to }) => hasRoute(topology, from, to, failed));
+}
+
+function linksOf({ targets }: FailureModel) {
+  return targets.filter((target) => target.kind === "link");
 }

@@ -23,6 +23,7 @@ import { bytesPerSecondOf, durationUs, fractionOf, quantityOf, variateUs } from 
 import type { TopologyInput } from "../schema/topology.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { deviceLabels } from "./devices.js";
+import { compileRouting } from "./routing.js";
 
 /** Overrides the node count of one pool, which is named `<centre>/<pool>`. */
 export interface NodePoolCount {
@@ -52,6 +53,7 @@ export function compileTopology(
   checkNodeNames(sites, nodes, place, problems);
   const placed = placeNodes(sites, nodes, place, problems);
   const links = compileLinks(input, sites, place, problems);
+  const routing = input.routing && { routing: compileRouting(input.routing, place, problems) };
   if (problems.errorCount > before) return undefined;
   const { latency = {} } = input;
   const topology = layOutTopology({
@@ -64,11 +66,18 @@ export function compileTopology(
     },
     withinCentreUs: variateUs(latency.withinCentre ?? TOPOLOGY_DEFAULTS.withinCentre),
   });
-  return (input.joining ?? []).reduce((joined, one, index) => {
-    const at = placeBelow(place, "topology", "joining", index);
-    const spec = joiningSpec(one, durationUs(one.at), joined, at, problems);
-    return spec === undefined ? joined : withJoining(joined, [spec]);
-  }, topology);
+  if (routing !== undefined && topology.centres.length < 3) {
+    const message = "no traffic can be rerouted, because there are fewer than three centres";
+    addProblem(place, ["topology", "routing"], { message, severity: "warning" }, problems);
+  }
+  return (input.joining ?? []).reduce(
+    (joined, one, index) => {
+      const at = placeBelow(place, "topology", "joining", index);
+      const spec = joiningSpec(one, durationUs(one.at), joined, at, problems);
+      return spec === undefined ? joined : withJoining(joined, [spec]);
+    },
+    { ...topology, ...routing },
+  );
 }
 
 /** Returns a test of whether a name has the form of a pool's node, `<centre>-<pool>-<ordinal>`. */
@@ -127,6 +136,7 @@ function siteSpec(site: SiteInput, overrides: readonly NodePoolCount[]): SiteSpe
     centres: site.centres.map((centre) => ({
       name: centre.name,
       racks: centre.racks ?? 0,
+      transit: centre.transit,
       nodePools: (centre.nodePools ?? []).map((pool) => {
         const spec = poolSpec(pool);
         const own = overrides.findLast((one) => one.pool === `${centre.name}/${pool.name}`);

@@ -112,6 +112,11 @@ export const failure = z
       "For the kind `slow`: the additional fraction of packets that the link loses.",
       0,
     ),
+    carrier: optional(
+      oneOf(["kept", "lost", "lostAtOneEnd"]),
+      "For the kind `linkDown`, with a routing protocol: whether the routers lose the carrier, and so notice the failure at once. `kept` is a silent failure. With `lostAtOneEnd`, only the first centre of the link loses it.",
+      "kept",
+    ),
     notice: optional(
       duration,
       "With `spotInterruption`: the time from the notice until the instance is terminated.",

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { CURRENCY, CURRENCY_EXPECTED } from "../../kube/machines/currencies.js";
 import { TOPOLOGY_DEFAULTS } from "../defaults.js";
-import { oneOf, optional, stringMap } from "../fields.js";
+import { flag, oneOf, optional, stringMap } from "../fields.js";
 import {
   bandwidth,
   distribution,
@@ -15,6 +15,7 @@ import {
   wholeNumber,
 } from "../scalars.js";
 import { poolDevices } from "./devices.js";
+import { routing } from "./routing.js";
 
 const taint = z.strictObject({
   key: z.string().min(1).describe("The taint's key."),
@@ -84,6 +85,7 @@ const centre = z.strictObject({
     0,
   ),
   nodePools: optional(z.array(nodePool), "The groups of identical nodes in this centre.", []),
+  transit: optional(flag, "With `routing`: whether the centre forwards traffic between two others.", true),
 });
 
 const site = z.strictObject({
@@ -144,6 +146,10 @@ export const topology = z.strictObject({
     z.array(link),
     "The network links between centres. A pair of centres that is not listed has the default latency and no loss.",
     [],
+  ),
+  routing: optional(
+    routing,
+    "Reroutes the traffic of a failed link over the shortest remaining path. Without it, two centres communicate only over their own link.",
   ),
   prices: optional(
     path,

@@ -446,7 +446,14 @@ describe("the stages of a recovery that users saw after 60s", () => {
     if (failedOver !== undefined) causes.failedOver([0], plus(failedOver));
     causes.improved(0, cause, plus(60));
     causes.improved(0, "routes", plus(70));
-    const times = { atUs: plus(0), endedUs: null, leaders: [], milestonesOfPod: () => undefined, ...fault };
+    const times = {
+      targets: [],
+      atUs: plus(0),
+      endedUs: null,
+      leaders: [],
+      milestonesOfPod: () => undefined,
+      ...fault,
+    };
     expect(spansText(causes.breakdown([1, 0], times, seconds(60)))).toBe(expected);
   });
 });

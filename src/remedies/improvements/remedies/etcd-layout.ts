@@ -1,9 +1,11 @@
 /** Places the etcd members so that more of the scenario's failures leave a quorum. The simulation then tests the choice. */
+
 import { hasTrait } from "../../../base/failures/failure-kinds.js";
 import { listText } from "../../../base/words.js";
 import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
 import type { FailureModel } from "../../../cluster/model/failures.js";
 import type { Model } from "../../../cluster/model/model.js";
+import { hasRoute } from "../../../topology/routing.js";
 import { changeOf, type Remedy } from "./remedy.js";
 
 /** etcd's FAQ advises against more members. */
@@ -83,6 +85,9 @@ function hasQuorum(layout: Layout, reach: Reach): boolean {
 /** An isolated centre counts as lost, because a quorum inside it is of no use to the rest of the cluster. */
 function reachDuring({ kind, targets }: FailureModel, { topology }: Model): Reach {
   const disrupts = hasTrait(kind, "stopsProcesses") || hasTrait(kind, "partitionsNetwork");
+  const links = targets.filter((target) => target.kind === "link");
+  if (disrupts && topology.routing !== undefined && links.length > 0)
+    return (from, to) => from === to || hasRoute(topology, from, to, links);
   return (from, to) =>
     !disrupts ||
     !targets.some((target) => {

@@ -17,6 +17,7 @@ import {
 import { preemptionFacts } from "./queues.js";
 import { recoveryStageFacts, replicaFacts } from "./recovery.js";
 import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
+import { reroutingFacts } from "./rerouting.js";
 import { underEachFailure } from "./under-each-failure.js";
 
 /** Among facts of equal severity, those of an earlier line rank higher. */
@@ -30,6 +31,7 @@ const FACT_KINDS = {
   isolation: underEachFailure(isolationFacts),
   missedTarget: underEachFailure(missedTargetFacts),
   data: underEachFailure(dataFacts),
+  rerouting: reroutingFacts,
   jobs: underEachFailure(jobFacts),
   furtherMetric: furtherMetricFacts,
   nines: underEachFailure(ninesFacts),

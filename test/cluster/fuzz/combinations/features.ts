@@ -700,6 +700,32 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   failure: { chance: 0.7, apply: addAnyFailure },
   secondFailure: { chance: 0.3, apply: addAnyFailure },
+  routing: {
+    chance: 0.35,
+    centres: 3,
+    apply: (d) => {
+      const bfd = d.sometimes({ bfd: { interval: "300ms", multiplier: 3 } });
+      const routing = d.pick<Mapping>([
+        { protocol: "ospf", ...bfd },
+        { protocol: "bgp", ...d.sometimes({ hold: "9s" }), ...bfd },
+        { convergence: { uniform: { min: "0s", max: "20s" } } },
+      ]);
+      d.set("topology", { routing });
+    },
+  },
+  reroutedLinks: {
+    chance: 0.8,
+    needs: ["routing"],
+    apply: (d) => {
+      const { routing } = d.spec.topology as { routing: Mapping };
+      for (let count = d.integer(1, 2); count > 0; count--) {
+        const third = d.pick(d.centres);
+        const between = d.centres.filter((centre) => centre !== third);
+        const carrier = "protocol" in routing && { carrier: d.pick(["kept", "lost", "lostAtOneEnd"]) };
+        d.addFailure({ kind: "linkDown", scope: { between }, ...carrier });
+      }
+    },
+  },
   greyZone: {
     chance: 0.1,
     apply: (d) =>

@@ -1,0 +1,31 @@
+/** Copies the partitions, latency and packet loss of the cluster's network to the paths between etcd's hosts. */
+import { mean } from "../../engine/variates.js";
+import type { TcpNetwork } from "../../etcd/tcp/tcp.js";
+import type { NetworkState } from "../network/network.js";
+
+/**
+ * Returns the function to call after each change of `network`. `locations` has the location of each host, and `tcp` must
+ * have been created with the paths that `network` has now.
+ */
+export function pathCopier(
+  network: Pick<NetworkState, "isCut" | "path">,
+  tcp: TcpNetwork,
+  locations: readonly number[],
+): () => void {
+  const copies = locations.flatMap((a, from) =>
+    locations.map((b, to) => ({ a, b, from, to, isCut: false, path: network.path(a, b) })),
+  );
+  return () => {
+    for (const copy of copies) {
+      const { a, b, from, to } = copy;
+      const isCut = network.isCut(a, b);
+      if (isCut && !copy.isCut) tcp.partition(from, to);
+      if (!isCut && copy.isCut) tcp.heal(from, to);
+      copy.isCut = isCut;
+      const path = network.path(a, b);
+      if (path.loss === copy.path.loss && mean(path.oneWayUs) === mean(copy.path.oneWayUs)) continue;
+      copy.path = path;
+      tcp.setPath(from, to, path);
+    }
+  };
+}

@@ -1,0 +1,103 @@
+/** What the results and the summary say about a failed link, with and without routing. */
+import { describe, expect, it } from "vitest";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { WEB_MANIFEST } from "../../scenario/support.js";
+import { summaryOfRun } from "../fuzz/combinations/properties.js";
+import { compiledOf } from "../scenarios.js";
+import { linkDown, scenarioText, TRIANGLE } from "./support.js";
+
+const DATABASE = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: db }
+spec:
+  replicas: 3
+  selector: { matchLabels: { app: db } }
+  template:
+    metadata: { labels: { app: db } }
+    spec:
+      containers: [{ name: db, image: db, resources: { requests: { cpu: "3" } } }]
+`;
+
+function compiled(routing: object | undefined, failures: readonly object[]) {
+  const nodePools = [{ name: "pool", count: 1, allocatable: { cpu: "4", memory: "8Gi" } }];
+  const sites = [{ name: "site", centres: [..."abc"].map((name) => ({ name, nodePools })) }];
+  const replication = { mode: "sync", replicas: 1 };
+  const text = scenarioText({ ...TRIANGLE, sites, routing }, failures, {
+    warmUp: "2m",
+    horizon: "12m",
+    controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } },
+    workload: { manifests: ["web.yaml", "db.yaml"], traffic: [{ service: "web", from: { a: "10/s" } }] },
+    applications: { rules: [{ of: "statefulset/db", profile: "patroni", primaryIn: ["a"], replication }] },
+    metrics: { latency: true },
+  });
+  return compiledOf(text, {
+    "web.yaml": WEB_MANIFEST.replace("replicas: 2", "replicas: 3"),
+    "db.yaml": DATABASE,
+  });
+}
+
+function runOf(routing: object | undefined, failures: readonly object[]) {
+  const { model, policies } = compiled(routing, failures);
+  const [run] = policies.map((policy) =>
+    simulate(model, policy, 0, { checkInvariants: true, playback: true }),
+  );
+  if (run === undefined) throw new Error("a scenario has a policy");
+  const metric = (name: string) => run.metrics.find((one) => one.metric === name)?.value;
+  return { run, model, metric };
+}
+
+describe("a run in which the link from a to b is rerouted through c", () => {
+  const { run, model, metric } = runOf({ convergence: "1s" }, [linkDown("ab", "3m")]);
+
+  it("recovers by the rerouting and TCP's next retransmission, and not by a repair", () => {
+    expect(run.failures.find(({ workload }) => workload.endsWith("web"))?.users).toEqual([
+      { stage: "rerouted", fromUs: 0, toUs: SECOND },
+      { stage: "retransmitted", fromUs: SECOND, toUs: 8 * 208_000 },
+    ]);
+  });
+
+  it("keeps Patroni's synchronous standby in b, although c is now nearer", () => {
+    expect([metric("writeLatency"), metric("reroutedWriteLatency")]).toEqual([2, 60]);
+  });
+
+  it("commits etcd's writes with c, which is 18 ms further away than b was", () => {
+    expect((metric("reroutedEtcdWriteLatency") ?? 0) - (metric("etcdWriteLatency") ?? 0)).toBeCloseTo(18, 0);
+  });
+
+  it("states both in the summary", () => {
+    expect(summaryOfRun(run, model).verdict.text).toMatch(
+      /On the detour, an etcd write takes 2\d.*ms instead of .* and replicating a write of db takes 60ms instead of 2ms\./,
+    );
+  });
+
+  it("gives the slowest requests two round trips on the detour", () => {
+    expect(metric("latencyP99")).toBeCloseTo(0.12, 2);
+  });
+
+  it("shows the detour in the playback", () => {
+    expect(run.recording).toContain('{"cut":"none","via":"c","roundTripMs":60,"loss":0}');
+  });
+});
+
+describe("the assumption about a failed link", () => {
+  const assumed = (routing: object | undefined, ...failures: object[]) =>
+    compiled(routing, failures)
+      .outageDefaults?.filter(({ decides }) => decides === "rerouting")
+      .map(({ field, exceptFailures }) => [field, exceptFailures]);
+
+  it("names topology.routing, except for failures that leave no detour", () => {
+    expect(assumed(undefined, linkDown("ab", "3m"), linkDown("ac", "4m"))).toEqual([
+      ["topology.routing", []],
+    ]);
+    expect(assumed(undefined, linkDown("ab", "3m"), linkDown("ac", "3m"))).toEqual([
+      ["topology.routing", ["cut-link-a-b", "cut-link-a-c"]],
+    ]);
+  });
+
+  it("is that the failure is silent if there is a routing protocol, and does not exist with a convergence time", () => {
+    const failures = [linkDown("ab", "3m"), linkDown("ac", "4m", { carrier: "lost" })];
+    expect(assumed({ protocol: "bgp" }, ...failures)).toEqual([["failures[].carrier", ["cut-link-a-c"]]]);
+    expect(assumed({ convergence: "1s" }, linkDown("ab", "3m"))).toEqual([]);
+  });
+});
