@@ -4,12 +4,12 @@
  * The exit code is 0 if at least 9 of 10 times agree and no data loss and no outage that lasts until the repair is
  * missed. Otherwise it is 1, or 2 for invalid arguments or files.
  */
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { tableLines } from "../../../src/base/text-table.js";
 import { UnusableFile } from "../etcd/fields.js";
+import { filesIn } from "../json-files.js";
 import { type Check, checkSeries, passes } from "./compare.js";
 import { unmodelledSettings } from "./programs.js";
 import { readSeries } from "./recording.js";
@@ -71,14 +71,6 @@ function readOptions(args: string[]) {
   } catch {
     return undefined;
   }
-}
-
-function filesIn(path: string, errors: string[]): string[] {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats?.isFile()) return [path];
-  const names = stats?.isDirectory() ? readdirSync(path).filter((name) => name.endsWith(".json")) : [];
-  if (names.length === 0) errors.push(`${path}: expected a JSON file, or a folder with JSON files`);
-  return names.sort().map((name) => join(path, name));
 }
 
 function reportLines(checks: readonly Check[]): string[] {

@@ -1,0 +1,206 @@
+/** Compares a recording with the simulator. docs/validation/routing.md explains the tolerances. */
+import { median } from "d3-array";
+import { groupedBy } from "../../../src/base/units/lists.js";
+import { MILLISECOND } from "../../../src/base/units/time.js";
+import type { Outcome, RecordedRouting, Recording, Trial } from "./recording.js";
+import { LATENCY_WINDOW_US, replay } from "./replay.js";
+import { connectionGapMs, reroutingTimesMs } from "./scenario.js";
+
+export const CHECK_KINDS = {
+  exact: "exact outcomes",
+  rerouted: "rerouting times",
+  median: "medians",
+  tcpGap: "TCP gaps",
+  connectionGap: "connection gaps",
+  writeGap: "write gaps",
+  writeMs: "write latencies",
+} as const;
+
+export type CheckKind = keyof typeof CHECK_KINDS;
+
+export interface Check {
+  readonly kind: CheckKind;
+  readonly recording: string;
+  /** Counted from 1. It is undefined for a check of all trials. */
+  readonly trial?: number;
+  readonly recorded: string;
+  readonly simulated: string;
+  readonly agrees: boolean;
+  /** Set if only values differ that were measured before the member had fully recovered. */
+  readonly isExcused?: boolean;
+}
+
+type Comparison = Pick<Check, "recorded" | "simulated" | "agrees" | "isExcused">;
+
+const GAPS: readonly CheckKind[] = ["tcpGap", "connectionGap", "writeGap"];
+const MARGIN_MS = 150;
+/** The phases of the real timers are unknown, so a trial is repeated with up to this many, until one agrees. */
+const RUNS_MAX = 8;
+/** The cluster's clients reconnect after a longer interruption, whereas the recorder's connection kept waiting. */
+const CONNECTION_WAITS_MS = 50_000;
+
+export function checkRecording(recording: Recording): Check[] {
+  const ofTrials = recording.trials.flatMap((trial, index) =>
+    checkTrial(recording, trial).map((check) => ({ ...check, trial: index + 1 })),
+  );
+  return [...checkRerouting(recording), ...ofTrials].map((check) => ({
+    ...check,
+    recording: recording.name,
+  }));
+}
+
+/**
+ * Returns the checks that make the comparison fail. Of each kind of gap, four in five must agree, and so must most of
+ * those in each recording. All other checks must agree.
+ */
+export function missesOf(checks: readonly Check[]): Check[] {
+  const agreeing = (some: readonly Check[]): number => some.filter(({ agrees }) => agrees).length;
+  return checks.filter(({ kind, recording, agrees, isExcused }) => {
+    if (agrees || isExcused) return false;
+    if (!GAPS.includes(kind)) return true;
+    const alike = checks.filter((other) => other.kind === kind);
+    const own = alike.filter((other) => other.recording === recording);
+    return 5 * agreeing(alike) < 4 * alike.length || 2 * agreeing(own) <= own.length;
+  });
+}
+
+function checkRerouting(recording: Recording): Omit<Check, "recording">[] {
+  const { routing, trials } = recording;
+  const byLink = groupedBy(trials, ({ link }) => link.join("-"));
+  const simulated = new Map(
+    [...byLink].map(([name, [first]]) => [name, first ? reroutingTimesMs(recording, first.link) : []]),
+  );
+  const marginMs = MARGIN_MS + birdMarginMs(routing);
+  const recordedMs = trials.map(({ reroutedMs }) => reroutedMs ?? Infinity);
+  const inRange = trials.map(({ link }, index) => {
+    const [timesMs = [], ms = Infinity] = [simulated.get(link.join("-")), recordedMs[index]];
+    const [minMs, maxMs] = [Math.min(...timesMs), Math.max(...timesMs)];
+    return {
+      kind: "rerouted" as const,
+      trial: index + 1,
+      recorded: secondsText(ms),
+      simulated: `${secondsText(minMs)} to ${secondsText(maxMs)}`,
+      agrees: ms >= minMs - marginMs && ms <= maxMs + marginMs,
+    };
+  });
+  if (routing === undefined) return inRange;
+  const [real = Infinity, own = Infinity] = [recordedMs, [...simulated.values()].flat()].map((ms) =>
+    median(ms),
+  );
+  const agrees = Math.abs(real - own) <= decidingIntervalMs(recording, routing) / 2 + marginMs;
+  return [...inRange, { kind: "median", recorded: secondsText(real), simulated: secondsText(own), agrees }];
+}
+
+/** The model follows FRR. BIRD computes OSPF's routes once a second, and shortens BGP's hold time by up to a quarter. */
+function birdMarginMs(routing: RecordedRouting | undefined): number {
+  if (routing?.router !== "BIRD") return 0;
+  return routing.protocol === "ospf" ? 1000 : routing.timeoutMs / 4;
+}
+
+/** Returns the interval of the timer that finds the failure, or 0 if the loss of the carrier does. */
+function decidingIntervalMs({ carrier }: Recording, { protocol, intervalMs, bfd }: RecordedRouting): number {
+  if (carrier === "lost" || (carrier === "lostAtOneEnd" && protocol === "ospf")) return 0;
+  return bfd?.intervalMs ?? intervalMs;
+}
+
+function checkTrial(recording: Recording, trial: Trial): Omit<Check, "recording">[] {
+  const runs: Outcome[] = [];
+  const outcomeOf = (run: number): Outcome => (runs[run] ??= replay(recording, trial, run));
+  const inAnyRun = (compare: (outcome: Outcome) => Comparison): Comparison => {
+    for (let run = 0; run < RUNS_MAX; run++)
+      if (compare(outcomeOf(run)).agrees) return compare(outcomeOf(run));
+    return compare(outcomeOf(0));
+  };
+  const tcpGaps = ({ cut, repair }: Outcome) => [cut.tcpGapMs, repair.tcpGapMs];
+  const writeGaps = ({ cut, repair }: Outcome) => [...cut.writeGapMs, ...repair.writeGapMs];
+  const latencies = ({ cut, repair }: Outcome) => [...cut.writeMs, ...repair.writeMs];
+  const checks: Partial<Record<CheckKind, Comparison | false>> = {
+    tcpGap: inAnyRun((outcome) => within(1000, tcpGaps(trial), tcpGaps(outcome))),
+    connectionGap: compareConnections(recording, trial),
+    writeGap:
+      trial.members.length > 0 && inAnyRun((outcome) => within(1000, writeGaps(trial), writeGaps(outcome))),
+    writeMs:
+      trial.members.length > 0 &&
+      !trial.isBusy &&
+      inAnyRun((outcome) => within(3, latencies(trial), latencies(outcome))),
+  };
+  if (checks.writeMs && !checks.writeMs.agrees) {
+    const settled = (outcome: Outcome) =>
+      latencies(outcome).filter((_, index) => !wasRecovering(trial, index));
+    const isExcused = inAnyRun((outcome) => within(3, settled(trial), settled(outcome))).agrees;
+    checks.writeMs = { ...checks.writeMs, isExcused };
+  }
+  const recorded = harmText(trial, trial);
+  const simulated =
+    runs.map((outcome) => harmText(trial, outcome)).find((text) => text !== recorded) ?? recorded;
+  checks.exact = { recorded, simulated, agrees: simulated === recorded };
+  return (Object.keys(CHECK_KINDS) as CheckKind[]).flatMap((kind) =>
+    checks[kind] ? { kind, ...checks[kind] } : [],
+  );
+}
+
+/**
+ * Whether a member's latency on the detour was measured while its old streams could still be waiting for TCP. It then
+ * depends on which of them have resumed. The gap of those streams is known only to 10 %.
+ */
+function wasRecovering({ cut, repairedAtMs }: Trial, member: number): boolean {
+  const windowStartMs = repairedAtMs - LATENCY_WINDOW_US / MILLISECOND;
+  return (
+    (cut.failedWrites[member] ?? 0) > 0 && windowStartMs < 1.1 * cut.tcpGapMs && cut.writeMs[member] !== null
+  );
+}
+
+/** Near a retransmission, either that one or the next is right, so the rerouting is also tried a little earlier and later. */
+function compareConnections(recording: Recording, trial: Trial): Comparison | false {
+  const { reroutedMs, cut } = trial;
+  if (reroutedMs === null || reroutedMs > CONNECTION_WAITS_MS) return false;
+  const compareAt = (ms: number): Comparison =>
+    within(1000, [cut.tcpGapMs], [connectionGapMs(recording, { ...trial, reroutedMs: Math.max(0, ms) })]);
+  const exact = compareAt(reroutedMs);
+  if (exact.agrees) return exact;
+  return (
+    [reroutedMs - MARGIN_MS, reroutedMs + MARGIN_MS].map(compareAt).find(({ agrees }) => agrees) ?? exact
+  );
+}
+
+/** Lists what went wrong in a trial, other than the writes that had to cross the failed link. */
+function harmText({ link, members, reroutedMs }: Trial, outcome: Outcome): string {
+  const { cut, repair } = outcome;
+  const [leader = ""] = members;
+  const reachesLeader = (centre: string): boolean =>
+    centre === leader || !link.includes(centre) || !link.includes(leader);
+  const failsNearLeader = members.some(
+    (centre, member) =>
+      reachesLeader(centre) && (cut.failedWrites[member] !== 0 || repair.failedWrites[member] !== 0),
+  );
+  const losesAtRepair = outcome.losesAtRepair || repair.failedWrites.some((count) => count > 0);
+  const harms = [
+    cut.newLeaders + repair.newLeaders > 0 && "new leader",
+    failsNearLeader && "failed writes at a member that reaches the leader",
+    reroutedMs !== null && losesAtRepair && "loss at the repair",
+    outcome.losesOnOtherLinks && "loss on other links",
+    outcome.tcpBroken && "broken connection",
+  ];
+  return harms.filter((harm) => harm !== false).join(", ") || "no harm";
+}
+
+/** Each value must be within 10 % or `toleranceMs`. The result shows the first one that is not, or else the largest. */
+function within(
+  toleranceMs: number,
+  recorded: readonly (number | null)[],
+  simulated: readonly (number | null)[],
+): Comparison {
+  const pairs = recorded.map((real, index) => ({ real, own: simulated[index] ?? null }));
+  const miss = pairs.find(({ real, own }) =>
+    real === null || own === null
+      ? real !== own
+      : !Number.isFinite(real) || Math.abs(real - own) > Math.max(toleranceMs, real / 10),
+  );
+  const shown = miss ?? pairs.toSorted((a, b) => (b.real ?? 0) - (a.real ?? 0))[0];
+  const textOf = (ms: number | null = null): string => (ms === null ? "none" : `${Math.round(ms)}ms`);
+  return { recorded: textOf(shown?.real), simulated: textOf(shown?.own), agrees: miss === undefined };
+}
+
+function secondsText(ms: number): string {
+  return Number.isFinite(ms) ? `${(ms / 1000).toFixed(2)}s` : "never";
+}
