@@ -71,7 +71,6 @@ function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
 const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
   "notStarted",
   "drain",
-  "catchingUp",
   "nodeRepair",
   "shutOut",
   "unscheduled",
@@ -161,6 +160,7 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "drainTimeout",
   "upgrade",
   "drain",
+  "catchingUp",
   "nodeRepair",
   "rollOut",
   "rollOutFailed",

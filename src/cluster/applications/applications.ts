@@ -77,6 +77,10 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     });
   }
 
+  get all(): Application[] {
+    return this.#entries.map(({ application }) => application);
+  }
+
   readonly handlers = {
     application: (index: number) => {
       const entry = present(this.#entries[index], "the event names an application");

@@ -161,7 +161,9 @@ export class DataSteps {
     if (primary === undefined) return "noSource";
     const started = this.#candidatesIn(pending.step, members.started);
     const reached = started.filter((one) => members.reaches(primary, one));
-    const target = replication.log.best(reached.filter((one) => replication.isInStep(one)));
+    const [target] = reached
+      .filter((one) => replication.isInStep(one))
+      .sort((a, b) => leadership.preferenceOf(a) - leadership.preferenceOf(b) || b.positionUs - a.positionUs);
     if (started.length === 0) return "noReplica";
     if (target === undefined) return reached.length === 0 ? "membersCutOff" : "replicaBehind";
     const obstacle = this.#lockObstacle(target);
@@ -212,7 +214,7 @@ export class DataSteps {
     const all = this.#in(step, members.all);
     const excluded = all.filter(({ standing }) => standing !== "active");
     // A fenced primary that nothing has replaced is only let back in, and so are the members beside it.
-    const keepsData = this.#model.serves === "quorum" || all.some((one) => one === leadership.leader);
+    const keepsData = this.#model.serves === "quorum" || excluded.some((one) => one === leadership.leader);
     const primary = this.#primary();
     const behind = started.filter(
       (one) => !keepsData && one.holdsData && (excluded.includes(one) || !replication.isInStep(one)),

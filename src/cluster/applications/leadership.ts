@@ -168,13 +168,13 @@ export class Leadership {
       const first = labelled ?? this.#bestCandidate();
       if (first !== undefined) this.#install(first);
     } else if (primaryIn.length > 0 && this.isInOffice && this.#core.sim.now < this.#core.model.warmUpUs) {
-      const current = this.#preferenceOf(this.leader);
+      const current = this.preferenceOf(this.leader);
       // The leader brings its successor up to date first, so the successor needs no election.
       const { leader } = this;
       const better = this.#members.running.filter(
-        (one) => one.canLead && this.#members.reaches(leader, one) && this.#preferenceOf(one) < current,
+        (one) => one.canLead && this.#members.reaches(leader, one) && this.preferenceOf(one) < current,
       );
-      const [best] = better.sort((a, b) => this.#preferenceOf(a) - this.#preferenceOf(b));
+      const [best] = better.sort((a, b) => this.preferenceOf(a) - this.preferenceOf(b));
       if (best !== undefined && (this.#model.election !== "operator" || best.pod.ready)) this.#install(best);
     }
   }
@@ -214,7 +214,7 @@ export class Leadership {
       )
       .sort(
         (a, b) =>
-          missingUs(a) - missingUs(b) || this.#preferenceOf(a) - this.#preferenceOf(b) || a.rank - b.rank,
+          missingUs(a) - missingUs(b) || this.preferenceOf(a) - this.preferenceOf(b) || a.rank - b.rank,
       )[0];
   }
 
@@ -240,7 +240,8 @@ export class Leadership {
     );
   }
 
-  #preferenceOf({ pod }: Member): number {
+  /** Lower is better. */
+  preferenceOf({ pod }: Member): number {
     const { primaryIn } = this.#model;
     const index = primaryIn.indexOf(this.#members.centreOf(pod));
     return index < 0 ? primaryIn.length : index;

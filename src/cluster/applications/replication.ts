@@ -161,7 +161,8 @@ export class Replication {
    */
   losses(leader: Member | undefined): DataLoss[] {
     if (leader === undefined || this.#members.canResume(leader)) return this.#losses;
-    const promoted = this.#lossAt(this.log.best(this.#survivors()));
+    const holders = this.#members.started.filter(({ holdsData }) => holdsData);
+    const promoted = this.#lossAt(this.log.best(this.#survivors()) ?? this.log.best(holders));
     const restored = this.#backupLoss();
     return [
       ...this.#losses,
@@ -238,7 +239,7 @@ export class Replication {
     this.transfers.logTruncated();
   }
 
-  /** A fenced member keeps its data, but a runbook that has fenced it does not rely on it. */
+  /** A fenced member keeps its data, but is relied on only if no other is left. */
   #survivors(): Member[] {
     return this.#members.running.filter(({ holdsData }) => holdsData);
   }

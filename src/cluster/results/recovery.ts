@@ -184,9 +184,14 @@ export class RecoveryTracker {
    */
   proxies(service: number, pods: readonly number[], now: Micros): void {
     if (this.#store.service(service).publishNotReadyAddresses) return;
+    // A replica that is promoted long after it became Ready was in service all along.
+    const isNew = (pod: PodRecord): boolean =>
+      this.#becomesEndpoint(pod) || now - pod.readyChangedUs <= SETTLE_US;
     for (const open of this.#open) {
       for (const loss of open.byService.get(service) ?? []) {
-        const added = loss.podsAwaitingProxies.filter((pod) => containsSorted(pod, pods));
+        const added = loss.podsAwaitingProxies.filter(
+          (pod) => containsSorted(pod, pods) && isNew(this.#store.pod(pod)),
+        );
         for (const pod of added) loss.reach(pod, "endpointsIn", now - open.atUs);
       }
     }

@@ -11,7 +11,7 @@ import {
 import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { linkBetween, type Topology } from "../../topology/topology.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, addKeyAssumption } from "../assumptions.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
@@ -49,7 +49,7 @@ export function dataStepOf(
 /** Returns the applications, of which those that a step names follow their recovery and report their data. */
 export function withDataSteps(
   applications: readonly ApplicationModel[],
-  { actors = [], data = [] }: ScenarioSpec,
+  { actors = [], data = [], topology }: ScenarioSpec,
   context: DataContext,
 ): ApplicationModel[] {
   const { loaded, place, problems } = context;
@@ -81,13 +81,16 @@ export function withDataSteps(
   return applications.map((application) => {
     const own = steps.filter(({ owner }) => owner === application);
     const [first] = own;
-    if (first === undefined) return application;
     const { name, serves, recovery = {} } = application;
+    const text = `${qualifiedName(name)} has no size in spec.data, so members that rejoin it catch up at once`;
     const forcing = own.find(({ kind }) => FORCING.includes(kind));
-    if (forcing !== undefined && serves !== "quorum" && recovery.sizeBytes === undefined) {
-      const text = `${qualifiedName(name)} has no size in spec.data, so members that rejoin it catch up at once`;
-      addKeyAssumption(forcing.at, [], text, problems);
+    if (serves !== "quorum" && recovery.sizeBytes === undefined) {
+      if (forcing !== undefined) addKeyAssumption(forcing.at, [], text, problems);
+      // Whoever gives a bandwidth expects copying to take time.
+      else if (application.reportsData && topology?.links?.some(({ bandwidth }) => bandwidth))
+        addAssumption(place, ["data"], text, problems);
     }
+    if (first === undefined) return application;
     if (application.recovery === undefined) noteMissingVolume(application, first.at, context);
     return { ...application, recovery, reportsData: serves !== "quorum" };
   });

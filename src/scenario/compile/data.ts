@@ -76,8 +76,8 @@ function recoveryOf(
   at: Place,
   context: DataContext,
 ): RecoveryModel | undefined {
-  if (size === undefined && backup === undefined) return undefined;
   const { topology, problems } = context;
+  if (size === undefined && backup === undefined) return undefined;
   if (of === "etcd" || copies !== undefined || owner?.shards !== undefined) {
     const field = size === undefined ? "backup" : "size";
     const message = `expected ${field} only for an application, and not for etcd, copies or the shards of Redis Cluster`;

@@ -1,7 +1,12 @@
 /** Tests the steps on data, and the copying of data, in whole runs. Failures begin at 300s, and runs end at 1200s. */
-import { describe, expect, it } from "vitest";
-import { cityCutOff, cityLost, cut, disaster, inZone, lost, OBJECTS, RELAX, UNRELAX } from "./disasters.js";
-import { DB, service, workload } from "./harness.js";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { Replication } from "../../../src/cluster/applications/replication.js";
+import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
+import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
+import { uncountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
+import { compiledOf } from "../scenarios.js";
+import { cityCutOff, cityLost, cut, disaster, inZone, lost, OBJECTS, RELAX, specOf, UNRELAX } from "./disasters.js";
+import { DB, scenarioText, service, workload } from "./harness.js";
 
 const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
 const patroni = (mode: string, more: object = {}) => ({
@@ -266,6 +271,56 @@ describe("a replica with a size", () => {
       failures,
     });
     expect(periods("catchingUp")).toEqual([["a", 417, 417 + seconds]]);
+  });
+});
+
+describe("the check that every acknowledged write is kept or counted", () => {
+  afterEach(() => vi.restoreAllMocks());
+  const behind = {
+    rule: { ...ASYNC, election: "lease" },
+    data: { ...SIZED, copyRate: "1MB/s" },
+    failures: [cut("a", "c", { for: "100s" }), cityLost({ at: "450s" })],
+  };
+  const restored = {
+    rule: ASYNC,
+    data: { backup: { every: "1m", in: "c", restore: "1m" } },
+    failures: [cityLost()],
+    runbooks: { "6m": [RESTORE] },
+  };
+  function oneSecondLess(this: WriteLog, { positionUs }: Copy): number {
+    return Math.max(0, this.headUs - positionUs - 1_000_000);
+  }
+
+  it.each([
+    ["a loss is counted one second too short", behind, () => vi.spyOn(WriteLog.prototype, "missingUs").mockImplementation(oneSecondLess)],
+    ["a promotion counts nothing", behind, () => vi.spyOn(Replication.prototype, "promote").mockReturnValue()],
+    ["a restore counts nothing", restored, () => vi.spyOn(Replication.prototype, "restoreBackup").mockReturnValue()],
+  ])("fails if %s", (_, input, injectBug) => {
+    const compiled = compiledOf(scenarioText(OBJECTS, specOf(input), ["db"]));
+    expect(uncountedWrites(compiled)).toEqual([]);
+    injectBug();
+    expect(uncountedWrites(compiled)).toHaveLength(1);
+  });
+});
+
+describe("the loss of the city with its etcd members", () => {
+  it("is ended by the runbook, which later copies the data back and returns the primary", () => {
+    const recover = [{ forceNewCluster: "etcd-c-0" }, { wait: "2m" }, PROMOTE, RELAX];
+    const goBack = [{ waitUntil: { reachable: "city" } }, REBUILD, UNRELAX, inZone("switchover", "a")];
+    const { result, ends, zones, values } = disaster({
+      rule: patroni("sync", { lag: "5s" }),
+      data: SIZED,
+      failures: [cityLost({ for: "25m" })],
+      more: {
+        horizon: "40m",
+        controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } },
+        actors: [{ name: "disaster", when: { noEtcdLeaderFor: "5m" }, after: "10m", do: [...recover, ...goBack] }],
+      },
+    });
+    const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 40 * 60e6 });
+    expect([rto.end, Math.floor(rto.value / 60)]).toEqual(["operator", 17]);
+    expect([zones, ...values("rpo", "writesStranded")]).toEqual(["ca", 5, 0]);
+    expect(ends[5]).toBeGreaterThan(30 * 60 + 200);
   });
 });
 

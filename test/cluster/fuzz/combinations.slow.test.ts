@@ -12,6 +12,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { compiledOf } from "../scenarios.js";
+import { uncountedWrites } from "./combinations/acknowledged-writes.js";
 import { type Combination, combinationOf, FEATURES } from "./combinations/features.js";
 import { PROPERTIES } from "./combinations/properties.js";
 
@@ -55,7 +56,8 @@ describe("random combinations of features", () => {
 /** Returns the first broken property or the error that ended the run. */
 function faultOf({ files }: Combination, checkInvariants = CHECKS_INVARIANTS): string | undefined {
   try {
-    const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
+    const compiled = compiledOf(files["scenario.yaml"] ?? "", files);
+    const { model, policies } = compiled;
     const run = simulate(model, present(policies[0], "a scenario has a policy"), 0, {
       checkInvariants,
       events: true,
@@ -64,7 +66,8 @@ function faultOf({ files }: Combination, checkInvariants = CHECKS_INVARIANTS): s
       const [counterexample] = property(run, model);
       if (counterexample !== undefined) return `${name}: ${JSON.stringify(counterexample).slice(0, 200)}`;
     }
-    return undefined;
+    const [uncounted] = uncountedWrites(compiled);
+    return uncounted && `every acknowledged write is kept or counted: ${JSON.stringify(uncounted)}`;
   } catch (error) {
     return String(error);
   }

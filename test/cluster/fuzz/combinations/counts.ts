@@ -248,6 +248,11 @@ const CLAIMS: readonly Claim[] = [
       ) === true,
   ],
   [
+    /accepted ([\d,]+) writes? that the new primary/,
+    ([count = 0], _, { run }) =>
+      run.metrics.some(({ metric, value }) => metric === "writesStranded" && Math.round(value) >= count),
+  ],
+  [
     /upgrade of (\d+) nodes?(?:, started at [^,]+, had reached (\d+) nodes?)?/,
     ([all = 0, reached = 0], _, { model }) => reached <= all && all <= model.topology.nodes.length,
   ],

@@ -6,6 +6,7 @@ import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../../src/base/failures
 import { ANNOUNCING_NODES } from "./announcing-nodes.js";
 import { APPLICATION_FEATURES } from "./applications.js";
 import { addBrokenPods } from "./broken-pods.js";
+import { DATA_RUNBOOKS } from "./data-runbooks.js";
 import { DISKS_AND_CLASSES } from "./disks-and-classes.js";
 import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.js";
 import { MESH_FEATURES } from "./meshes.js";
@@ -194,6 +195,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     },
   },
   ...APPLICATION_FEATURES,
+  ...DATA_RUNBOOKS,
   daemonSet: { chance: 0.25, apply: (d) => d.addWorkload("DaemonSet", "agent") },
   clusterDns: { chance: 0.25, apply: (d) => d.addWorkload("Deployment", "kube-dns", 2, "kube-system") },
   job: {

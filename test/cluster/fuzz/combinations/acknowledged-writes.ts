@@ -1,0 +1,168 @@
+/**
+ * Checks that every acknowledged write is on the final primary or counted as lost, without the code that counts.
+ *
+ * A write is identified by the time at which it was acknowledged, and each member keeps the intervals that it has. After
+ * every event, this reference looks at which pod accepts writes and which pods reach it. Where it cannot tell what a
+ * member has, such as which replica confirms writes, it assumes the most, so its loss is a lower bound.
+ */
+import type { Replication } from "../../../../src/base/metrics/replication.js";
+import { type Micros, SECOND } from "../../../../src/base/units/time.js";
+import type { Application } from "../../../../src/cluster/applications/application.js";
+import type { Cluster } from "../../../../src/cluster/cluster.js";
+import type { ApplicationModel } from "../../../../src/cluster/applications/rules/model.js";
+import type { ScenarioModel } from "../../../../src/cluster/model/model.js";
+import type { PodRecord } from "../../../../src/cluster/store/records.js";
+import { clusterOf } from "../../scenarios.js";
+
+type Writes = readonly (readonly [fromUs: Micros, untilUs: Micros])[];
+
+const BACKUP = "backup";
+
+/** Who wrote and who received from one event to the next. */
+interface State {
+  readonly primary: PodRecord;
+  readonly isWriting: boolean;
+  /** `speed` is how many µs of writes the receiver can fetch in one µs. */
+  readonly receivers: readonly { readonly name: string; readonly lagUs: Micros; readonly speed: number }[];
+}
+
+/**
+ * Simulates the scenario, and returns the applications with a size, a backup or a runbook that lose more writes than
+ * they count. A run that ends without any copy reports only a lower bound, and is left out.
+ */
+export function uncountedWrites(compiled: ScenarioModel): object[] {
+  const isFollowed = ({ recovery, writesPerSecond }: ApplicationModel): boolean =>
+    recovery !== undefined && writesPerSecond !== undefined;
+  if (!compiled.model.applications?.some(isFollowed)) return [];
+  const { cluster } = clusterOf(compiled, 0, false);
+  const applications = (cluster.applications?.all ?? []).filter(({ model }) => isFollowed(model));
+  const references = applications.map((application) => new AcknowledgedWrites(cluster, application));
+  cluster.sim.observe(() => {
+    for (const reference of references) reference.observe();
+  });
+  cluster.sim.run(compiled.model.horizonUs);
+  const run = cluster.results(0);
+  return references.map((one) => one.losses(run)).filter(({ gone, counted }) => gone > counted + 0.001);
+}
+
+class AcknowledgedWrites {
+  readonly #cluster: Cluster;
+  readonly #application: Application;
+  readonly #held = new Map<string, Writes>();
+  readonly #nodes = new Map<string, number>();
+  #acknowledgedUs: Micros = 0;
+  #state: State | undefined;
+  #lastPrimary: PodRecord | undefined;
+  #observedUs: Micros = 0;
+
+  constructor(cluster: Cluster, application: Application) {
+    this.#cluster = cluster;
+    this.#application = application;
+  }
+
+  /** Call it after every event. */
+  observe(): void {
+    const { now } = this.#cluster.sim;
+    const { primary, members } = this.#application;
+    this.#pass(this.#observedUs, now);
+    this.#observedUs = now;
+    for (const { pod } of members.started) {
+      const hasVolume = pod.template.spec.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate);
+      if (!hasVolume && (this.#nodes.get(pod.name) ?? pod.node) !== pod.node) this.#held.delete(pod.name);
+      this.#nodes.set(pod.name, pod.node);
+    }
+    if (primary !== undefined && primary !== this.#state?.primary) this.#takeOffice(primary);
+    this.#state = primary && this.#stateUnder(primary);
+  }
+
+  /** Returns the seconds of writes that are gone, and those that the run has counted. */
+  losses({ metrics }: Replication): { readonly gone: number; readonly counted: number } {
+    this.observe();
+    const { model, members } = this.#application;
+    const metric = (name: string) => metrics.find((one) => one.metric === name && one.of === model.name);
+    const running = members.running.map(({ pod }) => pod.name);
+    const started = members.started.map(({ pod }) => pod.name);
+    const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
+    const keptUs = Math.max(...(last ? [last] : [...started, BACKUP]).map((name) => lengthOf(this.#of(name))));
+    if (metric("writesLost")?.censored) return { gone: 0, counted: Infinity };
+    const counted = (metric("writesLost")?.value ?? 0) - (metric("writesStranded")?.value ?? 0);
+    return { gone: (this.#acknowledgedUs - keptUs) / SECOND, counted: counted / (model.writesPerSecond ?? 1) };
+  }
+
+  #pass(fromUs: Micros, untilUs: Micros): void {
+    if (this.#state === undefined) return;
+    const { primary, isWriting, receivers } = this.#state;
+    if (isWriting && untilUs > fromUs) {
+      this.#acknowledgedUs += untilUs - fromUs;
+      this.#held.set(primary.name, appended(this.#of(primary.name), fromUs, untilUs));
+    }
+    const all = this.#of(primary.name);
+    for (const { name, lagUs, speed } of receivers) {
+      const sharedUs = sharedLength(this.#of(name), all);
+      const fetchedUs = speed === Infinity ? Infinity : speed * (untilUs - fromUs);
+      const lengthUs = Math.max(sharedUs, Math.min(sharedUs + fetchedUs, lengthOf(all) - lagUs));
+      this.#held.set(name, firstOf(all, lengthUs));
+    }
+  }
+
+  #takeOffice(primary: PodRecord): void {
+    const { network, sim } = this.#cluster;
+    const { members, steps } = this.#application;
+    const former = this.#lastPrimary;
+    this.#lastPrimary = primary;
+    const isRestored = steps.rows.some(({ detail, untilUs }) => detail === "restoreData" && untilUs === sim.now);
+    const handsOver =
+      former !== undefined &&
+      (former.deletingUs >= 0 ||
+        (members.running.some(({ pod }) => pod === former) && network.nodesConnected(former.node, primary.node)));
+    if (isRestored) this.#held.set(primary.name, this.#of(BACKUP));
+    else if (handsOver && lengthOf(this.#of(former.name)) > lengthOf(this.#of(primary.name)))
+      this.#held.set(primary.name, this.#of(former.name));
+  }
+
+  #stateUnder(primary: PodRecord): State {
+    const { network, model: scenario } = this.#cluster;
+    const { model, members, serving, withheld } = this.#application;
+    const { replication, recovery = {}, writesPerSecond = 0 } = model;
+    const { backup, copyBytesPerSecond = Infinity, writeBytes = 0 } = recovery;
+    const replicas = members.running
+      .filter(({ pod }) => pod !== primary && network.nodesConnected(primary.node, pod.node))
+      .map(({ pod }) => ({
+        name: pod.name,
+        lagUs: replication.confirmations === 0 ? replication.lagUs : 0,
+        speed: withheld.has(pod) ? copyBytesPerSecond / (writesPerSecond * writeBytes) : Infinity,
+      }));
+    const centre = scenario.topology.nodes[primary.node]?.centre ?? -1;
+    const backups = backup?.centres.some((one) => network.connected(centre, one))
+      ? [{ name: BACKUP, lagUs: backup.everyUs, speed: Infinity }]
+      : [];
+    return { primary, isWriting: serving.has(primary), receivers: [...replicas, ...backups] };
+  }
+
+  #of(name: string): Writes {
+    return this.#held.get(name) ?? [];
+  }
+}
+
+function lengthOf(writes: Writes): Micros {
+  return writes.reduce((sum, [fromUs, untilUs]) => sum + untilUs - fromUs, 0);
+}
+
+function appended(writes: Writes, fromUs: Micros, untilUs: Micros): Writes {
+  const last = writes.at(-1);
+  return last?.[1] === fromUs ? [...writes.slice(0, -1), [last[0], untilUs]] : [...writes, [fromUs, untilUs]];
+}
+
+function firstOf(writes: Writes, lengthUs: Micros): Writes {
+  let leftUs = lengthUs;
+  return writes.flatMap(([fromUs, untilUs]) => {
+    const takenUs = Math.min(leftUs, untilUs - fromUs);
+    leftUs -= takenUs;
+    return takenUs > 0 ? [[fromUs, fromUs + takenUs] as const] : [];
+  });
+}
+
+function sharedLength(a: Writes, b: Writes): Micros {
+  const overlapsUs = a.flatMap(([from, until]) => b.map(([x, y]) => Math.min(until, y) - Math.max(from, x)));
+  return overlapsUs.reduce((sum, us) => sum + Math.max(0, us), 0);
+}

@@ -1,0 +1,77 @@
+/** Tests that a step on data which can never work, and a size or backup without effect, are reported beforehand. */
+import { describe, expect, it } from "vitest";
+import { bytesOf } from "../../../src/scenario/scalars.js";
+import { type Disaster, inZone, OBJECTS, RELAX, specOf, TOPOLOGY, UNRELAX } from "../../cluster/applications/disasters.js";
+import { DB, scenarioText, workload } from "../../cluster/applications/harness.js";
+import { compiledOf } from "../../cluster/scenarios.js";
+
+const PRIMARY = { serves: "primary" };
+const SYNC = { serves: "primary", replication: { mode: "sync" } };
+
+function compile(input: Disaster, objects: readonly object[] = OBJECTS) {
+  return compiledOf(scenarioText(objects, specOf(input)));
+}
+
+describe("a step on data is an input error", () => {
+  const noBandwidth = { topology: { ...TOPOLOGY, links: [] } };
+
+  it.each<[string, object, object, Partial<Disaster>?]>([
+    ["a workload with a serving rule", PRIMARY, { fence: { of: "deployment/default/web", in: "a" } }],
+    ["a centre or a site", PRIMARY, inZone("fence", "moon")],
+    ["a centre or a site that has nodes", PRIMARY, inZone("switchover", "control")],
+    ["an application with a primary; use forceQuorum", { serves: "majority" }, inZone("promoteReplica", "c")],
+    ["an application with a quorum", { ...PRIMARY, election: "lease" }, inZone("forceQuorum", "c")],
+    ["an application with a primary or a leader", { serves: "quorum" }, inZone("switchover", "c"), { data: null }],
+    ["an application with a primary and synchronous replication", PRIMARY, RELAX],
+    ["an application that a step relaxReplication names", SYNC, UNRELAX],
+    ["an application with a backup", PRIMARY, inZone("restoreData", "c")],
+    ["an application with a size", PRIMARY, inZone("rebuildReplica", "c")],
+    ["a copyRate in spec.data, or a bandwidth", PRIMARY, inZone("rebuildReplica", "c"), { data: { size: "1GB" }, more: noBandwidth }],
+    ["an application without copies", PRIMARY, inZone("fence", "a"), { data: { copies: { from: "a", to: "c", mode: "async" } } }],
+  ])("that expects %s", (expected, rule, step, more = {}) => {
+    expect(() => compile({ rule, runbooks: { "5m": [step] }, ...more })).toThrow(`expected ${expected}`);
+  });
+
+  it("for the shards of Redis Cluster", () => {
+    const objects = [workload("db", ["a", "b", "c", "a", "b", "c"])];
+    const input = { rule: { profile: "redis-cluster" }, runbooks: { "5m": [inZone("fence", "a")] } };
+    expect(() => compile(input, objects)).toThrow("no step acts on those of Redis Cluster");
+  });
+
+  it("after a condition, without the time to decide", () => {
+    const actors = [{ name: "hasty", when: { nodeNotReadyFor: "1m" }, do: [inZone("fence", "a")] }];
+    expect(() => compile({ rule: PRIMARY, more: { actors } })).toThrow("expected after");
+  });
+});
+
+describe("a size", () => {
+  it("has decimal or binary prefixes", () => {
+    expect(["200B", "2KB", "1.5TB", "2Ki", "1GiB"].map(bytesOf)).toEqual([200, 2e3, 1.5e12, 2048, 1024 * 1024 * 1024]);
+  });
+
+  it("is an input error beside copies", () => {
+    const data = { size: "1GB", copies: { from: "a", to: "c", mode: "async" } };
+    expect(() => compile({ rule: PRIMARY, data })).toThrow("expected size only for an application");
+  });
+});
+
+describe("an asynchronous replica is promoted automatically", () => {
+  const cluster = (synchronous: object) => ({
+    apiVersion: "postgresql.cnpg.io/v1",
+    kind: "Cluster",
+    metadata: { name: "db" },
+    spec: { instances: 3, storage: { size: "1Gi" }, postgresql: { synchronous: { method: "any", number: 1, ...synchronous } } },
+  });
+  const promotes = (text: string) => compiledOf(text).model.applications?.[0]?.replication.promoteAsync;
+
+  it("by Patroni only in asynchronous mode", () => {
+    const rules = (mode: string) => ({ applications: { rules: [{ of: DB, profile: "patroni", replication: { mode } }] } });
+    const modes = ["async", "semiSync", "sync"];
+    expect(modes.map((mode) => promotes(scenarioText(OBJECTS, rules(mode))))).toEqual([true, false, false]);
+  });
+
+  it("by CloudNativePG unless failoverQuorum is set", () => {
+    const settings = [{}, { failoverQuorum: true }];
+    expect(settings.map((one) => promotes(scenarioText([cluster(one)])))).toEqual([true, false]);
+  });
+});
