@@ -5,7 +5,18 @@ import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { uncountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
 import { compiledOf } from "../scenarios.js";
-import { cityCutOff, cityLost, cut, disaster, inZone, lost, OBJECTS, RELAX, specOf, UNRELAX } from "./disasters.js";
+import {
+  cityCutOff,
+  cityLost,
+  cut,
+  disaster,
+  inZone,
+  lost,
+  OBJECTS,
+  RELAX,
+  specOf,
+  UNRELAX,
+} from "./disasters.js";
 import { DB, scenarioText, service, workload } from "./harness.js";
 
 const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
@@ -292,9 +303,21 @@ describe("the check that every acknowledged write is kept or counted", () => {
   }
 
   it.each([
-    ["a loss is counted one second too short", behind, () => vi.spyOn(WriteLog.prototype, "missingUs").mockImplementation(oneSecondLess)],
-    ["a promotion counts nothing", behind, () => vi.spyOn(Replication.prototype, "promote").mockReturnValue()],
-    ["a restore counts nothing", restored, () => vi.spyOn(Replication.prototype, "restoreBackup").mockReturnValue()],
+    [
+      "a loss is counted one second too short",
+      behind,
+      () => vi.spyOn(WriteLog.prototype, "missingUs").mockImplementation(oneSecondLess),
+    ],
+    [
+      "a promotion counts nothing",
+      behind,
+      () => vi.spyOn(Replication.prototype, "promote").mockReturnValue(),
+    ],
+    [
+      "a restore counts nothing",
+      restored,
+      () => vi.spyOn(Replication.prototype, "restoreBackup").mockReturnValue(),
+    ],
   ])("fails if %s", (_, input, injectBug) => {
     const compiled = compiledOf(scenarioText(OBJECTS, specOf(input), ["db"]));
     expect(uncountedWrites(compiled)).toEqual([]);
@@ -314,7 +337,9 @@ describe("the loss of the city with its etcd members", () => {
       more: {
         horizon: "40m",
         controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } },
-        actors: [{ name: "disaster", when: { noEtcdLeaderFor: "5m" }, after: "10m", do: [...recover, ...goBack] }],
+        actors: [
+          { name: "disaster", when: { noEtcdLeaderFor: "5m" }, after: "10m", do: [...recover, ...goBack] },
+        ],
       },
     });
     const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 40 * 60e6 });

@@ -1,7 +1,15 @@
 /** Tests that a step on data which can never work, and a size or backup without effect, are reported beforehand. */
 import { describe, expect, it } from "vitest";
 import { bytesOf } from "../../../src/scenario/scalars.js";
-import { type Disaster, inZone, OBJECTS, RELAX, specOf, TOPOLOGY, UNRELAX } from "../../cluster/applications/disasters.js";
+import {
+  type Disaster,
+  inZone,
+  OBJECTS,
+  RELAX,
+  specOf,
+  TOPOLOGY,
+  UNRELAX,
+} from "../../cluster/applications/disasters.js";
 import { DB, scenarioText, workload } from "../../cluster/applications/harness.js";
 import { compiledOf } from "../../cluster/scenarios.js";
 
@@ -21,13 +29,28 @@ describe("a step on data is an input error", () => {
     ["a centre or a site that has nodes", PRIMARY, inZone("switchover", "control")],
     ["an application with a primary; use forceQuorum", { serves: "majority" }, inZone("promoteReplica", "c")],
     ["an application with a quorum", { ...PRIMARY, election: "lease" }, inZone("forceQuorum", "c")],
-    ["an application with a primary or a leader", { serves: "quorum" }, inZone("switchover", "c"), { data: null }],
+    [
+      "an application with a primary or a leader",
+      { serves: "quorum" },
+      inZone("switchover", "c"),
+      { data: null },
+    ],
     ["an application with a primary and synchronous replication", PRIMARY, RELAX],
     ["an application that a step relaxReplication names", SYNC, UNRELAX],
     ["an application with a backup", PRIMARY, inZone("restoreData", "c")],
     ["an application with a size", PRIMARY, inZone("rebuildReplica", "c")],
-    ["a copyRate in spec.data, or a bandwidth", PRIMARY, inZone("rebuildReplica", "c"), { data: { size: "1GB" }, more: noBandwidth }],
-    ["an application without copies", PRIMARY, inZone("fence", "a"), { data: { copies: { from: "a", to: "c", mode: "async" } } }],
+    [
+      "a copyRate in spec.data, or a bandwidth",
+      PRIMARY,
+      inZone("rebuildReplica", "c"),
+      { data: { size: "1GB" }, more: noBandwidth },
+    ],
+    [
+      "an application without copies",
+      PRIMARY,
+      inZone("fence", "a"),
+      { data: { copies: { from: "a", to: "c", mode: "async" } } },
+    ],
   ])("that expects %s", (expected, rule, step, more = {}) => {
     expect(() => compile({ rule, runbooks: { "5m": [step] }, ...more })).toThrow(`expected ${expected}`);
   });
@@ -46,7 +69,13 @@ describe("a step on data is an input error", () => {
 
 describe("a size", () => {
   it("has decimal or binary prefixes", () => {
-    expect(["200B", "2KB", "1.5TB", "2Ki", "1GiB"].map(bytesOf)).toEqual([200, 2e3, 1.5e12, 2048, 1024 * 1024 * 1024]);
+    expect(["200B", "2KB", "1.5TB", "2Ki", "1GiB"].map(bytesOf)).toEqual([
+      200,
+      2e3,
+      1.5e12,
+      2048,
+      1024 * 1024 * 1024,
+    ]);
   });
 
   it("is an input error beside copies", () => {
@@ -60,12 +89,18 @@ describe("an asynchronous replica is promoted automatically", () => {
     apiVersion: "postgresql.cnpg.io/v1",
     kind: "Cluster",
     metadata: { name: "db" },
-    spec: { instances: 3, storage: { size: "1Gi" }, postgresql: { synchronous: { method: "any", number: 1, ...synchronous } } },
+    spec: {
+      instances: 3,
+      storage: { size: "1Gi" },
+      postgresql: { synchronous: { method: "any", number: 1, ...synchronous } },
+    },
   });
   const promotes = (text: string) => compiledOf(text).model.applications?.[0]?.replication.promoteAsync;
 
   it("by Patroni only in asynchronous mode", () => {
-    const rules = (mode: string) => ({ applications: { rules: [{ of: DB, profile: "patroni", replication: { mode } }] } });
+    const rules = (mode: string) => ({
+      applications: { rules: [{ of: DB, profile: "patroni", replication: { mode } }] },
+    });
     const modes = ["async", "semiSync", "sync"];
     expect(modes.map((mode) => promotes(scenarioText(OBJECTS, rules(mode))))).toEqual([true, false, false]);
   });

@@ -8,8 +8,8 @@
 import type { Replication } from "../../../../src/base/metrics/replication.js";
 import { type Micros, SECOND } from "../../../../src/base/units/time.js";
 import type { Application } from "../../../../src/cluster/applications/application.js";
-import type { Cluster } from "../../../../src/cluster/cluster.js";
 import type { ApplicationModel } from "../../../../src/cluster/applications/rules/model.js";
+import type { Cluster } from "../../../../src/cluster/cluster.js";
 import type { ScenarioModel } from "../../../../src/cluster/model/model.js";
 import type { PodRecord } from "../../../../src/cluster/store/records.js";
 import { clusterOf } from "../../scenarios.js";
@@ -83,10 +83,15 @@ class AcknowledgedWrites {
     const running = members.running.map(({ pod }) => pod.name);
     const started = members.started.map(({ pod }) => pod.name);
     const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
-    const keptUs = Math.max(...(last ? [last] : [...started, BACKUP]).map((name) => lengthOf(this.#of(name))));
+    const keptUs = Math.max(
+      ...(last ? [last] : [...started, BACKUP]).map((name) => lengthOf(this.#of(name))),
+    );
     if (metric("writesLost")?.censored) return { gone: 0, counted: Infinity };
     const counted = (metric("writesLost")?.value ?? 0) - (metric("writesStranded")?.value ?? 0);
-    return { gone: (this.#acknowledgedUs - keptUs) / SECOND, counted: counted / (model.writesPerSecond ?? 1) };
+    return {
+      gone: (this.#acknowledgedUs - keptUs) / SECOND,
+      counted: counted / (model.writesPerSecond ?? 1),
+    };
   }
 
   #pass(fromUs: Micros, untilUs: Micros): void {
@@ -110,11 +115,14 @@ class AcknowledgedWrites {
     const { members, steps } = this.#application;
     const former = this.#lastPrimary;
     this.#lastPrimary = primary;
-    const isRestored = steps.rows.some(({ detail, untilUs }) => detail === "restoreData" && untilUs === sim.now);
+    const isRestored = steps.rows.some(
+      ({ detail, untilUs }) => detail === "restoreData" && untilUs === sim.now,
+    );
     const handsOver =
       former !== undefined &&
       (former.deletingUs >= 0 ||
-        (members.running.some(({ pod }) => pod === former) && network.nodesConnected(former.node, primary.node)));
+        (members.running.some(({ pod }) => pod === former) &&
+          network.nodesConnected(former.node, primary.node)));
     if (isRestored) this.#held.set(primary.name, this.#of(BACKUP));
     else if (handsOver && lengthOf(this.#of(former.name)) > lengthOf(this.#of(primary.name)))
       this.#held.set(primary.name, this.#of(former.name));

@@ -2,22 +2,34 @@
 import type { Draft, Mapping } from "./draft.js";
 
 function addStore(d: Draft): void {
-  const { subject: of, spec, pod, selector, service } = d.addWorkload("StatefulSet", "ledger", d.pick([3, 3, 4]));
+  const {
+    subject: of,
+    spec,
+    pod,
+    selector,
+    service,
+  } = d.addWorkload("StatefulSet", "ledger", d.pick([3, 3, 4]));
   const topologyKey = "topology.kubernetes.io/zone";
   const whenUnsatisfiable = d.pick(["DoNotSchedule", "ScheduleAnyway"]);
   pod.topologySpreadConstraints = [{ maxSkew: 1, topologyKey, whenUnsatisfiable, labelSelector: selector }];
   spec.podManagementPolicy = "Parallel";
   const rule = ruleOf(d);
-  if (rule.serves !== "quorum" && d.chance(0.4)) service.selector = { ...(service.selector as Mapping), role: "primary" };
+  if (rule.serves !== "quorum" && d.chance(0.4))
+    service.selector = { ...(service.selector as Mapping), role: "primary" };
   d.add("applications.rules", { of, ...rule });
   d.add("workload.traffic", { service: "shop/ledger", from: { metro: "10/s" } });
   const item = rule.serves === "quorum" ? undefined : itemOf(d);
   if (item !== undefined) d.add("data", { of, ...item });
   const [home = "", ...others] = d.centres;
   const refuge = others.at(-1) ?? home;
-  const timing = { at: `${d.integer(130, 200)}s`, ...(d.chance(0.7) && { for: d.pick(["60s", "200s", "300s"]) }) };
+  const timing = {
+    at: `${d.integer(130, 200)}s`,
+    ...(d.chance(0.7) && { for: d.pick(["60s", "200s", "300s"]) }),
+  };
   const cuts = others.map((other) => ({ kind: "linkDown", scope: { between: [home, other] } }));
-  const losses = d.centres.slice(0, d.pick([1, d.centres.length - 1])).map((centre) => ({ kind: "power", scope: { centre } }));
+  const losses = d.centres
+    .slice(0, d.pick([1, d.centres.length - 1]))
+    .map((centre) => ({ kind: "power", scope: { centre } }));
   d.add("failures", ...d.pick<Mapping[]>([cuts, losses]).map((one) => ({ ...one, ...timing })));
   const steps = stepsOf(d, of, rule, item ?? {}, [home, refuge]);
   d.add("actors", { name: "disaster", at: `${d.integer(150, 300)}s`, do: steps });
@@ -38,13 +50,24 @@ function ruleOf(d: Draft): Mapping {
 
 /** The writes take a tenth of the copy rate, or half of it. */
 function itemOf(d: Draft): Mapping {
-  const size = { size: "40MB", writeSize: d.pick(["10KB", "50KB"]), copyRate: "1MB/s", ...d.sometimes({ rewind: true }) };
+  const size = {
+    size: "40MB",
+    writeSize: d.pick(["10KB", "50KB"]),
+    copyRate: "1MB/s",
+    ...d.sometimes({ rewind: true }),
+  };
   const backup = { every: d.pick(["30s", "1h"]), in: d.pick(d.centres), restore: "40s" };
   return { writes: "10/s", ...(d.chance(0.75) && size), ...d.sometimes({ backup }) };
 }
 
 /** The steps follow the usual order, with some left out, and a few act on a random centre. */
-function stepsOf(d: Draft, of: string, rule: Mapping, item: Mapping, [home, refuge]: readonly string[]): Mapping[] {
+function stepsOf(
+  d: Draft,
+  of: string,
+  rule: Mapping,
+  item: Mapping,
+  [home, refuge]: readonly string[],
+): Mapping[] {
   const { serves, election = "members", replication } = rule;
   const isSync = serves === "primary" && (replication as Mapping).mode !== "async";
   const relaxes = isSync && d.chance(0.6);
