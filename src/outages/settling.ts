@@ -10,6 +10,7 @@ import { groupedBy } from "../base/units/lists.js";
 import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import type { ApplicationModel } from "../cluster/applications/rules/model.js";
+import { longestCopyUs } from "../cluster/applications/rules/step-times.js";
 import type { EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
 import { longestBootUs, repairOf } from "../cluster/failures/node-repairs.js";
@@ -169,14 +170,18 @@ function failoverUs({ replication, ...application }: ApplicationModel): Micros {
 }
 
 /** One runbook can be triggered by what another has left, so their times add up. */
-function runbookUs({ actors }: Model): Micros {
+function runbookUs({ actors, applications = [], topology }: Model): Micros {
   return actors.reduce((sum, { trigger, afterUs, steps }) => {
     if (trigger.kind === "at" || trigger.kind === "rolloutFailed") return sum;
     const waitsUs = steps.reduce(
       (own, step) => own + (step.kind === "wait" ? step.forUs : longestUs(step.takesUs)),
       0,
     );
-    const ownUs = trigger.forUs + longestUs(afterUs) + waitsUs;
+    const copiesUs = steps.reduce(
+      (own, step) => own + (step.kind === "restoreData" || step.kind === "rebuildReplica" ? longestCopyUs(step, applications, topology) : 0),
+      0,
+    );
+    const ownUs = trigger.forUs + longestUs(afterUs) + waitsUs + copiesUs;
     return ownUs <= RUNBOOK_MAX_US ? sum + ownUs : sum;
   }, 0);
 }

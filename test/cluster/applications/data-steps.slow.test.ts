@@ -335,15 +335,16 @@ describe("the loss of the city with its etcd members", () => {
       data: SIZED,
       failures: [cityLost({ for: "25m" })],
       more: {
-        horizon: "40m",
+        horizon: "50m",
         controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } },
         actors: [
           { name: "disaster", when: { noEtcdLeaderFor: "5m" }, after: "10m", do: [...recover, ...goBack] },
         ],
       },
     });
-    const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 40 * 60e6 });
+    const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 50 * 60e6 });
     expect([rto.end, Math.floor(rto.value / 60)]).toEqual(["operator", 17]);
+    expect(ends.filter((end) => typeof end !== "number")).toEqual([]);
     expect([zones, ...values("rpo", "writesStranded")]).toEqual(["ca", 5, 0]);
     expect(ends[5]).toBeGreaterThan(30 * 60 + 200);
   });

@@ -1,0 +1,23 @@
+/** Upper bounds for the time that the steps on data need by themselves. */
+import { type Micros, SECOND } from "../../../base/units/time.js";
+import { linkBetween, type Topology } from "../../../topology/topology.js";
+import type { ApplicationModel, DataStep } from "./model.js";
+
+/** Returns the time of a step `restoreData` or `rebuildReplica`. */
+export function longestCopyUs(
+  { kind, of }: DataStep,
+  applications: readonly ApplicationModel[],
+  topology: Topology,
+): Micros {
+  const owner = applications.find(({ members }) => members.some(({ workload }) => workload === of));
+  const { recovery = {}, members = [], writesPerSecond = 0 } = owner ?? {};
+  const { backup, sizeBytes = 0, writeBytes = 0, copyBytesPerSecond = Infinity } = recovery;
+  if (kind === "restoreData") return backup?.restoreUs ?? 0;
+  // At worst, all replicas share the slowest link.
+  const replicaCount = Math.max(1, members.reduce((sum, { replicas }) => sum + replicas, 0) - 1);
+  const rates = topology.centres.flatMap((from) =>
+    topology.centres.flatMap((to) => (from === to ? [] : (linkBetween(topology, from.id, to.id).bytesPerSecond ?? []))),
+  );
+  const gain = Math.min(copyBytesPerSecond, Math.min(...rates) / replicaCount) - writesPerSecond * writeBytes;
+  return gain > 0 ? Math.ceil((sizeBytes / gain) * SECOND) : 0;
+}
