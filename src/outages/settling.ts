@@ -178,7 +178,11 @@ function runbookUs({ actors, applications = [], topology }: Model): Micros {
       0,
     );
     const copiesUs = steps.reduce(
-      (own, step) => own + (step.kind === "restoreData" || step.kind === "rebuildReplica" ? longestCopyUs(step, applications, topology) : 0),
+      (own, step) =>
+        own +
+        (step.kind === "restoreData" || step.kind === "rebuildReplica"
+          ? longestCopyUs(step, applications, topology)
+          : 0),
       0,
     );
     const ownUs = trigger.forUs + longestUs(afterUs) + waitsUs + copiesUs;

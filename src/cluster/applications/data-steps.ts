@@ -25,8 +25,11 @@ const RETRY_US = MINUTE;
 /** The same while a pod that the step needs is starting. It covers a boot, an image pull and a volume's attachment. */
 const POD_WAIT_US = 15 * MINUTE;
 
-/** `acted` means that the step has changed the application, and must be looked at again once that has taken effect. */
-type Progress = "done" | "acted" | "waiting" | CauseName;
+/**
+ * `acted` means that the step has changed the application, and must be looked at again once that has taken effect.
+ * `lingering` means that it is done, unless one more pod starts in time.
+ */
+type Progress = "done" | "acted" | "waiting" | "lingering" | CauseName;
 
 interface Pending {
   readonly step: DataStep;
@@ -90,8 +93,10 @@ export class DataSteps {
         return;
       } else {
         pending.blockedUs ??= now;
-        pending.wakesUs = pending.blockedUs + (this.#awaitsPod(pending.step) ? POD_WAIT_US : RETRY_US);
-        if (now >= pending.wakesUs) this.#end(pending, progress);
+        const lacksPod = progress === "noReplica" || progress === "lingering";
+        pending.wakesUs =
+          pending.blockedUs + (lacksPod && this.#awaitsPod(pending.step) ? POD_WAIT_US : RETRY_US);
+        if (now >= pending.wakesUs) this.#end(pending, progress === "lingering" ? undefined : progress);
       }
     }
   }
@@ -230,7 +235,9 @@ export class DataSteps {
     }
     if (excluded.length > 0 || (behind.length > 0 && actedUs === undefined)) return "acted";
     if (behind.length > 0) return "waiting";
-    return this.#awaitsPod(step) && all.some((one) => !started.includes(one)) ? "noReplica" : "done";
+    const { network } = this.#core;
+    const isComing = (one: Member): boolean => !started.includes(one) && network.isNodePowered(one.node);
+    return all.some(isComing) ? "lingering" : "done";
   }
 
   #setRelaxed(isRelaxed: boolean): Progress {
@@ -292,8 +299,8 @@ export class DataSteps {
       network.isNodePowered(node) && centres.includes(model.topology.nodes[node]?.centre ?? -1);
     return all.some((member) => {
       const { node, removed } = member.pod;
-      if (started.includes(member) || removed) return false;
-      return node < 0 ? centres.some((centre) => network.isCentrePowered(centre)) : isUsable(node);
+      if (started.includes(member)) return false;
+      return node < 0 || removed ? centres.some((centre) => network.isCentrePowered(centre)) : isUsable(node);
     });
   }
 }

@@ -16,7 +16,9 @@ export function longestCopyUs(
   // At worst, all replicas share the slowest link.
   const replicaCount = Math.max(1, members.reduce((sum, { replicas }) => sum + replicas, 0) - 1);
   const rates = topology.centres.flatMap((from) =>
-    topology.centres.flatMap((to) => (from === to ? [] : (linkBetween(topology, from.id, to.id).bytesPerSecond ?? []))),
+    topology.centres.flatMap((to) =>
+      from === to ? [] : (linkBetween(topology, from.id, to.id).bytesPerSecond ?? []),
+    ),
   );
   const gain = Math.min(copyBytesPerSecond, Math.min(...rates) / replicaCount) - writesPerSecond * writeBytes;
   return gain > 0 ? Math.ceil((sizeBytes / gain) * SECOND) : 0;
