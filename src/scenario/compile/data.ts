@@ -91,8 +91,10 @@ function recoveryOf(
     addAssumption(at, ["backup"], `the last backup of ${name} is a whole interval old`, problems);
   if (size !== undefined && writeSize === undefined)
     addAssumption(at, [], `the writes of ${name} take no bandwidth, because it has no writeSize`, problems);
-  if (size !== undefined && copyRate === undefined && hasUnlimitedLink(topology))
-    addKeyAssumption(at, [], `copying ${name} takes no time over a link without a bandwidth`, problems);
+  if (size !== undefined && copyRate === undefined) {
+    const text = `copying ${name} takes no time within a centre or over a link without a bandwidth, because it has no copyRate`;
+    (hasUnlimitedPath(owner, topology) ? addKeyAssumption : addAssumption)(at, [], text, problems);
+  }
   return {
     ...(size !== undefined && { sizeBytes: bytesOf(size) }),
     ...(writeSize !== undefined && { writeBytes: bytesOf(writeSize) }),
@@ -108,11 +110,13 @@ function recoveryOf(
   };
 }
 
-function hasUnlimitedLink(topology: Topology): boolean {
+/** Whether two members must share a centre, or may be joined by a link without a bandwidth. */
+function hasUnlimitedPath({ members }: ApplicationModel, topology: Topology): boolean {
   const used = [...new Set(topology.nodes.map(({ centre }) => centre))];
-  return used.some((a) =>
-    used.some((b) => a !== b && linkBetween(topology, a, b).bytesPerSecond === undefined),
-  );
+  const isUnlimited = (a: number, b: number): boolean =>
+    a !== b && linkBetween(topology, a, b).bytesPerSecond === undefined;
+  const count = members.reduce((sum, { replicas }) => sum + replicas, 0);
+  return count > used.length || used.some((a) => used.some((b) => isUnlimited(a, b)));
 }
 
 function compileCopies(

@@ -15,6 +15,7 @@ import {
   OBJECTS,
   RELAX,
   specOf,
+  TOPOLOGY,
   UNRELAX,
 } from "./disasters.js";
 import { DB, scenarioText, service, workload } from "./harness.js";
@@ -249,6 +250,20 @@ describe("a replica with a size", () => {
     expect(ends).toEqual([300, 420, 300, 340]);
   });
 
+  it("follows a detour, and shares its links", () => {
+    const topology = { ...TOPOLOGY, routing: { convergence: "1s" } };
+    const runbooks = { "5m": [FENCE, PROMOTE, REBUILD] };
+    const input = { rule: { ...ASYNC, election: "none" }, data: { size: "100MB" }, runbooks };
+    const failures = [
+      cut("a", "c", { at: "355s" }),
+      cut("a", "control", { at: "355s" }),
+      cut("c", "control", { at: "355s" }),
+    ];
+    expect(disaster({ ...input, more: { topology } }).ends.at(-1)).toBe(305 + 100);
+    // Half is left when both copies begin to cross the link from c to b.
+    expect(disaster({ ...input, failures, more: { topology } }).ends.at(-1)).toBe(355 + 1 + 98 + 1);
+  });
+
   it("is promoted while it is behind only with the loss of what it lacks", () => {
     const failures = [cut("a", "c", { for: "100s" }), cityLost({ at: "450s" })];
     const { zones, values } = disaster({ rule: { ...ASYNC, election: "lease" }, data: SIZED, failures });
@@ -342,7 +357,7 @@ describe("the loss of the city with its etcd members", () => {
         ],
       },
     });
-    const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 50 * 60e6 });
+    const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 50 * 60e6, hasEtcd: true });
     expect([rto.end, Math.floor(rto.value / 60)]).toEqual(["operator", 17]);
     expect(ends.filter((end) => typeof end !== "number")).toEqual([]);
     expect([zones, ...values("rpo", "writesStranded")]).toEqual(["ca", 5, 0]);

@@ -129,7 +129,7 @@ class AcknowledgedWrites {
   }
 
   #stateUnder(primary: PodRecord): State {
-    const { network, model: scenario } = this.#cluster;
+    const { network, model: scenario } = this.#cluster.core;
     const { model, members, serving, withheld } = this.#application;
     const { replication, recovery = {}, writesPerSecond = 0 } = model;
     const { backup, copyBytesPerSecond = Infinity, writeBytes = 0 } = recovery;
