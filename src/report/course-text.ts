@@ -25,7 +25,9 @@ export interface CourseRow {
 interface Entry extends Pick<CourseRow, "kind"> {
   readonly from: number;
   readonly to: number | null;
-  readonly texts: readonly string[];
+  readonly text: string;
+  /** The entries that were merged into this one. */
+  readonly parts?: readonly Entry[];
   /** An entry with a remark is never merged. */
   readonly remark?: string | undefined;
 }
@@ -58,7 +60,7 @@ export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): Cou
   const { repairedSeconds, steps } = timeline.wayBack;
   const firstSeconds = Math.max(repairedSeconds, steps[0]?.fromSeconds ?? 0);
   const entries: Entry[] = [
-    { kind: "wait", from: repairedSeconds, to: firstSeconds, texts: ["until the first step begins"] },
+    { kind: "wait", from: repairedSeconds, to: firstSeconds, text: "until the first step begins" },
     ...steps.map((step) =>
       stepEntry({ ...step, fromSeconds: Math.max(step.fromSeconds, repairedSeconds) }, "step"),
     ),
@@ -93,11 +95,11 @@ function stageEntry(
   { stage, runbook, step, fromSeconds: from, toSeconds: to }: TimelineStage,
   namesRunbook: boolean,
 ): Entry {
-  if (step !== undefined) return { kind: "step", from, to, texts: [step] };
-  if (stage === "reacted") return { kind: "wait", from, to, texts: ["to decide"] };
+  if (step !== undefined) return { kind: "step", from, to, text: step };
+  if (stage === "reacted") return { kind: "wait", from, to, text: "to decide" };
   const event =
     stage === "triggered" && namesRunbook ? `runbook "${runbook}" is triggered` : OUTAGE_STAGES[stage];
-  return { kind: stage === "triggered" ? "wait" : "cluster", from, to, texts: [`until ${event}`] };
+  return { kind: stage === "triggered" ? "wait" : "cluster", from, to, text: `until ${event}` };
 }
 
 function stepEntry(
@@ -111,7 +113,7 @@ function stepEntry(
     kind,
     from: fromSeconds,
     to: toSeconds,
-    texts: [step],
+    text: step,
     remark: refusal ? "refused" : pause || undefined,
   };
 }
@@ -127,12 +129,13 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
       to: entry.to === null ? null : rounded(entry.to),
     }))
     .filter(({ kind, from, to }) => to !== from || kind === "step" || kind === "aside");
-  return merged(entries, max).map(({ kind, from, to, texts, remark }) => {
+  return merged(entries, max).map((entry) => {
+    const { kind, from, to, remark, parts = [entry] } = entry;
     const remarks = [
       ...(remark === undefined ? [] : [remark]),
       ...(kind === "aside" ? ["not in the RTO"] : []),
     ];
-    const text = kind === "step" || kind === "aside" ? `to ${listText(texts, 2)}` : texts.at(-1);
+    const text = kind === "step" || kind === "aside" ? `to ${stepsText(parts)}` : parts.at(-1)?.text;
     return {
       kind,
       start: secondsText(from),
@@ -143,6 +146,13 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
   });
 }
 
+function stepsText(steps: readonly Entry[]): string {
+  if (steps.length <= 2) return listText(steps.map(({ text }) => text));
+  const lengthOf = ({ from, to }: Entry): number => (to ?? from) - from;
+  const longest = steps.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
+  return `${longest.text}, and for ${steps.length - 1} more steps`;
+}
+
 /** Merges the shortest pair of like entries first. */
 function merged(entries: readonly Entry[], max: number): readonly Entry[] {
   if (entries.length <= max) return entries;
@@ -150,7 +160,11 @@ function merged(entries: readonly Entry[], max: number): readonly Entry[] {
     const first = present(entries[index], "an entry precedes each but the first");
     if (first.kind !== next.kind || first.kind === "wait" || first.remark || next.remark) return [];
     if (first.to === null || next.to === null) return [];
-    const entry = { ...first, to: Math.max(first.to, next.to), texts: [...first.texts, ...next.texts] };
+    const entry = {
+      ...first,
+      to: Math.max(first.to, next.to),
+      parts: [first, next].flatMap((one) => one.parts ?? one),
+    };
     return { index, entry };
   });
   const [best] = pairs.sort((a, b) => a.entry.to - a.entry.from - (b.entry.to - b.entry.from));

@@ -12,15 +12,9 @@ import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { paragraphLines, wrapped } from "./wrap.js";
 
-/** The number of rows of each form of a table, and its rank. The shortest forms come before any further row of the recovery table. */
-const FORMS = [
-  { rows: 4, rank: 0.5 },
-  { rows: 6, rank: 0.8 },
-  { rows: 8, rank: 1 },
-  { rows: 12, rank: 2 },
-  { rows: 20, rank: 3 },
-] as const;
-
+/** The numbers of rows that a table can have. Only its shortest form comes before the first rows of the recovery table. */
+const ROW_COUNTS = [4, 5, 6, 7, 8, 9, 10, 12, 16, 20];
+const RANKS = { shortest: 0.5, recovery: 1.5, wayBack: 1.6 };
 const NOTE_RANKS = [0.6, 0.6, 0.6, 0.9, 0.9, 2, 2];
 
 /** The first screen has the timeline of one failure. `showAll` prints those of all. */
@@ -31,10 +25,17 @@ export function courseParagraphs(
 ): Paragraph[] {
   const shown = withCourses(failures).slice(0, showAll ? undefined : 1);
   const prose = (sentences: readonly string[]): Line[] => paragraphLines(sentences, width, "  ");
-  const table = (tableOf: (max: number) => CourseTable | undefined, hasHeader: boolean): Section =>
+  const table = (
+    tableOf: (max: number) => CourseTable | undefined,
+    rank: number,
+    hasHeader: boolean,
+  ): Section =>
     showAll
       ? whole(0, tableLines(tableOf(Infinity), width, true))
-      : FORMS.map(({ rows, rank }) => ({ rank, lines: tableLines(tableOf(rows), width, hasHeader) }));
+      : ROW_COUNTS.map((rows, index) => ({
+          rank: index === 0 ? RANKS.shortest : rank,
+          lines: tableLines(tableOf(rows), width, hasHeader),
+        }));
   const notes = failures
     .filter((outcome) => !shown.includes(outcome))
     .map((outcome) => namedSentences(troubleSentences(outcome, failures), outcome, failures))
@@ -43,8 +44,8 @@ export function courseParagraphs(
     ...shown.flatMap((outcome) => {
       const sentences = aftermathSentences(outcome, failures);
       return [
-        [table((max) => recoveryCourse(outcome, max), true)],
-        [table((max) => wayBackCourse(outcome, max), recoveryCourse(outcome) === undefined)],
+        [table((max) => recoveryCourse(outcome, max), RANKS.recovery, true)],
+        [table((max) => wayBackCourse(outcome, max), RANKS.wayBack, recoveryCourse(outcome) === undefined)],
         [growing(NOTE_RANKS, sentences.length, showAll, (count) => prose(sentences.slice(0, count)))],
       ];
     }),

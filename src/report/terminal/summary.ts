@@ -71,7 +71,7 @@ export function summaryParagraphs(
   const table = summary.worseRecovery ?? summary.recovery;
   const recovery = recoverySection(table, summary, width, showAll);
   const yearly = table === null ? [] : yearlySentences(table);
-  const hasCourse = withCourses(table?.failures ?? []).length > 0;
+  const [course] = withCourses(table?.failures ?? []);
   const hasTable = recovery.length > 0 || rankings.length > 0;
   // The table of several failures is the answer. What concerns only the worst of them is kept short.
   const isBrief = !showAll && recovery.length > 0 && table !== null && table.failures.length > 1;
@@ -105,7 +105,9 @@ export function summaryParagraphs(
     ];
   }
   // The timeline tells the course of the outage better than the sentences about it.
-  const isTold = hasCourse && !showAll;
+  const isTold = course !== undefined && !showAll;
+  // Its stages also say why requests failed for so long, unless another failure is worse.
+  const isExplained = isTold && course === table?.failures[0] && course.timeline?.stages.length !== 0;
   const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
   const findings = summary.facts.filter(
     ({ isFinding, isStated, warns }) =>
@@ -135,7 +137,7 @@ export function summaryParagraphs(
         ),
       ),
     ],
-    [causeSection(summary, line, showAll, isBrief)],
+    [isExplained ? [] : causeSection(summary, line, showAll, isBrief)],
     [lossSection(summary, prose)],
     [areNotesLast ? noted : []],
     [whole(7, prose([incident]))],

@@ -1,0 +1,179 @@
+/** Runs a disaster and the way back as a user does, and compares the timeline with a calculation by hand. */
+import { join } from "node:path";
+import { parse } from "csv-parse/sync";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { FailureOutcome } from "../../src/outages/types.js";
+import { Workspace } from "../app/cli/harness.js";
+import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+
+const pool = (count: number): string =>
+  `nodePools: [{ name: w, count: ${count}, allocatable: { cpu: "5", memory: 32Gi } }]`;
+const PG = "of: statefulset/default/pg";
+
+function workload(kind: string, name: string, replicas: number, cpu: number): string {
+  return `      - apiVersion: apps/v1
+        kind: ${kind}
+        metadata: { name: ${name} }
+        spec:
+          replicas: ${replicas}
+          selector: { matchLabels: { app: ${name} } }
+          template:
+            metadata: { labels: { app: ${name} } }
+            spec:
+              topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: ${name} } } }]
+              containers: [{ name: main, image: ${name}, resources: { requests: { cpu: ${cpu} } } }]`;
+}
+
+/** Beside pg, the far centre has 4 cores for the 12 that web requests. Copying 6 GB at 10 MB/s takes 10 minutes. */
+function scenario({ promoteIn = "far", repair = ", for: 30m" } = {}): string {
+  return `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: disaster }
+spec:
+  warmUp: 1m
+  horizon: 50m
+  replications: 1
+  controlPlane: { etcd: { members: { a: 1, b: 1, far: 1 } } }
+  topology:
+    sites:
+      - { name: city, centres: [{ name: a, ${pool(1)} }, { name: b, ${pool(1)} }] }
+      - { name: remote, centres: [{ name: far, ${pool(1)} }] }
+    links:
+      - { between: [a, far], oneWay: 7ms, bandwidth: 10MB/s }
+      - { between: [b, far], oneWay: 7ms, bandwidth: 10MB/s }
+  workload:
+    objects:
+${workload("StatefulSet", "pg", 3, 1)}
+${workload("Deployment", "web", 6, 2)}
+      - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
+      - { apiVersion: v1, kind: Service, metadata: { name: pg }, spec: { selector: { app: pg, spilo-role: master }, ports: [{ port: 80 }] } }
+    traffic: [{ service: default/web, from: { city: 100/s } }]
+    calls: [{ from: deployment/default/web, to: default/pg }]
+  applications:
+    rules: [{ ${PG}, profile: patroni, primaryIn: [a, b], replication: { mode: sync, lag: 5s } }]
+  data: [{ ${PG}, writes: 50/s, size: 6GB, writeSize: 100B }]
+  failures: [{ name: city-lost, kind: power, scope: { site: city }, at: 2m${repair} }]
+  objectives:
+    - { metric: rto, of: deployment/default/web, atMost: 20m, over: worst }
+    - { metric: rpo, ${PG}, atMost: 1m, over: worst }
+  actors:
+    - name: disaster
+      when: { serviceDown: { service: default/web, for: 3m } }
+      after: 7m
+      do:
+        - { forceNewCluster: etcd-far-0, takes: 4m }
+        - { fence: { ${PG}, in: city } }
+        - { promoteReplica: { ${PG}, in: ${promoteIn} }, takes: 2m }
+        - { relaxReplication: { ${PG} } }
+        - { addNodes: { like: far-w-0, count: 1 }, takes: 5m }
+        - { waitUntil: { reachable: city } }
+        - { rebuildReplica: { ${PG}, in: city } }
+        - { switchover: { ${PG}, to: a } }
+`;
+}
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+async function run(text: string, ...flags: string[]): Promise<string> {
+  workspace.write("scenario.yaml", text);
+  const { stdout, stderr } = await workspace.inProcess("run", "scenario.yaml", "--workers", "0", ...flags);
+  expect(stdout, stderr).not.toBe("");
+  return stdout;
+}
+
+async function outcomeOf(text: string): Promise<FailureOutcome> {
+  return JSON.parse(await run(text, "--json", "--out", "json")).answer.recovery.failures[0];
+}
+
+const prose = (screen: string): string => screen.replace(/\s+/g, " ");
+
+describe("a disaster that a runbook ends", () => {
+  let screen = "";
+  beforeAll(async () => {
+    screen = await run(scenario(), "--out", "out");
+  });
+
+  it("has its timeline, the way back and the capacity that is left on the first screen", () => {
+    const lines = screen.trimEnd().split("\n");
+    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);
+    expect(prose(screen)).toMatch(
+      /web recovers in 16m 0\ds by runbook "disaster": AT TAKES 0s 3m until the runbook is triggered 3m 7m to decide 10m 4m to restart etcd/,
+    );
+    expect(prose(screen)).toMatch(
+      /The way back to normal operation takes 1[01]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
+    );
+    expect(prose(screen)).toContain(
+      "The RTO assumes that the remaining pods can carry the load, but their nodes have only 4 of the 12 cores that web requests (33 %).",
+    );
+    expect(prose(screen)).toMatch(
+      /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 75 % of the load/,
+    );
+  });
+
+  it("has stages that add up to the RTO, and all steps in the JSON and in runbooks.csv", async () => {
+    const { rto, timeline } = await outcomeOf(scenario());
+    const { stages = [], steps = [], wayBack } = timeline ?? {};
+    expect(rto?.end).toBe("operator");
+    expect(stages.map(({ fromSeconds }) => fromSeconds)).toEqual([
+      0,
+      ...stages.slice(0, -1).map(({ toSeconds }) => toSeconds),
+    ]);
+    expect(stages.at(-1)?.toSeconds).toBe(rto?.value);
+    const rows = parse<Record<string, string>>(workspace.read("out/runbooks.csv"), { columns: true });
+    expect(rows).toHaveLength(10);
+    expect(rows.slice(2).map(({ step }) => step)).toEqual(
+      [...steps, ...(wayBack?.steps ?? [])].map(({ step }) => step),
+    );
+  });
+
+  describe.skipIf(NO_BROWSER)("in a browser", () => {
+    const open = useBrowser();
+    const report = join(workspace.folder, "out/report.html");
+
+    it("is on the first screen, and fits a phone", async () => {
+      const page = await open(report);
+      const box = await page.locator(".course").boundingBox();
+      expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
+      expect(await page.innerText(".course")).toMatch(/to decide.*The way back.*Without a second copy/s);
+      const phone = await open(report, { width: 390, colorScheme: "dark" });
+      expect(await scrollsSideways(phone)).toBe(false);
+      expect(await accessibilityProblems(phone, ".course")).toEqual([]);
+    });
+  });
+});
+
+describe("a runbook that does not end the outage", () => {
+  it("has its refused step beside the verdict, and no RTO but that of the repair", async () => {
+    const screen = prose(await run(scenario({ promoteIn: "b" }), "--out", "refused"));
+    expect(screen).toMatch(
+      /^FAIL web does not recover by itself.* Runbook "disaster" stopped, because it could not promote pg in b: no member that could do so was running there\. .*UNDER/,
+    );
+  });
+
+  it("is said to be untriggered if its condition never held", async () => {
+    const text = scenario({ repair: "" }).replace(
+      "serviceDown: { service: default/web",
+      "unreachable: { location: far",
+    );
+    expect(prose(await run(text, "--out", "idle"))).toContain('Runbook "disaster" was never triggered.');
+  });
+});
+
+describe("a planned switchover", () => {
+  it("is no outage of a failure that harmed no request, even just after its repair", async () => {
+    const text = scenario()
+      .replace(
+        /kind: power, scope: \{ site: city \}, at: 2m, for: 30m/,
+        "kind: power, scope: { etcdMember: etcd-far-0 }, at: 2m, for: 1m",
+      )
+      .replace(
+        / {2}actors:.*/s,
+        `  actors: [{ name: move, at: 4m, after: 0s, do: [{ switchover: { ${PG}, to: b } }] }]\n`,
+      );
+    const { rto, timeline } = await outcomeOf(text);
+    expect(timeline?.wayBack?.steps[0]?.pauseSeconds).toBeGreaterThan(1);
+    expect(rto?.value).toBe(0);
+  });
+});
