@@ -36,7 +36,8 @@ export type OutageRun = Pick<
   | "facts"
   | "runbooks"
   | "failureCost"
->;
+> &
+  Partial<Pick<Replication, "series">>;
 
 /** From the best to the worst. */
 export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repair", "none"];

@@ -59,6 +59,6 @@ export interface CarriedLoad extends CapacityFit {
   readonly isAssumed: boolean;
   /** Set if more fits after the recovery. */
   readonly later?: { readonly fraction: number; readonly seconds: number };
-  /** With `spec.load`: the fraction of the user requests that succeeded, if the pods stayed overloaded. */
+  /** With `workload.load`: the success rate at the end of the run, if the pods were still overloaded. */
   readonly served?: number;
 }

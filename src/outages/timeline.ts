@@ -2,6 +2,7 @@
 import { fittingFraction } from "../base/metrics/remaining-capacity.js";
 import { type FailureRow, type InjectedFailure, outageStartUs } from "../base/metrics/replication.js";
 import { interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
+import { qualifiedName } from "../base/metrics/subject.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
 import { type OutageRun, recoveryIn, rowsOf } from "./recovery-time.js";
@@ -18,7 +19,7 @@ import type { FailureOutcome, RecoveryRow } from "./types.js";
 /** `shown` is the row whose recovery the results describe. They are empty if they do not apply. */
 export function disasterResults(
   runs: readonly OutageRun[],
-  shown: Pick<RecoveryRow, "of" | "rto" | "failing">,
+  shown: Pick<RecoveryRow, "of" | "rto">,
   facts: TrialFacts,
 ): Pick<FailureOutcome, "timeline" | "carriedLoad"> {
   const run = runs.find(({ replication }) => replication === shown.rto?.replication) ?? runs[0];
@@ -34,7 +35,7 @@ export function disasterResults(
     row && shown.rto?.course === "recovers"
       ? outageStartUs({ atUs: row.atUs, ...recoveryIn(row, shown.of) }) + recoveryIn(row, shown.of).rtoUs
       : undefined;
-  const carriedLoad = carriedLoadOf(run, failure, shown, recoveredUs);
+  const carriedLoad = carriedLoadOf(run, failure, shown.of, recoveredUs);
   return {
     ...(timeline && { timeline: { of: shown.of, ...timeline } }),
     ...(carriedLoad && { carriedLoad }),
@@ -170,9 +171,9 @@ function wayBackOf(all: readonly TimelineStep[], repairedSeconds: number): WayBa
 }
 
 function carriedLoadOf(
-  { facts, causes = [] }: OutageRun,
+  { facts, series, causes = [] }: OutageRun,
   { atUs }: InjectedFailure,
-  { of, failing }: Pick<RecoveryRow, "of" | "failing">,
+  of: string,
   recoveredUs: Micros | undefined,
 ): CarriedLoad | undefined {
   // Of failures that begin together, the last has seen all lost nodes.
@@ -183,6 +184,7 @@ function carriedLoadOf(
   const [fraction, lastFraction] = [fittingFraction(bottleneck), fittingFraction(last.bottleneck)];
   const grown = fits.find((one) => fittingFraction(one.bottleneck) === lastFraction) ?? last;
   const isOverloaded = causes.some((one) => one.of === of && one.ongoing && one.effect === "overload");
+  const served = series?.rows.at(-1)?.[series.columns.indexOf(`availability/${qualifiedName(of)}`)];
   return {
     fraction,
     bottleneck,
@@ -194,6 +196,6 @@ function carriedLoadOf(
     ...(lastFraction > fraction && {
       later: { fraction: lastFraction, seconds: (grown.fromUs - atUs) / SECOND },
     }),
-    ...(isOverloaded && failing !== null && { served: 1 - failing }),
+    ...(isOverloaded && served !== undefined && { served }),
   };
 }

@@ -120,7 +120,7 @@ function textOf(group: ConditionGroup): string {
       return `${of} had no leader ${untilUs === null ? when : period}: ${noLeaderCause(row.cause, detail)}; ${what}`;
     }
     case "stepRefused":
-      return `Runbook "${of.slice("actor/".length)}" stopped at ${from}, because it could not ${detail}${row.cause === null ? "" : `: ${CAUSES[row.cause]}`}`;
+      return `Runbook "${of.slice("actor/".length)}" stopped, because it could not ${detail}${row.cause === null ? "" : `: ${CAUSES[row.cause]}`}`;
     case "notRecovered":
       return `etcd could not be recovered at ${from}: ${detail}`;
     case "notReady": {

@@ -1,7 +1,7 @@
 /** Puts the timeline of a disaster into rows, for the terminal and the pages. */
 import { present } from "../base/assert.js";
 import { secondsText } from "../base/units/duration-text.js";
-import { listText, nameText } from "../base/words.js";
+import { countText, listText, nameText } from "../base/words.js";
 import { OUTAGE_STAGES } from "../outages/diagnosis/stages.js";
 import type { RecoveryTimeline, TimelineStage, TimelineStep, WayBack } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
@@ -50,7 +50,7 @@ export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseT
   const hasSeveral = new Set(steps.map(({ runbook }) => runbook)).size > 1;
   const entries = [
     ...stages.map((stage) => stageEntry(stage, hasSeveral)),
-    ...steps.flatMap((step) => (step.isStage ? [] : stepEntry(step, stages.length > 0 ? "aside" : "step"))),
+    ...steps.flatMap((step) => (step.isStage || isLeftWaiting(step, timeline) ? [] : stepEntry(step, stages.length > 0 ? "aside" : "step"))),
   ];
   return { title: `Under ${outcome.failure}, ${titleClause(outcome, timeline)}`, rows: rowsOf(entries, max) };
 }
@@ -66,6 +66,11 @@ export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): Cou
     ),
   ];
   return { title: wayBackTitle(timeline.wayBack), rows: rowsOf(entries, max) };
+}
+
+/** Whether a runbook that has ended the outage still waits when the run ends, before any way back. */
+export function isLeftWaiting({ kind, toSeconds }: TimelineStep, { stages, wayBack }: RecoveryTimeline): boolean {
+  return kind === "waitUntil" && toSeconds === null && stages.length > 0 && wayBack === null;
 }
 
 function wayBackTitle({ repairedSeconds, seconds, steps }: WayBack): string {
@@ -146,11 +151,15 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
   });
 }
 
+/** A longer text would take a second line in the terminal, so that merging would save none. */
+const TEXT_LENGTH_MAX = 50;
+
 function stepsText(steps: readonly Entry[]): string {
-  if (steps.length <= 2) return listText(steps.map(({ text }) => text));
+  const all = steps.map(({ text }) => text).join(" and ");
+  if (steps.length === 1 || (steps.length === 2 && all.length <= TEXT_LENGTH_MAX)) return all;
   const lengthOf = ({ from, to }: Entry): number => (to ?? from) - from;
   const longest = steps.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
-  return `${longest.text}, and for ${steps.length - 1} more steps`;
+  return `${longest.text} (+ ${countText(steps.length - 1, "step")})`;
 }
 
 /** Merges the shortest pair of like entries first. */

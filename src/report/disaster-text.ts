@@ -6,6 +6,7 @@ import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
+import { isLeftWaiting } from "./course-text.js";
 import type { Summary } from "./summary/types.js";
 
 /** Returns what must stand beside the verdict: a step that was refused, and an RTO that rests on too few pods. */
@@ -44,7 +45,7 @@ export function aftermathSentences(outcome: FailureOutcome, failures: readonly F
   return [
     ...copySentences(outcome),
     ...capacitySentences(outcome, failures),
-    ...idleRunbookSentences(outcome),
+    ...waitingSentences(outcome), ...idleRunbookSentences(outcome),
   ];
 }
 
@@ -59,7 +60,7 @@ export function capacitySentences(outcome: FailureOutcome, failures: readonly Fa
       `The remaining nodes ${fitText(carriedLoad)}.`,
     later !== undefined &&
       `After ${secondsText(later.seconds)}, the nodes can hold ${fractionText(later.fraction)} of the load.`,
-    served !== undefined && `The overloaded pods served ${percentText(served)} of the requests.`,
+    served !== undefined && `At the end, the overloaded pods served ${percentText(served)} of the requests.`,
     withoutNodes.length > 0 &&
       `${listText(withoutNodes.map(nameText), 2)} can run on none of the remaining nodes.`,
   ].filter((text) => text !== false);
@@ -99,6 +100,13 @@ export function copySentences({ stores }: FailureOutcome): string[] {
     ...(ended.length === 0 ? [] : [`Without a second copy: ${ended.join(", ")}.`]),
     ...(lasting.length === 0 ? [] : [`${listText(lasting)} still had no second copy when the run ended.`]),
   ];
+}
+
+function waitingSentences({ timeline }: FailureOutcome): string[] {
+  const waiting = timeline?.steps.find((step) => isLeftWaiting(step, timeline));
+  return waiting === undefined
+    ? []
+    : [`The run ends at the step "${waiting.step}"; to see the way back, repair the failure (for) within the horizon.`];
 }
 
 /** Says why runbooks did nothing, if the outage needed help. */

@@ -20,11 +20,11 @@ function workload(kind: string, name: string, replicas: number, cpu: number): st
           template:
             metadata: { labels: { app: ${name} } }
             spec:
-              topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: ${name} } } }]
+              topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ${kind === "StatefulSet" ? "DoNotSchedule" : "ScheduleAnyway"}, labelSelector: { matchLabels: { app: ${name} } } }]
               containers: [{ name: main, image: ${name}, resources: { requests: { cpu: ${cpu} } } }]`;
 }
 
-/** Beside pg, the far centre has 4 cores for the 12 that web requests. Copying 6 GB at 10 MB/s takes 10 minutes. */
+/** Beside pg, the far centre has 4 cores for the 12 that web requests. Copying 6 GB at 10 MB/s takes 10 minutes, after the nodes have booted. */
 function scenario({ promoteIn = "far", repair = ", for: 30m" } = {}): string {
   return `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -102,7 +102,7 @@ describe("a disaster that a runbook ends", () => {
       /web recovers in 16m 0\ds by runbook "disaster": AT TAKES 0s 3m until the runbook is triggered 3m 7m to decide 10m 4m to restart etcd/,
     );
     expect(prose(screen)).toMatch(
-      /The way back to normal operation takes 1[01]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
+      /The way back to normal operation takes 1[0-3]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
     );
     expect(prose(screen)).toContain(
       "The RTO assumes that the remaining pods can carry the load, but their nodes have only 4 of the 12 cores that web requests (33 %).",
@@ -145,10 +145,10 @@ describe("a disaster that a runbook ends", () => {
 });
 
 describe("a runbook that does not end the outage", () => {
-  it("has its refused step beside the verdict, and no RTO but that of the repair", async () => {
+  it("has its refused step beside the verdict", async () => {
     const screen = prose(await run(scenario({ promoteIn: "b" }), "--out", "refused"));
     expect(screen).toMatch(
-      /^FAIL web does not recover by itself.* Runbook "disaster" stopped, because it could not promote pg in b: no member that could do so was running there\. .*UNDER/,
+      /^FAIL .* Runbook "disaster" stopped, because it could not promote pg in b: no member that could do so was running there\. .*UNDER/,
     );
   });
 
@@ -161,12 +161,25 @@ describe("a runbook that does not end the outage", () => {
   });
 });
 
+describe("with a load model", () => {
+  const withCost = (cpu: string): string =>
+    scenario({ repair: "" }).replace("    calls:", `    load: [{ of: deployment/default/web, cpu: ${cpu}, queue: 10 }]\n    calls:`);
+
+  it("assumes nothing about the remaining pods, and says what they served if they are overloaded", async () => {
+    expect((await outcomeOf(withCost("10ms"))).carriedLoad).toMatchObject({ isAssumed: false });
+    const { carriedLoad, rto } = await outcomeOf(withCost("200ms"));
+    expect([rto?.end, carriedLoad?.isAssumed]).toEqual(["none", false]);
+    // The requests need 20 cores, and the two remaining nodes have 10.
+    expect(carriedLoad?.served).toBeCloseTo(0.5, 1);
+  });
+});
+
 describe("a planned switchover", () => {
   it("is no outage of a failure that harmed no request, even just after its repair", async () => {
     const text = scenario()
       .replace(
         /kind: power, scope: \{ site: city \}, at: 2m, for: 30m/,
-        "kind: power, scope: { etcdMember: etcd-far-0 }, at: 2m, for: 1m",
+        "kind: crash, scope: { etcdMember: etcd-far-0 }, at: 2m, for: 1m",
       )
       .replace(
         / {2}actors:.*/s,

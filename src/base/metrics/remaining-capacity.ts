@@ -23,7 +23,7 @@ export interface RemainingCapacity {
   readonly atUs: Micros;
   /** The first entry is that of the failure, and each further one a change before the repair. */
   readonly fits: readonly (CapacityFit & { readonly fromUs: Micros })[];
-  /** The workloads that requests need and that have no cost in `spec.load`, so that one pod serves any load. */
+  /** The workloads that requests need and that have no cost in `workload.load`, so that one pod serves any load. */
   readonly unlimited: readonly string[];
 }
 

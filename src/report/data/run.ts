@@ -25,6 +25,8 @@ export interface RunReport extends ReportBase {
   readonly kind: "run";
   /** The assumptions on which the verdict rests, or "". */
   readonly deciding: string;
+  /** Sentences on refused steps and on too few pods, which stand beside the verdict too. */
+  readonly caveats: readonly string[];
   readonly recovery: RecoveryData | null;
   readonly courses: readonly Course[];
   readonly advice: Advice;
@@ -91,7 +93,8 @@ export function runReportOf(parts: RunReportInput): RunReport {
     kind: "run",
     name: input.name,
     verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...caveats].join(" ") },
-    deciding: [...disasterCaveats(summary), ...dividedAssumptions(summary).deciding].join(" "),
+    deciding: dividedAssumptions(summary).deciding.join(" "),
+    caveats: disasterCaveats(summary),
     text: [
       ...summary.verdict.sentences.slice(sentences.length),
       ...disasterCaveats(summary),

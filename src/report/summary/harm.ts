@@ -83,9 +83,11 @@ function courseSentences(results: PolicyResults, service: ServiceRow): string[] 
     ? lateRecovery(run, service, row, main)
     : undefined;
   if (late !== undefined) return [scaling, late, further];
+  // The stages of a runbook have a table of their own.
+  const needsStages = stages.length > 0 && row.users?.some(({ stage }) => stage === "step") !== true;
   return [
     lateStartSentence(row),
-    ...(isObvious(main) && stages.length > 0 ? stageSentences(results, causes, stages) : []),
+    ...(isObvious(main) && needsStages ? stageSentences(results, causes, stages) : []),
     scaling,
     further,
   ];

@@ -13,7 +13,7 @@ import { type Line, styledLines } from "./styles.js";
 import { paragraphLines, wrapped } from "./wrap.js";
 
 /** The numbers of rows that a table can have. Only its shortest form comes before the first rows of the recovery table. */
-const ROW_COUNTS = [4, 5, 6, 7, 8, 9, 10, 12, 16, 20];
+const ROW_COUNTS = [3, 4, 5, 6, 7, 8, 9, 10, 12, 16, 20];
 const RANKS = { shortest: 0.5, recovery: 1.5, wayBack: 1.6 };
 const NOTE_RANKS = [0.6, 0.6, 0.6, 0.9, 0.9, 2, 2];
 

@@ -29,7 +29,7 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const trial = trialOf(view);
   const fix = trial && <FixPanel trial={trial} isApplied={address.fix} navigation={navigation} />;
   const isHome = address.scenario === "" && address.files === "";
-  const { recovery, advice, sections } = report;
+  const { recovery, caveats, courses, advice, sections } = report;
   const replayOf = ({ failure }: RecoveryLines) => {
     const worst = report.screen.runs.find((one) => one.failure === failure)?.playback;
     const { replication } = worst ?? replay.runs.find((one) => one.failure === failure) ?? run.playback;
@@ -39,11 +39,12 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const verdict = verdictOf(view, report, address.changes);
   // After a change, and for the trial of a finding, the first screen belongs to the replay.
   const isTableFirst = whatIf === undefined && trial === undefined;
+  const results = { recovery, caveats, course: courses.find(({ failure }) => failure === run.failure) ?? courses[0] };
   return (
     <>
       <InteractiveScreen
         page={page}
-        verdict={<Opening {...{ verdict, advice, replayOf }} recovery={isTableFirst ? recovery : null} />}
+        verdict={<Opening {...{ verdict, advice, replayOf }} recovery={null} {...(isTableFirst && results)} />}
         details={detailsUnder(sections, run.failure)}
         data={data}
         run={run}

@@ -19,18 +19,25 @@ interface TableProps {
 interface OpeningProps extends TableProps {
   readonly verdict: VerdictData;
   readonly deciding?: string;
+  readonly caveats?: readonly string[];
   readonly recovery: RecoveryData | null;
   readonly course?: Course | undefined;
   readonly advice?: Advice;
 }
 
-export function Opening({ verdict, deciding, recovery, course, advice, replayOf }: OpeningProps) {
+export function Opening({ verdict, deciding, caveats = [], recovery, course, advice, replayOf }: OpeningProps) {
   // The table of one failure leaves room for the map, whose side panel then has the advice.
   const [first, second = first, third] = recovery?.failures ?? [];
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
   return (
     <div class={recovery ? "opening" : undefined} data-compact={isCompact}>
-      <Verdict {...verdict} detail={[verdict.detail, deciding].join(" ").trim()} />
+      <Verdict {...verdict} detail={[verdict.detail, deciding].join(" ").trim()}>
+        {caveats.map((text) => (
+          <p key={text} class="verdict-detail">
+            <Prose text={text} />
+          </p>
+        ))}
+      </Verdict>
       {recovery && (
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />

@@ -17,7 +17,7 @@ interface RunPageProps {
 }
 
 export function RunPage({
-  data: { name, verdict, deciding, recovery, courses, advice, screen, sections },
+  data: { name, verdict, deciding, caveats, recovery, courses, advice, screen, sections },
   controls,
 }: RunPageProps) {
   const [run, setRun] = useState(screen.runs[0]);
@@ -48,7 +48,7 @@ export function RunPage({
       }
     >
       <RunScreen
-        verdict={<Opening {...{ verdict, deciding, recovery, course, advice, replayOf }} />}
+        verdict={<Opening {...{ verdict, deciding, caveats, recovery, course, advice, replayOf }} />}
         data={screen}
         details={details}
         run={run}
