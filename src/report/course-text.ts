@@ -50,7 +50,11 @@ export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseT
   const hasSeveral = new Set(steps.map(({ runbook }) => runbook)).size > 1;
   const entries = [
     ...stages.map((stage) => stageEntry(stage, hasSeveral)),
-    ...steps.flatMap((step) => (step.isStage || isLeftWaiting(step, timeline) ? [] : stepEntry(step, stages.length > 0 ? "aside" : "step"))),
+    ...steps.flatMap((step) =>
+      step.isStage || isLeftWaiting(step, timeline)
+        ? []
+        : stepEntry(step, stages.length > 0 ? "aside" : "step"),
+    ),
   ];
   return { title: `Under ${outcome.failure}, ${titleClause(outcome, timeline)}`, rows: rowsOf(entries, max) };
 }
@@ -69,7 +73,10 @@ export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): Cou
 }
 
 /** Whether a runbook that has ended the outage still waits when the run ends, before any way back. */
-export function isLeftWaiting({ kind, toSeconds }: TimelineStep, { stages, wayBack }: RecoveryTimeline): boolean {
+export function isLeftWaiting(
+  { kind, toSeconds }: TimelineStep,
+  { stages, wayBack }: RecoveryTimeline,
+): boolean {
   return kind === "waitUntil" && toSeconds === null && stages.length > 0 && wayBack === null;
 }
 

@@ -45,7 +45,8 @@ export function aftermathSentences(outcome: FailureOutcome, failures: readonly F
   return [
     ...copySentences(outcome),
     ...capacitySentences(outcome, failures),
-    ...waitingSentences(outcome), ...idleRunbookSentences(outcome),
+    ...waitingSentences(outcome),
+    ...idleRunbookSentences(outcome),
   ];
 }
 
@@ -106,7 +107,9 @@ function waitingSentences({ timeline }: FailureOutcome): string[] {
   const waiting = timeline?.steps.find((step) => isLeftWaiting(step, timeline));
   return waiting === undefined
     ? []
-    : [`The run ends at the step "${waiting.step}"; to see the way back, repair the failure (for) within the horizon.`];
+    : [
+        `The run ends at the step "${waiting.step}"; to see the way back, repair the failure (for) within the horizon.`,
+      ];
 }
 
 /** Says why runbooks did nothing, if the outage needed help. */

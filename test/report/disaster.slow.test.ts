@@ -163,7 +163,10 @@ describe("a runbook that does not end the outage", () => {
 
 describe("with a load model", () => {
   const withCost = (cpu: string): string =>
-    scenario({ repair: "" }).replace("    calls:", `    load: [{ of: deployment/default/web, cpu: ${cpu}, queue: 10 }]\n    calls:`);
+    scenario({ repair: "" }).replace(
+      "    calls:",
+      `    load: [{ of: deployment/default/web, cpu: ${cpu}, queue: 10 }]\n    calls:`,
+    );
 
   it("assumes nothing about the remaining pods, and says what they served if they are overloaded", async () => {
     expect((await outcomeOf(withCost("10ms"))).carriedLoad).toMatchObject({ isAssumed: false });

@@ -114,7 +114,7 @@ export function summaryParagraphs(
       isFinding && !isStated && (!(isBrief || isTold) || (warns && verdict.status === "warn")),
   );
   // A note can be the reason for a WARN. Otherwise the causes of several failures matter more.
-  const areNotesLast = (isBrief || isTold) && verdict.status !== "warn";
+  const areNotesLast = isTold || (isBrief && verdict.status !== "warn");
   const noted = showAll
     ? []
     : growing(areNotesLast ? [2] : RANKS.notes, notes.length, false, (count) => prose(notes.slice(0, count)));

@@ -337,9 +337,9 @@ default,0,power/0,power,centre/production,1800,,deployment/shop/web,1.234567,,,,
     );
     expect(
       files["ledgers.csv"],
-    ).toBe(`policy,replication,failure,workload,ledger,stage,fromSeconds,toSeconds,seconds
-default,0,power/0,deployment/shop/web,users,noticed,0,60.5,60.5
-default,0,power/0,deployment/shop/web,users,proxies,60.5,61,0.5
+    ).toBe(`policy,replication,failure,workload,ledger,stage,fromSeconds,toSeconds,seconds,runbook,step
+default,0,power/0,deployment/shop/web,users,noticed,0,60.5,60.5,,
+default,0,power/0,deployment/shop/web,users,proxies,60.5,61,0.5,,
 `);
     expect(
       files["conditions.csv"],

@@ -39,12 +39,18 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const verdict = verdictOf(view, report, address.changes);
   // After a change, and for the trial of a finding, the first screen belongs to the replay.
   const isTableFirst = whatIf === undefined && trial === undefined;
-  const results = { recovery, caveats, course: courses.find(({ failure }) => failure === run.failure) ?? courses[0] };
+  const results = {
+    recovery,
+    caveats,
+    course: courses.find(({ failure }) => failure === run.failure) ?? courses[0],
+  };
   return (
     <>
       <InteractiveScreen
         page={page}
-        verdict={<Opening {...{ verdict, advice, replayOf }} recovery={null} {...(isTableFirst && results)} />}
+        verdict={
+          <Opening {...{ verdict, advice, replayOf }} recovery={null} {...(isTableFirst && results)} />
+        }
         details={detailsUnder(sections, run.failure)}
         data={data}
         run={run}

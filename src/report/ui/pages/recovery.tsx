@@ -25,7 +25,15 @@ interface OpeningProps extends TableProps {
   readonly advice?: Advice;
 }
 
-export function Opening({ verdict, deciding, caveats = [], recovery, course, advice, replayOf }: OpeningProps) {
+export function Opening({
+  verdict,
+  deciding,
+  caveats = [],
+  recovery,
+  course,
+  advice,
+  replayOf,
+}: OpeningProps) {
   // The table of one failure leaves room for the map, whose side panel then has the advice.
   const [first, second = first, third] = recovery?.failures ?? [];
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
