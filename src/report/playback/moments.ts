@@ -5,7 +5,7 @@ import { capitalised, countText, listText, nameText } from "../../base/words.js"
 import type { Health } from "../data/report.js";
 import { forEachChange, lanesOf, quorumLosses } from "./lanes.js";
 import type { Playback } from "./playback.js";
-import { ETCD, PROCESS_NAMES, selectionText } from "./selection.js";
+import { ETCD, linkNames, PROCESS_NAMES, selectionText } from "./selection.js";
 import { oncePerPlayback } from "./state.js";
 import { FAILING_MIN } from "./status.js";
 
@@ -27,6 +27,7 @@ const BREADTH: readonly string[] = ["node", "rack", "link", "centre", "site"];
 export const playbackEvents = oncePerPlayback((playback): readonly PlaybackEvent[] =>
   [
     ...playback.failures.flatMap((failure) => failureEvents(playback, failure)),
+    ...routeEvents(playback),
     ...leaderEvents(playback),
     ...nodeEvents(playback),
     ...podEvents(playback),
@@ -97,6 +98,17 @@ function busiestSeconds({ changes }: Playback, end: number): number | undefined 
     if (now.phase !== before.phase && count >= most && seconds < end) [most, busiest] = [count, seconds];
   });
   return busiest;
+}
+
+function routeEvents(playback: Playback): PlaybackEvent[] {
+  const events: PlaybackEvent[] = [];
+  forEachChange(playback.changes.links, (seconds, link, { via, cut }, before) => {
+    if (via === before.via || cut !== "none") return;
+    const name = selectionText(playback, { kind: "link", name: linkNames(playback)[link] ?? "" });
+    const text = capitalised(`${name} ${via === undefined ? "is used again" : `is rerouted through ${via}`}`);
+    events.push({ seconds, text, health: via === undefined ? "ok" : "degraded" });
+  });
+  return events;
 }
 
 function leaderEvents(playback: Playback): PlaybackEvent[] {

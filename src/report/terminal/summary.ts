@@ -113,6 +113,10 @@ export function summaryParagraphs(
     ({ isFinding, isStated, warns }) =>
       isFinding && !isStated && (!(isBrief || isTold) || (warns && verdict.status === "warn")),
   );
+  // The table has no column for slower writes, which are all that a rerouted link leaves behind.
+  const detour = summary.facts
+    .flatMap((fact) => (fact.kind === "rerouting" ? fact.sentences : []))
+    .filter((text) => !sentences.includes(text) && !notes.includes(text));
   // A note can be the reason for a WARN. Otherwise the causes of several failures matter more.
   const areNotesLast = isTold || (isBrief && verdict.status !== "warn");
   const noted = showAll
@@ -124,6 +128,7 @@ export function summaryParagraphs(
     [ranking],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
+    [whole(1, showAll ? [] : prose(detour))],
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
     ...courseParagraphs(table?.failures ?? [], line, showAll),
     [areNotesLast ? [] : noted],

@@ -1,7 +1,10 @@
 /** What the results and the summary say about a failed link, with and without routing. */
-import { describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import { playbackEvents } from "../../../src/report/playback/moments.js";
+import { playbackOf } from "../../../src/report/playback/playback.js";
+import { Workspace } from "../../app/cli/harness.js";
 import { WEB_MANIFEST } from "../../scenario/support.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
@@ -19,11 +22,13 @@ spec:
       containers: [{ name: db, image: db, resources: { requests: { cpu: "3" } } }]
 `;
 
-function compiled(routing: object | undefined, failures: readonly object[]) {
+const MANIFESTS = { "web.yaml": WEB_MANIFEST.replace("replicas: 2", "replicas: 3"), "db.yaml": DATABASE };
+
+function textOf(routing: object | undefined, failures: readonly object[]) {
   const nodePools = [{ name: "pool", count: 1, allocatable: { cpu: "4", memory: "8Gi" } }];
   const sites = [{ name: "site", centres: [..."abc"].map((name) => ({ name, nodePools })) }];
   const replication = { mode: "sync", replicas: 1 };
-  const text = scenarioText({ ...TRIANGLE, sites, routing }, failures, {
+  return scenarioText({ ...TRIANGLE, sites, routing }, failures, {
     warmUp: "2m",
     horizon: "12m",
     controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } },
@@ -31,10 +36,10 @@ function compiled(routing: object | undefined, failures: readonly object[]) {
     applications: { rules: [{ of: "statefulset/db", profile: "patroni", primaryIn: ["a"], replication }] },
     metrics: { latency: true },
   });
-  return compiledOf(text, {
-    "web.yaml": WEB_MANIFEST.replace("replicas: 2", "replicas: 3"),
-    "db.yaml": DATABASE,
-  });
+}
+
+function compiled(routing: object | undefined, failures: readonly object[]) {
+  return compiledOf(textOf(routing, failures), MANIFESTS);
 }
 
 function runOf(routing: object | undefined, failures: readonly object[]) {
@@ -67,7 +72,7 @@ describe("a run in which the link from a to b is rerouted through c", () => {
 
   it("states both in the summary", () => {
     expect(summaryOfRun(run, model).verdict.text).toMatch(
-      /On the detour, an etcd write takes 2\d.*ms instead of .* and replicating a write of db takes 60ms instead of 2ms\./,
+      /While traffic is rerouted, an etcd write takes 2\d.*ms instead of .* and replicating a write of db takes 60ms instead of 2ms\./,
     );
   });
 
@@ -77,6 +82,28 @@ describe("a run in which the link from a to b is rerouted through c", () => {
 
   it("shows the detour in the playback", () => {
     expect(run.recording).toContain('{"cut":"none","via":"c","roundTripMs":60,"loss":0}');
+    const playback = playbackOf(run);
+    expect(playback && playbackEvents(playback)).toContainEqual({
+      seconds: 181,
+      text: expect.stringMatching(/a.*b is rerouted through c$/),
+      health: "degraded",
+    });
+  });
+});
+
+describe("the table of several link failures", () => {
+  const workspace = new Workspace();
+  afterAll(() => workspace.remove());
+
+  it("is followed by the slowest detour, which is stated once", async () => {
+    const failure = { kind: "linkDown", scope: { eachLink: true }, at: "3m", separateRuns: true };
+    const files = { ...MANIFESTS, "links.yaml": textOf({ convergence: "1s" }, [failure]) };
+    for (const [name, text] of Object.entries(files)) workspace.write(name, text);
+    const { stdout } = await workspace.inProcess("run", "links.yaml", "--replications", "3");
+    expect(stdout.replace(/\s+/g, " ").match(/While traffic is rerouted \(.*?\)/g)).toEqual([
+      "While traffic is rerouted (cut-link-a-b)",
+    ]);
+    expect(stdout).not.toContain("until repair");
   });
 });
 

@@ -27,13 +27,12 @@ export function reroutingFacts(sources: FactSources): Fact[] {
       ({ what, usualMs, reroutedMs }) =>
         `${what} ${amountText(reroutedMs, "ms")} instead of ${amountText(usualMs, "ms")}`,
     );
-  const sentence = `On the detour${failure === undefined ? "" : ` under ${failure}`}, ${listText(clauses)}.`;
+  const sentence = `While traffic is rerouted${failure === undefined ? "" : ` (${failure})`}, ${listText(clauses)}.`;
   return [
     {
       severity: "result",
       sentences: [sentence],
       isEssential: true,
-      isFinding: true,
       ...(failure && { failure }),
     },
   ];
