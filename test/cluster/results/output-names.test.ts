@@ -68,7 +68,7 @@ describe("docs/reference/output-files.md", () => {
   it("lists the kinds of event", () => {
     // These event kinds are documented but do not occur in this run, which has no manual actions or entry
     // points ("Door"), and removes no etcd members or nodes.
-    const others = ["Actor", "Door", "Members", "Node/removed", "Primary"];
+    const others = ["Actor", "Door", "Members", "Node/removed", "Primary", "Route"];
     const kinds = [...new Set([...events.map(({ kind }) => kind), ...others])].sort();
     expect(kinds).toEqual(names("| Kind | What happened | Subject | Detail |").sort());
   });
