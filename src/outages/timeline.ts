@@ -72,7 +72,9 @@ function timelineOf(
 ): Omit<RecoveryTimeline, "of"> | undefined {
   const { atUs, endedUs } = failure;
   const names = new Set([...planned, ...stages.flatMap(({ runbook }) => runbook ?? [])]);
-  if (names.size === 0) return undefined;
+  // A run that an older version stored does not say what its actors did.
+  const isUnrecorded = run.runbooks === undefined && run.facts?.interventionsUs?.length !== 0;
+  if (names.size === 0 || isUnrecorded) return undefined;
   // What begins after a further failure belongs to that one.
   const overUs = Math.max(endedUs ?? Infinity, atUs + (stages.at(-1)?.toSeconds ?? 0) * SECOND);
   const nextUs = run.failures.find((one) => one.atUs > overUs)?.atUs ?? Infinity;

@@ -108,7 +108,7 @@ function waitingSentences({ timeline }: FailureOutcome): string[] {
   return waiting === undefined
     ? []
     : [
-        `The run ends at the step "${waiting.step}"; to see the way back, repair the failure (for) within the horizon.`,
+        `The run ends at the step "${waiting.step}"; to see the way back, run this failure alone and repair it (for).`,
       ];
 }
 
