@@ -77,7 +77,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "etcd/defaults.ts",
     "etcd/standalone/model.ts",
   ],
-  "scenario/init": [...MODEL, "scenario"],
+  "scenario/init": [...MODEL, "scenario", "outages/settling.ts"],
   ...Object.fromEntries(
     ANALYSES.map((folder, index) => [folder, [...MODEL, "scenario", ...ANALYSES.slice(0, index)]]),
   ),

@@ -63,6 +63,8 @@ export interface ClusterFacts extends ClusterInput {
   readonly zones: readonly string[];
   /** The time that the pods need to become Ready. It is 0 until a trial run has measured it. */
   readonly warmUpUs: Micros;
+  /** The time after which nothing more happens about a lost zone or node. Only `init` computes it. */
+  readonly settlingUs?: Micros;
 }
 
 const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } } };

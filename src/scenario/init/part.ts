@@ -10,7 +10,7 @@ export interface Guess {
   readonly field?:
     | keyof ScenarioFields
     | `workload.${keyof NonNullable<ScenarioFields["workload"]>}`
-    | `${"autoscaling" | "controlPlane" | "network"}.${string}`;
+    | `${"autoscaling" | "controlPlane" | "network" | "topology"}.${string}`;
 }
 
 /** What one concern adds to the scenario. */

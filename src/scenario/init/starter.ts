@@ -21,9 +21,10 @@ import { controlPlaneFlagsPart } from "./parts/control-plane-flags.js";
 import { dependenciesPart } from "./parts/dependencies.js";
 import { entryPointsPart } from "./parts/entry-points.js";
 import { nodeAutoscalerPart } from "./parts/node-autoscaler.js";
-import { outagePart } from "./parts/outage.js";
+import { outagePart, settlingOf } from "./parts/outage.js";
 import { placeholdersPart } from "./parts/placeholders.js";
 import { providerPart } from "./parts/provider.js";
+import { routingPart } from "./parts/routing.js";
 import { timingsPart } from "./parts/timings.js";
 import { topologyPart } from "./parts/topology.js";
 import { objectivePart } from "./parts/traffic.js";
@@ -52,6 +53,7 @@ export const CLUSTER_PARTS: readonly Part[] = [
   dependenciesPart,
   transientDataPart,
   entryPointsPart,
+  routingPart,
 ];
 /** The parts that ask the question: what do clients notice when a zone is lost? */
 export const QUESTION_PARTS: readonly Part[] = [trafficWithoutAddOnsPart, outagePart, objectivePart];
@@ -91,17 +93,20 @@ export function starterScenario(
     { spec: { workload: { manifests: [...manifests] } }, assumptions },
     ...from.map((part) => part(facts)),
   ];
-  const starter = (facts: ClusterFacts, warnings: readonly string[] = []): StarterScenario => ({
-    ...draftOf(name, contributions(facts, parts)),
-    facts,
-    warnings,
-  });
+  const compiledOf = (facts: ClusterFacts) => {
+    const spec = { ...combined(contributions(facts, CLUSTER_PARTS)).spec, horizon: formatDuration(TRIAL_US) };
+    return compileFields(name, spec, objectsOf(facts)).compiled;
+  };
+  const starter = (known: ClusterFacts, warnings: readonly string[] = []): StarterScenario => {
+    const model = parts.includes(outagePart) ? compiledOf(known)?.model : undefined;
+    const facts = model === undefined ? known : { ...known, settlingUs: settlingOf(model) };
+    return { ...draftOf(name, contributions(facts, parts)), facts, warnings };
+  };
   let facts = clusterFacts({ ...options, objects: given });
   const { objects } = facts;
   if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : WARM_UP_MIN_US });
   for (let attempt = 1, growth = GROWTH; ; attempt++, growth *= GROWTH) {
-    const spec = { ...combined(contributions(facts, CLUSTER_PARTS)).spec, horizon: formatDuration(TRIAL_US) };
-    const trial = runTrial(compileFields(name, spec, objectsOf(facts)).compiled);
+    const trial = runTrial(compiledOf(facts));
     if (!trial.lacksCapacity || facts.layout === undefined || attempt === ATTEMPTS_MAX) {
       const warmUpUs = Math.max(WARM_UP_MIN_US, warmUpFor(trial.readyUs));
       return starter({ ...facts, warmUpUs }, trial.warnings);

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
-import { SECOND } from "../../../src/base/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { RandomStreams } from "../../../src/engine/random.js";
+import { settlingUs } from "../../../src/outages/settling.js";
 import { edited, init, load, node, pod, service, workload } from "./fixtures.js";
 
 const NODES = [node("a1", "A-1"), node("b1", "b"), node("c1", "c")];
@@ -18,6 +19,37 @@ describe("the scenario of a snapshot", () => {
     expect(run(0).pods.map(({ workload, node }) => `${workload} ${node}`)).toEqual(
       Array(2).fill("deployment/default/web c1"),
     );
+  });
+
+  it("has routing only with three zones, and leaves it to a cloud provider", () => {
+    const routingOf = (nodes: typeof NODES) => load(init([...nodes, ...WEB])).model.topology.routing?.kind;
+    const onEks = ["a", "b", "c"].map((name) => ({
+      ...node(name, name),
+      metadata: {
+        name,
+        labels: { "topology.kubernetes.io/zone": name, "eks.amazonaws.com/nodegroup": "main" },
+      },
+    }));
+    expect([NODES.slice(1), NODES, onEks].map(routingOf)).toEqual([undefined, "ospf", "convergence"]);
+  });
+
+  it("keeps a zone down until the slowest toleration has run out, and its pods are replaced", () => {
+    const tolerations = [
+      {
+        key: "node.kubernetes.io/unreachable",
+        operator: "Exists",
+        effect: "NoExecute",
+        tolerationSeconds: 1200,
+      },
+    ];
+    const { model, run } = load(
+      init([...NODES, workload("Deployment", "web", 1, { tolerations }), service("web", "web")]),
+    );
+    const [worst] = [0, 1, 2].flatMap((turn) => run(turn).failures).filter(({ rtoUs }) => rtoUs !== 0);
+    const outageUs = (worst?.endedUs ?? 0) - (worst?.atUs ?? 0);
+    expect(outageUs).toBe(settlingUs(model, model.failures[0]));
+    expect(worst?.rtoUs).toBeGreaterThan(20 * MINUTE);
+    expect(worst?.rtoUs).toBeLessThan(outageUs);
   });
 
   it("loses each zone in its own runs, and clients in the cluster notice only the zone with the pods", () => {
@@ -98,7 +130,7 @@ describe("the scenario of a snapshot", () => {
       spec: { containers: [{ name: "kube-controller-manager", image: "kcm:1", command }] },
     });
     const files = init([server, ...NODES, manager, ...WEB, ...webPods("c1")]);
-    const { model, run } = load(edited(files, "scenario.yaml", "horizon: 22m", "horizon: 90s"));
+    const { model, run } = load(edited(files, "scenario.yaml", "horizon: 24m", "horizon: 90s"));
     expect(model.controlPlane.controllerManager.nodeMonitorGracePeriodUs).toBe(16 * SECOND);
     const availability = run(0).metrics.find(
       ({ metric, of }) => metric === "availability" && of === "cluster",

@@ -1,15 +1,19 @@
 /** The failure that the scenario tries, and the length and number of its runs. */
 import { groupedBy } from "../../../base/units/lists.js";
-import { formatDuration, MINUTE } from "../../../base/units/time.js";
+import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
+import type { Model } from "../../../cluster/model/model.js";
 import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.js";
+import { settlingUs } from "../../../outages/settling.js";
 import type { FailureInput } from "../../schema/failures.js";
 import type { ClusterFacts } from "../facts.js";
 import type { Contribution } from "../part.js";
 import { QUESTION } from "../text.js";
 
 const BEFORE_FAILURE_US = 2 * MINUTE;
-const OUTAGE_US = 10 * MINUTE;
-const AFTER_REPAIR_US = 10 * MINUTE;
+/** Tainting the nodes of a very large zone takes hours, which a first run should not wait for. */
+const OUTAGE_MAX_US = HOUR;
+/** The time for the nodes to boot and for containers to leave their backoff. The pods' start comes on top. */
+const AFTER_REPAIR_US = 7 * MINUTE;
 const RUNS_PER_TARGET = 5;
 /** A cluster with more pods than this gets one run for each target, so that the first answer comes soon. */
 const LARGE_CLUSTER_PODS = 5000;
@@ -21,7 +25,8 @@ export function outagePart(facts: ClusterFacts): Contribution {
   const { zones, nodes, objects, warmUpUs } = facts;
   const what = zones.length > 1 ? "zone" : "node";
   const atUs = warmUpUs + BEFORE_FAILURE_US;
-  const outage = { at: formatDuration(atUs), for: formatDuration(OUTAGE_US), separateRuns: true };
+  const outageUs = Math.min(facts.settlingUs ?? OUTAGE_MAX_US, OUTAGE_MAX_US);
+  const outage = { at: formatDuration(atUs), for: formatDuration(outageUs), separateRuns: true };
   const busiest = what === "node" && nodes.length > NODES_MAX ? busiestNodes(facts) : undefined;
   const failures = busiest?.map((node): FailureInput => ({ kind: "power", scope: { node }, ...outage })) ?? [
     {
@@ -41,7 +46,7 @@ export function outagePart(facts: ClusterFacts): Contribution {
     spec: {
       replications: targets * runs,
       warmUp: formatDuration(warmUpUs),
-      horizon: formatDuration(atUs + OUTAGE_US + AFTER_REPAIR_US),
+      horizon: formatDuration(atUs + outageUs + AFTER_REPAIR_US + warmUpUs),
       failures,
     },
     comments: {
@@ -60,6 +65,16 @@ export function outagePart(facts: ClusterFacts): Contribution {
         : []),
     ],
   };
+}
+
+/** An outage must last this long, or its repair would end what the cluster was about to end by itself. */
+export function settlingOf(model: Model): Micros {
+  const { centres, nodes } = model.topology;
+  const targets =
+    centres.length > 1
+      ? centres.map(({ id }) => ({ kind: "centre" as const, centre: id }))
+      : nodes.slice(0, NODES_MAX).map(({ id }) => ({ kind: "node" as const, node: id }));
+  return Math.max(...targets.map((target) => settlingUs(model, { targets: [target] })));
 }
 
 function busiestNodes({ nodes, objects }: ClusterFacts): string[] {
