@@ -15,7 +15,7 @@ spec:
           - { name: local-dr, nodePools: [{ name: w, count: 6, allocatable: { cpu: "8", memory: 32Gi } }] }
       - name: away
         centres:
-          - { name: arbiter }
+          - { name: arbiter } # too small to carry the traffic of a failed link, so there is no routing
   controlPlane: { etcd: { members: { production: 1, local-dr: 1, arbiter: 1 } } }
   workload:
     manifests: [manifests/shop.yaml]

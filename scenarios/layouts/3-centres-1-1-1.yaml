@@ -9,6 +9,7 @@ spec:
   warmUp: 2m
   horizon: 20m
   topology:
+    routing: { protocol: bgp, bfd: { interval: 300ms, multiplier: 3 } }
     sites:
       - name: metro
         centres:

@@ -9,6 +9,7 @@ spec:
   horizon: 20m
   primary: { metric: etcdWriteLatency }
   topology:
+    routing: { protocol: bgp, bfd: { interval: 300ms, multiplier: 3 } }
     sites:
       - name: metro
         centres:

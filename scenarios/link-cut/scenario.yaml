@@ -4,7 +4,9 @@
 #
 # Later the same link fails in one direction only, which is harder to detect.
 #
-# Requests fail until the link is repaired. That misses the RTO objective, so the exit code is 1.
+# This network has no routing, so requests fail until the link is repaired. That misses the RTO objective, so the
+# exit code is 1. To send the traffic through the remote centre, add this to the topology:
+#   routing: { protocol: bgp, bfd: { interval: 300ms, multiplier: 3 } }
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
