@@ -12,7 +12,7 @@ import { budgetText, listText, nameText, subjectText } from "../base/words.js";
 import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../kube/api/well-known.js";
 import { pendingAdvice } from "../outages/diagnosis/pending-remedies.js";
 import { NODE_RULE_TEXTS } from "../outages/diagnosis/root-text.js";
-import type { Diagnosis, Explanation, Root } from "../outages/diagnosis/types.js";
+import type { Diagnosis, Explanation, RecoveryStep, Root } from "../outages/diagnosis/types.js";
 
 interface Words {
   /** For example `Deployment shop/web`, whose `kind` is `deployment`. */
@@ -53,6 +53,15 @@ const AVOID_NETWORK =
   "shift traffic away from the affected zone, or keep requests in their zone with trafficDistribution";
 const RETRY = "retry failed requests on another pod";
 
+const KEEP_LOCAL = "keep requests in their zone with trafficDistribution";
+
+const RECOVERY_STEPS: Readonly<Record<RecoveryStep, (object: string) => string>> = {
+  promoteReplica: (object) => `promotes a replica of ${object}`,
+  relaxReplication: (object) => `lets ${object} write without a synchronous replica`,
+  forceQuorum: (object) => `forces a quorum of the surviving members of ${object}`,
+  forceNewCluster: () => "restores etcd from a surviving member",
+};
+
 const ROOT_REMEDIES: {
   readonly [Kind in Root["kind"]]: (root: Root & { readonly kind: Kind }, words: Words) => string;
 } = {
@@ -70,7 +79,19 @@ const ROOT_REMEDIES: {
   sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
   onePodService: ({ service }) =>
     `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
-  noFailover: () => "add automatic failover, for example with an operator, Patroni or Sentinel",
+  noFailover: () =>
+    "add automatic failover, for example with an operator, Patroni or Sentinel, or a runbook with promoteReplica",
+  notRerouted: ({ isRouted }, { facts }) =>
+    `${
+      isRouted
+        ? "let the routers notice a failed link sooner, with bfd or shorter timers in topology.routing"
+        : "route around a failed link, with topology.routing"
+    }${facts.canStayLocal ? `, or ${KEEP_LOCAL}` : ""}`,
+  usersCutOff: moveUsers,
+  needsRunbook: ({ step, isPlanned }, { object }) =>
+    isPlanned
+      ? `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`
+      : `add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`,
   operatorLost: none,
   notKeptApart: ({ topologyKey, state }, { object }) => {
     if (state === "selectsOthers") return `make that labelSelector match the pods of ${object}`;
@@ -134,7 +155,8 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
       ? `let the pods of ${object} leave within the notice: check its PodDisruptionBudget and its start-up time`
       : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
   nodeNotReady: (words) => (words.effect === "deadEndpoint" ? "" : lostPods(words)),
-  partition: () => "keep requests in their zone with trafficDistribution, or retry them on another pod",
+  partition: ({ facts }) =>
+    facts.partition && !facts.canStayLocal ? "" : `${KEEP_LOCAL}, or retry them on another pod`,
   packetLoss: () => AVOID_NETWORK,
   slowNetwork: () => AVOID_NETWORK,
   deadConnection: () =>
@@ -251,6 +273,23 @@ function lostPods(words: Words): string {
   return facts.isControlPlaneManaged
     ? RETRY
     : `${RETRY}, or shorten node-monitor-grace-period if you run the control plane`;
+}
+
+function moveUsers({ moveBy, isLasting }: Extract<Root, { kind: "usersCutOff" }>): string {
+  switch (moveBy) {
+    case "newName":
+      return "move users away with an entry point of kind dns whose check requests their Service (check.service)";
+    case "newCheck":
+      return "let the health check of the DNS name request the users' Service (check.service)";
+    case "ownCheck":
+      return isLasting
+        ? "give check.service a Service all of whose requests fail in this case, or add a runbook with shiftTrafficFrom"
+        : "move users sooner, with faster health checks or a shorter DNS TTL";
+    case "shift":
+      return "add a runbook that moves users away from the side that is cut off (shiftTrafficFrom)";
+    case undefined:
+      return "";
+  }
 }
 
 function unpin({ rules, isByLocation }: Extract<Root, { kind: "pinned" }>, { object }: Words): string {

@@ -52,7 +52,8 @@ export function wasTriedInVain(
   improvements: Improvements | undefined,
 ): boolean {
   const { unfixed = [], editedFields = [] } = improvements ?? {};
-  return unfixed.some((name) => name === (failure ?? name)) && editedFields.includes(setting);
+  const field = setting.slice(setting.lastIndexOf(".") + 1);
+  return unfixed.some((name) => name === (failure ?? name)) && editedFields.includes(field);
 }
 
 export function improvementText(improvement: Improvement, all: Improvements): ImprovementText {

@@ -69,6 +69,8 @@ export interface ReportInput {
   readonly declaredMetrics?: readonly MetricRef[];
   /** The workloads whose pods are meant to wait. */
   readonly placeholders?: readonly string[];
+  /** The applications that cannot replicate synchronously. */
+  readonly asyncOnlyStores?: readonly string[];
   readonly assumptions?: readonly Assumption[];
   readonly outageDefaults?: readonly OutageDefault[];
   readonly unmodelled?: readonly Unmodelled[];
@@ -119,6 +121,7 @@ export function reportInputOf(
     ...tables,
     declaredMetrics,
     placeholders,
+    asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
     assumptions,
     outageDefaults,
     ...(unmodelled && { unmodelled }),

@@ -22,13 +22,13 @@ const FAILURES = `failures:
 const EMPTY_SITE = "      - { name: remote, centres: [{ name: d }, { name: e }] }\n";
 
 /**
- * Only the link suggests keeping requests in their zone. That gains nothing there, because web calls a Service beyond
+ * Only the lossy link suggests keeping requests in their zone. That gains nothing there, because web calls a Service beyond
  * the link, but it hides the loss of centre a from the users in b.
  */
 const LEDGER = (SCENARIOS.PINNED["web.yaml"] ?? "").replaceAll("web", "ledger").replace("zone: a", "zone: c");
 const SIDE_EFFECT = `  objectives: [{ metric: rto, of: deployment/default/web, atMost: 10s }]
   failures:
-    - { name: link-down, kind: linkDown, scope: { between: [b, c] }, at: 1m, separateRuns: true }
+    - { name: lossy-link, kind: slow, loss: 0.6, scope: { between: [b, c] }, at: 1m, separateRuns: true }
     - { name: a-lost, kind: power, scope: { centre: a }, at: 1m, separateRuns: true }`;
 
 /** Returns the search with and without screening. */
@@ -98,8 +98,8 @@ describe("screening", () => {
         .replace(/ {2}failures: .*/, SIDE_EFFECT),
     );
     const searches = await searchesIn(files);
-    expect(searches.reference.unfixed).toEqual(["link-down"]);
-    expect(searches.screened.unfixed).toEqual(["link-down"]);
+    expect(searches.reference.unfixed).toEqual(["lossy-link"]);
+    expect(searches.screened.unfixed).toEqual(["lossy-link"]);
     expect(searches.screened.helpful).toEqual(searches.reference.helpful);
   });
 });

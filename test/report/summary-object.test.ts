@@ -142,6 +142,17 @@ describe("the summary of one policy", () => {
     expect(screen.join(" ").match(/Fix for the RPO of \S+/g)).toEqual(["Fix for the RPO of shop/pg:"]);
   });
 
+  it("does not advise synchronous replication for a store that has none", () => {
+    const redis = "statefulset/shop/redis";
+    const run = runOf(0, [{ name: "web", seconds: 10 }]);
+    const runs = [{ ...run, metrics: [...run.metrics, measurement("rpo", redis, 9)] }];
+    const input = inputOf(runs, [{ metric: "rpo", of: redis, atMost: 0 }]);
+    expect(screenOf(input).join(" ")).toContain("synchronously");
+    const text = screenOf({ ...input, asyncOnlyStores: [redis] }).join(" ");
+    expect(text).toContain("cache:");
+    expect(text).not.toContain("synchronously");
+  });
+
   it("states an assumption beside the verdict if the result rests on it", () => {
     const assumptions = [
       { text: "10 req/s", file: "shop.yaml", line: 3, isKey: true as const },

@@ -37,6 +37,27 @@ export interface CauseFacts {
   readonly operator?: { readonly of: string; readonly replicas: number; readonly placement: PlacementCause };
   /** The Service, if its selector names one pod of a StatefulSet that has several. */
   readonly onePodService?: string;
+  readonly partition?: Partition;
+  /** For a partition: set if the pods on the proxies' own side could have answered, with all their calls. */
+  readonly canStayLocal?: true;
+  /** For a partition: set if the topology has routing. */
+  readonly isRouted?: true;
+  /**
+   * For a partition: what could move the users to another centre. That is a DNS name that the scenario lacks, a check
+   * of a Service that its name lacks, the check that it has, or an operator's shift of the traffic.
+   */
+  readonly usersMoveBy?: "newName" | "newCheck" | "ownCheck" | "shift";
+  /** Set if the failure took several centres of a topology that has no third site for a quorum. */
+  readonly lostOneOfTwoSites?: true;
+  /** The kinds of the runbook steps that act on the object or on the cluster. */
+  readonly runbookSteps?: readonly string[];
+}
+
+export interface Partition {
+  /** The side that lost the control plane, or `link` if both centres still reach each other through a third. */
+  readonly cutOff: "proxies" | "pods" | "link";
+  /** The id of the proxies' centre. */
+  readonly centre: number;
 }
 
 /** The fields of a pod spec that exclude nodes whatever runs on them. */
@@ -78,7 +99,7 @@ export type PlacementCause =
       readonly kind: "tooFewMembers";
       readonly members: number;
       readonly quorum: number;
-      readonly over?: { readonly domain: Domain; readonly count: number };
+      readonly over?: { readonly domain: Domain | "site"; readonly count: number };
     };
 
 export type Domain = "zone" | "node";

@@ -70,6 +70,8 @@ export const SETTINGS = {
   "network.entryFailover": undefined,
   whenAllUnhealthy: undefined,
   failback: undefined,
+  "check.service": undefined,
+  "topology.routing": undefined,
   "load_balancing.cross_zone.enabled": undefined,
 } as const satisfies Record<string, FieldPlace | undefined>;
 

@@ -22,6 +22,7 @@ import {
 } from "../traffic/request-path.js";
 import { dependsOnNode, readyEndpoints } from "../traffic/rules/endpoint-choice.js";
 import { Blame } from "./blame.js";
+import { partitionBetween } from "./partition-sides.js";
 import type { PodLosses } from "./pod-losses.js";
 
 /** The weight of a dead pod that a proxy avoids. It counts only if there is no other explanation. */
@@ -231,13 +232,17 @@ export class PathDiagnosis {
     return blame.total > 0 ? blame : this.#whyNoEndpoint(service, true);
   }
 
-  #whyNotServed(service: number, entry: number, { pod, fate }: Endpoint): Cause {
+  #whyNotServed(service: number, entry: number, { pod, centre, fate }: Endpoint): Cause {
     const object = pod.workload;
     if (fate === "denied") return { kind: "networkPolicy", object, effect: "direct" };
     if (fate !== "partitioned") return this.#whyListed(service, pod);
     const detail = this.#core.model.topology.centres[entry]?.name;
     const failure = this.#losses.failures.blameFor("partitionsNetwork");
-    return { kind: "partition", object, effect: "direct", detail, failure };
+    const cause = { kind: "partition", object, effect: "direct", detail, failure } as const;
+    // The container network can lack a route although the centres are connected.
+    if (this.#core.network.connected(entry, centre)) return cause;
+    const isLinkDown = this.#losses.failures.find(({ name }) => name === failure)?.kind === "linkDown";
+    return { ...cause, facts: { partition: partitionBetween(this.#core, entry, centre, isLinkDown) } };
   }
 
   /** Adds the requests that fail although the pod serves: on a lossy link, or in the pod's calls. */

@@ -10,6 +10,7 @@ import { quorumOf } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import { partitionFacts } from "./partition-facts.js";
 import { type PlacedPod, Placements } from "./placement.js";
 
 type PlacementFacts = Pick<CauseFacts, "placement" | "operator">;
@@ -32,12 +33,19 @@ export function withFacts(
   const redundant = new Set(
     model.network.entryPoints?.flatMap(({ name, hosts }) => (hosts.length > 1 ? `entryPoint/${name}` : [])),
   );
-  const placementFacts = placementFinder(model, store, nodesOf);
+  const { sites, nodes } = model.topology;
+  const isHalfOfSites = (failure: string): boolean =>
+    sites.length === 2 && new Set(Array.from(nodesOf(failure) ?? [], (id) => nodes[id]?.centre)).size > 1;
+  const podsAt = podFinder(store);
+  const placementFacts = placementFinder(model, podsAt, nodesOf);
   return rows.map((row) => {
     const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];
     const isReplicated = replicated.has(row.object);
     // A selector that is simply wrong selects no pod from the start.
     const hasLostItsPod = row.kind === "noPods" && row.fromUs > model.warmUpUs;
+    const runsIn = (workload: string, centre: number): boolean =>
+      podsAt([workload], row.fromUs).some(({ node }) => model.topology.nodes[node]?.centre === centre);
+    const partition = row.facts?.partition;
     const facts: CauseFacts = {
       ...row.facts,
       ...(stores.has(row.object) && { holdsData: true }),
@@ -47,21 +55,29 @@ export function withFacts(
       ...(redundant.has(row.object) && { hasSeveralHosts: true }),
       ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
       ...placementFacts(row),
+      ...(partition && partitionFacts(row, partition, model, store, runsIn)),
+      ...(row.failure && isHalfOfSites(row.failure) && { lostOneOfTwoSites: true }),
+      ...(row.failure && model.actors.length > 0 && { runbookSteps: stepsFor(row.object, model) }),
     };
     return Object.keys(facts).length === 0 ? row : { ...row, facts };
   });
 }
 
-/** The placement matters only if one failure took all replicas, too many members for a quorum, or the operator. */
-function placementFinder(
-  model: Model,
-  store: ClusterStore,
-  nodesOf: (failure: string) => ReadonlySet<number> | undefined,
-): (row: CauseRow) => PlacementFacts {
-  const known = new Map<string, PlacementFacts>();
-  let placements: Placements | undefined;
+function stepsFor(name: string, { actors, applications }: Model): string[] {
+  const members = applications?.find((one) => one.name === name)?.members ?? [];
+  return actors
+    .flatMap(({ steps }) => steps)
+    .flatMap((step) =>
+      !("of" in step) || members.some(({ workload }) => workload === step.of) ? step.kind : [],
+    );
+}
+
+/** Returns the pods of the workloads that were bound to a node at a time. */
+type PodFinder = (workloads: readonly string[], atUs: Micros) => PodRecord[];
+
+function podFinder(store: ClusterStore): PodFinder {
   let records: ReadonlyMap<string, readonly PodRecord[]> | undefined;
-  const podsAt = (workloads: readonly string[], atUs: Micros): PodRecord[] => {
+  return (workloads, atUs) => {
     records ??= groupedBy(store.pods, ({ workload }) => workload);
     return workloads
       .flatMap((workload) => records?.get(workload) ?? [])
@@ -69,6 +85,16 @@ function placementFinder(
         ({ node, boundUs, endedUs }) => node >= 0 && boundUs <= atUs && (endedUs < 0 || endedUs >= atUs),
       );
   };
+}
+
+/** The placement matters only if one failure took all replicas, too many members for a quorum, or the operator. */
+function placementFinder(
+  model: Model,
+  podsAt: PodFinder,
+  nodesOf: (failure: string) => ReadonlySet<number> | undefined,
+): (row: CauseRow) => PlacementFacts {
+  const known = new Map<string, PlacementFacts>();
+  let placements: Placements | undefined;
   const explain = (
     { kind, object, fromUs, facts }: CauseRow,
     failed: ReadonlySet<number>,

@@ -102,9 +102,13 @@ export class Placements {
     const placement = this.explain(pod, hasFailed);
     if (placement.kind === "pinned" || placement.kind === "nowhereElse") return placement;
     const failed = this.#nodes.filter(hasFailed);
-    const domain = this.#domainOf(failed);
+    const { centres } = this.#model.topology;
+    const isAcrossZones = failed.some(({ centre }) => centre !== failed[0]?.centre);
+    const domain = isAcrossZones && this.#confines(undefined, failed) ? "site" : this.#domainOf(failed);
     const countOf = (nodes: readonly TopologyNode[]): number =>
-      new Set(nodes.map(({ id, centre }) => (domain === "zone" ? centre : id))).size;
+      new Set(
+        nodes.map(({ id, centre }) => ({ node: id, zone: centre, site: centres[centre]?.site })[domain]),
+      ).size;
     const count = countOf(this.eligibleNodes(pod));
     const isUnavoidable = countOf(failed) === 1 && members - Math.ceil(members / count) < quorum;
     return isUnavoidable ? { kind: "tooFewMembers", members, quorum, over: { domain, count } } : placement;

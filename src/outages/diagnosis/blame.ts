@@ -17,7 +17,11 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       if (workloadKindOfSubject(workload)?.size !== "replicas") return undefined;
       return root.autoscaler ? { object: root.autoscaler, setting: "minReplicas" } : own("spec.replicas");
     case "tooFewMembers":
-      return own("spec.replicas");
+      return root.over?.domain === "site" ? undefined : own("spec.replicas");
+    case "notRerouted":
+      return own("topology.routing");
+    case "usersCutOff":
+      return root.moveBy === "newName" || root.moveBy === "newCheck" ? own("check.service") : undefined;
     case "maxReplicas":
       return { object: root.autoscaler, setting: "maxReplicas" };
     case "pinned":
@@ -69,6 +73,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "noLeader":
     case "noNewNode":
     case "noFailover":
+    case "needsRunbook":
     case "operatorLost":
       return undefined;
     default:

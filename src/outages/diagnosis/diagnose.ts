@@ -12,6 +12,7 @@ import type { CauseRow } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import { placeOfSetting, type Setting } from "../../base/metrics/settings.js";
+import { MINUTE } from "../../base/units/time.js";
 import { bindingOf } from "./binding.js";
 import { fieldOfRoot, strategyOf } from "./blame.js";
 import { mainCause, rowsWithin } from "./main-cause.js";
@@ -23,6 +24,7 @@ import type {
   Explanation,
   OutageDiagnosis,
   Period,
+  RecoveryStep,
   Root,
 } from "./types.js";
 
@@ -40,12 +42,16 @@ const REPLACEMENT_WAITS: readonly CauseKindName[] = [
 /** These causes take single pods away, which does no lasting harm if the Service can use the others. */
 const POD_LOSSES: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "drain", "rollout", "noPods"];
 
+/** No runbook can help with a shorter outage. */
+const RUNBOOK_MIN_US = 5 * MINUTE;
+
 /** Explains the requests that failed for one cause. */
 export function diagnose(run: DiagnosedRun, cause: CauseRow): Diagnosis {
   const object = cause.facts?.operator?.of ?? cause.object;
   const atEnd = cause.ongoing ? refusalsToScale(run) : [];
   const conditions = [...new Set([...conditionsDuring(run, cause), ...atEnd])];
-  const chain = [...chainOf(conditions, cause), ...refusedReplacements(run, cause)];
+  const own = chainOf(conditions, cause);
+  const chain = [...own, ...refusedReplacements(run, cause), ...runbookChain(conditions, cause, own)];
   const root = chain.at(-1);
   return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(cause) };
 }
@@ -100,8 +106,12 @@ export function conditionsDuring(
 
 function chainOf(
   conditions: readonly ConditionRow[],
-  { kind, effect, object, fromUs, facts = {} }: CauseRow,
+  { kind, effect, object, fromUs, ongoing, facts = {} }: CauseRow,
 ): Root[] {
+  const cutOff = facts.partition?.cutOff;
+  if (cutOff === "link") return [{ kind: "notRerouted", isRouted: facts.isRouted === true }];
+  if (cutOff === "proxies" && facts.canStayLocal !== true)
+    return [{ kind: "usersCutOff", moveBy: facts.usersMoveBy, isLasting: ongoing }];
   const { placement, eviction, pending, replicas, autoscaler, maxReplicas, operator, onePodService } = facts;
   if (onePodService !== undefined && POD_LOSSES.includes(kind))
     return [{ kind: "onePodService", service: onePodService }];
@@ -128,6 +138,28 @@ function chainOf(
   if (placement !== undefined) return [...chain, rootOfLoss(replicas, placement, autoscaler)];
   const isOnly = replicas === 1 && (kind === "allReplicasLost" || kind === "drain");
   return isOnly ? [...chain, { kind: "oneReplica", autoscaler }] : chain;
+}
+
+/** A runbook is the remedy only if no change of the manifests is. */
+function runbookChain(
+  conditions: readonly ConditionRow[],
+  { fromUs, untilUs, ongoing, facts = {} }: CauseRow,
+  [root]: readonly Root[],
+): Root[] {
+  const { outage, lostOneOfTwoSites, runbookSteps = [] } = facts;
+  const needs = (step: RecoveryStep, ...alternatives: readonly string[]): Root[] => {
+    const isPlanned = runbookSteps.some((one) => one === step || alternatives.includes(one));
+    return [{ kind: "needsRunbook", step, isPlanned }];
+  };
+  if (outage === "noApiAccess" || root?.kind === "noLeader") {
+    const hasNoEtcd = conditions.some(({ condition, of }) => condition === "noLeader" && of === "etcd");
+    return hasNoEtcd && lostOneOfTwoSites ? needs("forceNewCluster", "restore") : [];
+  }
+  if (!ongoing && untilUs - fromUs < RUNBOOK_MIN_US) return [];
+  if (root?.kind === "tooFewMembers" && root.over?.domain === "site") return needs("forceQuorum");
+  if (root !== undefined) return [];
+  if (outage === "noCandidate") return needs("promoteReplica", "restoreData");
+  return outage === "noSyncReplica" ? needs("relaxReplication") : [];
 }
 
 /** Says why one failure could take all pods of a workload. More replicas help only if they could run elsewhere. */
@@ -209,6 +241,7 @@ function fieldOfCause(cause: CauseRow): BlamedField | undefined {
 
 function settingOf({ kind, effect, facts }: CauseRow): Setting | undefined {
   const { setting } = causeKind(kind);
+  if (facts?.partition && facts.canStayLocal !== true) return undefined;
   if (setting !== "node-monitor-grace-period") return setting;
   // The survivors are overloaded however soon the loss is noticed.
   if (effect === "overload") return "spec.replicas";

@@ -24,14 +24,14 @@ export function causeText({ kind, object, detail = "", facts }: Cause): string {
 
 /** Returns a clause in which "it" is the workload, or "" for an empty chain. */
 export function chainText(chain: readonly Root[]): string {
+  return chain.map((root, index) => `${conjunction(chain[index - 1], root)}${rootText(root)}`).join("");
+}
+
+function conjunction(previous: Root | undefined, { kind }: Root): string {
+  if (previous === undefined) return "";
   // A control plane without a leader and a webhook prolong an outage, but explain no other link.
-  return chain.reduce(
-    (text, root, index) =>
-      index === 0
-        ? rootText(root)
-        : `${text}${chain[index - 1]?.kind === "noLeader" || root.kind === "webhook" ? "; also," : ", because"} ${rootText(root)}`,
-    "",
-  );
+  if (previous.kind === "noLeader" || kind === "webhook") return "; also, ";
+  return kind === "needsRunbook" ? ", so " : ", because ";
 }
 
 export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {
@@ -63,6 +63,16 @@ export function rootText(root: Root): string {
       return `the selector of ${subjectText(root.service)} names one pod, so no other pod takes over its requests`;
     case "noFailover":
       return "it has replicas of its data, but nothing promotes one when the primary is lost";
+    case "notRerouted":
+      return root.isRouted
+        ? "the routers had not bypassed the failed link yet"
+        : "nothing reroutes the traffic of a failed link";
+    case "usersCutOff":
+      return "requests kept arriving on one side of the partition, and need pods on the other";
+    case "needsRunbook":
+      return root.step === "forceNewCluster"
+        ? "etcd had its majority in the site that failed"
+        : "it cannot recover from this by itself";
     case "operatorLost":
       return `the same failure took its operator, ${subjectText(root.operator)}`;
     case "noNewNode":

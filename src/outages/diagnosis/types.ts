@@ -1,5 +1,5 @@
 /** What a diagnosis consists of. It is data; root-text.ts and stage-text.ts put it into words. */
-import type { BudgetLimit, Eviction, PlacementCause } from "../../base/metrics/cause-facts.js";
+import type { BudgetLimit, CauseFacts, Eviction, PlacementCause } from "../../base/metrics/cause-facts.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Setting } from "../../base/metrics/settings.js";
@@ -16,6 +16,8 @@ export interface Period {
   /** True if the period was cut off at `untilUs`, by the end of the run or of a trial. */
   readonly ongoing: boolean;
 }
+
+export type RecoveryStep = "promoteReplica" | "relaxReplication" | "forceQuorum" | "forceNewCluster";
 
 /** One link in the chain that explains a cause. */
 export type Root =
@@ -38,6 +40,11 @@ export type Root =
   | { readonly kind: "noNewNode"; readonly autoscaler: string; readonly reason: string }
   | { readonly kind: "noLeader" }
   | { readonly kind: "noFailover" }
+  | { readonly kind: "notRerouted"; readonly isRouted: boolean }
+  /** `isLasting` is set if the users had not left when the run ended. */
+  | { readonly kind: "usersCutOff"; readonly moveBy: CauseFacts["usersMoveBy"]; readonly isLasting: boolean }
+  /** The application cannot fail over by itself. `isPlanned` is set if a runbook has the step. */
+  | { readonly kind: "needsRunbook"; readonly step: RecoveryStep; readonly isPlanned: boolean }
   | { readonly kind: "operatorLost"; readonly operator: string }
   | { readonly kind: "onePodService"; readonly service: string }
   | ({ readonly kind: "evicted" } & Exclude<Eviction, { by: "drain" }>);

@@ -20,6 +20,7 @@ import { oneMoreReplica } from "../workloads/replicas.js";
 import { comparedAs, type Trial } from "./effects.js";
 import { FAILSAFE, FASTER_FAILOVER, SYNCHRONOUS_COPIES, SYNCHRONOUS_REPLICAS } from "./remedies/data.js";
 import { OTHER_ETCD_LAYOUT } from "./remedies/etcd-layout.js";
+import { REROUTING, SERVICE_CHECK } from "./remedies/partitions.js";
 import type { Remedy } from "./remedies/remedy.js";
 import { FASTER_ENTRY, SHORTER_GRACE_PERIOD } from "./remedies/timers.js";
 import { LOCAL_TRAFFIC, ofManifests, SPARE_NODES } from "./remedies/workloads.js";
@@ -106,20 +107,26 @@ const SLOW_ENTRY: readonly CauseKindName[] = [
 ];
 
 function remediesFor({ cause, object, chain, field }: Diagnosis, { applications = [] }: Model): Wanted[] {
-  const { kind, effect, facts: { outage } = {} } = cause;
+  const { kind, effect, of, via, facts: { outage, canStayLocal, usersMoveBy } = {} } = cause;
+  const root = chain.at(-1)?.kind;
   const application = applications.find(({ members }) => members.some(({ workload }) => workload === object));
   const isLost = LOST_PODS.includes(kind);
   const waitsForOperator = outage === "failover" && application?.election === "operator";
   const ofWorkload = [
     ...chain.flatMap((root) => remediesForRoot(root, application !== undefined)),
-    SLOW_ENTRY.includes(kind) && FASTER_ENTRY,
+    (SLOW_ENTRY.includes(kind) || (root === "usersCutOff" && usersMoveBy === "ownCheck")) && FASTER_ENTRY,
     (isLost || waitsForOperator) && SHORTER_GRACE_PERIOD,
     isLost && (effect === "noReadyPod" || effect === "overload") && TOLERATIONS,
     (kind === "overloaded" || (isLost && effect === "overload")) && SPARE_REPLICA,
   ];
   const ofApplication = [outage === "failover" && FASTER_FAILOVER, outage === "noApiAccess" && FAILSAFE];
   return [
-    ...(field?.setting === "trafficDistribution" ? [{ remedy: LOCAL_TRAFFIC, subject: field.object }] : []),
+    ...(field?.setting === "trafficDistribution" || canStayLocal
+      ? [{ remedy: LOCAL_TRAFFIC, subject: via ?? of }]
+      : []),
+    ...(root === "usersCutOff" && (usersMoveBy === "newName" || usersMoveBy === "newCheck")
+      ? [{ remedy: SERVICE_CHECK, subject: of }]
+      : []),
     ...ofApplication.flatMap((remedy) =>
       remedy && application ? { remedy, subject: application.name } : [],
     ),
@@ -138,7 +145,9 @@ function remediesForRoot(root: Root, isApplication: boolean): Remedy[] {
     case "notKeptApart":
       return [isApplication ? MEMBERS_APART : REPLICAS_APART];
     case "tooFewMembers":
-      return [MEMBERS];
+      return root.over?.domain === "site" ? [] : [MEMBERS];
+    case "notRerouted":
+      return [REROUTING];
     case "rejected": {
       const isFull = root.reasons.some(({ code }) => code === "resource" || code === "pods");
       return isFull ? [SPARE_NODES] : [FEWER_RULES];

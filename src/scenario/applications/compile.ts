@@ -92,6 +92,7 @@ export function compileApplications(
       ...(firstPrimary === undefined ? {} : { firstPrimary }),
       replication: replicationOf(shards ? { serves: "primary" } : settings, derived),
       reportsData: serves === "primary" || shards !== undefined,
+      ...(profile?.asyncOnly === true && { isAsyncOnly: true }),
       ...(settings.cache === true && { isCache: true }),
       services: services.get(application) ?? [],
     };

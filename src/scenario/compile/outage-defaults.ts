@@ -40,7 +40,7 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
       !shiftsTraffic && {
         decides: "isolatedEntry",
         text: `users stay in an isolated ${centre}`,
-        field: "actors",
+        field: "network.entryPoints",
       },
     dns !== undefined &&
       dns.checkedService === undefined &&

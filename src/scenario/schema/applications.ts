@@ -173,6 +173,11 @@ const profileSpec = z.strictObject({
   title: z.string().min(1).describe("The application's name in messages."),
   sources: z.array(z.string().min(1)).describe("Where the rule and its timers come from."),
   assumes: optional(z.string().min(1), "What the rule takes for granted, as a phrase."),
+  asyncOnly: optional(
+    flag,
+    "Whether the application has no synchronous replication, so that no advice or fix proposes it.",
+    false,
+  ),
   unchecked: optional(
     z.string().min(1),
     "Why `seatrial check` cannot pass the application's Services. Their trials still run.",

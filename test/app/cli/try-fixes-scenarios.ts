@@ -185,4 +185,23 @@ const LINK: Files = {
   ),
 };
 
-export const SCENARIOS = { LINK, MASKED, PINNED, FULL, PATRONI, STANDBY, DNS };
+const PARTITIONS: Files = {
+  "web.yaml": web(3),
+  "api.yaml": web(1, "\n      nodeSelector: { topology.kubernetes.io/zone: a }").replaceAll("web", "api"),
+  "scenario.yaml": scenario(
+    "partitions",
+    "4m",
+    `${THREE_CENTRES}
+  controlPlane: { managed: true }
+  workload:
+    manifests: [web.yaml, api.yaml]
+    traffic: [{ service: web, from: { b: 10/s } }]
+    calls: [{ from: deployment/default/web, to: api }]
+  failures:
+    - { name: link-down, kind: linkDown, scope: { between: [a, b] }, at: 1m, separateRuns: true }
+    - { name: isolated, kind: isolate, scope: { centre: b }, at: 1m, separateRuns: true }
+`,
+  ).replace("replications: 1", "replications: 2"),
+};
+
+export const SCENARIOS = { LINK, PARTITIONS, MASKED, PINNED, FULL, PATRONI, STANDBY, DNS };

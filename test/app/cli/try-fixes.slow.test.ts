@@ -90,6 +90,7 @@ describe("an improvement that is applied by hand", () => {
     ["PATRONI", ["etcd members 3+0+0 -> 1+1+1", "sync replication to 1 replica for db"]],
     ["STANDBY", ["failover detection 27s -> 18s for db", "semiSync replication to 1 replica for db"]],
     ["LINK", ["trafficDistribution: PreferClose for web"]],
+    ["PARTITIONS", ["routing with BGP and BFD", "a DNS name that checks default/web"]],
     ["DNS", ["faster health checks for www", "a synchronous copy of web in b"]],
   ])("gives the stated result in the scenario %s", async (name, expected) => {
     const { helpful } = await tried(name);
@@ -173,7 +174,7 @@ describe("seatrial run --try-fixes", () => {
     expect(improvements?.unfixed).toHaveLength(1);
     expect(improvements && unfixedText(improvements)).toMatch(/^None meets the objectives under /);
     expect(causes.map((cause) => [cause.setting, wasTriedInVain(cause, improvements)])).toContainEqual([
-      "trafficDistribution",
+      "topology.routing",
       true,
     ]);
     expect((await tried("MASKED")).unfixed).toEqual([]);

@@ -74,6 +74,8 @@ export interface ApplicationModel {
   readonly reportsData: boolean;
   /** Set if its data may be lost. The simulation does not read it. */
   readonly isCache?: true;
+  /** Set if it cannot replicate synchronously. The simulation does not read it. */
+  readonly isAsyncOnly?: true;
   /** The rate of writes from `spec.data`, if it has an item for the application. */
   readonly writesPerSecond?: number;
   /** Set if `spec.data` gives its size or its backup, or if a step of a runbook acts on it. */

@@ -56,11 +56,12 @@ export const SYNCHRONOUS_REPLICAS: Remedy = [
 export const SYNCHRONOUS_COPIES: Remedy = [synchronousCopies(1), synchronousCopies(Number.POSITIVE_INFINITY)];
 
 function synchronous(
-  { serves, members, replication: { confirmations } }: ApplicationModel,
+  { serves, members, isAsyncOnly, replication: { confirmations } }: ApplicationModel,
   mode: "sync" | "semiSync",
 ): RuleChange | undefined {
   const all = members.reduce((sum, { role, replicas }) => sum + (ROLES[role].holdsData ? replicas : 0), -1);
-  if (serves !== "primary" || confirmations === "majority" || confirmations >= all) return undefined;
+  if (serves !== "primary" || isAsyncOnly || confirmations === "majority" || confirmations >= all)
+    return undefined;
   const replicas = mode === "sync" ? confirmations + 1 : all;
   return {
     summary: `${mode} replication to ${replicas === 1 ? "1 replica" : `${replicas} replicas`}`,

@@ -25,7 +25,7 @@ export function dataFacts(sources: FactSources): Fact[] {
   const of = missed ?? lost.findLast((one) => !isBounded(one)) ?? lost.at(-1);
   if (of !== undefined) {
     const sentence = `${lossClauses(results, of).join(". ")}.`;
-    const fact = { severity: "problem", of, isEssential: true, ...lossCause(results, of) } as const;
+    const fact = { severity: "problem", of, isEssential: true, ...lossCause(sources, of) } as const;
     if (of === missed) return [{ ...fact, severity: "answer", sentences: [sentence] }];
     // A loss within its objective needs no remedy.
     if (isBounded(of)) return [{ severity: "result", of, isEssential: true, sentences: [sentence] }];
@@ -44,10 +44,10 @@ export function dataFacts(sources: FactSources): Fact[] {
 }
 
 /** Says why the writes were lost, and what prevents that. */
-function lossCause(results: PolicyResults, of: string): Pick<Fact, "cause" | "highlight"> {
+function lossCause({ input, results }: FactSources, of: string): Pick<Fact, "cause" | "highlight"> {
   const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
   const rows = (results.run(replication)?.conditions ?? []).filter((one) => one.of === of);
-  const [sentence, remedy] = lossReason(of, censored, rows);
+  const [sentence, remedy] = lossReason(of, censored, rows, input.asyncOnlyStores?.includes(of) === true);
   const highlight = { title: "Why writes were lost", rows: [], sentences: [sentence, `Fix: ${remedy}`] };
   return { highlight, cause: { sentence, remedy } };
 }
@@ -56,6 +56,7 @@ function lossReason(
   of: string,
   isTotal: boolean,
   rows: readonly ConditionRow[],
+  isAsyncOnly: boolean,
 ): [sentence: string, remedy: string] {
   const name = nameText(of);
   if (isTotal) return [`Every copy of ${name} failed.`, "Keep a copy where this failure does not reach."];
@@ -80,7 +81,9 @@ function lossReason(
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
   return [
     `The primary of ${name} failed or was cut off before ${copy} had them.`,
-    "Replicate synchronously to a copy that survives.",
+    isAsyncOnly
+      ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
+      : "Replicate synchronously to a copy that survives.",
   ];
 }
 

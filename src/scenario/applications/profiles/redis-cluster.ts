@@ -27,6 +27,7 @@ export const REDIS_CLUSTER: Profile = {
   assumes: "its pods have the roles that redis-cli --cluster create gives them",
   unchecked:
     "Redis Cluster assigns its masters and replicas at run time and ignores zones, so a shard or most masters can be in one zone",
+  asyncOnly: true,
   workloads: [
     { image: "(^|/)(redis|valkey)-cluster$" },
     { image: "(^|/)(redis|valkey)$", signs: SIGNS, when: ["cluster-enabled\\W+yes"] },

@@ -5,6 +5,7 @@ export const REDIS_REPLICATION: ApplicationProfile = {
   name: "redis-replication",
   title: "Redis replication",
   sources: ["https://github.com/bitnami/charts: bitnami/redis"],
+  asyncOnly: true,
   workloads: [
     {
       image: "(^|/)(redis|valkey)$",

@@ -14,6 +14,7 @@ export const REDIS_SENTINEL: ApplicationProfile = {
     "https://github.com/bitnami/charts: bitnami/redis",
     "https://github.com/DandyDeveloper/charts: redis-ha",
   ],
+  asyncOnly: true,
   workloads: [
     {
       image: "(^|/)(redis|valkey)(-sentinel)?$",

@@ -1,0 +1,58 @@
+/** Finds out what could get requests past a network partition. */
+import type { CauseFacts, Partition } from "../../base/metrics/cause-facts.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
+import type { Model } from "../model/model.js";
+import { workloadsBehind } from "../requests/workload-replicas.js";
+import type { ClusterStore } from "../store/store.js";
+
+/** These entry points can forward a request to another centre than the one that DNS gave. */
+const ACROSS_CENTRES: readonly string[] = ["vrrp", "bgp", "cloudLoadBalancer"];
+
+/** `runsIn` tells whether a workload had a pod in a centre when the row began. */
+export function partitionFacts(
+  { of, object }: CauseRow,
+  { cutOff, centre }: Partition,
+  model: Model,
+  store: ClusterStore,
+  runsIn: (workload: string, centre: number) => boolean,
+): Pick<CauseFacts, "canStayLocal" | "isRouted" | "usersMoveBy"> {
+  const applicationOf = (workload: string) =>
+    model.applications?.find(({ members }) => members.some((one) => one.workload === workload));
+  // Callers on the side that keeps running can use any member, unless only the primary answers.
+  const canStayLocal =
+    cutOff === "pods"
+      ? applicationOf(object)?.serves !== "primary"
+      : backendsOfRequest(of, model, store).every((workloads) =>
+          workloads.some((one) => applicationOf(one) === undefined && runsIn(one, centre)),
+        );
+  const usersMoveBy = moverOf(of, model);
+  return {
+    ...(canStayLocal && { canStayLocal }),
+    ...(model.topology.routing && { isRouted: true }),
+    ...(usersMoveBy && { usersMoveBy }),
+  };
+}
+
+/** Returns the workloads behind the Service, and those behind each Service that it calls directly or indirectly. */
+function backendsOfRequest(of: string, { discovery }: Model, store: ClusterStore): (readonly string[])[] {
+  const backends: (readonly string[])[] = [];
+  const subjects = new Set([of]);
+  for (const subject of subjects) {
+    const found = store.services.find(({ namespace, name }) => `service/${namespace}/${name}` === subject);
+    if (found === undefined || found.isExternalName === true) continue;
+    const workloads = workloadsBehind(store, found.id);
+    backends.push(workloads);
+    for (const { from, namespace, service } of discovery?.calls ?? [])
+      if (workloads.includes(from)) subjects.add(`service/${namespace}/${service}`);
+  }
+  return backends;
+}
+
+function moverOf(of: string, { traffic, network: { entryPoints = [] } }: Model): CauseFacts["usersMoveBy"] {
+  const users = traffic.find(({ namespace, service }) => `service/${namespace}/${service}` === of);
+  if (users?.inCluster === true) return undefined;
+  if (entryPoints.some(({ kind }) => ACROSS_CENTRES.includes(kind)))
+    return entryPoints.some(({ kind }) => kind === "vrrp") ? undefined : "shift";
+  const dns = entryPoints.find((one) => one.kind === "dns");
+  return dns === undefined ? "newName" : dns.checkedService === undefined ? "newCheck" : "ownCheck";
+}
