@@ -182,7 +182,7 @@ export class Application {
     const withheld = members.started.filter(isWithheld).map(({ pod }) => pod);
     if (withheld.length !== this.withheld.size || withheld.some((pod) => !this.withheld.has(pod)))
       this.withheld = new Set(withheld);
-    transfers.report(leader);
+    transfers.report();
   }
 
   /** Advances the failover, and returns the members that reach a leader that accepts writes. */

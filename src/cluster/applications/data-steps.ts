@@ -183,7 +183,8 @@ export class DataSteps {
     const there = this.#in(pending.step, members.running);
     if (there.some((one) => members.hasQuorum(one))) return "done";
     const survivors = members.running.filter((one) => there.some((other) => members.reaches(one, other)));
-    const target = replication.log.best(survivors.filter(({ canLead }) => canLead));
+    const primary = survivors.find((one) => one === this.#primary());
+    const target = primary ?? replication.log.best(survivors.filter(({ canLead }) => canLead));
     if (target === undefined) return "noReplica";
     return survivors.some(({ votes }) => votes) ? this.#force(pending, target) : "tooFewMembers";
   }
@@ -256,7 +257,7 @@ export class DataSteps {
   #force(pending: Pending, target: Member): Progress {
     const { members, leadership } = this.#parts;
     const { serves, election } = this.#model;
-    if (serves !== "quorum") {
+    if (serves !== "quorum" && target !== this.#primary()) {
       pending.successor = target;
       leadership.order(target, false);
     }

@@ -151,7 +151,7 @@ export class Members {
       if (this.running.some((other) => this.reaches(member, other))) this.readmit(member);
   }
 
-  /** Without a persistent volume, the data stays behind on the old node, and so does a fence around it. */
+  /** Without a persistent volume, the data stays behind on the old node, and so do its configuration and its fence. */
   #moveToPod(member: Member): void {
     const { pod, node, holdsData } = member;
     const home = this.homeOf(member);
@@ -161,7 +161,7 @@ export class Members {
     member.positionUs = NO_DATA;
     member.needsRebuild = true;
     member.syncedUs = -1;
-    if (member.standing === "fenced" && this.homeOf(member) !== home) member.standing = "active";
+    if (member.standing === "detached" || this.homeOf(member) !== home) member.standing = "active";
   }
 
   /** Returns the centre in which the member last ran, or else that of its pod, or -1. */

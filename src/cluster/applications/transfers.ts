@@ -115,12 +115,12 @@ export class Transfers {
   }
 
   /** Reports the running replicas that are behind as a condition, one for each centre. */
-  report(leader: Member | undefined): void {
+  report(): void {
     const { observer, model } = this.#core;
     const behind = this.#members.running.filter((one) => this.#transfers.has(one));
     for (const { id, name: detail } of model.topology.centres) {
       const there = behind.filter((one) => this.#members.homeOf(one) === id);
-      const isOutrun = leader !== undefined && there.some((one) => this.isOutrun(leader, one));
+      const isOutrun = there.some((one) => this.#losesGround(one));
       const fact = { of: this.#name, condition: "catchingUp", unit: "members", detail } as const;
       const cause = isOutrun ? "writesOutrunLink" : null;
       const key = `catching-up/${this.#name}/${id}`;
@@ -148,6 +148,12 @@ export class Transfers {
       if (hasBacklog || this.isOutrun(leader, replica))
         this.#transfers.set(replica, { basePositionUs: NO_DATA, baseBytes: 0, ...paused });
     }
+  }
+
+  /** Unlike {@link isOutrun}, this can also be due to the other transfers on its path. */
+  #losesGround(member: Member): boolean {
+    const { bytesPerUs = 0 } = this.#transfers.get(member) ?? {};
+    return bytesPerUs > 0 && bytesPerUs <= this.#writtenBytesPerUs;
   }
 
   #complete(member: Member): void {

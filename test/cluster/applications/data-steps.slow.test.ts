@@ -164,6 +164,12 @@ describe("forceQuorum", () => {
     expect(values("rpo", "writesStopped")).toEqual([rpo, 185]);
   });
 
+  it("does not interrupt a primary that still serves", () => {
+    const rule = { ...ASYNC, stepDown: "never", primaryIn: ["c"] };
+    const { ends, values } = disaster({ rule, failures: [cityLost()], runbooks: { "8m": [FORCE] } });
+    expect([...ends, ...values("writesStopped")]).toEqual([480, 0]);
+  });
+
   it("lets a minority without a leader continue, and the others rejoin by themselves", () => {
     const failures = [cityLost({ for: "5m" }), lost("b", { at: "15m" }), lost("a", { at: "15m" })];
     const { periods } = disaster({
@@ -248,6 +254,13 @@ describe("a replica with a size", () => {
       workload("other", ["a", "b", "c"]),
     ]);
     expect(ends).toEqual([300, 420, 300, 340]);
+  });
+
+  it("never catches up if the writes fill its link, and says so", () => {
+    const { result, metric } = disaster({ rule: ASYNC, data: { size: "1MB", writeSize: "10KB" } });
+    const row = { condition: "catchingUp", cause: "writesOutrunLink", detail: "c", untilUs: null };
+    expect(result.conditions).toContainEqual(expect.objectContaining(row));
+    expect(metric("singleCopy").censored).toBe(true);
   });
 
   it("follows a detour, and shares its links", () => {

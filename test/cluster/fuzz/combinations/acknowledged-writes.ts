@@ -53,6 +53,8 @@ class AcknowledgedWrites {
   #acknowledgedUs: Micros = 0;
   #state: State | undefined;
   #lastPrimary: PodRecord | undefined;
+  /** What the last primary had when it left office. */
+  #lastWrites: Writes = [];
   #observedUs: Micros = 0;
 
   constructor(cluster: Cluster, application: Application) {
@@ -102,6 +104,7 @@ class AcknowledgedWrites {
       this.#held.set(primary.name, appended(this.#of(primary.name), fromUs, untilUs));
     }
     const all = this.#of(primary.name);
+    this.#lastWrites = all;
     for (const { name, lagUs, speed } of receivers) {
       const sharedUs = sharedLength(this.#of(name), all);
       const fetchedUs = speed === Infinity ? Infinity : speed * (untilUs - fromUs);
@@ -124,8 +127,8 @@ class AcknowledgedWrites {
         (members.running.some(({ pod }) => pod === former) &&
           network.nodesConnected(former.node, primary.node)));
     if (isRestored) this.#held.set(primary.name, this.#of(BACKUP));
-    else if (handsOver && lengthOf(this.#of(former.name)) > lengthOf(this.#of(primary.name)))
-      this.#held.set(primary.name, this.#of(former.name));
+    else if (handsOver && lengthOf(this.#lastWrites) > lengthOf(this.#of(primary.name)))
+      this.#held.set(primary.name, this.#lastWrites);
   }
 
   #stateUnder(primary: PodRecord): State {

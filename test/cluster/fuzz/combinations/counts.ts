@@ -253,6 +253,10 @@ const CLAIMS: readonly Claim[] = [
       run.metrics.some(({ metric, value }) => metric === "writesStranded" && Math.round(value) >= count),
   ],
   [
+    /(\d+) links were down/,
+    ([count = 0], _, { run }) => count <= run.events.filter(({ kind }) => kind === "Failure/begin").length,
+  ],
+  [
     /upgrade of (\d+) nodes?(?:, started at [^,]+, had reached (\d+) nodes?)?/,
     ([all = 0, reached = 0], _, { model }) => reached <= all && all <= model.topology.nodes.length,
   ],
