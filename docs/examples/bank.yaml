@@ -18,8 +18,12 @@ spec:
       - { between: [dc1, dc2], oneWay: 1ms }
       - { between: [dc1, dc3], oneWay: 15ms }
       - { between: [dc2, dc3], oneWay: 15ms }
+    routing: { protocol: bgp, bfd: { interval: 300ms, multiplier: 3 } }
   controlPlane:
     etcd: { members: { dc1: 2, dc2: 2, dc3: 1 } }
+  network:
+    entryPoints:
+      - { name: gslb, kind: dns, ttl: 30s, check: { every: 10s, failures: 3, service: bank/portal } }
 
   workload:
     traffic: [{ service: bank/portal, from: { metro: 100/s } }]
@@ -68,9 +72,20 @@ spec:
       - { of: statefulset/bank/pg, profile: patroni, primaryIn: [dc1, dc2], replication: { mode: async, lag: 5s } }
   data: [{ of: statefulset/bank/pg, writes: 80/s }]
 
+  # What people do when the metro site is lost, and how long they need. Once the API is back, Patroni promotes the replica in dc3.
+  actors:
+    - name: disaster
+      when: { unreachable: { location: metro, for: 5m } }
+      after: 15m
+      do:
+        - { fence: { of: statefulset/bank/pg, in: metro } }
+        - { forceNewCluster: etcd-dc3-0, takes: 10m }
+
   objectives:
-    - { metric: rto, of: deployment/bank/portal, atMost: 2m, over: worst }
-    - { metric: rpo, of: statefulset/bank/pg, atMost: 2s, over: worst }
+    - { metric: rto, of: deployment/bank/portal, atMost: 2m, over: worst, under: &local [anyNode, anyLink, anyCentre, anyIsolation] }
+    - { metric: rpo, of: statefulset/bank/pg, atMost: 2s, over: worst, under: *local }
+    - { metric: rto, of: deployment/bank/portal, atMost: 1h, over: worst, under: { site: metro } }
+    - { metric: rpo, of: statefulset/bank/pg, atMost: 1m, over: worst, under: { site: metro } }
 
   # How often each failure is expected, and how long its repair takes. These rates are examples; use your own.
   failures:
