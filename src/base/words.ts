@@ -53,6 +53,7 @@ const KINDS: Readonly<Record<string, string>> = {
 /** Returns `shop/web` for `deployment/shop/web`. The namespace `default` is omitted. */
 export function nameText(of: string): string {
   const { kind, namespace, name } = parseSubject(of);
+  if (of === "etcd/objects") return "etcd objects";
   if (kind === "priority" || kind === "queue") return `${kind} ${name}`;
   return (namespace === "default" ? name : qualifiedName(of)) || of;
 }

@@ -163,12 +163,13 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
     const name = names.get(store);
     const losses = failures.flatMap(({ stores: own }) => own.filter((one) => one.store === store));
     const [largest = worst] = losses.sort(moreLossFirst);
-    const isPlainCache = isCache === true && objective === undefined;
+    // etcd's objects have a value only under the failures after which etcd was restored.
+    const isMinor = isCache === true || (index > 0 && losses.length < failures.length);
     return {
       title: `RPO of ${name}`,
       cell: ({ outcome }) =>
         rpoCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }),
-      ...(isPlainCache ? { dispensable: Infinity } : index > 0 && { dispensable: 1 + index / stores.length }),
+      ...(isMinor && objective === undefined ? { dispensable: Infinity } : index > 0 && { dispensable: 1 + index / stores.length }),
       note: `Worst RPO of ${isCache ? "the cache " : ""}${name}: ${rpoCell(largest)}.`,
     };
   });
