@@ -10,7 +10,7 @@ import { resultCell, rpoCell } from "./recovery-text.js";
 
 /** Failures of one kind that end alike. */
 export interface FailureGroup {
-  /** The name of its only failure, or else their kind and number, such as `a node lost (6)`. */
+  /** The name of its only failure, or else their kind and number, such as `a node lost (6)`. The node of the main store's primary is a kind of its own. */
   readonly label: string;
   /** Whether it is the first, and so the worst, group of its kind. */
   readonly isFirstOfKind: boolean;
@@ -25,14 +25,20 @@ const UNGROUPED_MAX = 8;
 /** `failures` and the result have the worst first. */
 export function failureGroups(failures: readonly FailureOutcome[], terms?: TopologyTerms): FailureGroup[] {
   const shown = failures.map(shownOutcome);
-  const groups = groupedBy(shown, (one) => (shown.length > UNGROUPED_MAX ? endingOf(one) : one.failure));
+  const isGrouped = shown.length > UNGROUPED_MAX;
+  const [mainStore] = worstStores(failures);
+  const isPrimary = (one: FailureOutcome): boolean => isGrouped && isNodeOfPrimary(one, mainStore?.store);
+  const kindOf = (one: FailureOutcome): string =>
+    isPrimary(one) ? "primary" : (one.class ?? one.kind ?? "");
+  const groups = groupedBy(shown, (one) => (isGrouped ? kindOf(one) + endingOf(one) : one.failure));
   const kinds = new Set<string>();
   return Array.from(groups.values(), (members): FailureGroup => {
     const slowest = present(members.toSorted(slowerRowFirst)[0], "a group has a member");
     const isFirstOfKind = !kinds.has(kindOf(slowest));
     kinds.add(kindOf(slowest));
-    const label =
+    const plain =
       members.length === 1 ? slowest.failure : `${kindText(slowest, terms)} (${failureCount(members)})`;
+    const label = isPrimary(slowest) ? "the primary's node" : plain;
     const failing = slowest.failing === null ? null : Math.max(...members.map((one) => one.failing ?? 0));
     const [noQuorum = null] = members.flatMap((one) => one.noQuorum ?? []).sort((a, b) => b.value - a.value);
     const downtimePerYear = totalDowntime(members);
@@ -68,14 +74,15 @@ function shownOutcome(outcome: FailureOutcome): FailureOutcome {
   return row === undefined ? outcome : { ...outcome, of: row.of, rto: row.rto, failing: row.failing };
 }
 
-function kindOf(outcome: FailureOutcome): string {
-  return outcome.class ?? outcome.kind ?? "";
+/** Whether the failure is the loss of a node, and made the store fail over. */
+function isNodeOfPrimary(outcome: FailureOutcome, store: string | undefined): boolean {
+  const hasFailedOver = outcome.quorums.some(({ of, cause }) => of === store && cause === "failover");
+  return outcome.class === "anyNode" && hasFailedOver;
 }
 
 function endingOf(outcome: FailureOutcome): string {
   const { rto, failing, wasDown, stores, noQuorum, manualAction } = outcome;
   return JSON.stringify([
-    kindOf(outcome),
     resultCell(outcome),
     rto?.course,
     wasDown,
