@@ -72,7 +72,7 @@ spec:
       - { of: statefulset/bank/pg, profile: patroni, primaryIn: [dc1, dc2], replication: { mode: async, lag: 5s } }
   data: [{ of: statefulset/bank/pg, writes: 80/s }]
 
-  # What people do when the metro site is lost, and how long they need. Once the API is back, Patroni promotes the replica in dc3.
+  # What people do when the metro site is lost, and how long they need.
   actors:
     - name: disaster
       when: { unreachable: { location: metro, for: 5m } }
@@ -80,6 +80,7 @@ spec:
       do:
         - { fence: { of: statefulset/bank/pg, in: metro } }
         - { forceNewCluster: etcd-dc3-0, takes: 10m }
+        - { promoteReplica: { of: statefulset/bank/pg, in: dc3 } }
 
   objectives:
     - { metric: rto, of: deployment/bank/portal, atMost: 2m, over: worst, under: &local [anyNode, anyLink, anyCentre, anyIsolation] }

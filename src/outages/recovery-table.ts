@@ -201,9 +201,13 @@ function storesOf({ runs, verdicts, bounded, didOccur, facts, caches }: FailureS
     const isOwn = ({ of, objective }: (typeof bounded)[number]): boolean =>
       of === store && DATA_METRICS.includes(objective.metric);
     const isMissed = verdicts.some((one) => isOwn(one) && !one.met);
+    const failedOver = runs.some(({ causes = [] }) =>
+      causes.some((cause) => cause.object === store && cause.facts?.outage === "failover"),
+    );
     return {
       ...(isTested ? loss : { ...NO_DATA, store }),
       ...(caches?.includes(store) && { isCache: true }),
+      ...(failedOver && { failedOver }),
       ...(bounded.some(isOwn) && { objective: isMissed ? "missed" : "met" }),
     };
   });

@@ -78,6 +78,8 @@ export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites" | "
   readonly store: string;
   /** The result of the objectives on its data under this failure. It is absent if none applies. */
   readonly objective?: "met" | "missed";
+  /** Set if requests failed in some run because the store was replacing its primary. */
+  readonly failedOver?: true;
   /** The time for which its data had no second complete copy. It is absent if that never happened. */
   readonly singleCopy?: Measured;
   /** The writes that an old primary accepted beside the new one. It is absent if there were none. */

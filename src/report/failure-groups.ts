@@ -76,8 +76,7 @@ function shownOutcome(outcome: FailureOutcome): FailureOutcome {
 
 /** Whether the failure is the loss of a node, and made the store fail over. */
 function isNodeOfPrimary(outcome: FailureOutcome, store: string | undefined): boolean {
-  const hasFailedOver = outcome.quorums.some(({ of, cause }) => of === store && cause === "failover");
-  return outcome.class === "anyNode" && hasFailedOver;
+  return outcome.class === "anyNode" && outcome.stores.some((one) => one.store === store && one.failedOver);
 }
 
 function endingOf(outcome: FailureOutcome): string {

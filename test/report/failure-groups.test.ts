@@ -5,24 +5,28 @@ import { failureGroups } from "../../src/report/failure-groups.js";
 import { DB } from "../hand-made.js";
 import { inputOf, runOf } from "./hand-made-runs.js";
 
+const OTHER = "statefulset/shop/other";
 const { recovery } = inputOf([runOf(0, [{ name: "db", seconds: 60 }])]);
 const base = present(recovery?.[0]?.failures[0], "an outcome");
-const lostFor = { value: 30, censored: false, replication: 0, end: "automatic", course: "recovers" } as const;
 
 function loss(failure: string, kind: "anyNode" | "anyCentre", failsOver?: string): FailureOutcome {
   return {
     ...base,
     failure,
     class: kind,
-    stores: [{ store: DB, rpo: null, lostWrites: null }],
-    quorums: failsOver === undefined ? [] : [{ of: failsOver, lostFor, cause: "failover" }],
+    stores: [DB, OTHER].map((store) => ({
+      store,
+      rpo: null,
+      lostWrites: null,
+      ...(store === failsOver && { failedOver: true as const }),
+    })),
   };
 }
 
 it("gives the node of the main store's primary a row of its own, although it ends like the others", () => {
   const groups = failureGroups([
     ...Array.from({ length: 7 }, (_, node) => loss(`node ${node} lost`, "anyNode")),
-    loss("node 7 lost", "anyNode", "statefulset/shop/other"),
+    loss("node 7 lost", "anyNode", OTHER),
     loss("node 8 lost", "anyNode", DB),
     loss("centre a lost", "anyCentre", DB),
   ]);

@@ -5,6 +5,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, nameText } from "../../base/words.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import type { RankedCause } from "../causes.js";
 import { withCourses } from "../course-text.js";
@@ -215,7 +216,7 @@ function causeSection(summary: Summary, width: number, showAll: boolean, isBrief
     return paragraphLines([why, note, first.remedy && `Fix: ${first.remedy}`], width, "  ");
   };
   // The changes that were tried take the place of the advice, if they suffice.
-  const rank = isTried || summary.worseRecovery ? 4 : 1;
+  const rank = isTried || summary.worseRecovery || missesOnlyData(summary) ? 4 : 1;
   return [
     { rank, lines: brief("") },
     { rank: Math.max(rank, 2), lines: brief(first.note) },
@@ -223,6 +224,12 @@ function causeSection(summary: Summary, width: number, showAll: boolean, isBrief
       causeLines(ordered.slice(0, count), policy, width),
     ),
   ];
+}
+
+/** If so, the fix for the RPO matters more than one for requests, which meet their objectives. */
+function missesOnlyData({ recovery }: Summary): boolean {
+  const missed = recovery?.failures.flatMap((failure) => failure.missed) ?? [];
+  return missed.length > 0 && missed.every((metric) => DATA_METRICS.includes(metric));
 }
 
 /** The causes belong to one failure. */
