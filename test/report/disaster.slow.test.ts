@@ -193,3 +193,11 @@ describe("a planned switchover", () => {
     expect(rto?.value).toBe(0);
   });
 });
+
+it("names the step that a runbook lacks, although the table of failures fills the screen", async () => {
+  const text = scenario().replace(/.*relaxReplication.*\n/, "");
+  const screen = await run(text, "--each-failure", "--out", "lacking");
+  expect(prose(screen)).toMatch(
+    /did not end the outage of web.*Fix: Add a runbook step .*\(relaxReplication\)/,
+  );
+});

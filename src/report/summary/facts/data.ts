@@ -83,7 +83,7 @@ function lossReason(
     `The primary of ${name} failed or was cut off before ${copy} had them.`,
     isAsyncOnly
       ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
-      : "Replicate synchronously to a copy that survives.",
+      : "Replicate synchronously to a copy that survives. Unlike semiSync, mode sync stops writes while no replica is left.",
   ];
 }
 
