@@ -198,6 +198,6 @@ it("names the step that a runbook lacks, although the table of failures fills th
   const text = scenario().replace(/.*relaxReplication.*\n/, "");
   const screen = await run(text, "--each-failure", "--out", "lacking");
   expect(prose(screen)).toMatch(
-    /did not end the outage of web.*Fix: Add a runbook step .*\(relaxReplication\)/,
+    /Why requests failed under site city lost.*Fix: Add a runbook step .*\(relaxReplication\)/,
   );
 });

@@ -216,7 +216,7 @@ function causeSection(summary: Summary, width: number, showAll: boolean, isBrief
     return paragraphLines([why, note, first.remedy && `Fix: ${first.remedy}`], width, "  ");
   };
   // A timeline that did not end the outage cannot say what the runbook lacks, so the cause comes before its rows.
-  const ownRank = summary.recovery?.failures[0]?.timeline?.stages.length === 0 ? 0.55 : 1;
+  const ownRank = summary.recovery?.failures[0]?.timeline?.stages.length === 0 ? 0.4 : 1;
   // The changes that were tried take the place of the advice, if they suffice.
   const rank = isTried || summary.worseRecovery || missesOnlyData(summary) ? 4 : ownRank;
   return [
