@@ -4,7 +4,9 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { checkRecording, missesOf } from "../../../tools/validation/routing/compare.js";
 import { readRecording } from "../../../tools/validation/routing/recording.js";
+import { Workspace } from "../../app/cli/harness.js";
 
+const MAIN = "build/tools/validation/routing/main.js";
 const FOLDER = "tools/recordings/routed-wan";
 const TEXT = readFileSync(`${FOLDER}/bgp-180-bfd-300x3-silent-frr.json`, "utf8");
 
@@ -22,7 +24,8 @@ describe("the comparison with routed networks", () => {
   });
 
   it.each([
-    ["a later rerouting", "rerouted", '"reroutedMs":951', '"reroutedMs":1200'],
+    ["a later rerouting", "rerouted", '"reroutedMs":951', '"reroutedMs":1200.0007'],
+    ["a later rerouting of one direction", "rerouted", /"eachWayMs":\[\d+/, '"eachWayMs":[1200'],
     ["a rerouting at the edge of the range", "median", '"reroutedMs":951', '"reroutedMs":570'],
     ["other timers", "rerouted", '"intervalMs":300', '"intervalMs":600'],
     ["another kind of failure", "rerouted", '"failure":"silent"', '"failure":"carrier"'],
@@ -39,6 +42,35 @@ describe("the comparison with routed networks", () => {
     expect(missesWith(pattern, replacement)).toContain(kind);
   });
 
+  it("allows one gap of a few to be a retransmission apart, but no further", () => {
+    const text = readFileSync(`${FOLDER}/ospf-40-bfd-300x3-silent-bird.json`, "utf8");
+    const misses = (gapMs: number) => {
+      const doctored = text.replace("[279,1847,279]", `[279,${gapMs},279]`);
+      return missesOf(checkRecording(readRecording(doctored))).map(({ kind }) => kind);
+    };
+    expect([misses(1847), misses(12_000)]).toEqual([[], ["writeGap"]]);
+  });
+
+  it("gives BIRD no allowance for its hold timer if another event finds the failure", () => {
+    const file = JSON.parse(readFileSync(`${FOLDER}/bgp-90-carrier-bird.json`, "utf8")) as {
+      trials: { etcd: null }[];
+    };
+    const text = JSON.stringify({ ...file, trials: [file.trials.find(({ etcd }) => etcd === null)] });
+    const checks = checkRecording(readRecording(text.replace(/"reroutedMs":\d+/, '"reroutedMs":3000')));
+    expect(missesOf(checks).map(({ kind }) => kind)).toContain("rerouted");
+  });
+
+  it("reads a file with a byte order mark and with its keys in another order", () => {
+    const file = JSON.parse(TEXT) as { trials: { etcd: string | null }[] };
+    const trials = [file.trials.find(({ etcd }) => etcd === "1+1+1")];
+    const text = JSON.stringify({ ...file, oneWayMs: { "M-R": 15, "P-M": 1, "P-R": 15 }, trials });
+    const workspace = new Workspace();
+    workspace.write("windows.json", `\uFEFF${text}\r\n`);
+    const { status } = spawnSync("node", [MAIN, `${workspace.folder}/windows.json`]);
+    workspace.remove();
+    expect(status).toBe(0);
+  });
+
   it("names each invalid field", () => {
     expect(() =>
       readRecording(TEXT.replace('"bgp"', '"rip"').replace('"link":"P-M"', '"link":"P-X"')),
@@ -46,10 +78,7 @@ describe("the comparison with routed networks", () => {
   });
 
   it("exits with 2 for a folder without recordings", () => {
-    const { status, stderr } = spawnSync("node", [
-      "build/tools/validation/routing/main.js",
-      "docs/validation",
-    ]);
+    const { status, stderr } = spawnSync("node", [MAIN, "docs/validation"]);
     expect([status, String(stderr)]).toEqual([2, expect.stringContaining("expected a JSON file")]);
   });
 });

@@ -28,9 +28,11 @@ export interface Check {
   readonly agrees: boolean;
   /** Set if only values differ that were measured before the member had fully recovered. */
   readonly isExcused?: boolean;
+  /** Set if a gap differs by more than one retransmission could explain. */
+  readonly isFarOff?: boolean;
 }
 
-type Comparison = Pick<Check, "recorded" | "simulated" | "agrees" | "isExcused">;
+type Comparison = Pick<Check, "recorded" | "simulated" | "agrees" | "isExcused" | "isFarOff">;
 
 const GAPS: readonly CheckKind[] = ["tcpGap", "connectionGap", "writeGap"];
 const MARGIN_MS = 150;
@@ -50,17 +52,17 @@ export function checkRecording(recording: Recording): Check[] {
 }
 
 /**
- * Returns the checks that make the comparison fail. Of each kind of gap, four in five must agree, and so must most of
- * those in each recording. All other checks must agree.
+ * Returns the checks that make the comparison fail. Of each kind of gap, one in five may differ (or a single one, if there
+ * are fewer than five), unless it is far off or half of those in its recording differ. All other checks must agree.
  */
 export function missesOf(checks: readonly Check[]): Check[] {
-  const agreeing = (some: readonly Check[]): number => some.filter(({ agrees }) => agrees).length;
-  return checks.filter(({ kind, recording, agrees, isExcused }) => {
+  const differing = (some: readonly Check[]): number => some.filter(({ agrees }) => !agrees).length;
+  return checks.filter(({ kind, recording, agrees, isExcused, isFarOff }) => {
     if (agrees || isExcused) return false;
-    if (!GAPS.includes(kind)) return true;
+    if (!GAPS.includes(kind) || isFarOff) return true;
     const alike = checks.filter((other) => other.kind === kind);
     const own = alike.filter((other) => other.recording === recording);
-    return 5 * agreeing(alike) < 4 * alike.length || 2 * agreeing(own) <= own.length;
+    return differing(alike) > Math.max(1, alike.length / 5) || 2 * differing(own) >= own.length;
   });
 }
 
@@ -70,17 +72,20 @@ function checkRerouting(recording: Recording): Omit<Check, "recording">[] {
   const simulated = new Map(
     [...byLink].map(([name, [first]]) => [name, first ? reroutingTimesMs(recording, first.link) : []]),
   );
-  const marginMs = MARGIN_MS + birdMarginMs(routing);
+  const marginMs = MARGIN_MS + birdMarginMs(recording);
   const recordedMs = trials.map(({ reroutedMs }) => reroutedMs ?? Infinity);
-  const inRange = trials.map(({ link }, index) => {
-    const [timesMs = [], ms = Infinity] = [simulated.get(link.join("-")), recordedMs[index]];
+  const inRange = trials.map(({ link, reroutedMs, eachWayMs }, index) => {
+    const timesMs = simulated.get(link.join("-")) ?? [];
     const [minMs, maxMs] = [Math.min(...timesMs), Math.max(...timesMs)];
+    const isOutside = (ms: number): boolean => ms < minMs - marginMs || ms > maxMs + marginMs;
+    const lastWayMs = Math.max(...eachWayMs.map((ms) => ms ?? Infinity));
+    const ms = isOutside(lastWayMs) ? lastWayMs : (reroutedMs ?? Infinity);
     return {
       kind: "rerouted" as const,
       trial: index + 1,
       recorded: secondsText(ms),
       simulated: `${secondsText(minMs)} to ${secondsText(maxMs)}`,
-      agrees: ms >= minMs - marginMs && ms <= maxMs + marginMs,
+      agrees: !isOutside(ms),
     };
   });
   if (routing === undefined) return inRange;
@@ -91,10 +96,14 @@ function checkRerouting(recording: Recording): Omit<Check, "recording">[] {
   return [...inRange, { kind: "median", recorded: secondsText(real), simulated: secondsText(own), agrees }];
 }
 
-/** The model follows FRR. BIRD computes OSPF's routes once a second, and shortens BGP's hold time by up to a quarter. */
-function birdMarginMs(routing: RecordedRouting | undefined): number {
+/**
+ * The model follows FRR. BIRD computes routes up to a second later, and shortens BGP's hold time by up to a quarter, which
+ * matters only if that timer finds the failure.
+ */
+function birdMarginMs({ routing, carrier }: Recording): number {
   if (routing?.router !== "BIRD") return 0;
-  return routing.protocol === "ospf" ? 1000 : routing.timeoutMs / 4;
+  const waitsForHold = routing.protocol === "bgp" && routing.bfd === undefined && carrier !== "lost";
+  return waitsForHold ? routing.timeoutMs / 4 : 1000;
 }
 
 /** Returns the interval of the timer that finds the failure, or 0 if the loss of the carrier does. */
@@ -114,20 +123,29 @@ function checkTrial(recording: Recording, trial: Trial): Omit<Check, "recording"
   const tcpGaps = ({ cut, repair }: Outcome) => [cut.tcpGapMs, repair.tcpGapMs];
   const writeGaps = ({ cut, repair }: Outcome) => [...cut.writeGapMs, ...repair.writeGapMs];
   const latencies = ({ cut, repair }: Outcome) => [...cut.writeMs, ...repair.writeMs];
+  const compareGaps = (gapsOf: (outcome: Outcome) => number[]): Comparison => {
+    const comparison = inAnyRun((outcome) => within(1000, gapsOf(trial), gapsOf(outcome)));
+    const isNear = (outcome: Outcome): boolean =>
+      gapsOf(outcome).every((ms, index) => isOneStepApart(ms, gapsOf(trial)[index] ?? Infinity));
+    return { ...comparison, isFarOff: !comparison.agrees && !trial.isBusy && !runs.some(isNear) };
+  };
   const checks: Partial<Record<CheckKind, Comparison | false>> = {
-    tcpGap: inAnyRun((outcome) => within(1000, tcpGaps(trial), tcpGaps(outcome))),
+    tcpGap: compareGaps(tcpGaps),
     connectionGap: compareConnections(recording, trial),
-    writeGap:
-      trial.members.length > 0 && inAnyRun((outcome) => within(1000, writeGaps(trial), writeGaps(outcome))),
+    writeGap: trial.members.length > 0 && compareGaps(writeGaps),
     writeMs:
       trial.members.length > 0 &&
       !trial.isBusy &&
       inAnyRun((outcome) => within(3, latencies(trial), latencies(outcome))),
   };
   if (checks.writeMs && !checks.writeMs.agrees) {
-    const settled = (outcome: Outcome) =>
-      latencies(outcome).filter((_, index) => !wasRecovering(trial, index));
-    const isExcused = inAnyRun((outcome) => within(3, settled(trial), settled(outcome))).agrees;
+    const isExcused = inAnyRun((outcome) => {
+      const own = latencies(outcome);
+      const real = latencies(trial).map((ms, index) =>
+        wasRecovering(trial, index) ? Math.min(ms ?? Infinity, own[index] ?? Infinity) : ms,
+      );
+      return within(3, real, own);
+    }).agrees;
     checks.writeMs = { ...checks.writeMs, isExcused };
   }
   const recorded = harmText(trial, trial);
@@ -139,9 +157,14 @@ function checkTrial(recording: Recording, trial: Trial): Omit<Check, "recording"
   );
 }
 
+/** A retransmission doubles a gap at most. The rest is the tolerance of each gap. */
+function isOneStepApart(aMs: number, bMs: number): boolean {
+  return Math.max(aMs, bMs) <= 2.2 * Math.min(aMs, bMs) + 2000;
+}
+
 /**
- * Whether a member's latency on the detour was measured while its old streams could still be waiting for TCP. It then
- * depends on which of them have resumed. The gap of those streams is known only to 10 %.
+ * Whether a member's latency on the detour was measured while its old streams could still be waiting for TCP. It can
+ * then be higher than the lasting latency, but not lower. The gap of those streams is known only to 10 %.
  */
 function wasRecovering({ cut, repairedAtMs }: Trial, member: number): boolean {
   const windowStartMs = repairedAtMs - LATENCY_WINDOW_US / MILLISECOND;

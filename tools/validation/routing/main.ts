@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { tableLines } from "../../../src/base/text-table.js";
+import { decodeText } from "../../../src/base/units/text.js";
 import { UnusableFile } from "../etcd/fields.js";
 import { filesIn } from "../json-files.js";
 import { CHECK_KINDS, type Check, checkRecording, missesOf } from "./compare.js";
@@ -28,7 +29,7 @@ function main(args: string[]): number {
   const files = options.paths.flatMap((path) => filesIn(path, errors));
   const checks = files.flatMap((file) => {
     try {
-      return checkRecording(readRecording(readFileSync(file, "utf8")));
+      return checkRecording(readRecording(decodeText(readFileSync(file))));
     } catch (error) {
       if (!(error instanceof UnusableFile)) throw error;
       errors.push(...error.lines.map((line) => `${file}: ${line}`));

@@ -3,6 +3,9 @@ import { Fields } from "../etcd/fields.js";
 
 const CARRIERS = { silent: "kept", carrier: "lost", "one-end": "lostAtOneEnd" } as const;
 
+/** The order of the centres in a layout such as 2+2+1, whatever the order of the file's keys. */
+const CENTRES = ["P", "M", "R"];
+
 /** The timers in seconds that each router has without configuration, for a `stock` recording that omits them. */
 const STOCK_TIMERS = {
   FRR: { hello: 10, dead: 40, keepalive: 60, hold: 180 },
@@ -60,7 +63,8 @@ export function readRecording(text: string): Recording {
   return Fields.read(text, (file) => {
     const delays = file.fields("oneWayMs");
     const links = delays.keys().map((key) => ({ between: key.split("-"), oneWayMs: delays.positive(key) }));
-    const centres = [...new Set(links.flatMap(({ between }) => between))];
+    const named = links.flatMap(({ between }) => between);
+    const centres = [...new Set([...CENTRES.filter((centre) => named.includes(centre)), ...named])];
     return {
       name: file.text("case"),
       routing: readRouting(file),
@@ -102,16 +106,21 @@ function readTrial(trial: Fields, centres: readonly string[]): Trial {
     link: [from, to],
     members,
     isBusy: trial.flagOr("busy", false),
-    writeEveryMs: members.length === 0 ? 0 : trial.positive("writeEveryMs"),
-    reroutedMs: cut.numberOrNull("reroutedMs"),
-    eachWayMs: listOf(cut, "eachWayMs", 2),
-    repairedAtMs: trial.positive("repairedAtMs"),
+    writeEveryMs: members.length === 0 ? 0 : Math.ceil(trial.positive("writeEveryMs")),
+    reroutedMs: wholeMs(cut.numberOrNull("reroutedMs")),
+    eachWayMs: listOf(cut, "eachWayMs", 2).map(wholeMs),
+    repairedAtMs: Math.ceil(trial.positive("repairedAtMs")),
     cut: readPhase(cut, members.length),
     repair: readPhase(repair, members.length),
     losesAtRepair: repair.numbers("lossMs").some((ms) => ms > 0),
     losesOnOtherLinks: trial.number("lostOnOtherLinks") > 0,
     tcpBroken: trial.flagOr("tcpBroken", false),
   };
+}
+
+/** The simulated clock accepts no fractions of a microsecond, which products of fractions would have. */
+function wholeMs(ms: number | null): number | null {
+  return ms === null ? null : Math.round(ms);
 }
 
 function readMembers(trial: Fields, centres: readonly string[]): string[] {

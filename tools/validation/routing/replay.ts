@@ -12,7 +12,7 @@ import { ETCD_MODEL_DEFAULTS, type EtcdModel, raftId } from "../../../src/etcd/m
 import { EtcdSimulation } from "../../../src/etcd/simulation.js";
 import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
 import type { Outcome, Phase, Recording, Trial } from "./recording.js";
-import { clusterOfTrial, endsOf, trialLengthMs } from "./scenario.js";
+import { clusterOfTrial, endsOf, repairMs, trialLengthMs } from "./scenario.js";
 
 const LEADER_MOVES_US = 8 * SECOND;
 const CLIENTS_START_US = 12 * SECOND;
@@ -35,7 +35,7 @@ interface Observations {
 
 export function replay(recording: Recording, trial: Trial, run: number): Outcome {
   const cutUs = (FIRST_CUT_MS + run * CUT_STEP_MS) * MILLISECOND;
-  const repairUs = cutUs + trial.repairedAtMs * MILLISECOND;
+  const repairUs = cutUs + repairMs(trial) * MILLISECOND;
   const endUs = cutUs + trialLengthMs(trial) * MILLISECOND;
   const { sim, network } = clusterOfTrial(recording, trial, cutUs / MILLISECOND);
   const [first] = endsOf(recording, trial.link);

@@ -13,6 +13,10 @@ import type { RecordedRouting, Recording, Trial } from "./recording.js";
 const SAMPLES = 200;
 /** Longer than TCP's back-off after a rerouting, and than the routers need to use a repaired link. */
 const PAUSE_MS = 200_000;
+/** Linux's longest retransmission timeout, with the slack of its timers. */
+const BACK_OFF_MAX_MS = 130_000;
+/** The time for etcd to catch up, and for measuring its latency afterwards. */
+const RECOVERED_MS = 10_000;
 
 /** Returns the time from each of 200 failures until both directions are rerouted. It is Infinity if they never are. */
 export function reroutingTimesMs(recording: Recording, link: Trial["link"]): number[] {
@@ -36,15 +40,28 @@ export function reroutingTimesMs(recording: Recording, link: Trial["link"]): num
 
 /** Returns a started cluster in which the trial's link fails at `cutMs`, and is rerouted when the real one was. */
 export function clusterOfTrial(recording: Recording, trial: Trial, cutMs: number): Cluster {
-  const { link, reroutedMs, repairedAtMs } = trial;
+  const { link, reroutedMs } = trial;
+  const repairedAtMs = repairMs(trial);
   const routing = recording.routing && { convergence: text(reroutedMs ?? 2 * repairedAtMs) };
   const failure = { at: text(cutMs), for: text(repairedAtMs) };
   return clusterOf(recording, link, routing, failure, cutMs + trialLengthMs(trial));
 }
 
+/**
+ * The time from the cut until the simulated repair. The recorder repaired a rerouted link once TCP and etcd had recovered.
+ * They may do so one retransmission later in the simulation, so its repair waits for that too.
+ */
+export function repairMs({ reroutedMs, repairedAtMs }: Trial): number {
+  if (reroutedMs === null) return repairedAtMs;
+  return Math.max(
+    repairedAtMs,
+    reroutedMs + Math.min(Math.ceil(1.1 * reroutedMs), BACK_OFF_MAX_MS) + RECOVERED_MS,
+  );
+}
+
 /** The time from the cut until traffic has used the repaired link for some seconds. */
-export function trialLengthMs({ reroutedMs, repairedAtMs }: Trial): number {
-  return repairedAtMs + (reroutedMs ?? repairedAtMs) + 10_000;
+export function trialLengthMs(trial: Trial): number {
+  return repairMs(trial) + (trial.reroutedMs ?? trial.repairedAtMs) + 10_000;
 }
 
 /** Returns for how long the trial's link interrupts the cluster's connections, such as those of requests and watches. */
