@@ -26,6 +26,7 @@ export interface OutageDefault extends Required<Pick<Assumption, "text" | "file"
     | "failover"
     | "podStart"
     | "rerouting"
+    | "reconnection"
     | "lossyLink"
     | "isolatedEntry";
   /** The workloads to which it applies, if it does not apply to all. */

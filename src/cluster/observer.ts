@@ -57,8 +57,8 @@ export interface Observer {
   entryPoint(name: string, description: string, path: PathChange): void;
   /** The traffic between two centres now passes through the centres `via`, or over their own link if it is undefined. */
   route(link: string, via: string | undefined): void;
-  /** Interrupted connections between two centres have resumed on a detour, which has worked since `reroutedUs`. */
-  resumedOnDetour(reroutedUs: Micros): void;
+  /** Interrupted connections between two centres have resumed on a route that has worked since `routedUs`. */
+  connectionsResumed(routedUs: Micros, isDetour: boolean): void;
   /** An operator or runbook begins a step. */
   actor(name: string, step: string): void;
   /**

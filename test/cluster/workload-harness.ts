@@ -430,7 +430,7 @@ function silentObserver(): Observer {
     primary: nothing,
     failedOver: nothing,
     entryPoint: nothing,
-    resumedOnDetour: nothing,
+    connectionsResumed: nothing,
     route: nothing,
     condition: nothing,
     failure: nothing,

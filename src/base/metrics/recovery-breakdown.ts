@@ -25,6 +25,7 @@ export const USER_STAGES = {
   door: "the virtual IP or route leads to a healthy host",
   balancer: "the load balancers switch to other backends",
   rerouted: "the routers have rerouted the traffic",
+  reconnected: "the routers use a repaired link again",
   retransmitted: "TCP retransmits on the new route",
   routes: "the container network has restored its routes",
   names: "the pods can resolve the service's name",

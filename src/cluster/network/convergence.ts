@@ -40,6 +40,11 @@ export function longestReroutingUs(routing: Routing | undefined): Micros {
   return timeUs + RETRANSMISSION_MAX_US;
 }
 
+/** Returns how long before a failure the last message arrived at an end that reroutes `afterUs` after it. */
+export function lastMessageAgeUs(routing: Routing, afterUs: Micros): Micros {
+  return routing.kind === "convergence" ? 0 : silentFailureUs(routing, () => 0)[0] - afterUs;
+}
+
 /** The timeout has been running since the last message, which arrived up to one interval before the failure. */
 function expiryUs({ intervalUs, timeoutUs }: Liveness, phase: number): Micros {
   return timeoutUs - phase * intervalUs;

@@ -14,8 +14,11 @@ export class Reroutings {
   readonly #core: ClusterCore;
   /** The last entry in the event log for each pair of centres. */
   readonly #logged = new Map<Link, string | undefined>();
-  /** For each pair of centres whose connections are interrupted: since when packets pass again, or Infinity. */
-  readonly #passesUs = new Map<Link, Micros>();
+  /** For each pair of centres whose connections are interrupted: since when packets pass again, if they do. */
+  readonly #interrupted = new Map<
+    Link,
+    { readonly routedUs: Micros; readonly isDetour: boolean } | undefined
+  >();
   /** For how long each set of detours has been in use while every centre could reach all others. */
   readonly #uses = new Map<string, { readonly routes: RouteTable; us: Micros }>();
   #current: { us: Micros } | undefined;
@@ -66,14 +69,18 @@ export class Reroutings {
   #followInterruption(link: Link, isDetour: boolean): void {
     const { network, observer, sim } = this.#core;
     const { from, to } = link;
-    const passesUs = Math.min(this.#passesUs.get(link) ?? Infinity, sim.now);
+    // While repaired links return one by one, traffic can take a detour although no link is down.
+    const route = this.#interrupted.get(link) ?? {
+      routedUs: sim.now,
+      isDetour: isDetour && network.isRerouted,
+    };
     if (!network.connected(from, to)) {
       const isDown =
         network.isCut(from, to) ||
         network.isCut(to, from) ||
         ![from, to].every((end) => network.isCentrePowered(end));
-      this.#passesUs.set(link, isDown ? Infinity : passesUs);
-    } else if (this.#passesUs.delete(link) && isDetour) observer.resumedOnDetour(passesUs);
+      this.#interrupted.set(link, isDown ? undefined : route);
+    } else if (this.#interrupted.delete(link)) observer.connectionsResumed(route.routedUs, route.isDetour);
   }
 
   #account(): void {

@@ -5,13 +5,15 @@
 import type { Micros } from "../../base/units/time.js";
 import { type Route, type Routing, shortestRoute } from "../../topology/routing.js";
 import type { ClusterCore } from "../core.js";
-import { carrierLossUs, reconnectionUs, silentFailureUs } from "./convergence.js";
+import { carrierLossUs, lastMessageAgeUs, reconnectionUs, silentFailureUs } from "./convergence.js";
 
 interface Adjacency {
   isUsed: boolean;
   /** When `isUsed` changes next, or Infinity. */
   changesUs: Micros;
   withdrawnUs: Micros;
+  /** Set if the last repair came before the routers noticed the failure, which they would have done at `expiresUs`. */
+  unnoticed?: { readonly repairedUs: Micros; readonly expiresUs: Micros } | undefined;
 }
 
 /** A centre's adjacency with itself stands for transit through it, so `a` may equal `b` in the methods below. */
@@ -46,18 +48,21 @@ export class Routers {
   failed(a: number, b: number): void {
     for (const adjacency of this.#bothWays(a, b)) adjacency.changesUs = Infinity;
     const [atA, atB] = silentFailureUs(this.#routing, this.#random("failure", a, b));
-    this.#notice(a, b, atA);
-    this.#notice(b, a, atB);
+    this.#notice(a, b, Math.min(atA, this.#runningTimerUs(a, b, atA)));
+    this.#notice(b, a, Math.min(atB, this.#runningTimerUs(b, a, atB)));
   }
 
   lostCarrier(end: number, other: number): void {
     this.#notice(end, other, carrierLossUs(this.#routing));
   }
 
-  /** Called when a link is intact again. An end that has not noticed the failure never does. */
+  /** Called when a link is intact again. An end that has not noticed the failure keeps using it. */
   repaired(a: number, b: number): void {
     const { now } = this.#core.sim;
     for (const adjacency of this.#bothWays(a, b)) {
+      adjacency.unnoticed = adjacency.isUsed
+        ? { repairedUs: now, expiresUs: adjacency.changesUs }
+        : undefined;
       adjacency.changesUs = Infinity;
       if (adjacency.isUsed) continue;
       const unusedUs = now - adjacency.withdrawnUs;
@@ -75,6 +80,19 @@ export class Routers {
       if (!adjacency.isUsed) adjacency.withdrawnUs = now;
     }
     return due.length > 0;
+  }
+
+  /**
+   * Only a message restarts the timer. If a link fails again before one has passed, this returns what is left of the
+   * previous failure's timer, and otherwise Infinity. `afterUs` is the time that a restarted timer would take.
+   */
+  #runningTimerUs(end: number, other: number, afterUs: Micros): Micros {
+    const { now } = this.#core.sim;
+    const { unnoticed } = this.#adjacency(end, other);
+    const sentUs = now - lastMessageAgeUs(this.#routing, afterUs);
+    return unnoticed !== undefined && sentUs < unnoticed.repairedUs
+      ? Math.max(0, unnoticed.expiresUs - now)
+      : Infinity;
   }
 
   /** An OSPF router tells all others that the link is down. A BGP router changes only its own routes. */

@@ -450,8 +450,8 @@ export class ClusterRecorder implements Observer {
     this.#log.route(link, via === undefined ? "direct" : `through ${via}`, this.#now());
   }
 
-  resumedOnDetour(reroutedUs: Micros): void {
-    this.#causes.resumedOnDetour(reroutedUs, this.#now());
+  connectionsResumed(routedUs: Micros, isDetour: boolean): void {
+    this.#causes.connectionsResumed({ routedUs, resumedUs: this.#now(), isDetour });
   }
 
   /** Records the new success rate of a service. */

@@ -43,10 +43,11 @@ interface Sync {
   readonly atUs: Micros;
 }
 
-/** When a detour began to work, and when the interrupted connections resumed on it. */
-interface Rerouting {
-  readonly reroutedUs: Micros;
+/** When a route began to work, and when the interrupted connections resumed on it. */
+interface Resumption {
+  readonly routedUs: Micros;
   readonly resumedUs: Micros;
+  readonly isDetour: boolean;
 }
 
 /** The times of a fault and of its consequences. */
@@ -82,7 +83,7 @@ export class RecoveryCauses {
   readonly #chains = new Map<number, Map<Micros, CauseChain>>();
 
   readonly #failedOverUs = new Map<number, Micros>();
-  readonly #reroutings: Rerouting[] = [];
+  readonly #resumptions: Resumption[] = [];
 
   constructor(store: ClusterStore) {
     this.#store = store;
@@ -104,8 +105,8 @@ export class RecoveryCauses {
     for (const service of services) this.#failedOverUs.set(service, now);
   }
 
-  resumedOnDetour(reroutedUs: Micros, resumedUs: Micros): void {
-    this.#reroutings.push({ reroutedUs, resumedUs });
+  connectionsResumed(resumption: Resumption): void {
+    this.#resumptions.push(resumption);
   }
 
   /** Records a routing change of the entry points. */
@@ -151,11 +152,10 @@ export class RecoveryCauses {
       .map((service) => this.#chains.get(service)?.get(atUs))
       .find((one) => one !== undefined);
     const milestones = milestonesOf(chain ?? { cause: "network" }, fault, rtoUs);
-    const rerouting = this.#reroutings.findLast(
-      ({ reroutedUs, resumedUs }) =>
-        reroutedUs >= fault.atUs && reroutedUs < (fault.endedUs ?? Infinity) && resumedUs <= atUs,
+    const resumptions = this.#resumptions.filter(
+      ({ routedUs, resumedUs }) => routedUs >= fault.atUs && resumedUs <= atUs,
     );
-    return spansUpTo(rerouting ? withRerouting(milestones, rerouting, fault) : milestones, rtoUs);
+    return spansUpTo(withRouting(milestones, resumptions, fault), rtoUs);
   }
 
   /**
@@ -188,20 +188,32 @@ export class RecoveryCauses {
   }
 }
 
-/** Once a failed link is bypassed, nothing waits for its repair, even if that comes before the recovery. */
-function withRerouting(
+/** Adds the wait for the routers and for TCP, either on a detour or after the repair. */
+function withRouting(
   milestones: readonly Milestone<UserStage>[],
-  { reroutedUs, resumedUs }: Rerouting,
-  { atUs, targets }: FaultTimes,
-): Milestone<UserStage>[] {
-  const isOfLinks = targets.every(({ kind }) => kind === "link");
-  return [
-    { stage: "rerouted", atUs: reroutedUs - atUs },
+  resumptions: readonly Resumption[],
+  { atUs, endedUs, targets }: FaultTimes,
+): readonly Milestone<UserStage>[] {
+  const repairedUs = endedUs ?? Infinity;
+  const waitFor = (stage: UserStage, { routedUs, resumedUs }: Resumption): Milestone<UserStage>[] => [
+    { stage, atUs: routedUs - atUs },
     { stage: "retransmitted", atUs: resumedUs - atUs },
-    ...milestones.filter(
-      ({ stage }, index) => !isOfLinks || stage !== "repaired" || index === milestones.length - 1,
-    ),
   ];
+  const isOfLinks = targets.every(({ kind }) => kind === "link");
+  // A link that flaps may be bypassed only during a later failure.
+  const bypass = resumptions.findLast(
+    ({ routedUs, isDetour }) => isDetour && (isOfLinks || routedUs < repairedUs),
+  );
+  if (bypass !== undefined) {
+    // Once a failed link is bypassed, nothing waits for its repair, even if that comes before the recovery.
+    const others = milestones.filter(
+      ({ stage }, index) => !isOfLinks || stage !== "repaired" || index === milestones.length - 1,
+    );
+    return [...waitFor("rerouted", bypass), ...others];
+  }
+  const late = resumptions.findLast(({ routedUs }) => routedUs > repairedUs);
+  const waitsForRepair = milestones.some(({ stage }) => stage === "repaired");
+  return late !== undefined && waitsForRepair ? [...waitFor("reconnected", late), ...milestones] : milestones;
 }
 
 const LAST_STAGE = {

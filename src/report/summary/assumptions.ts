@@ -23,6 +23,7 @@ const BY_STAGE: Partial<Record<OutageStage, Decided>> = {
   noticed: "nodeDetection",
   evicted: "eviction",
   failover: "failover",
+  reconnected: "reconnection",
   podsReady: "podStart",
   serving: "podStart",
 };

@@ -4,13 +4,19 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import { listText } from "../../base/words.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { hasRoute } from "../../topology/routing.js";
 import { meanFailoverUs } from "../applications/describe.js";
-import { API_SERVER_DEFAULTS, CONTROLLER_MANAGER_DEFAULTS, NETWORK_DEFAULTS } from "../defaults.js";
+import {
+  API_SERVER_DEFAULTS,
+  CONTROLLER_MANAGER_DEFAULTS,
+  NETWORK_DEFAULTS,
+  ROUTING_DEFAULTS,
+} from "../defaults.js";
 import { durationUs } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
 
@@ -66,6 +72,12 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
       field: "workload.timings",
       workloads: untimed.map(subjectOf),
     },
+    spec.topology?.routing?.protocol === "bgp" &&
+      spec.topology.routing.connectRetry === undefined && {
+        decides: "reconnection",
+        text: `BGP tries a repaired link again within ${durationText(durationUs(ROUTING_DEFAULTS.connectRetry))}`,
+        field: "topology.routing.connectRetry",
+      },
     ...(model.topology.centres.length > 2 ? routingDefaults(model) : []),
     ...(model.applications ?? []).map((application) => {
       const failoverUs = meanFailoverUs(application);
@@ -100,15 +112,35 @@ function routingDefaults(model: Model): Omit<OutageDefault, "file">[] {
     field: "topology.routing",
     exceptFailures: namesOf(failures.filter((one) => linksOf(one).length === 0)),
   } as const;
-  if (topology.routing.kind === "convergence") return [lossy];
+  const always = [lossy, ...withoutTransit(model, withoutDetour)];
+  if (topology.routing.kind === "convergence") return always;
   const noticed = failures.filter((one) => linksOf(one).some(({ losesCarrier }) => losesCarrier));
+  // A link that fails in one direction cannot be given a `carrier`.
+  const oneWay = failures.filter((one) => linksOf(one).length === 1);
   const silent = {
     decides: "rerouting",
     text: "a link fails without losing its carrier",
     field: "failures[].carrier",
-    exceptFailures: namesOf([...withoutDetour, ...noticed]),
+    exceptFailures: namesOf([...withoutDetour, ...noticed, ...oneWay]),
   } as const;
-  return [silent, lossy];
+  return [silent, ...always];
+}
+
+/** Names the centres with `transit: false` for those of the failures that only they could bypass. */
+function withoutTransit(model: Model, failures: readonly FailureModel[]): Omit<OutageDefault, "file">[] {
+  const { topology } = model;
+  const centres = topology.centres.map(({ transit: _, ...centre }) => centre);
+  const affected = failures.filter((one) => hasDetour(one, { ...model, topology: { ...topology, centres } }));
+  if (affected.length === 0) return [];
+  const names = topology.centres.flatMap(({ name, transit }) => (transit === false ? name : []));
+  return [
+    {
+      decides: "rerouting",
+      text: `${listText(names)} will not carry a detour`,
+      field: "topology.sites[].centres[].transit",
+      exceptFailures: model.failures.flatMap((one) => (affected.includes(one) ? [] : one.name)),
+    },
+  ];
 }
 
 /** Whether a link of the failure could be bypassed, given the links that go down at the same time. */

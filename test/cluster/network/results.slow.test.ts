@@ -91,6 +91,39 @@ describe("a run in which the link from a to b is rerouted through c", () => {
   });
 });
 
+describe("a run in which a centre is isolated until the routers have given up its links", () => {
+  const isolation = { kind: "isolate", scope: { centre: "b" }, at: "3m", for: "10s" };
+
+  it("separates the wait for the routers and for TCP from the repair", () => {
+    const { run } = runOf({ convergence: "5s" }, [isolation]);
+    expect(run.failures.find(({ workload }) => workload.endsWith("web"))?.users).toEqual([
+      { stage: "repaired", fromUs: 0, toUs: 10 * SECOND },
+      { stage: "reconnected", fromUs: 10 * SECOND, toUs: 15 * SECOND },
+      { stage: "retransmitted", fromUs: 15 * SECOND, toUs: 128 * 208_000 },
+    ]);
+  });
+
+  it("names BGP's retry interval as an assumption", () => {
+    const fields = (routing: object) =>
+      compiled(routing, [isolation]).outageDefaults?.map(({ field }) => field);
+    expect(fields({ protocol: "bgp" })).toContain("topology.routing.connectRetry");
+    expect(fields({ protocol: "bgp", connectRetry: "5s" })).not.toContain("topology.routing.connectRetry");
+  });
+});
+
+describe("a run in which a link flaps", () => {
+  it("recovers by the rerouting during a later failure, and not by the first repair", () => {
+    const failures = [linkDown("ab", "180s", { for: "4s" }), linkDown("ab", "185s")];
+    const { users = [] } =
+      runOf({ convergence: "5s" }, failures).run.failures.find(({ workload }) => workload.endsWith("web")) ??
+      {};
+    expect(users.map(({ stage, toUs }) => [stage, toUs])).toEqual([
+      ["rerouted", 10 * SECOND],
+      ["retransmitted", 64 * 208_000],
+    ]);
+  });
+});
+
 describe("the table of several link failures", () => {
   const workspace = new Workspace();
   afterAll(() => workspace.remove());
@@ -104,6 +137,19 @@ describe("the table of several link failures", () => {
       "While traffic is rerouted (cut-link-a-b)",
     ]);
     expect(stdout).not.toContain("until repair");
+  });
+});
+
+describe("the sentence about slower writes", () => {
+  it("takes the latencies with and without the detour from the same run", async () => {
+    // In some runs the primary is in c, whose writes take 20 ms with and without the detour.
+    const workspace = new Workspace();
+    const text = textOf({ convergence: "1s" }, [linkDown("ab", "3m")]).replace('"primaryIn":["a"],', "");
+    for (const [name, content] of Object.entries({ ...MANIFESTS, "any.yaml": text }))
+      workspace.write(name, content);
+    const { stdout } = await workspace.inProcess("run", "any.yaml", "--replications", "6");
+    workspace.remove();
+    expect(stdout.replace(/\s+/g, " ")).toContain("a write of db takes 60ms instead of 2ms");
   });
 });
 
@@ -122,9 +168,23 @@ describe("the assumption about a failed link", () => {
     ]);
   });
 
+  it("names a centre that forbids the only detour", () => {
+    const text = textOf({ convergence: "1s" }, [linkDown("ab", "3m"), linkDown("ac", "4m")]);
+    const { outageDefaults } = compiledOf(
+      text.replace('"name":"c",', '"name":"c","transit":false,'),
+      MANIFESTS,
+    );
+    expect(outageDefaults?.find(({ decides }) => decides === "rerouting")).toMatchObject({
+      text: "c will not carry a detour",
+      exceptFailures: ["cut-link-a-c"],
+    });
+  });
+
   it("is that the failure is silent if there is a routing protocol, and does not exist with a convergence time", () => {
     const failures = [linkDown("ab", "3m"), linkDown("ac", "4m", { carrier: "lost" })];
     expect(assumed({ protocol: "bgp" }, ...failures)).toEqual([["failures[].carrier", ["cut-link-a-c"]]]);
     expect(assumed({ convergence: "1s" }, linkDown("ab", "3m"))).toEqual([]);
+    const oneWay = { kind: "linkDown", scope: { link: { from: "a", to: "b" } }, at: "3m" };
+    expect(assumed({ protocol: "bgp" }, oneWay)).toEqual([["failures[].carrier", ["cut-link-a-to-b"]]]);
   });
 });

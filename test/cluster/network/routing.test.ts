@@ -81,6 +81,18 @@ describe("a failed link", () => {
     expect(course(200)).toEqual([...once(100), ...once(104)]);
   });
 
+  it("is given up if it works too briefly for a hello packet, and otherwise gets the whole dead time again", () => {
+    const isBypassedAt141s = (upSeconds: number, replication: number): boolean => {
+      const failures = [linkDown("ab", "100s", { for: "15s" }), linkDown("ab", `${115 + upSeconds}s`)];
+      return !routed({ protocol: "ospf" }, failures).start(replication).at(141).isCut(0, 1);
+    };
+    for (let replication = 0; replication < 5; replication++)
+      expect(
+        [0.001, 10].map((up) => isBypassedAt141s(up, replication)),
+        `${replication}`,
+      ).toEqual([true, false]);
+  });
+
   it("does no further harm if it flaps while it is bypassed", () => {
     const { course } = routed(IN_5S, [
       linkDown("ab", "100s", { for: "20s" }),

@@ -40,11 +40,18 @@ export function reroutingFacts(sources: FactSources): Fact[] {
 
 function slowerWrites({ results }: FactSources): SlowerWrites[] {
   const compare = (what: string, of: string, usual: string, rerouted: string): SlowerWrites[] => {
-    const [usualMs, reroutedMs] = [usual, rerouted].map(
-      (metric) => results.spread({ metric, of })?.worst.value,
-    );
-    if (usualMs === undefined || reroutedMs === undefined) return [];
-    return reroutedMs > SLOWER_MIN * usualMs ? [{ what, usualMs, reroutedMs }] : [];
+    const usualRuns = results.values({ metric: usual, of });
+    // Both values must come from one run, because the members are not in the same centres in every run.
+    return results
+      .values({ metric: rerouted, of })
+      .flatMap(({ replication, value: reroutedMs }) => {
+        const usualMs = usualRuns.find((one) => one.replication === replication)?.value;
+        return usualMs !== undefined && reroutedMs > SLOWER_MIN * usualMs
+          ? { what, usualMs, reroutedMs }
+          : [];
+      })
+      .sort((a, b) => b.reroutedMs - a.reroutedMs)
+      .slice(0, 1);
   };
   return [
     ...compare("an etcd write takes", "cluster", "etcdWriteLatency", "reroutedEtcdWriteLatency"),
