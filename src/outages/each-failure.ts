@@ -13,7 +13,7 @@ import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { type ClusterState, stateOf } from "./equivalent-machines.js";
-import { BEFORE_FAILURE_US, settlingUs } from "./settling.js";
+import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
 
@@ -98,7 +98,7 @@ function fittingHorizonUs(model: Model, atUs: Micros): Micros {
 
 /** A failure that triggers no runbook is simulated for as long as it would be in a file without runbooks. */
 function earlyEndOf(model: Model, atUs: Micros, horizonUs: Micros): Model["earlyEnd"] {
-  const unaided = { ...model, actors: model.actors.filter(({ trigger }) => trigger.kind === "at") };
+  const unaided = withoutRunbooks(model);
   const fromUs = fittingHorizonUs(unaided, atUs);
   return fromUs < horizonUs && model.finishJobs !== true
     ? { fromUs, quietUs: settlingUs(unaided) }

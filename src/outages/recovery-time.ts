@@ -5,10 +5,12 @@ import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
 import {
   type FailureRow,
+  type InjectedFailure,
   outageStartUs,
   type Replication,
   type ServiceRecovery,
 } from "../base/metrics/replication.js";
+import { idleSinceUs } from "../base/metrics/runbooks.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { failureNameOf } from "../experiments/statistics/failure-runs.js";
 import type { TrialFacts } from "./trial-facts.js";
@@ -123,10 +125,10 @@ export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
 export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean): Course {
   const injected = [...run.failures, ...(run.unfelt ?? [])];
   const endUs = run.endUs ?? facts.horizonUs;
-  const isSettled = injected.every(({ failure, atUs, endedUs }) => {
-    const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
+  const isSettled = injected.every((failure) => {
+    const own = prospectOf(run, facts, failure);
     if (run.isSettled === true || (isStuck && own?.getsHelp !== true)) return true;
-    return own !== undefined && endUs - (endedUs ?? atUs) >= own.settlingUs;
+    return own !== undefined && endUs >= own.settledUs;
   });
   // After the repair, nothing is left to wait for, and the simulation cannot tell when the harm will end.
   const awaitsRepair = isStuck || injected.some(({ endedUs }) => endedUs === null);
@@ -134,11 +136,33 @@ export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean)
 }
 
 /** Returns when the last failure of the run, or its repair, has settled. */
-export function settledAtUs({ failures, unfelt = [] }: OutageRun, facts: TrialFacts): Micros {
-  return [...failures, ...unfelt].reduce((last, { failure, atUs, endedUs }) => {
-    const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
-    return Math.max(last, (endedUs ?? atUs) + (own?.settlingUs ?? 0));
-  }, 0);
+export function settledAtUs(run: OutageRun, facts: TrialFacts): Micros {
+  return [...run.failures, ...(run.unfelt ?? [])].reduce(
+    (last, one) => Math.max(last, prospectOf(run, facts, one)?.settledUs ?? one.endedUs ?? one.atUs),
+    0,
+  );
+}
+
+/** Returns when a failure has settled, and whether help can still come. Runbooks that have stopped need no more time. */
+function prospectOf(
+  { runbooks = [] }: OutageRun,
+  facts: TrialFacts,
+  { failure, atUs, endedUs }: InjectedFailure,
+): { readonly settledUs: Micros; readonly getsHelp: boolean } | undefined {
+  const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
+  if (own === undefined) return undefined;
+  const { settlingUs, getsHelp, unaided } = own;
+  const fromUs = endedUs ?? atUs;
+  if (unaided === undefined) return { settledUs: fromUs + settlingUs, getsHelp };
+  const latest = (facts.runbooks ?? []).map((name) =>
+    runbooks.findLast(({ actor, triggeredUs }) => actor === name && triggeredUs >= atUs),
+  );
+  const idleUs = Math.max(fromUs, ...latest.map((one) => (one && idleSinceUs(one)) ?? Infinity));
+  const areAllRefused = latest.every((one) => one?.steps.at(-1)?.refusal !== undefined);
+  return {
+    settledUs: Math.min(fromUs + settlingUs, idleUs + unaided.settlingUs),
+    getsHelp: areAllRefused ? unaided.getsHelp : getsHelp,
+  };
 }
 
 function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Course {

@@ -53,6 +53,11 @@ export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">
   return Math.max(SETTLING_MIN_US, Math.ceil(totalUs / MINUTE) * MINUTE);
 }
 
+/** Returns the model without the actors that react to a state. */
+export function withoutRunbooks(model: Model): Model {
+  return { ...model, actors: model.actors.filter(({ trigger }) => trigger.kind === "at") };
+}
+
 /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
 export function getsHelp(model: Model, { targets }: Pick<FailureModel, "targets">): boolean {
   return model.actors.some(({ trigger }) => trigger.kind !== "at") || providerRepairUs(model, targets) > 0;

@@ -56,10 +56,7 @@ export function standardFailures(
     );
   };
   // A runbook adds its nodes after the failure.
-  const added = new Set(
-    model.actors.flatMap(({ steps }) => steps.flatMap((one) => ("added" in one ? one.added : []))),
-  );
-  const nodes = model.topology.nodes.filter(({ id }) => !added.has(id));
+  const nodes = model.topology.nodes.filter(({ isAdded }) => !isAdded);
   const nodesByRack = groupedBy(nodes, ({ rack }) => rack);
   // The only rack of a centre is not redundant, because the control plane and the entry of users outlive it.
   const distinctRacks = racks.flatMap(({ id, name }): Machine[] => {

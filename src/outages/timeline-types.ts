@@ -11,6 +11,8 @@ export interface RecoveryTimeline {
   readonly stages: readonly TimelineStage[];
   /** The steps that began, in order, apart from those of the way back. */
   readonly steps: readonly TimelineStep[];
+  /** It is null if the failure was not repaired. */
+  readonly repairedSeconds: number | null;
   /** It is null if the failure was not repaired, or if no step followed the repair. */
   readonly wayBack: WayBack | null;
   /** The next three lists have the runbooks that performed no step. */
@@ -40,6 +42,8 @@ export interface TimelineStep {
   /** Whether the recovery waited for the step, which is then one of the stages too. */
   readonly isStage: boolean;
   readonly refusal?: CauseName;
+  /** Says more than the text of the refusal's cause. */
+  readonly reason?: string;
   /** For a switchover: the time for which the store accepted no writes. */
   readonly pauseSeconds?: number;
 }

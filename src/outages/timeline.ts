@@ -85,7 +85,8 @@ function timelineOf(
   const steps = runbooks
     .flatMap((one) => stepsOf(run, one, atUs, stages))
     .sort((a, b) => a.fromSeconds - b.fromSeconds);
-  const wayBack = endedUs === null ? null : wayBackOf(steps, (endedUs - atUs) / SECOND);
+  const repairedSeconds = endedUs === null ? null : (endedUs - atUs) / SECOND;
+  const wayBack = repairedSeconds === null ? null : wayBackOf(steps, repairedSeconds);
   const withoutSteps = (hasEnded: boolean): string[] =>
     runbooks.flatMap(({ actor, steps: own, endUs }) =>
       own.length === 0 && (endUs !== null) === hasEnded ? actor : [],
@@ -94,6 +95,7 @@ function timelineOf(
     replication: run.replication,
     stages,
     steps: steps.filter((step) => !wayBack?.steps.includes(step)),
+    repairedSeconds,
     wayBack,
     notTriggered: planned.filter((name) => !runbooks.some(({ actor }) => actor === name)),
     calledOff: withoutSteps(true),
@@ -108,7 +110,7 @@ function stepsOf(
   stages: readonly TimelineStage[],
 ): TimelineStep[] {
   return steps.flatMap((step) => {
-    const { kind, text, startUs, endUs, refusal } = step;
+    const { kind, text, startUs, endUs, refusal, reason } = step;
     if (endUs !== null && endUs < atUs) return [];
     const fromSeconds = Math.max(0, startUs - atUs) / SECOND;
     const toSeconds = endUs === null ? null : (endUs - atUs) / SECOND;
@@ -128,6 +130,7 @@ function stepsOf(
       toSeconds,
       isStage,
       ...(refusal && { refusal }),
+      ...(reason && { reason }),
       ...(pauseUs > 0 && { pauseSeconds: pauseUs / SECOND }),
     };
   });

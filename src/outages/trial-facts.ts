@@ -11,7 +11,7 @@ import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
-import { getsHelp, settlingUs } from "./settling.js";
+import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 
 export interface TrialFacts {
   readonly horizonUs: Micros;
@@ -39,6 +39,8 @@ export interface FailureFacts {
   readonly settlingUs: Micros;
   /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
   readonly getsHelp: boolean;
+  /** The same once the runbooks have stopped. It is set only if none of them starts twice in one outage. */
+  readonly unaided?: Pick<FailureFacts, "settlingUs" | "getsHelp">;
   /** The data stores whose loss the simulation cannot tell under this failure. */
   readonly untestedStores: readonly string[];
 }
@@ -81,7 +83,10 @@ function isRunbook({ trigger, steps }: ActorModel): boolean {
 function failureFactsOf(model: Model): FailureFacts[] {
   // A scenario can have a failure for each of thousands of nodes. The first of a pool stands for the others that are
   // repaired alike. Nodes that were read from Node objects have no pool, but can have different providers.
-  const known = new Map<string, Pick<FailureFacts, "settlingUs" | "getsHelp">>();
+  const known = new Map<string, Pick<FailureFacts, "settlingUs" | "getsHelp" | "unaided">>();
+  const triggers = model.actors.flatMap(({ trigger }) => (trigger.kind === "at" ? [] : trigger.kind));
+  const unaided =
+    triggers.length > 0 && triggers.every((kind) => kind === "outage") && withoutRunbooks(model);
   const kindOfNode = (node: number) => [model.topology.nodes[node]?.pool, repairOf(model, node)?.afterUs];
   return model.failures.map((failure) => {
     const key = JSON.stringify(
@@ -90,6 +95,9 @@ function failureFactsOf(model: Model): FailureFacts[] {
     const times = known.get(key) ?? {
       settlingUs: settlingUs(model, failure),
       getsHelp: getsHelp(model, failure),
+      ...(unaided && {
+        unaided: { settlingUs: settlingUs(unaided, failure), getsHelp: getsHelp(unaided, failure) },
+      }),
     };
     known.set(key, times);
     const { name, classes } = classifyFailure(failure, model.topology);

@@ -30,6 +30,8 @@ interface Entry extends Pick<CourseRow, "kind"> {
   readonly parts?: readonly Entry[];
   /** An entry with a remark is never merged. */
   readonly remark?: string | undefined;
+  /** For an `aside`: how it relates to the RTO. */
+  readonly relation?: string;
 }
 
 /** Returns the failures under which a runbook performed a step. Those that it ended come first, the slowest in front. */
@@ -50,11 +52,7 @@ export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseT
   const hasSeveral = new Set(steps.map(({ runbook }) => runbook)).size > 1;
   const entries = [
     ...stages.map((stage) => stageEntry(stage, hasSeveral)),
-    ...steps.flatMap((step) =>
-      step.isStage || isLeftWaiting(step, timeline)
-        ? []
-        : stepEntry(step, stages.length > 0 ? "aside" : "step"),
-    ),
+    ...steps.flatMap((step) => (stages.length > 0 ? asideEntries(step, stages) : stepEntry(step, "step"))),
   ];
   return { title: `Under ${outcome.failure}, ${titleClause(outcome, timeline)}`, rows: rowsOf(entries, max) };
 }
@@ -70,14 +68,6 @@ export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): Cou
     ),
   ];
   return { title: wayBackTitle(timeline.wayBack), rows: rowsOf(entries, max) };
-}
-
-/** Whether a runbook that has ended the outage still waits when the run ends, before any way back. */
-export function isLeftWaiting(
-  { kind, toSeconds }: TimelineStep,
-  { stages, wayBack }: RecoveryTimeline,
-): boolean {
-  return kind === "waitUntil" && toSeconds === null && stages.length > 0 && wayBack === null;
 }
 
 function wayBackTitle({ repairedSeconds, seconds, steps }: WayBack): string {
@@ -114,6 +104,18 @@ function stageEntry(
   return { kind: stage === "triggered" ? "wait" : "cluster", from, to, text: `until ${event}` };
 }
 
+/**
+ * The recovery may have needed a step that ended while it waited for another runbook, and would have waited for it too
+ * if it had been slower. A step that only waits says nothing.
+ */
+function asideEntries(step: TimelineStep, stages: readonly TimelineStage[]): Entry[] {
+  const { kind, isStage, fromSeconds, toSeconds } = step;
+  if (isStage || kind === "wait" || kind === "waitUntil") return [];
+  const helpedSeconds = stages.findLast(({ stage }) => stage === "step")?.toSeconds ?? 0;
+  const isParallel = fromSeconds < helpedSeconds && (toSeconds ?? Infinity) <= helpedSeconds;
+  return [{ ...stepEntry(step, "aside"), relation: isParallel ? "in parallel" : "not in the RTO" }];
+}
+
 function stepEntry(
   { step, fromSeconds, toSeconds, refusal, pauseSeconds }: TimelineStep,
   kind: Entry["kind"],
@@ -142,11 +144,8 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
     }))
     .filter(({ kind, from, to }) => to !== from || kind === "step" || kind === "aside");
   return merged(entries, max).map((entry) => {
-    const { kind, from, to, remark, parts = [entry] } = entry;
-    const remarks = [
-      ...(remark === undefined ? [] : [remark]),
-      ...(kind === "aside" ? ["not in the RTO"] : []),
-    ];
+    const { kind, from, to, remark, relation, parts = [entry] } = entry;
+    const remarks = [remark, relation].filter((one) => one !== undefined);
     const text = kind === "step" || kind === "aside" ? `to ${stepsText(parts)}` : parts.at(-1)?.text;
     return {
       kind,
@@ -175,7 +174,7 @@ function merged(entries: readonly Entry[], max: number): readonly Entry[] {
   const pairs = entries.slice(1).flatMap((next, index) => {
     const first = present(entries[index], "an entry precedes each but the first");
     if (first.kind !== next.kind || first.kind === "wait" || first.remark || next.remark) return [];
-    if (first.to === null || next.to === null) return [];
+    if (first.to === null || next.to === null || first.relation !== next.relation) return [];
     const entry = {
       ...first,
       to: Math.max(first.to, next.to),

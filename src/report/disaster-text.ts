@@ -6,7 +6,6 @@ import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
-import { isLeftWaiting } from "./course-text.js";
 import type { Summary } from "./summary/types.js";
 
 /** Returns what must stand beside the verdict: a step that was refused, and an RTO that rests on too few pods. */
@@ -19,10 +18,10 @@ export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Sum
     );
   const [refused] = failures.flatMap((outcome) =>
     [...(outcome.timeline?.steps ?? []), ...(outcome.timeline?.wayBack?.steps ?? [])].flatMap(
-      ({ runbook, step, refusal }) =>
+      ({ runbook, step, refusal, reason }) =>
         refusal === undefined || isStated(runbook)
           ? []
-          : `Runbook "${runbook}" stopped${under(outcome)}, because it could not ${step}: ${CAUSES[refusal]}.`,
+          : `Runbook "${runbook}" stopped${under(outcome)}, because it could not ${step}: ${reason ?? CAUSES[refusal]}.`,
     ),
   );
   const short = leastCarried(failures);
@@ -43,6 +42,7 @@ function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | und
 /** Returns the sentences that follow a timeline, the most important first. */
 export function aftermathSentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
   return [
+    ...repairSentences(outcome),
     ...copySentences(outcome),
     ...capacitySentences(outcome, failures),
     ...waitingSentences(outcome),
@@ -103,8 +103,28 @@ export function copySentences({ stores }: FailureOutcome): string[] {
   ];
 }
 
+/** A repair matters if the runbook had not ended the outage by then. */
+function repairSentences({ timeline }: FailureOutcome): string[] {
+  if (timeline === undefined || timeline.repairedSeconds === null) return [];
+  const { repairedSeconds, stages, steps } = timeline;
+  const busy = steps.find(
+    ({ kind, fromSeconds, toSeconds, isStage }) =>
+      kind !== "waitUntil" &&
+      (isStage || stages.length === 0) &&
+      fromSeconds < repairedSeconds &&
+      repairedSeconds < (toSeconds ?? Infinity),
+  );
+  return busy === undefined
+    ? []
+    : [
+        `The failure was repaired after ${secondsText(repairedSeconds)}, during the step "${busy.step}", and the runbook continued.`,
+      ];
+}
+
+/** A runbook that has ended the outage can still wait when the run ends, before any way back. */
 function waitingSentences({ timeline }: FailureOutcome): string[] {
-  const waiting = timeline?.steps.find((step) => isLeftWaiting(step, timeline));
+  if (timeline === undefined || timeline.stages.length === 0 || timeline.repairedSeconds !== null) return [];
+  const waiting = timeline.steps.find(({ kind, toSeconds }) => kind === "waitUntil" && toSeconds === null);
   return waiting === undefined
     ? []
     : [

@@ -64,6 +64,8 @@ export interface TopologyNode {
    * is provisioned during the run.
    */
   readonly joinsAtUs?: number;
+  /** Set if only the runbook step `addNodes` delivers the node. */
+  readonly isAdded?: true;
   /** The id of the node that this spare node replaces in a surge upgrade. */
   readonly replaces?: number;
 }

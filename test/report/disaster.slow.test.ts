@@ -152,6 +152,19 @@ describe("a runbook that does not end the outage", () => {
     );
   });
 
+  it("leaves the outage to the repair as soon as it was refused", async () => {
+    const text = scenario({ promoteIn: "b", repair: "" }).replace("horizon: 50m", "horizon: 25m");
+    expect((await outcomeOf(text)).rto?.course).toBe("untilRepair");
+  });
+
+  it("says that the repair came in the middle of a step, and why etcd then refused it", async () => {
+    const screen = prose(
+      await run(scenario({ repair: ", for: 11m" }).replace("for: 3m", "for: 2m"), "--out", "middle"),
+    );
+    expect(screen).toContain("could not restart etcd from etcd-far-0: etcd has a leader.");
+    expect(screen).toContain('repaired after 11m, during the step "restart etcd from etcd-far-0"');
+  });
+
   it("is said to be untriggered if its condition never held", async () => {
     const text = scenario({ repair: "" }).replace(
       "serviceDown: { service: default/web",
@@ -159,6 +172,15 @@ describe("a runbook that does not end the outage", () => {
     );
     expect(prose(await run(text, "--out", "idle"))).toContain('Runbook "disaster" was never triggered.');
   });
+});
+
+it("does not put a step of another team outside the RTO if the recovery needed it", async () => {
+  const etcd = "{ forceNewCluster: etcd-far-0, takes: 4m }";
+  const team = `    - { name: platform, when: { unreachable: { location: city, for: 1m } }, after: 1m, do: [${etcd}] }\n`;
+  const text = scenario({ repair: "" }).replace(`        - ${etcd}\n`, "") + team;
+  const screen = prose(await run(text, "--out", "teams", "--details"));
+  expect(screen).toContain("2m 4m to restart etcd from etcd-far-0 (in parallel)");
+  expect(screen).toContain("to add 1 node in far (not in the RTO)");
 });
 
 describe("with a load model", () => {

@@ -78,7 +78,7 @@ async function checkScenarioFile(
   const { topology, objects } = compiled.model;
   const counts = [
     counted(topology.centres.length, termFor("centre", compiled.model.terms)),
-    counted(topology.nodes.length, "node"),
+    counted(topology.nodes.filter(({ isAdded }) => !isAdded).length, "node"),
     counted(objects.length, "object"),
     counted(compiled.policies.length, "policy", "policies"),
     counted(compiled.replications, "replication"),

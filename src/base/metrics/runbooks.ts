@@ -29,6 +29,14 @@ export interface RunbookStep {
   readonly endUs: Micros | null;
   /** Why the step could not work. No further step follows it. */
   readonly refusal?: CauseName;
+  /** Says more than the text of the refusal's cause. */
+  readonly reason?: string;
+}
+
+/** Returns undefined if the runbook is still at work. To wait for a state is no work, because it may need a repair. */
+export function idleSinceUs({ steps, endUs }: RunbookRun): Micros | undefined {
+  const last = steps.at(-1);
+  return endUs ?? (last?.kind === "waitUntil" ? last.startUs : undefined);
 }
 
 /** Returns the row with which a step on data changed an application, or undefined if it changed none. */

@@ -6,7 +6,7 @@
 import { present } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseName } from "../../base/metrics/conditions.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
+import { idleSinceUs, type RunbookRun } from "../../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { quantile } from "../../engine/variates.js";
@@ -93,17 +93,11 @@ export class Actors {
     return this.#logs.map((log) => log.toRun());
   }
 
-  /**
-   * Returns the last time at which an actor was about to be triggered, was deciding or was at work. To wait for a state
-   * is no work, because the state may need a repair.
-   */
+  /** Returns the last time at which an actor was about to be triggered, was deciding or was at work. */
   get lastBusyUs(): Micros {
     const { now } = this.#core.sim;
     if (this.#triggers.some(({ isPending }) => isPending)) return now;
-    return this.#logs.reduce((latest, { steps, endUs }) => {
-      const last = steps.at(-1);
-      return Math.max(latest, endUs ?? (last?.kind === "waitUntil" ? last.startUs : now));
-    }, 0);
+    return this.#logs.reduce((latest, log) => Math.max(latest, idleSinceUs(log) ?? now), 0);
   }
 
   #poll(index: number): void {
@@ -150,8 +144,8 @@ export class Actors {
     const perform = (): void => {
       observer.actor(actor.name, step.kind);
       log.act(sim.now, stepWorkload(step));
-      this.#perform(actor.name, step, triggering, (refusal) => {
-        log.endStep(sim.now, refusal);
+      this.#perform(actor.name, step, triggering, (refusal, reason) => {
+        log.endStep(sim.now, refusal, reason);
         if (refusal === undefined) this.#step(execution, nth + 1);
         else this.#stop(execution, text, refusal);
       });

@@ -93,6 +93,6 @@ export class Etcdctl {
       unit: "members",
       detail: `${prefix}${outcome}`,
     });
-    done("etcdRefused");
+    done("etcdRefused", outcome);
   }
 }

@@ -4,7 +4,7 @@ import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
 
 /** Ends a step. With a cause, the step was refused, and the runbook stops. */
-export type StepDone = (refusal?: CauseName) => void;
+export type StepDone = (refusal?: CauseName, reason?: string) => void;
 
 export class RunbookLog implements RunbookRun {
   readonly steps: RunbookStep[] = [];
@@ -25,9 +25,10 @@ export class RunbookLog implements RunbookRun {
     if (step !== undefined) this.steps.push({ ...step, actedUs, ...(of !== undefined && { of }) });
   }
 
-  endStep(endUs: Micros, refusal?: CauseName): void {
+  endStep(endUs: Micros, refusal?: CauseName, reason?: string): void {
     const step = this.steps.pop();
-    if (step !== undefined) this.steps.push({ ...step, endUs, ...(refusal && { refusal }) });
+    if (step !== undefined)
+      this.steps.push({ ...step, endUs, ...(refusal && { refusal }), ...(reason && { reason }) });
   }
 
   /** Returns plain data, which does not change if the simulation continues. */

@@ -1,5 +1,5 @@
 /** Finds the workloads behind a Service, and reads what their controllers want. */
-import type { PodRecord } from "../store/records.js";
+import type { DeploymentRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
 /** Returns the workloads whose pods the Service selects. */
@@ -18,7 +18,7 @@ export function workloadsBehind(store: ClusterStore, service: number): string[] 
 /** Returns the live records of the workloads that have `spec.replicas`. */
 export function scalableWorkloads(
   store: ClusterStore,
-): readonly { readonly workload: string; readonly replicas: number }[] {
+): readonly Pick<DeploymentRecord, "workload" | "replicas" | "template">[] {
   return [
     ...store.deployments,
     ...store.statefulSets,

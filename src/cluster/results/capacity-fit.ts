@@ -15,9 +15,13 @@ import type { TopologyNode } from "../../topology/topology.js";
 /** In millicores and bytes. */
 export type Amounts = Readonly<Record<Bottleneck["resource"], number>>;
 
+type Placement = Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
+
 export interface Demand {
   readonly workload: string;
-  readonly spec: Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
+  readonly spec: Placement;
+  /** The other workloads behind the same Service, such as a standby, can carry the load on their own nodes. */
+  readonly peers?: readonly Placement[];
   /** The total of its pods. */
   readonly requests: Amounts;
 }
@@ -27,8 +31,14 @@ export interface FreeNode extends Pick<TopologyNode, "name" | "labels" | "taints
 }
 
 export function capacityFit(demands: readonly Demand[], nodes: readonly FreeNode[]): CapacityFit {
-  const alike = groupedBy(demands, ({ spec }) =>
-    JSON.stringify([spec.nodeSelector, spec.affinity?.nodeAffinity?.required, spec.tolerations]),
+  const alike = groupedBy(demands, ({ spec, peers = [] }) =>
+    JSON.stringify(
+      [spec, ...peers].map((one) => [
+        one.nodeSelector,
+        one.affinity?.nodeAffinity?.required,
+        one.tolerations,
+      ]),
+    ),
   );
   const groups = Array.from(alike.values(), (own) => ({ own, usable: usableNodes(own, nodes) }));
   const placeable = groups.filter(({ usable }) => usable.length > 0);
@@ -53,11 +63,12 @@ export function capacityFit(demands: readonly Demand[], nodes: readonly FreeNode
 /** The demands have the same rules. */
 function usableNodes([first]: readonly Demand[], nodes: readonly FreeNode[]): FreeNode[] {
   if (first === undefined) return [];
-  const { nodeSelector, affinity, tolerations } = first.spec;
-  const matches = compileRequiredNodeAffinity(nodeSelector, affinity?.nodeAffinity);
-  return nodes.filter(
-    (node) => (matches?.(node) ?? true) && untoleratedTaints(tolerations, node.taints).length === 0,
-  );
+  const tests = [first.spec, ...(first.peers ?? [])].map(({ nodeSelector, affinity, tolerations }) => {
+    const matches = compileRequiredNodeAffinity(nodeSelector, affinity?.nodeAffinity);
+    return (node: FreeNode) =>
+      (matches?.(node) ?? true) && untoleratedTaints(tolerations, node.taints).length === 0;
+  });
+  return nodes.filter((node) => tests.some((canUse) => canUse(node)));
 }
 
 function bottlenecksOf(demands: readonly Demand[], nodes: readonly FreeNode[]): Bottleneck[] {

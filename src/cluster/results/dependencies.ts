@@ -2,6 +2,16 @@ import type { Model } from "../model/model.js";
 import { workloadsBehind } from "../requests/workload-replicas.js";
 import type { ClusterStore } from "../store/store.js";
 
+/** Returns the workloads behind each Service that users or other workloads call. */
+export function backendsInUse({ traffic, discovery }: Model, store: ClusterStore): string[][] {
+  const used = new Set(
+    [...traffic, ...(discovery?.calls ?? [])].map((one) => `${one.namespace}/${one.service}`),
+  );
+  return store.services
+    .filter(({ namespace, name }) => used.has(`${namespace}/${name}`))
+    .map(({ id }) => workloadsBehind(store, id));
+}
+
 /** Returns the workloads, and all those that they call directly or through others. */
 export function withCallees(model: Model, store: ClusterStore, workloads: readonly string[]): Set<string> {
   const found = new Set(workloads);

@@ -1,10 +1,10 @@
 /**
  * Follows how much of the load the remaining nodes can hold after the loss of a centre or site.
  *
- * The load is what the workloads that lost pods requested just before the failure. The pods of other workloads, and
- * those of DaemonSets, keep their share of the remaining nodes. So do the members of a replicated application, whose
- * lost members were copies and need no place to carry the load. A pod with a lower priority than all that serve requests
- * can be preempted, and counts for nothing.
+ * The load is what the workloads that lost pods, and the others behind the same Services, requested just before the
+ * failure. The pods of other workloads, and those of DaemonSets, keep their share of the remaining nodes. So do the
+ * members of a replicated application, whose lost members were copies and need no place to carry the load. A pod with a
+ * lower priority than all that serve requests can be preempted, and counts for nothing.
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
@@ -20,12 +20,14 @@ import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { type Amounts, capacityFit, type Demand, type FreeNode } from "./capacity-fit.js";
-import { withCallees } from "./dependencies.js";
+import { backendsInUse, withCallees } from "./dependencies.js";
 
 interface Loss extends RemainingCapacity {
   readonly fits: RemainingCapacity["fits"][number][];
   readonly lostNodes: ReadonlySet<number>;
   readonly demands: readonly Demand[];
+  /** The workloads that carry the load. A standby without pods has no demand. */
+  readonly carriers: ReadonlySet<string>;
   readonly needed: ReadonlySet<string>;
   readonly priorityMin: number;
 }
@@ -70,17 +72,25 @@ export class RemainingCapacities {
         priorityOf(pod) >= priorityMin,
     );
     const members = new Set(applications.flatMap((one) => one.members.map(({ workload }) => workload)));
+    const affected = replicas.flatMap(({ workload, node }) =>
+      lostNodes.has(node) && !members.has(workload) ? workload : [],
+    );
+    const peersOf = this.#peers(members);
+    const carriers = new Set(
+      [...new Set(affected)].flatMap((name) => [name, ...peersOf(name).map(({ workload }) => workload)]),
+    );
     const demands = [...groupedBy(replicas, ({ workload }) => workload)]
-      .filter(([workload, own]) => !members.has(workload) && own.some(({ node }) => lostNodes.has(node)))
-      .flatMap(([workload, own]) =>
-        Array.from(
+      .filter(([workload]) => carriers.has(workload))
+      .flatMap(([workload, own]) => {
+        const peers = peersOf(workload).map(({ template }) => template.spec);
+        return Array.from(
           groupedBy(own, ({ template }) => template.spec),
-          ([spec, alike]) => ({ workload, spec, requests: this.#totalOf(alike) }),
-        ),
-      );
+          ([spec, alike]) => ({ workload, spec, peers, requests: this.#totalOf(alike) }),
+        );
+      });
     if (demands.length === 0) return;
     const unlimited = [...needed].filter((workload) => load?.costs.has(workload) !== true);
-    const loss = { atUs: now, fits: [], unlimited, lostNodes, demands, needed, priorityMin };
+    const loss = { atUs: now, fits: [], unlimited, lostNodes, demands, carriers, needed, priorityMin };
     this.#losses.push(loss);
     this.#open.set(`${failure}/${occurrence}`, loss);
     this.#measure(loss, now);
@@ -110,7 +120,7 @@ export class RemainingCapacities {
   #measure(loss: Loss, now: Micros): void {
     const stopped = new Set(this.#stoppedWorkloads().filter((workload) => !loss.needed.has(workload)));
     const demands = loss.demands.filter(({ workload }) => !stopped.has(workload));
-    const ignored = new Set([...stopped, ...demands.map(({ workload }) => workload)]);
+    const ignored = new Set([...stopped, ...loss.carriers]);
     const nodes = this.#model.topology.nodes.flatMap(({ id, name, labels, allocatable }): FreeNode[] => {
       const { exists, unschedulable, ownTaints, pods } = this.#store.node(id);
       if (!exists || unschedulable || loss.lostNodes.has(id) || this.#isDown(id)) return [];
@@ -126,6 +136,18 @@ export class RemainingCapacities {
     const fit = { ...capacityFit(demands, nodes), fromUs: now };
     const last = loss.fits.at(-1);
     if (JSON.stringify({ ...last, fromUs: now }) !== JSON.stringify(fit)) loss.fits.push(fit);
+  }
+
+  /** Returns a lookup of the other workloads behind a workload's Services, apart from the `members` of applications. */
+  #peers(members: ReadonlySet<string>) {
+    const shared = backendsInUse(this.#model, this.#store).filter(({ length }) => length > 1);
+    const scalable = scalableWorkloads(this.#store).filter(({ workload }) => !members.has(workload));
+    return (name: string) => {
+      const names = shared.filter((one) => one.includes(name)).flat();
+      return names.length === 0
+        ? []
+        : scalable.filter(({ workload }) => workload !== name && names.includes(workload));
+    };
   }
 
   #stoppedWorkloads(): string[] {

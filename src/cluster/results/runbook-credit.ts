@@ -59,12 +59,26 @@ const TESTS: Readonly<Record<string, readonly Test[]>> = {
   deletePods: [createdPod, placedPod, releasedPod],
   deleteNode: [createdPod, releasedPod],
   outOfService: [createdPod, releasedPod],
+  drain: [createdPod, releasedPod],
+  upgrade: [createdPod, releasedPod],
 };
 
 export function hasHelped(step: RunbookStep, outage: OutageEvidence): boolean {
   const { kind, actedUs, refusal } = step;
   if (actedUs === undefined || refusal !== undefined) return false;
   return (TESTS[kind] ?? []).some((test) => test({ ...step, actedUs }, outage));
+}
+
+/**
+ * Whether a step could not end before that of another runbook. A `waitUntil` can wait for whatever steps provide, and
+ * other steps only for the API.
+ */
+export function hasAwaited({ kind, actedUs, endUs }: RunbookStep, other: RunbookStep): boolean {
+  if (kind === "wait" || actedUs === undefined || endUs === null) return false;
+  if (other.endUs === null || other.refusal !== undefined) return false;
+  const tests = TESTS[other.kind] ?? [];
+  const canProvide = kind === "waitUntil" ? tests.length > 0 : tests.includes(restoredEtcd);
+  return canProvide && other.endUs > actedUs && other.endUs < endUs && endUs - other.endUs <= REACTION_US;
 }
 
 function restoredEtcd(step: Step, { stages, causes, conditions }: OutageEvidence): boolean {

@@ -2,22 +2,23 @@
  * Puts the runbooks that ended an outage into its `users` breakdown.
  *
  * The recovery waited for the last step that helped (runbook-credit.ts), and so for everything that precedes that step
- * in its runbook. These become the first stages. The time after the step keeps the stages that the cluster went through
- * by itself, whatever the runbook does meanwhile.
+ * in its runbook, or in another runbook for which it had to wait. These become the first stages. The time after the step
+ * keeps the stages that the cluster went through by itself, whatever the runbook does meanwhile.
  */
 import type { UserSpan } from "../../base/metrics/recovery-breakdown.js";
 import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.js";
 import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
-import { hasHelped, type OutageEvidence } from "./runbook-credit.js";
+import { hasAwaited, hasHelped, type OutageEvidence } from "./runbook-credit.js";
 
 type Run = Pick<Replication, "failures" | "runbooks" | "causes" | "conditions" | "pods" | "backends">;
 
-/** A step that helped. */
-interface Help {
+/** A step that acted during the outage. */
+interface Action {
   readonly runbook: RunbookRun;
   readonly step: RunbookStep;
   readonly doneUs: Micros;
+  readonly isHelp: boolean;
 }
 
 /** The end of a stage, from the start of the run. */
@@ -40,8 +41,10 @@ export function withRunbookStages(
     );
     if (untilUs === fromUs || steps.length === 0) return row;
     const evidence = evidenceOf(run, row, neededBy(row.workload));
-    const helps = steps.filter(({ step }) => hasHelped(step, evidence)).sort((a, b) => a.doneUs - b.doneUs);
-    return { ...row, users: spansOf(row, helps) };
+    const actions = steps
+      .map((one) => ({ ...one, isHelp: hasHelped(one.step, evidence) }))
+      .sort((a, b) => a.doneUs - b.doneUs);
+    return { ...row, users: spansOf(row, actions) };
   });
 }
 
@@ -65,19 +68,20 @@ function evidenceOf(run: Run, row: FailureRow, called: ReadonlySet<string>): Out
   };
 }
 
-/** `helps` are in the order in which they were done. */
-function spansOf(row: FailureRow, helps: readonly Help[]): readonly UserSpan[] {
+/** `actions` are in the order in which they were done. */
+function spansOf(row: FailureRow, actions: readonly Action[]): readonly UserSpan[] {
   const { atUs, endedUs, users = [] } = row;
-  const last = helps.at(-1);
+  const last = actions.findLast(({ isHelp }) => isHelp);
   if (last === undefined) return users;
   const own = users.map(({ stage, toUs }): StageEnd => ({ stage, atUs: atUs + toUs }));
   const repair = own.find((end) => end.stage === "repaired" && end.atUs === endedUs);
   // The outage outlasted all the help, and only the repair ended it.
   if (repair !== undefined && repair.atUs > last.doneUs) return users;
+  const helped = runbookEnds(last, actions);
   const ends = [
     ...(repair !== undefined && hasWaitedFor(repair.atUs, last)
-      ? [repair, ...runbookEnds(helps).filter((end) => end.atUs > repair.atUs)]
-      : runbookEnds(helps)),
+      ? [repair, ...helped.filter((end) => end.atUs > repair.atUs)]
+      : helped),
     ...own.filter((end) => end.atUs > last.doneUs),
   ];
   const spans: UserSpan[] = [];
@@ -92,7 +96,7 @@ function spansOf(row: FailureRow, helps: readonly Help[]): readonly UserSpan[] {
   return spans;
 }
 
-function hasWaitedFor(repairUs: Micros, { runbook, doneUs }: Help): boolean {
+function hasWaitedFor(repairUs: Micros, { runbook, doneUs }: Action): boolean {
   return (
     runbook.sinceUs >= repairUs ||
     runbook.steps.some(
@@ -102,23 +106,28 @@ function hasWaitedFor(repairUs: Micros, { runbook, doneUs }: Help): boolean {
   );
 }
 
-/** Returns the stages up to the last help. Before its runbook was due, another one may have helped. */
-function runbookEnds(helps: readonly Help[]): StageEnd[] {
-  const last = helps.at(-1);
-  if (last === undefined) return [];
-  const { actor: runbook, sinceUs, triggeredUs, steps } = last.runbook;
-  const earlier = helps.filter((help) => help.runbook !== last.runbook && help.doneUs <= sinceUs);
+/** Returns the stages up to `last`. Another runbook precedes it if a step waited for it, or if it helped before. */
+function runbookEnds(last: Action, actions: readonly Action[]): StageEnd[] {
+  const { actor: runbook, sinceUs, triggeredUs, steps: all } = last.runbook;
+  const steps = all.slice(0, all.indexOf(last.step) + 1);
+  const ends = steps.map(
+    ({ text, endUs }): StageEnd => ({
+      stage: "step",
+      runbook,
+      step: text,
+      atUs: Math.min(endUs ?? last.doneUs, last.doneUs),
+    }),
+  );
+  const others = actions.slice(0, actions.indexOf(last)).filter((one) => one.runbook !== last.runbook);
+  for (const [index, step] of [...steps.entries()].reverse()) {
+    const awaited = others.findLast((one) => hasAwaited(step, one.step));
+    if (awaited !== undefined) return [...runbookEnds(awaited, actions), ...ends.slice(index)];
+  }
+  const earlier = others.findLast(({ isHelp, doneUs }) => isHelp && doneUs <= sinceUs);
   return [
-    ...runbookEnds(earlier),
+    ...(earlier === undefined ? [] : runbookEnds(earlier, actions)),
     { stage: "triggered", runbook, atUs: triggeredUs },
     { stage: "reacted", runbook, atUs: steps[0]?.startUs ?? triggeredUs },
-    ...steps.slice(0, steps.indexOf(last.step) + 1).map(
-      ({ text, endUs }): StageEnd => ({
-        stage: "step",
-        runbook,
-        step: text,
-        atUs: Math.min(endUs ?? last.doneUs, last.doneUs),
-      }),
-    ),
+    ...ends,
   ];
 }

@@ -218,7 +218,8 @@ function compiledWith(opened: OpenedScenario, { failures, horizonUs }: Candidate
 }
 
 function targetsOf({ topology, controlPlane }: ScenarioModel["model"]): FailureTargets {
-  const { centres, racks, nodes } = topology;
+  const { centres, racks } = topology;
+  const nodes = topology.nodes.filter(({ isAdded }) => !isAdded);
   const centreOf = (id: number): string => centres[id]?.name ?? "";
   return {
     nodes: nodes.map(({ name, rack, centre }) => ({

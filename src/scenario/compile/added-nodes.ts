@@ -27,10 +27,13 @@ export function withAddedNodes(
       const spec = joiningSpec({ ...step.addNodes, name }, Number.POSITIVE_INFINITY, topology, at, problems);
       if (spec === undefined) continue;
       const before = topology.nodes.length;
-      topology = withJoining(topology, [spec]);
+      const added = withJoining(topology, [spec])
+        .nodes.slice(before)
+        .map((node) => ({ ...node, isAdded: true as const }));
+      topology = { ...topology, nodes: [...topology.nodes, ...added] };
       byStep.set(
         step,
-        topology.nodes.slice(before).map(({ id }) => id),
+        added.map(({ id }) => id),
       );
     }
   }

@@ -57,7 +57,13 @@ export function compileFailures(
   return input.flatMap((failure, index) => {
     const at = placeBelow(place, "failures", index, "scope");
     const each = keysGiven(failure.scope).some((key) => key.startsWith("each"));
-    return resolveScope(failure.scope, cluster, at, problems).map((group) => {
+    // A run of its own would test nothing for a node that a runbook has yet to add.
+    const isAbsent = (target: FailureTarget): boolean =>
+      target.kind === "node" && cluster.topology.nodes[target.node]?.isAdded === true;
+    const groups = resolveScope(failure.scope, cluster, at, problems).filter(
+      ({ targets }) => !(each && failure.separateRuns === true && targets.some(isAbsent)),
+    );
+    return groups.map((group) => {
       const base = failure.name ?? `${recordedKind(failure.kind)}-${group.name}`;
       const targetName =
         failure.separateRuns === true ? group.name.replace(/^(?:centre|node|rack)-/, "") : group.name;

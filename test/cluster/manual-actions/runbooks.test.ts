@@ -111,6 +111,19 @@ describe("a step", () => {
   });
 });
 
+it("gives no failure trial to a node that a runbook has yet to add", () => {
+  const add = { addNodes: { like: "far-app-0", count: 2 }, takes: "1m" };
+  const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
+  const actors = [{ name: "dr", when: WEB_DOWN, after: "2m", do: [add] }];
+  const { model } = compiledOf(JSON.stringify(twoSites({ failures, actors })));
+  expect([model.topology.nodes.length, model.failures.length]).toEqual([5, 3]);
+});
+
+it("compares the requests of a lost workload with the nodes of its standby", () => {
+  const [{ fits = [] } = {}] = runOf({}).facts?.remainingCapacity ?? [];
+  expect(fits).toMatchObject([{ withoutNodes: [], bottleneck: { workloads: ["deployment/default/web"] } }]);
+});
+
 it.each([
   [{ after: undefined }, "expected after, the time that people need to decide"],
   [{ when: { serviceDown: { service: "default/wbe", for: "1m" } } }, "a Service with traffic"],

@@ -94,6 +94,27 @@ describe("the stages of a recovery by runbook", () => {
     );
   });
 
+  it("include a runbook for which a step waited, but not one that ended long before the wait did", () => {
+    const waiting = (takes: number) =>
+      runbook(
+        "pods",
+        100,
+        150,
+        50,
+        ["waitUntil", takes, { actedUs: seconds(200) }],
+        ["wait", 700 - takes],
+        SCALE_WEB,
+      );
+    expect(stagesWith([ETCD, waiting(510)])).toBe(
+      "triggered 100, reacted 400, forceNewCluster 600, waitUntil 610, wait 800, scale 800, podsReady 820, proxies 821",
+    );
+    expect(stagesWith([ETCD, waiting(650)])).toMatch(/^triggered 50, reacted 100, waitUntil 750/);
+  });
+
+  it("give credit to a drain that never ends, because it evicted the lost pod", () => {
+    expect(stagesWith([runbook("dr", 800, 850, 50, ["drain", 0, { endUs: null }])])).toContain("drain");
+  });
+
   it("include a runbook that helped before the next one was due", () => {
     expect(stagesWith([ETCD, runbook("pods", 750, 800, 100, SCALE_WEB)])).toBe(
       "triggered 100, reacted 400, forceNewCluster 600, triggered 700, reacted 800, scale 800, podsReady 820, proxies 821",
