@@ -67,6 +67,24 @@ describe("a cluster with idle fast-forward has the same events at the same micro
     expect(elections, "there were enough leader changes for a meaningful test").toBeGreaterThan(3 * RUNS);
   });
 
+  it("with routers that bypass failed links over a slower detour", () => {
+    const hello = { intervalUs: 2_000_000, timeoutUs: 8_000_000 };
+    const routings = [
+      { kind: "ospf", hello },
+      { kind: "bgp", keepalive: hello, connectRetryUs: 120_000_000 },
+    ] as const;
+    let reroutings = 0;
+    for (const [run, routing] of routings.entries()) {
+      const { events } = expectSame(run + 1, "6m", ({ links }) => ({
+        routing,
+        withinCentreUs: { kind: "constant", value: 200 },
+        links: links.map((link, i) => ({ ...link, ...LINKS[(run + i) % 2] })),
+      }));
+      reroutings += events.filter(({ kind }) => kind === "Route").length;
+    }
+    expect(reroutings, "there were enough changes of routes for a meaningful test").toBeGreaterThan(3);
+  });
+
   it("with constant delays, under random failures of up to six minutes", () => {
     for (let run = 0; run < LONG_RUNS; run++) {
       expectSame(run, "6m", ({ links }) => ({

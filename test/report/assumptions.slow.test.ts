@@ -93,6 +93,6 @@ describe("the assumptions of an outage", () => {
   });
 
   it("say that users stay in an isolated zone", async () => {
-    expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }" })).toEqual(["actors"]);
+    expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }" })).toEqual(["network.entryPoints"]);
   });
 });
