@@ -261,9 +261,14 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
     targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
   if (stages.includes("repaired") && !isBystander)
     return isProviderRepair(run, endedUs) ? "automatic" : "repair";
+  // A bypassed link can be repaired while TCP still waits to retransmit on the detour.
+  const isBypassed =
+    stages.includes("rerouted") &&
+    users.some(({ stage, toUs }) => stage === "retransmitted" && row.atUs + toUs >= (endedUs ?? 0));
   // The stages miss the repair of a link if some other change of the endpoints followed it.
   if (
     !isBystander &&
+    !isBypassed &&
     endedUs !== null &&
     endedUs > atUs &&
     endedUs <= untilUs &&

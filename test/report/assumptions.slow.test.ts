@@ -93,6 +93,8 @@ describe("the assumptions of an outage", () => {
   });
 
   it("say that users stay in an isolated zone", async () => {
-    expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }" })).toEqual(["network.entryPoints"]);
+    expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }" })).toEqual([
+      "network.entryPoints",
+    ]);
   });
 });

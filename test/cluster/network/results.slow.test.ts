@@ -111,6 +111,13 @@ describe("a run in which a centre is isolated until the routers have given up it
   });
 });
 
+describe("a run in which a link is repaired between its rerouting and TCP's retransmission", () => {
+  it("has a recovery time, because it did not need the repair", () => {
+    const { run, model } = runOf({ convergence: "7s" }, [linkDown("ab", "3m", { for: "10s" })]);
+    expect(summaryOfRun(run, model).verdict.text).not.toContain("repair");
+  });
+});
+
 describe("a run in which a link flaps", () => {
   it("recovers by the rerouting during a later failure, and not by the first repair", () => {
     const failures = [linkDown("ab", "180s", { for: "4s" }), linkDown("ab", "185s")];
