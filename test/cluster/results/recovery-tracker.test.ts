@@ -54,6 +54,7 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   const replicaSet = { deployment: -1, replicas: pods.length, pods: new Set(pods) };
   const store = partly<ClusterStore>({
     replicaSet: () => partly<ReplicaSetRecord>(replicaSet),
+    pod: (id: number) => podRecord(id, { services: [0] }),
     service: (id: number) => partly<ServiceRecord>({ publishNotReadyAddresses: id === 1 }),
   });
   const tracker = new RecoveryTracker(modelWith({ failures: [failureModel(kind, targets)] }), store, []);
