@@ -59,7 +59,9 @@ export interface ReportInput {
     | "metrics"
     | "warnings"
   > &
-    Partial<Pick<Replication, "backends" | "facts" | "failureCost" | "isolation" | "series" | "queues">>)[];
+    Partial<
+      Pick<Replication, "backends" | "facts" | "failureCost" | "isolation" | "series" | "queues" | "endUs">
+    >)[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly ComparisonRow[];
   readonly objectives: readonly EvaluatedObjective[];

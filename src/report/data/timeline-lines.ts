@@ -25,7 +25,7 @@ export function entryAt({ starts }: Line, interval: number): number {
   return countBelow(starts, Math.floor(interval) + 1) - 1;
 }
 
-/** Returns the lowest, median and highest value of several runs in each interval. */
+/** Returns the lowest, median and highest value of several runs in each interval. A run that has ended keeps its last. */
 export function bandOf(runs: readonly ArrayLike<number>[]): NonNullable<RunGroup["band"]> {
   const length = runs.reduce((longest, run) => Math.max(longest, run.length), 0);
   const [min, median, max] = [new Float64Array(length), new Float64Array(length), new Float64Array(length)];
@@ -34,7 +34,7 @@ export function bandOf(runs: readonly ArrayLike<number>[]): NonNullable<RunGroup
   for (let interval = 0; interval < length; interval++) {
     if (runs.some((run) => run[interval] !== run[interval - 1])) {
       runs.forEach((run, index) => {
-        sorted[index] = run[interval] ?? 0;
+        sorted[index] = run[Math.min(interval, run.length - 1)] ?? 0;
       });
       sorted.sort();
     }

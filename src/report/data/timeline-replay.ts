@@ -10,10 +10,10 @@ import type { Mark, RunTimeline } from "./timeline-types.js";
 const GROUP_SECONDS = 1;
 const TEXTS_MAX = 3;
 
-export function withReplay({ focus, lanes }: RunTimeline, playback: Playback): RunTimeline {
+export function withReplay({ focus, ownExtent, lanes }: RunTimeline, playback: Playback): RunTimeline {
   const etcd = lanesOf(playback, ETCD);
   const others = etcd.length === 0 ? lanes : lanes.filter(({ label }) => label !== ETCD_LANE);
-  return { focus, lanes: [...etcd, ...others], marks: marksOf(playback) };
+  return { focus, ownExtent, lanes: [...etcd, ...others], marks: marksOf(playback) };
 }
 
 function marksOf(playback: Playback): Mark[] {

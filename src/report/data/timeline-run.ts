@@ -10,7 +10,9 @@ import { recoveryLanes } from "./timeline-recovery.js";
 import type { Lane, Mark, RunTimeline, Segment, TimeRange } from "./timeline-types.js";
 
 export type TimelineRun = Pick<Replication, "policy" | "replication" | "failures"> &
-  Partial<Pick<Replication, "series" | "unfelt" | "conditions" | "backends" | "causes">>;
+  Partial<
+    Pick<Replication, "series" | "unfelt" | "conditions" | "backends" | "causes" | "endUs" | "isSettled">
+  >;
 
 /** A lane with this label that is made from a replay replaces the one made here, which knows less. */
 export const ETCD_LANE = "etcd";
@@ -18,7 +20,10 @@ export const ETCD_LANE = "etcd";
 /** A shorter opening range would not show the state before and after the incident. */
 const FOCUS_SECONDS_MIN = 40;
 
-export function runTimelineOf(run: TimelineRun, extent: TimeRange): RunTimeline {
+export function runTimelineOf(run: TimelineRun, whole: TimeRange): RunTimeline {
+  const ownExtent =
+    run.isSettled && run.endUs !== undefined ? { ...whole, to: run.endUs / SECOND } : undefined;
+  const extent = ownExtent ?? whole;
   const injected = [...run.failures, ...(run.unfelt ?? [])];
   const lanes = [
     ...leaderlessLane(run, extent.to),
@@ -27,7 +32,12 @@ export function runTimelineOf(run: TimelineRun, extent: TimeRange): RunTimeline 
     ...conditionLanes(run.conditions ?? [], extent.to),
   ];
   const focus = focusOf(run, injected, extent);
-  return { ...(focus && { focus }), lanes, marks: failureMarks(injected).sort((a, b) => a.at - b.at) };
+  return {
+    ...(focus && { focus }),
+    ...(ownExtent && { ownExtent }),
+    lanes,
+    marks: failureMarks(injected).sort((a, b) => a.at - b.at),
+  };
 }
 
 function failureMarks(injected: readonly InjectedFailure[]): Mark[] {

@@ -23,6 +23,8 @@ export interface TimelineData extends RunTimeline {
 export interface RunTimeline {
   /** The range on which the timeline opens. The default is everything after the warm-up. */
   readonly focus?: TimeRange | undefined;
+  /** The time axis of a failure trial that ended before others. */
+  readonly ownExtent?: TimeRange | undefined;
   readonly lanes: readonly Lane[];
   /** In order of time. "Next event" steps through them. */
   readonly marks: readonly Mark[];

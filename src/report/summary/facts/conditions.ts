@@ -185,12 +185,12 @@ function longestPeriods(
   { input, results }: FactSources,
   matches: (row: ConditionRow) => boolean,
 ): Spread | null {
-  const values = results.runs.map(({ replication, conditions = [] }) => {
+  const values = results.runs.map(({ replication, conditions = [], endUs = input.horizonUs }) => {
     const periods = conditions
       .filter((row) => matches(row) && !(row.unit === "times" && row.amount > 1))
       .map(({ fromUs, untilUs }) => ({
         replication,
-        value: ((untilUs ?? input.horizonUs) - fromUs) / SECOND,
+        value: ((untilUs ?? endUs) - fromUs) / SECOND,
         censored: untilUs === null,
       }));
     return results.spreadOf(periods, "lower")?.worst ?? { replication, value: 0, censored: false };

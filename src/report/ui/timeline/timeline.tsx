@@ -35,7 +35,8 @@ export interface TimelineProps extends NavigationProps {
 
 export function Timeline(props: TimelineProps) {
   const { data, shown, run = data, lanes: moreLanes, showsAllPolicies = false } = props;
-  const { extent, warmUpSeconds } = data;
+  const { warmUpSeconds } = data;
+  const extent = run.ownExtent ?? data.extent;
   const { marks } = run;
   const [root, { width }] = useSize();
   const navigation = useNavigation(props, extent, openingRange(run, data), marks);
