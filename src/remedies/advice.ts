@@ -161,8 +161,12 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   slowNetwork: () => AVOID_NETWORK,
   deadConnection: () =>
     "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
-  entryFailover: () =>
-    "move clients sooner, with faster health checks or a shorter DNS TTL (in the scenario: an entry point, or network.entryFailover)",
+  entryFailover: ({ facts }) =>
+    `move clients sooner, with faster health checks or a shorter DNS TTL (${
+      facts.hasEntryPoints
+        ? "check and ttl in network.entryPoints"
+        : "in the scenario: an entry point, or network.entryFailover"
+    })`,
   noCentreLeft: () => "run the application in one more location, which does not fail together with these",
   noHealthyCentre: () =>
     "name a location that survives in whenAllUnhealthy: { fallback: NAME }, or lower check.successes and the ttl",

@@ -47,6 +47,8 @@ export interface CauseFacts {
    * of a Service that its name lacks, the check that it has, or an operator's shift of the traffic.
    */
   readonly usersMoveBy?: "newName" | "newCheck" | "ownCheck" | "shift";
+  /** Set if entry points move the users, and not `network.entryFailover`. */
+  readonly hasEntryPoints?: true;
   /** Set if the failure took several centres of a topology that has no third site for a quorum. */
   readonly lostOneOfTwoSites?: true;
   /** The kinds of the runbook steps that act on the object or on the cluster. */

@@ -24,21 +24,26 @@ const NO_ADDRESS = -2;
 export interface StrandedUsers {
   readonly kind: "noHealthyCentre" | "manualFailback";
   readonly unused: number;
-  /** False if a centre is in use again, and only the resolvers' caches are behind. */
-  readonly isCurrent: boolean;
+  /** The centre to which the name resolves for want of a better one, unless only the resolvers' caches are behind. */
+  readonly lastResort: number | undefined;
+}
+
+/** A change of a record at `answerUs`, and the time of the failure or recovery that caused it. */
+interface RecordChange {
+  readonly answerUs: Micros;
+  readonly sinceUs: Micros;
 }
 
 interface UserGroup extends Candidates {
   /** The centre to which the name currently resolves. */
   answer: number;
-  /**
-   * `answerUs` is the time at which the DNS record last changed. `sinceUs` is the time of the failure or
-   * recovery that caused the change.
-   */
-  answerUs: Micros;
-  sinceUs: Micros;
-  /** For each centre, the fraction of resolvers whose cached DNS record points to that centre. */
-  cached: ReadonlyMap<number, number>;
+  latest: RecordChange;
+  /** For each earlier answer, the change that outdated it. */
+  readonly outdatedBy: Map<number, RecordChange>;
+  /** The answers that equal parts of the resolvers have cached, in the order in which they expire. */
+  cached: readonly number[];
+  /** The same as fractions of the users, without those who have no address. */
+  entries: readonly CentreFraction[];
   /** The number of steps until all resolvers have the current record. */
   stepsLeft: number;
 }
@@ -90,7 +95,9 @@ export class DnsEntryPoint implements EntryPoint {
     this.#users = core.model.topology.centres.map(({ id }) => {
       const candidates = candidatesOf(model, core.model.topology, id);
       const answer = candidates.preferred[0] ?? NOWHERE;
-      return { ...candidates, answer, answerUs: 0, sinceUs: 0, cached: new Map([[answer, 1]]), stepsLeft: 0 };
+      const caches = cachesOf(Array.from({ length: STEPS }, () => answer));
+      const latest = { answerUs: 0, sinceUs: 0 };
+      return { ...candidates, ...caches, answer, latest, outdatedBy: new Map(), stepsLeft: 0 };
     });
     const stepUs = Math.max(1, Math.round(model.ttlUs / STEPS));
     this.#step = () => schedule("entry-point-dns", core.sim.now + stepUs);
@@ -101,11 +108,7 @@ export class DnsEntryPoint implements EntryPoint {
   }
 
   forward(centre: number): readonly CentreFraction[] {
-    const cached = [...(this.#users[centre]?.cached ?? [])];
-    return cached
-      .filter(([to]) => to >= 0)
-      .sort(([a], [b]) => a - b)
-      .map(([to, fraction]) => ({ centre: to, fraction }));
+    return this.#users[centre]?.entries ?? [];
   }
 
   /** Returns undefined if the name's rules do not explain why requests of the centre's users are lost. */
@@ -114,13 +117,13 @@ export class DnsEntryPoint implements EntryPoint {
     if (!this.#canStrandUsers || users === undefined || users.answer === NOWHERE) return undefined;
     const { isHealthy, isHeld } = this.#states;
     const isCurrent = users.preferred.every((centre) => isHeld(centre) || !isHealthy(centre));
-    if (!isCurrent && !users.cached.has(NO_ADDRESS)) return undefined;
+    if (!isCurrent && !users.cached.includes(NO_ADDRESS)) return undefined;
     const held = users.preferred.find((centre) => isCurrent && isHealthy(centre));
     const unused = held ?? users.preferred.find((one) => this.#context.core.network.isCentrePowered(one));
     return {
       kind: held === undefined ? "noHealthyCentre" : "manualFailback",
       unused: unused ?? -1,
-      isCurrent: isCurrent && unused !== undefined,
+      lastResort: isCurrent && unused !== undefined ? users.answer : undefined,
     };
   }
 
@@ -146,7 +149,7 @@ export class DnsEntryPoint implements EntryPoint {
       const [before, answer] = [users.answer, this.#answerFor(users)];
       if (answer === before) continue;
       users.answer = answer;
-      users.cached = movedTo(users.cached, answer, (from) => (from === before ? 1 : 0));
+      refetch(users, (cached) => cached === before);
     }
     for (const centre of restored) if (this.#states.isHeld(centre)) this.#failbacks.set(centre, "released");
     this.#updateRecords(this.#context.core.sim.now);
@@ -181,12 +184,15 @@ export class DnsEntryPoint implements EntryPoint {
   advance(): void {
     this.#isStepScheduled = false;
     const now = this.#context.core.sim.now;
-    let latest: UserGroup | undefined;
-    for (const users of this.#users) {
-      if (users.stepsLeft === 0) continue;
-      const part = 1 / users.stepsLeft--;
-      users.cached = movedTo(users.cached, users.answer, () => part);
-      if (latest === undefined || users.answerUs > latest.answerUs) latest = users;
+    const moving = this.#users.filter(({ stepsLeft }) => stepsLeft > 0);
+    const outdated = moving.flatMap(
+      ({ outdatedBy, cached: [oldest = NOWHERE] }) => outdatedBy.get(oldest) ?? [],
+    );
+    const changes = outdated.length > 0 ? outdated : moving.map((users) => users.latest);
+    const [latest] = changes.sort((a, b) => b.answerUs - a.answerUs);
+    for (const users of moving) {
+      users.stepsLeft--;
+      Object.assign(users, cachesOf([...users.cached.slice(1), users.answer]));
     }
     if (latest === undefined) return;
     this.#scheduleStep();
@@ -239,11 +245,11 @@ export class DnsEntryPoint implements EntryPoint {
     for (const users of this.#users) {
       const answer = this.#answerFor(users);
       if (answer === users.answer) continue;
-      Object.assign(users, { answer, answerUs: core.sim.now, sinceUs, stepsLeft: STEPS });
+      const latest = { answerUs: core.sim.now, sinceUs };
+      users.outdatedBy.set(users.answer, latest).delete(answer);
+      Object.assign(users, { answer, latest, stepsLeft: STEPS });
       // Resolvers that have no cached record keep querying, so they get the new record immediately.
-      users.cached = movedTo(users.cached, answer, (from) =>
-        from === NOWHERE || this.#model.ttlUs === 0 ? 1 : 0,
-      );
+      refetch(users, (cached) => cached === NOWHERE || this.#model.ttlUs === 0);
     }
     this.#scheduleStep();
   }
@@ -264,23 +270,13 @@ function candidatesOf(model: DnsEntryPointModel, topology: Topology, home: numbe
   return { preferred, lastResort: [...nearestFirst(whenAllUnhealthy?.fallback ?? []), ...preferred] };
 }
 
-/**
- * Returns the resolvers' cached DNS answers after some of them have expired. Of the resolvers that point to
- * another centre `from`, the fraction `part(from)` switches to the centre `answer`.
- */
-function movedTo(
-  cached: ReadonlyMap<number, number>,
-  answer: number,
-  part: (from: number) => number,
-): ReadonlyMap<number, number> {
-  const after = new Map<number, number>();
-  let others = 0;
-  for (const [from, fraction] of cached) {
-    const moving = from === answer ? 1 : part(from);
-    if (moving === 1) continue;
-    after.set(from, fraction * (1 - moving));
-    others += fraction * (1 - moving);
-  }
-  if (others < 1) after.set(answer, 1 - others);
-  return after;
+/** Gives the current answer at once to the resolvers whose cached answer is `affected`. */
+function refetch(users: UserGroup, affected: (cached: number) => boolean): void {
+  Object.assign(users, cachesOf(users.cached.map((one) => (affected(one) ? users.answer : one))));
+}
+
+function cachesOf(cached: readonly number[]): Pick<UserGroup, "cached" | "entries"> {
+  const centres = [...new Set(cached)].filter((centre) => centre >= 0).sort((a, b) => a - b);
+  const fractionOf = (centre: number): number => cached.filter((one) => one === centre).length / STEPS;
+  return { cached, entries: centres.map((centre) => ({ centre, fraction: fractionOf(centre) })) };
 }

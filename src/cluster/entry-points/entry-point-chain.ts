@@ -216,7 +216,9 @@ export class EntryPointChain {
     ]
       .filter((loss) => loss.fraction > 0)
       .map((loss) =>
-        stranded?.isCurrent && loss.kind === "centre" ? { ...loss, ...stranded, name, service } : loss,
+        loss.kind === "centre" && loss.centre === stranded?.lastResort
+          ? { ...loss, ...stranded, name, service }
+          : loss,
       );
   }
 

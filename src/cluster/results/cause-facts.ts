@@ -54,6 +54,7 @@ export function withFacts(
       ...(isReplicated && { isReplicated }),
       ...(redundant.has(row.object) && { hasSeveralHosts: true }),
       ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
+      ...(row.kind === "entryFailover" && model.network.entryPoints && { hasEntryPoints: true }),
       ...placementFacts(row),
       ...(partition && partitionFacts(row, partition, model, store, runsIn)),
       ...(row.failure && isHalfOfSites(row.failure) && { lostOneOfTwoSites: true }),

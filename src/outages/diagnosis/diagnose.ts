@@ -241,7 +241,7 @@ function fieldOfCause(cause: CauseRow): BlamedField | undefined {
 
 function settingOf({ kind, effect, facts }: CauseRow): Setting | undefined {
   const { setting } = causeKind(kind);
-  if (facts?.partition && facts.canStayLocal !== true) return undefined;
+  if (facts?.hasEntryPoints || (facts?.partition && facts.canStayLocal !== true)) return undefined;
   if (setting !== "node-monitor-grace-period") return setting;
   // The survivors are overloaded however soon the loss is noticed.
   if (effect === "overload") return "spec.replicas";

@@ -106,6 +106,19 @@ describe("a health check that requests a Service", () => {
     ]);
   });
 
+  it("empties a centre within one TTL, even if the record changes again in that time", () => {
+    // The users of a are sent to far by 2m 34s, and to b once that passes a check after 2m 42s.
+    const cut = (centre: string, rest: string) =>
+      `{ name: cut-${centre}, kind: linkDown, scope: { between: [${centre}, far] }, at: 2m, ${rest} }`;
+    const { entriesAt } = started({
+      dns: "check: { service: web, successes: 1 }",
+      objects: [...LOCAL_WEB, ...db("far")],
+      failures: `${cut("a", "for: 5m")}, ${cut("b", "for: 42s")}`,
+    });
+    const usersOfA = (minutes: number) => entriesAt(minutes).split(" ")[0];
+    expect([2.65, 3.2, 3.6, 4.3].map(usersOfA)).toEqual(["a+far", "a+b+far", "b+far", "b"]);
+  });
+
   it.each([
     ["20%", "a b far"],
     ["90%", "a a far"],
@@ -189,6 +202,17 @@ describe("a DNS name whose centres are all unhealthy", () => {
     expect(second?.worst.durationUs).toBeLessThan(91 * SECOND);
   });
 
+  it("is not blamed for cached answers while it names a fallback that works", () => {
+    const parts = {
+      objects: [...LOCAL_WEB, ...db("a")],
+      calls: "{ from: deployment/default/web, to: db, fraction: 90% }",
+      failures: "{ kind: power, scope: { centre: a }, at: 2m }",
+    };
+    const isBlamed = (rule: string) =>
+      resultOf({ ...parts, dns: `${DEEP}, ${rule}` }).causes?.some(({ kind }) => kind === "noHealthyCentre");
+    expect(["", "whenAllUnhealthy: { fallback: far }"].map(isBlamed)).toEqual([true, false]);
+  });
+
   it("blames what the surviving centres lack, and not the centre to which it fails open", () => {
     const failures = "{ kind: power, scope: { centre: a }, at: 2m }";
     const { causes = [] } = resultOf({ dns: DEEP, failures });
@@ -204,6 +228,15 @@ describe("an active-passive DNS name", () => {
   it("sends all users to the preferred site, and to the nearest centre in it", () => {
     const { entriesAt } = started({ dns: `${DEEP}, prefer: [city]`, objects, failures: ISOLATE_B });
     expect([1, 4].map(entriesAt)).toEqual(["a b a", "a a a"]);
+  });
+
+  it("is the only setting that the advice names for users who enter at a lost centre", () => {
+    const failures = "{ kind: power, scope: { centre: a }, at: 2m }";
+    expect(rankCauses([resultOf({ dns: "prefer: [a]", objects, failures })])[0]).toMatchObject({
+      kind: "entryFailover",
+      setting: "",
+      remedy: expect.stringContaining("(check and ttl in network.entryPoints)"),
+    });
   });
 
   it("follows a shift of the traffic at once", () => {
