@@ -70,6 +70,56 @@ describe("the summary of one policy", () => {
     });
   });
 
+  it("starts with what was tested, and names the failures of the other objectives once", () => {
+    const others = { ...RTO, under: ["anyNode", "anyLink"] } as const;
+    const input = inputOf(
+      [runOf(0, [{ name: "cart", seconds: 60 }])],
+      [others, { ...others, atMost: 9 }, RTO],
+    );
+    const { verdict, opening } = summaryOf(input);
+    expect([verdict.status, ...opening.sentences]).toEqual([
+      "warn",
+      "The RTO of shop/cart is 1m, within the objective of 4m.",
+      "The objectives for any node or any link were not tested, because no such failure occurred.",
+    ]);
+    expect(
+      screenOf(input)
+        .join(" ")
+        .match(/not tested/g),
+    ).toHaveLength(1);
+    const alone = summaryOf(inputOf([runOf(0, [{ name: "cart", seconds: 60 }])], [others]));
+    expect(alone.verdict.headline).toContain("shop/cart failed for 1m");
+  });
+
+  it("keeps a store's RPO in a table that has no room for all Services", () => {
+    const outages = Array.from({ length: 14 }, (_, index) => ({ name: `web-${index}`, seconds: 300 }));
+    const run = runOf(0, outages);
+    const screen = screenOf(inputOf([{ ...run, metrics: [...run.metrics, ...LOST_WRITES] }], [RTO]));
+    expect(screen).toContainEqual(expect.stringContaining("more Services"));
+    expect(screen).toContainEqual(expect.stringMatching(/^shop\/db .* 2s /));
+  });
+
+  it.each([
+    [100, false, true],
+    [1, false, false],
+    [100, true, false],
+  ])("explains a wait for a healthy centre if it matters (%d requests, lasting: %s)", (failed, isLasting, isStated) => {
+    const period = { of: "service/shop/cart", fromUs: MINUTE, untilUs: 106 * SECOND, ongoing: false };
+    const causes = [
+      { ...period, kind: "entryFailover", object: "centre/a", effect: "direct", failedRequests: 900 },
+      {
+        ...period,
+        kind: "noHealthyCentre",
+        object: "entryPoint/gslb",
+        effect: "direct",
+        failedRequests: failed,
+      },
+    ] as const;
+    const input = inputOf([runOf(0, [{ name: "cart", seconds: 140, isLasting }], { causes })], [RTO]);
+    const remark = /failed the health check of gslb, .* for 46s\. To shorten that, lower check\.successes/;
+    expect(remark.test(screenOf(input).join(" ").replace(/ +/g, " "))).toBe(isStated);
+  });
+
   it("passes only objectives that the user chose", () => {
     const loose = [{ ...RTO, atMost: 600 }];
     const assumptions = [

@@ -39,6 +39,8 @@ export interface RecoveryData {
   readonly scope: string;
   /** The expected availability over a year and what it leaves out, or "". */
   readonly yearly: string;
+  /** What the table has no column for, such as slower writes. */
+  readonly remarks: readonly string[];
   /** Sentences that explain the cells. */
   readonly notes: readonly string[];
 }
@@ -65,7 +67,7 @@ const FAILURES_SHOWN = 10;
 const POLICIES_SHOWN = 4;
 
 /** Returns null if nothing failed, or if the table would have no values. */
-export function recoveryOf(input: ReportInput): RecoveryData | null {
+export function recoveryOf(input: ReportInput, remarks: readonly string[] = []): RecoveryData | null {
   const tables = (input.recovery ?? []).filter(({ policy }) => input.policies.includes(policy));
   const outcomes = tables
     .flatMap(({ policy, failures }) => failures.map((outcome, rank) => ({ policy, outcome, rank })))
@@ -101,6 +103,7 @@ export function recoveryOf(input: ReportInput): RecoveryData | null {
     hidden: hiddenText(hidden, isComparison ? "row" : "failure"),
     scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
     yearly: yearlyText(tables),
+    remarks,
     notes: [
       ...(tables.length > 1 && outcomes.length > tables.length
         ? ["The worst failure of each policy comes first."]

@@ -5,7 +5,7 @@ import { countText } from "../../base/words.js";
 import { disasterCaveats } from "../disaster-text.js";
 import { measuredText, type ReportInput } from "../report-input.js";
 import type { Highlight } from "../summary/facts/fact.js";
-import { dividedAssumptions, proseOf, unstated } from "../summary/prose.js";
+import { dividedAssumptions, proseOf, tableRemarks, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
@@ -83,7 +83,10 @@ export interface RunReportInput {
 export function runReportOf(parts: RunReportInput): RunReport {
   const { input, summary, runs, warnings } = parts;
   const byFailure = resultsByFailure(input, summary);
-  const recovery = recoveryOf({ ...input, policies: [summary.policy] });
+  const recovery = recoveryOf(
+    { ...input, policies: [summary.policy] },
+    tableRemarks(summary).map(({ text }) => text),
+  );
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
   const { sentences, notes } = summary.opening;
   const caveats = unmodelledSentences(summary.unmodelled ?? []);

@@ -44,11 +44,8 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     short === undefined && metric
       ? metricPhrase(metric, worst.of)
       : metricTitle(short ?? objective.metric, worst.of);
-  if (worst.untested) return `An objective on the ${short ?? title} was ${untestedText(verdicts)}.`;
   if (worst.runs === 0)
     return `The objective on the ${title} ${met || worst.sharedWith ? "was" : "is missed:"} ${untestedText(verdicts)}.`;
-  const untested = verdicts.group.find((one) => one.untested);
-  if (met && untested) return objectiveSentence({ ...verdicts, worst: untested });
   const measured = `The ${title} is ${valueText(worst)}${whereText(verdicts)}`;
   const limit = preciseValueText(objective.atLeast ?? objective.atMost ?? 0, unit);
   if (met) {
@@ -60,6 +57,15 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     return `${nameText(worst.of)} does not recover by itself${whereText(verdicts)}; the RTO objective is ${limit}.`;
   const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";
   return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
+}
+
+/** Names the failures that objectives are limited to and that did not occur. Returns "" if there are none. */
+export function untestedSentence(verdicts: readonly EvaluatedObjective[], terms?: TopologyTerms): string {
+  const selectors = verdicts.flatMap(({ untested }) => untested ?? []);
+  const distinct = [...new Map(selectors.map((one) => [JSON.stringify(one), one])).values()];
+  return distinct.length === 0
+    ? ""
+    : `The objectives for ${selectorsText(distinct, terms)} were not tested, because no such failure occurred.`;
 }
 
 const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };

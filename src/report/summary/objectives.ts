@@ -33,12 +33,12 @@ export function objectiveResults(
     .sort((a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status));
 }
 
-/** Returns the objectives that a verdict can state: the missed ones first, and then those on the recovery. */
+/** Returns the tested objectives that a verdict can state: the missed ones first, and then those on the recovery. */
 export function statedObjectives(results: readonly ObjectiveResult[]): ObjectiveResult[] {
-  const rank = ({ status, metric }: ObjectiveResult): number =>
-    2 * WORST_FIRST.indexOf(status) + Number(metric !== "rto" && metric !== "rpo");
+  const rank = ({ status, metric, untested }: ObjectiveResult): number =>
+    2 * WORST_FIRST.indexOf(untested ? "pass" : status) + Number(metric !== "rto" && metric !== "rpo");
   return results
-    .filter(({ status }) => status !== "none")
+    .filter(({ status, untested }) => status !== "none" && untested !== "all")
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, STATED_MAX);
 }
@@ -146,6 +146,8 @@ function resultOf(
       bound,
       status: fails ? "fail" : isDoubtful ? "warn" : "pass",
       ...(isOpen && { isUndecided: true }),
+      ...(worst.untested && { untested: "all" }),
+      ...(untested && !fails && worst.missedRuns === 0 && worst.runs > 0 && { untested: "some" }),
       title,
       measured,
       outcome,

@@ -112,6 +112,14 @@ export function unstated({ incident, facts }: Summary): { incident: string; find
   };
 }
 
+/** Returns the remarks that follow the recovery table, because it has no column for them. */
+export function tableRemarks({ facts, opening }: Summary): { kind: RankedFact["kind"]; text: string }[] {
+  return facts
+    .filter(({ kind }) => kind === "rerouting" || kind === "allUnhealthy")
+    .map(({ kind, sentences }) => ({ kind, text: sentences.join(" ") }))
+    .filter(({ text }) => !opening.sentences.includes(text));
+}
+
 /** A summary as paragraphs and list items, for the pages. */
 export function proseOf(summary: Summary): { paragraphs: string[]; items: string[] } {
   const { verdict, baseline, policy } = summary;

@@ -6,6 +6,7 @@ import { failureCount } from "../failure-groups.js";
 import type { ComparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import type { RankedFact } from "./facts/table.js";
+import { untestedSentence } from "./objective-text.js";
 import { statedObjectives, uncoveredOutages, worstStatus } from "./objectives.js";
 import { verdictOf, withPolicy } from "./prose.js";
 import type { ObjectiveResult, ServiceRow, Status, Summary } from "./types.js";
@@ -14,6 +15,8 @@ import type { ObjectiveResult, ServiceRow, Status, Summary } from "./types.js";
 interface Statement {
   readonly text: string;
   readonly objective?: ObjectiveResult;
+  /** Set if it stands for all objectives that were not tested. */
+  readonly isAboutUntested?: boolean;
   /** Set if the recovery table says the same. */
   readonly isInTable?: boolean;
 }
@@ -38,6 +41,10 @@ export function scenarioVerdict(
     text: objective.sentence,
     objective,
   }));
+  const { objectives: verdicts = [], terms } = policies[0]?.input ?? {};
+  const untested = [untestedSentence(verdicts, terms)].flatMap((text) =>
+    text === "" ? [] : { text, isAboutUntested: true },
+  );
   const only = policies.length === 1 && facts.length > 0 ? policies[0] : undefined;
   const outcome = only ? factStatements(only) : sentences.map((text) => ({ text }));
   // A comparison leads with its choice.
@@ -46,9 +53,13 @@ export function scenarioVerdict(
   const wasDown = policies.length === 1 && facts[0]?.kind === "alreadyDown";
   if (!wasDown && (isMissFirst || (hasFailures && (status === "pass" || measured === "warn")))) {
     const count = countStatements(only?.recovery?.failures ?? []);
-    const urgent = stated.filter(({ objective }, index) => index === 0 || objective?.status !== "pass");
+    const urgent = stated.filter(
+      ({ objective }, index) => index === 0 || (objective?.status !== "pass" && !objective?.untested),
+    );
     const first = status === "pass" ? [...count, ...urgent] : urgent.toSpliced(1, 0, ...count);
-    return verdictFrom(status, [...first, ...outcome, ...stated], objectives);
+    const all = [...first, ...outcome, ...stated];
+    // What was tested is the answer. What was not comes second if it is the reason for the label.
+    return verdictFrom(status, all.toSpliced(status === "warn" ? 1 : all.length, 0, ...untested), objectives);
   }
   const { lead, note } = warns
     ? reasonForWarning(policies, uncovered, choice === undefined)
@@ -56,7 +67,7 @@ export function scenarioVerdict(
   // In a comparison, the second sentence can be about the policy that the note concerns.
   const place = Math.min(policies.length, 2);
   const reasons = (texts: readonly string[]): Statement[] => texts.map((text) => ({ text }));
-  const all = [...reasons(lead), ...outcome.toSpliced(place, 0, ...reasons(note)), ...stated];
+  const all = [...reasons(lead), ...outcome.toSpliced(place, 0, ...reasons(note)), ...untested, ...stated];
   // The table of several failures shows only "warning" where an objective is met, too.
   const met = measured === "pass" && only?.underFailures ? ["No objective is missed."] : [];
   return verdictFrom(
@@ -80,7 +91,11 @@ function verdictFrom(
     verdict: verdictOf(status, textsOf(all)),
     opening: { sentences: textsOf(first), notes: textsOf(notes) },
     objectives: objectives.map((one) =>
-      first.some(({ objective }) => objective === one) ? { ...one, isStated: true } : one,
+      first.some(
+        ({ objective, isAboutUntested }) => objective === one || (isAboutUntested && one.untested === "all"),
+      )
+        ? { ...one, isStated: true }
+        : one,
     ),
   };
 }

@@ -169,6 +169,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly sentence: string;
   /** Set if it fails without being shown to be missed, because the runs were too short or had other failures too. */
   readonly isUndecided?: true;
+  /** Set if all or some of the failures that it is limited to did not occur, and nothing else casts doubt on it. */
+  readonly untested?: "all" | "some";
   /** Set if `sentence` opens the verdict. */
   readonly isStated?: true;
   /** The objective and its result, as a sentence. */

@@ -110,10 +110,18 @@ export function recoverySection(
     return whole(0, [...lines, ...styledLines(paragraphLines(scope, width), "dim")]);
   }
   const columns = [...measured([FAILING, RTO, OWN_RPO], entries), ...troubleColumns(failures), ...result];
+  const ranked = withStoreEarly(first.rows);
   return growing(SERVICE_RANKS, entries.length, false, (count) => {
-    const hidden = hiddenText(first.rows.slice(count), "Service");
-    return fittedTable(title, columns, entries.slice(0, count), [hidden, ...scope], width);
+    const hidden = ranked.slice(count);
+    const shown = entries.filter(({ row }) => !hidden.includes(row));
+    return fittedTable(title, columns, shown, [hiddenText(hidden, "Service"), ...scope], width);
   });
+}
+
+/** The RPO is half of the answer, so the worst store that is no cache gets room before a second Service. */
+function withStoreEarly(rows: readonly RecoveryRow[]): RecoveryRow[] {
+  const stores = rows.filter(({ rpo, isCache }) => rpo !== null && !isCache);
+  return [...new Set([...rows.slice(0, 1), ...stores.slice(0, 1), ...rows])];
 }
 
 /** The shortest form has the worst group of every kind of failure. */
@@ -169,7 +177,9 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
       title: `RPO of ${name}`,
       cell: ({ outcome }) =>
         rpoCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }),
-      ...(isMinor && objective === undefined ? { dispensable: Infinity } : index > 0 && { dispensable: 1 + index / stores.length }),
+      ...(isMinor && objective === undefined
+        ? { dispensable: Infinity }
+        : index > 0 && { dispensable: 1 + index / stores.length }),
       note: `Worst RPO of ${isCache ? "the cache " : ""}${name}: ${rpoCell(largest)}.`,
     };
   });

@@ -23,6 +23,7 @@ import {
   STATUS_LABELS,
   settingText,
   statedSentences,
+  tableRemarks,
   underText,
   unstated,
   verdictOf,
@@ -114,10 +115,12 @@ export function summaryParagraphs(
     ({ isFinding, isStated, warns }) =>
       isFinding && !isStated && (!(isBrief || isTold) || (warns && verdict.status === "warn")),
   );
-  // The table has no column for slower writes, which are all that a rerouted link leaves behind.
-  const detour = summary.facts
-    .flatMap((fact) => (fact.kind === "rerouting" ? fact.sentences : []))
-    .filter((text) => !sentences.includes(text) && !notes.includes(text));
+  // The remarks get room before further rows of the table, but advice must not displace the fix for a missed objective.
+  const remarks = (showAll ? [] : tableRemarks(summary))
+    .filter(({ text }) => !notes.includes(text))
+    .map(({ kind, text }) =>
+      whole(kind === "allUnhealthy" && verdict.status === "fail" ? 1.5 : 0.5, prose([text])),
+    );
   // A note can be the reason for a WARN. Otherwise the causes of several failures matter more.
   const areNotesLast = isTold || (isBrief && verdict.status !== "warn");
   const noted = showAll
@@ -129,7 +132,7 @@ export function summaryParagraphs(
     [ranking],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
-    [whole(1, showAll ? [] : prose(detour))],
+    remarks,
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
     ...courseParagraphs(table?.failures ?? [], line, showAll),
     [areNotesLast ? [] : noted],

@@ -5,6 +5,7 @@ import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditio
 import { dataFacts } from "./data.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
 import { alreadyDownFacts, manualActionFacts } from "./failures.js";
+import { allUnhealthyFacts } from "./health-checks.js";
 import { isolationFacts } from "./isolation.js";
 import { interruptedJobFacts, jobFacts } from "./jobs.js";
 import {
@@ -32,6 +33,7 @@ const FACT_KINDS = {
   missedTarget: underEachFailure(missedTargetFacts),
   data: underEachFailure(dataFacts),
   rerouting: reroutingFacts,
+  allUnhealthy: allUnhealthyFacts,
   jobs: underEachFailure(jobFacts),
   furtherMetric: furtherMetricFacts,
   nines: underEachFailure(ninesFacts),

@@ -63,7 +63,7 @@ export function Opening({
 }
 
 export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {
-  const { columns, failures, shown, hidden, scope, yearly, notes } = data;
+  const { columns, failures, shown, hidden, scope, yearly, remarks, notes } = data;
   const [showsAll, setShowsAll] = useState(false);
   const toggle = (shown.length < failures.length || failures.some(({ services }) => services.length > 0)) && (
     <button type="button" class="recovery-link no-print" onClick={() => setShowsAll(!showsAll)}>
@@ -104,6 +104,11 @@ export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: R
         {!showsAll && <b>{hidden} </b>}
         {notes.join(" ")}
       </p>
+      {remarks.map((text) => (
+        <p key={text} class="recovery-notes">
+          <Prose text={text} />
+        </p>
+      ))}
       {yearly && (
         <p class="recovery-year">
           <Prose text={yearly} />
