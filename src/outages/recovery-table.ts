@@ -289,10 +289,12 @@ function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
             .map(({ value, censored = false, replication }) => ({ value, censored, replication })),
         );
       const [singleCopy, strandedWrites] = [worstOf("singleCopy"), worstOf("writesStranded")];
+      const bounded = (loss: Measured | null): Measured | null =>
+        loss && strandedWrites?.value ? { ...loss, isUpperBound: true } : loss;
       return {
         store,
-        rpo: worstOf("rpo"),
-        lostWrites: worstOf("writesLost"),
+        rpo: bounded(worstOf("rpo")),
+        lostWrites: bounded(worstOf("writesLost")),
         ...(singleCopy !== null && singleCopy.value > 0 && { singleCopy }),
         ...(strandedWrites !== null && strandedWrites.value > 0 && { strandedWrites }),
       };

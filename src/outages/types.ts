@@ -11,6 +11,8 @@ export interface Measured {
   /** True if the run ended first, so that `value` is a lower bound. For lost data, no copy was left. */
   readonly censored: boolean;
   readonly replication: number;
+  /** Set for a loss that includes stranded writes, which are counted at the full rate. */
+  readonly isUpperBound?: true;
 }
 
 /**

@@ -185,8 +185,11 @@ function textOf(group: ConditionGroup): string {
     case "dataLost":
       return dataLostText(row, amounts);
     case "twoWriters": {
-      const lost = Math.max(...amounts) > 0 ? rangeText(amounts.map(Math.round), "write") : "writes";
-      return `${subjectText(of)} had two writers ${whenWithStart}: its old members in ${detail} were not fenced, and accepted ${lost} that the new primary does not have`;
+      const lost =
+        Math.max(...amounts) > 0
+          ? `up to ${rangeText([Math.round(Math.max(...amounts))], "write")}`
+          : "writes";
+      return `${subjectText(of)} had two writers ${whenWithStart}: its old members in ${detail} were not fenced, and could accept ${lost} that the new primary does not have`;
     }
     case "catchingUp":
       return row.cause === null

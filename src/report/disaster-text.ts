@@ -96,7 +96,7 @@ export function copySentences({ stores }: FailureOutcome): string[] {
     ...kept.flatMap(({ store, strandedWrites }) =>
       strandedWrites === undefined
         ? []
-        : `${amountText(Math.round(strandedWrites.value), "writes")} writes to ${nameText(store)} are stranded on an old primary that was not fenced.`,
+        : `Up to ${amountText(Math.round(strandedWrites.value), "writes")} writes to ${nameText(store)} are stranded on an old primary that was not fenced, if all clients keep writing to it. The RPO includes them.`,
     ),
     ...(ended.length === 0 ? [] : [`Without a second copy: ${ended.join(", ")}.`]),
     ...(lasting.length === 0 ? [] : [`${listText(lasting)} still had no second copy when the run ended.`]),

@@ -75,12 +75,13 @@ export function storeNames(stores: readonly StoreOutcome[]): Map<string, string>
 
 export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): string {
   if (rpo === null) return store === null ? NOT_MEASURED : "not tested";
-  return rpo.censored ? "no copy" : amountText(rpo.value, "s");
+  return rpo.censored ? "no copy" : `${rpo.isUpperBound ? "up to " : ""}${amountText(rpo.value, "s")}`;
 }
 
 export function lostWritesCell({ lostWrites }: Pick<RecoveryRow, "lostWrites">): string {
   if (lostWrites === null) return NOT_MEASURED;
-  return lostWrites.censored ? "all" : amountText(Math.round(lostWrites.value), "writes");
+  const { value, censored, isUpperBound } = lostWrites;
+  return censored ? "all" : `${isUpperBound ? "up to " : ""}${amountText(Math.round(value), "writes")}`;
 }
 
 export function quorumCell({ noQuorum }: FailureOutcome): string {

@@ -18,6 +18,8 @@ interface Transfer {
   /** 0 while the transfer is paused. */
   bytesPerUs: number;
   endsUs: Micros;
+  /** Whether the writes took all of its last rate. Unlike {@link Transfers.isOutrun}, other transfers can cause that. */
+  losesGround?: boolean;
 }
 
 export class Transfers {
@@ -106,6 +108,7 @@ export class Transfers {
     for (const [member, transfer] of this.#transfers) {
       const share = shares[served.indexOf(member)] ?? 0;
       transfer.bytesPerUs = Math.min(share, this.#recovery.copyBytesPerSecond ?? Infinity) / SECOND;
+      if (transfer.bytesPerUs > 0) transfer.losesGround = transfer.bytesPerUs <= this.#writtenBytesPerUs;
       const gainPerUs = transfer.bytesPerUs - (this.#log.isWritable ? this.#writtenBytesPerUs : 0);
       const positionUs = member.positionUs === NO_DATA ? transfer.basePositionUs : member.positionUs;
       const gapBytes = transfer.baseBytes + this.#backlogBytes(positionUs);
@@ -120,7 +123,7 @@ export class Transfers {
     const behind = this.#members.running.filter((one) => this.#transfers.has(one));
     for (const { id, name: detail } of model.topology.centres) {
       const there = behind.filter((one) => this.#members.homeOf(one) === id);
-      const isOutrun = there.some((one) => this.#losesGround(one));
+      const isOutrun = there.some((one) => this.#transfers.get(one)?.losesGround);
       const fact = { of: this.#name, condition: "catchingUp", unit: "members", detail } as const;
       const cause = isOutrun ? "writesOutrunLink" : null;
       const key = `catching-up/${this.#name}/${id}`;
@@ -148,12 +151,6 @@ export class Transfers {
       if (hasBacklog || this.isOutrun(leader, replica))
         this.#transfers.set(replica, { basePositionUs: NO_DATA, baseBytes: 0, ...paused });
     }
-  }
-
-  /** Unlike {@link isOutrun}, this can also be due to the other transfers on its path. */
-  #losesGround(member: Member): boolean {
-    const { bytesPerUs = 0 } = this.#transfers.get(member) ?? {};
-    return bytesPerUs > 0 && bytesPerUs <= this.#writtenBytesPerUs;
   }
 
   #complete(member: Member): void {

@@ -102,10 +102,14 @@ function restoredEtcd(step: Step, { stages, causes, conditions }: OutageEvidence
  * An automatic failover needs no help. A step that directly follows another can remove an obstacle before it shows, as
  * when replication is relaxed at the moment of a promotion.
  */
-function restoredStore(step: Step, { conditions }: OutageEvidence): boolean {
+function restoredStore(step: Step, { conditions, causes }: OutageEvidence): boolean {
   const change = interventionOf(step, conditions);
   if (change === undefined) return false;
   const atUs = step.kind === "rebuildReplica" ? (change.untilUs ?? Infinity) : change.fromUs;
+  // A primary that is only cut off from its clients has no outage of its own.
+  const reconnects = ({ kind, object, fromUs, untilUs }: CauseRow): boolean =>
+    kind === "partition" && object === change.of && fromUs < atUs && follows(untilUs, step, REACTION_US);
+  if (step.kind !== "rebuildReplica" && causes.some(reconnects)) return true;
   return conditions.some(
     ({ of, condition, cause, fromUs, untilUs }) =>
       of === change.of &&

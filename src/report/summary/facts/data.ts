@@ -68,14 +68,21 @@ function lossReason(
   const rival = rows.find(({ condition }) => condition === "twoWriters");
   if (rival !== undefined)
     return [
-      `The old members of ${name} in ${rival.detail} kept accepting writes.`,
-      "Fence them before the promotion.",
+      `The old members of ${name} in ${rival.detail} could still accept writes.`,
+      rows.some(({ condition, fromUs }) => condition === "intervention" && fromUs <= rival.fromUs)
+        ? "Fence them before the promotion."
+        : "Make a primary that is cut off refuse writes, by synchronous replication or a setting such as Redis's min-replicas-to-write.",
     ];
   const row = rows.find(({ condition }) => condition === "dataLost");
   if (row?.cause === "sinceBackup")
     return [
       `They were newer than the last backup of ${name}.`,
       "Back up more often, or keep a replica that survives.",
+    ];
+  if (rows.some(({ cause, detail }) => cause === "writesOutrunLink" && detail === row?.detail))
+    return [
+      `The copy of ${name} in ${row?.detail} kept falling behind, because the writes need more bandwidth than its path has.`,
+      "Add bandwidth, or write less.",
     ];
   const copy =
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
@@ -94,21 +101,29 @@ function lossClauses(results: PolicyResults, of: string): string[] {
     .filter((rpo) => hasLostData({ rpo, lostWrites: writes.get(rpo.replication) ?? null }));
   const destroyed = values.filter(({ censored }) => censored);
   const behind = values.filter(({ censored }) => !censored);
+  const isUpperBound = results.values({ metric: "writesStranded", of }).some(({ value }) => value > 0);
+  const bound = isUpperBound ? ", if clients keep writing to its old primary" : "";
   const name = nameText(of);
   const recovery = parseSubject(of).kind === "etcd" ? "Recovering etcd from a copy" : `A failover of ${name}`;
   return [
     ...(destroyed.length > 0 ? [`No copy of ${name} was left${results.inRuns(destroyed.length)}`] : []),
     ...(behind.length > 0
-      ? [`${recovery} loses ${lossText(behind, writes)}${results.inRuns(behind.length)}`]
+      ? [
+          `${recovery} loses ${lossText(behind, writes, isUpperBound)}${results.inRuns(behind.length)}${bound}`,
+        ]
       : []),
   ];
 }
 
 /** For example `5s of writes (400)`. */
-function lossText(values: readonly RunValue[], writes: ReadonlyMap<number, RunValue>): string {
+function lossText(
+  values: readonly RunValue[],
+  writes: ReadonlyMap<number, RunValue>,
+  isUpperBound: boolean,
+): string {
   const worst = values.reduce((a, b) => (b.value > a.value ? b : a));
   const time = amountText(worst.value, "s");
-  const upTo = values.every(({ value }) => amountText(value, "s") === time) ? "" : "up to ";
+  const upTo = !isUpperBound && values.every(({ value }) => amountText(value, "s") === time) ? "" : "up to ";
   const count = writes.get(worst.replication)?.value;
   return `${upTo}${time} of acknowledged writes${count === undefined ? "" : ` (${amountText(Math.round(count), "writes")})`}`;
 }

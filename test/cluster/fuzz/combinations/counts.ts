@@ -248,7 +248,7 @@ const CLAIMS: readonly Claim[] = [
       ) === true,
   ],
   [
-    /accepted ([\d,]+) writes? that the new primary/,
+    /accept up to ([\d,]+) writes? that the new primary/,
     ([count = 0], _, { run }) =>
       run.metrics.some(({ metric, value }) => metric === "writesStranded" && Math.round(value) >= count),
   ],
