@@ -62,6 +62,7 @@ import { Latency } from "./traffic/latency.js";
 import { Proxies } from "./traffic/proxies.js";
 import { Traffic } from "./traffic/traffic.js";
 import { AttachDetachController } from "./volumes/attach-detach.js";
+import { ClaimDeletions } from "./volumes/claim-deletions.js";
 import { Arrivals } from "./workload-changes/arrivals.js";
 import { Rollouts } from "./workload-changes/rollouts.js";
 
@@ -207,6 +208,11 @@ export class Cluster extends ClusterBase {
       groups: this.nodeGroups,
       instances: this.instances,
       applications: this.applications,
+      claims: new ClaimDeletions(this.core, {
+        table: this.scheduler.volumes,
+        attachments: this.volumes,
+        onDeleted: (pod) => this.applications?.volumeDeleted(pod),
+      }),
       monitoring: new Monitoring(this.core, this.traffic),
       etcdctl: new Etcdctl(this.core, this.kubectl, this.etcd, (loss) => this.components.etcdRestored(loss)),
       reconfigure: (settings) => this.components.reconfigure(settings),

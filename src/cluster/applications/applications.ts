@@ -113,6 +113,10 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     this.#wake(entry, this.#core.sim.now);
   }
 
+  volumeDeleted(pod: PodRecord): void {
+    this.#memberships.get(pod.workload)?.entry.application.members.volumeDeleted(pod);
+  }
+
   /** Without `service`, returns whether the pod is part of its working application. */
   isServing(pod: PodRecord, service?: number): boolean {
     if (!this.#kubelets.isServing(pod)) return false;

@@ -93,7 +93,7 @@ export class DataSteps {
         return;
       } else {
         pending.blockedUs ??= now;
-        const lacksPod = progress === "noReplica" || progress === "lingering";
+        const lacksPod = ["noReplica", "nowhereToRestore", "lingering"].includes(progress);
         pending.wakesUs =
           pending.blockedUs + (lacksPod && this.#awaitsPod(pending.step) ? POD_WAIT_US : RETRY_US);
         if (now >= pending.wakesUs) this.#end(pending, progress === "lingering" ? undefined : progress);
@@ -198,7 +198,7 @@ export class DataSteps {
     const target = started.find((one) => replication.reachesBackup(one));
     if (target === undefined) {
       pending.restoredUs = undefined;
-      return started.length === 0 ? "noReplica" : "backupUnreachable";
+      return started.length === 0 ? "nowhereToRestore" : "backupUnreachable";
     }
     const primary = this.#primary();
     if (primary !== undefined && members.reaches(primary, target)) return "primaryServes";

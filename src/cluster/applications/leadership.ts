@@ -152,7 +152,7 @@ export class Leadership {
     if (candidate !== leader && this.#model.election !== "none") {
       this.#depose(candidate);
       const isConnected = candidate.syncedUs === this.#replication.log.lastWriteUs;
-      this.#replication.promote(candidate, this.#isHandover && isConnected);
+      this.#replication.promote(candidate, this.#isHandover && isConnected, this.#model.rewindsAfterFailover);
     }
     this.#install(candidate);
   }

@@ -49,6 +49,8 @@ export class Members {
   readonly #hasQuorumIn = new Map<number, boolean>();
   /** How many voters a forced quorum has left out, including those without a pod. */
   #outvotedCount = 0;
+  /** The members whose volumes have been deleted, each with the pod that may still use its own. */
+  readonly #losingVolume = new Map<Member, PodRecord>();
 
   constructor(core: ClusterCore, model: ApplicationModel, isRunning: (pod: PodRecord) => boolean) {
     this.#core = core;
@@ -93,7 +95,19 @@ export class Members {
     return member?.pod === pod ? member : undefined;
   }
 
+  volumeDeleted(pod: PodRecord): void {
+    const member = this.of(pod);
+    if (member !== undefined) this.#losingVolume.set(member, pod);
+  }
+
   refresh(): void {
+    for (const [member, pod] of this.#losingVolume) {
+      if (member.pod === pod && this.#isRunning(pod)) continue;
+      this.#losingVolume.delete(member);
+      if (member.holdsData) discardData(member);
+      member.node = -1;
+      member.standing = "active";
+    }
     for (const [name, { pod }] of this.#byName) {
       if (pod.removed && pod.owner.kind === "ReplicaSet" && !this.#isRunning(pod)) this.#byName.delete(name);
     }
@@ -158,9 +172,7 @@ export class Members {
     member.node = pod.node;
     if (node < 0 || !holdsData || this.#model.recovery === undefined) return;
     if (pod.template.spec.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate)) return;
-    member.positionUs = NO_DATA;
-    member.needsRebuild = true;
-    member.syncedUs = -1;
+    discardData(member);
     if (member.standing === "detached" || this.homeOf(member) !== home) member.standing = "active";
   }
 
@@ -252,4 +264,10 @@ export class Members {
     const { network } = this.#core;
     return meanDelayUs(network.route(from, to)) + meanDelayUs(network.route(to, from));
   }
+}
+
+function discardData(member: Member): void {
+  member.positionUs = NO_DATA;
+  member.needsRebuild = true;
+  member.syncedUs = -1;
 }

@@ -141,17 +141,20 @@ export class Replication {
     return own >= 0 && centres.some((centre) => this.#core.network.connected(own, centre));
   }
 
-  /** Records the loss from promoting a member. A leader that hands over sends its last writes first. */
-  promote(member: Member, isHandover: boolean): void {
+  /**
+   * Records the loss from promoting a member. A leader that hands over sends its last writes first. `rewinds` applies
+   * unless the scenario says whether diverged members do.
+   */
+  promote(member: Member, isHandover: boolean, rewinds = false): void {
     if (isHandover) member.positionUs = this.log.headUs;
-    this.#continueFrom(member, this.#lossAt(member));
+    this.#continueFrom(member, this.#lossAt(member), rewinds);
   }
 
   /** Replaces the member's data by the backup, from which the log then continues. */
   restoreBackup(member: Member): void {
     const loss = this.#backupLoss();
     member.positionUs = this.#backup.positionUs;
-    this.#continueFrom(member, loss);
+    this.#continueFrom(member, loss, false);
     for (const other of this.#members.all) if (other !== member && other.holdsData) other.needsRebuild = true;
   }
 
@@ -227,7 +230,7 @@ export class Replication {
     return this.#resumesUs <= now && !(givesUpStandby && !this.#members.reachesApi(leader.pod));
   }
 
-  #continueFrom(member: Member, loss: DataLoss): void {
+  #continueFrom(member: Member, loss: DataLoss, rewinds: boolean): void {
     const { recovery } = this.#model;
     this.#confirmedCount = 1;
     member.needsRebuild = false;
@@ -235,7 +238,8 @@ export class Replication {
     this.#losses.push(loss);
     this.#backup.positionUs = Math.min(this.#backup.positionUs, member.positionUs);
     for (const diverged of this.log.truncate(member.positionUs, this.#members.all))
-      diverged.needsRebuild ||= diverged.holdsData && recovery !== undefined && recovery.rewinds !== true;
+      diverged.needsRebuild ||=
+        diverged.holdsData && recovery !== undefined && !(recovery.rewinds ?? rewinds);
     this.transfers.logTruncated();
   }
 
@@ -269,6 +273,9 @@ export class Replication {
   }
 
   #lossAt(member: Member | undefined): DataLoss {
+    // Where writes wait for every member, as in Galera, one that received the last write has them all.
+    if (this.#model.removal !== undefined && member?.syncedUs === this.log.lastWriteUs && this.log.hasWrites)
+      this.log.bringUpToDate(member, 0);
     return {
       atUs: this.log.lastWriteUs,
       untilUs: null,

@@ -18,6 +18,7 @@ import type { ActorModel, ActorStep, AwaitedState } from "../model/manual-action
 import type { Instances } from "../nodes/instances.js";
 import type { PodRecord } from "../store/records.js";
 import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
+import type { ClaimDeletions } from "../volumes/claim-deletions.js";
 import type { Etcdctl } from "./etcdctl.js";
 import type { Kubectl } from "./kubectl.js";
 import type { Monitoring } from "./monitoring.js";
@@ -46,6 +47,7 @@ export interface ActorTools {
   readonly groups: NodeGroups | undefined;
   readonly instances: Pick<Instances, "deliver" | "exists">;
   readonly monitoring: Monitoring;
+  readonly claims: ClaimDeletions;
   readonly applications: Pick<Applications, "run"> | undefined;
   /** Writes the control-plane components' configuration files and asks their processes to exit. */
   readonly reconfigure: (settings: Extract<ActorStep, { kind: "reconfigure" }>) => void;
@@ -231,7 +233,10 @@ export class Actors {
       case "deletePods":
         inParallel(
           this.#podsOf(step.of, triggering),
-          (pod, done) => kubectl.deletePod(pod, step.force, done),
+          (pod, done) => {
+            if (step.claims) this.#tools.claims.deleteWith(pod);
+            kubectl.deletePod(pod, step.force, done);
+          },
           next,
         );
         return;

@@ -33,7 +33,8 @@ export function stepText(step: ActorStep, { topology, controlPlane }: Model): st
     case "addNodes":
       return `add ${countText(step.added.length, "node")} in ${locationText([step.centre], topology)}`;
     case "deletePods":
-      return step.of === undefined ? "delete the affected pods" : `delete the pods of ${nameText(step.of)}`;
+      if (step.of === undefined) return "delete the affected pods";
+      return `delete the pods ${step.claims ? "and claims " : ""}of ${nameText(step.of)}`;
     case "scale":
       return `scale ${workloadText(step)} to ${step.replicas}`;
     case "rolloutUndo":

@@ -26,7 +26,12 @@ type Action =
    * `of` names a workload as kind/namespace/name, or one pod as pod/namespace/name. If it is undefined, the
    * step deletes the pods that triggered the actor, or the pods on the nodes that triggered it.
    */
-  | { readonly kind: "deletePods"; readonly of: string | undefined; readonly force: boolean }
+  | {
+      readonly kind: "deletePods";
+      readonly of: string | undefined;
+      readonly force: boolean;
+      readonly claims?: true;
+    }
   | {
       readonly kind: "scale";
       readonly workload: ScalableWorkload["kind"];

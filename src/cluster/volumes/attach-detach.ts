@@ -151,6 +151,16 @@ export class AttachDetachController implements Controller {
     }
   }
 
+  /** The claim has been deleted. A new one of the same name has another volume, which is attached nowhere. */
+  forget(claim: string): void {
+    const volume = this.#byClaim.get(claim);
+    if (volume === undefined) return;
+    this.#core.observer.condition(`volume/${claim}`, undefined);
+    this.#setNode(volume, -1);
+    volume.pods.clear();
+    volume.mounted.clear();
+  }
+
   /** Registers a listener that is called for each pod when one of its volumes has been attached. */
   onAttached(listener: (pod: PodRecord) => void): void {
     this.#listeners.push(listener);

@@ -93,6 +93,7 @@ export function compileApplications(
       replication: replicationOf(shards ? { serves: "primary" } : settings, derived),
       reportsData: serves === "primary" || shards !== undefined,
       ...(profile?.asyncOnly === true && { isAsyncOnly: true }),
+      ...(profile?.rewinds === true && { rewindsAfterFailover: true }),
       ...(settings.cache === true && { isCache: true }),
       services: services.get(application) ?? [],
     };

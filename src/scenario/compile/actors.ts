@@ -16,6 +16,7 @@ import type { Problems } from "../../kube/read/problems.js";
 import {
   isScalable,
   managedBy,
+  podSpecOf,
   subjectOf,
   type WorkloadController,
 } from "../../kube/rules/workload-kinds.js";
@@ -185,8 +186,10 @@ function stepOf(
     case "restoreTrafficTo":
       return { kind: key, centres: centresOf(step[key] ?? "", cluster, placeBelow(place, key), problems) };
     case "deletePods": {
-      const { of, force = false } = step.deletePods ?? {};
-      return { kind: "deletePods", of: of === undefined ? undefined : fullReference(of), force };
+      const { of, force = false, claims } = step.deletePods ?? {};
+      if (claims) checkClaims(of, cluster.loaded, placeBelow(place, key), problems);
+      const pods = of === undefined ? undefined : fullReference(of);
+      return { kind: "deletePods", of: pods, force, ...(claims && { claims }) };
     }
     case "scale": {
       const { of, replicas } = step.scale ?? { of: "", replicas: 0 };
@@ -239,6 +242,24 @@ function stepOf(
       return { kind: key, nodes: groups.flatMap(({ targets }) => targets) };
     }
   }
+}
+
+/** Only a StatefulSet creates its claims again. */
+function checkClaims(
+  of: string | undefined,
+  { objects, complete }: ScenarioObjects,
+  place: Place,
+  problems: Problems,
+): void {
+  const owner = fullReference(of ?? "").replace(/^pod(\/.*)-\d+$/, "statefulset$1");
+  const hasTemplates = objects.some(
+    (one) =>
+      subjectOf(one) === owner &&
+      podSpecOf(one)?.volumes.some(({ volumeClaimTemplate }) => volumeClaimTemplate),
+  );
+  const message =
+    "expected a StatefulSet with volumeClaimTemplates or one of its pods, because claims is set";
+  if (!hasTemplates && complete) addProblem(place, ["of"], { message, value: of }, problems);
 }
 
 function awaitedStateOf(

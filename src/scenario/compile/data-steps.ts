@@ -126,7 +126,10 @@ function unmetNeed(
   if (shards !== undefined)
     return "an application without shards, because no step acts on those of Redis Cluster";
   const leaders = members.reduce((sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0), 0);
-  const lacksReplica = leaders < 2 ? "an application with a replica that can be promoted" : undefined;
+  const fixed = members.find(({ role }) => role === "replica");
+  const remedy = fixed ? `; give ${fixed.workload} the role nonVoting in a rule of spec.applications` : "";
+  const lacksReplica =
+    leaders < 2 ? `an application with a replica that can be promoted${remedy}` : undefined;
   switch (kind) {
     case "fence":
       return undefined;

@@ -93,13 +93,19 @@ function recoveryOf(
     addAssumption(at, [], `the writes of ${name} take no bandwidth, because it has no writeSize`, problems);
   if (size !== undefined && copyRate === undefined) {
     const text = `copying ${name} takes no time within a centre or over a link without a bandwidth, because it has no copyRate`;
-    (hasUnlimitedPath(owner, topology) ? addKeyAssumption : addAssumption)(at, [], text, problems);
+    // After a restore, the other members may all be in the same centre.
+    (backup !== undefined || hasUnlimitedPath(owner, topology) ? addKeyAssumption : addAssumption)(
+      at,
+      [],
+      text,
+      problems,
+    );
   }
   return {
     ...(size !== undefined && { sizeBytes: bytesOf(size) }),
     ...(writeSize !== undefined && { writeBytes: bytesOf(writeSize) }),
     ...(copyRate !== undefined && { copyBytesPerSecond: bytesPerSecondOf(copyRate) }),
-    ...(rewind === true && { rewinds: true }),
+    ...(rewind !== undefined && { rewinds: rewind }),
     ...(backup && {
       backup: {
         everyUs: durationUs(backup.every),

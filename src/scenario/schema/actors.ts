@@ -67,6 +67,11 @@ const actions = {
         "Whether to remove the Pod objects immediately (kubectl delete `--force --grace-period=0`).",
         false,
       ),
+      claims: optional(
+        flag,
+        "For a StatefulSet in `of`: whether to delete the claims of these pods too (kubectl delete pvc). Their replacements get empty volumes, and can therefore move to another zone.",
+        false,
+      ),
     })
     .describe("Deletes pods (kubectl delete pod).")
     .optional(),

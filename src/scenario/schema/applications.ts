@@ -178,6 +178,11 @@ const profileSpec = z.strictObject({
     "Whether the application has no synchronous replication, so that no advice or fix proposes it.",
     false,
   ),
+  rewinds: optional(
+    flag,
+    "Whether a former primary undoes the writes that an automatic failover has lost, instead of copying the whole store.",
+    false,
+  ),
   unchecked: optional(
     z.string().min(1),
     "Why `seatrial check` cannot pass the application's Services. Their trials still run.",

@@ -1,14 +1,16 @@
 /** Tests the steps on data, and the copying of data, in whole runs. Failures begin at 300s, and runs end at 1200s. */
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { Replication } from "../../../src/cluster/applications/replication.js";
 import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { uncountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
+import { Workspace } from "../../app/cli/harness.js";
+import { miscountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
 import { compiledOf } from "../scenarios.js";
 import {
   cityCutOff,
   cityLost,
   cut,
+  type Disaster,
   disaster,
   inZone,
   lost,
@@ -227,6 +229,60 @@ describe("a backup", () => {
   });
 });
 
+describe("a database whose only volume is in the lost zone", () => {
+  const storageClass = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: "disk" },
+    provisioner: "ebs.csi.aws.com",
+    volumeBindingMode: "WaitForFirstConsumer",
+  };
+  const claim = {
+    storageClassName: "disk",
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
+  const { spec, ...rest } = workload("db", ["a", "c"]);
+  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: claim }];
+  const objects = [
+    storageClass,
+    { ...rest, spec: { ...spec, replicas: 1, volumeClaimTemplates } },
+    service("db", { app: "db" }),
+  ];
+  const recover = (steps: object[], manifests: readonly object[] = objects) =>
+    disaster(
+      {
+        rule: { serves: "primary", election: "none" },
+        data: { backup: { every: "1m", in: "c", restore: "2m" } },
+        // The pod starts in a, because c has no power at first.
+        failures: [lost("c", { at: "0s", for: "1m" }), lost("a")],
+        runbooks: { "8m": steps },
+        more: { horizon: "30m" },
+      },
+      manifests,
+    );
+  const deletion = (claims: boolean) => ({ deletePods: { of: DB, force: true, claims } });
+
+  it("is restored in another zone after its claim has been deleted", () => {
+    const { ends, values, zones } = recover([deletion(true), RESTORE]);
+    expect([zones, ...values("rpo")]).toEqual(["c", 60]);
+    // The new volume does not wait for the old one to be detached.
+    expect(ends[1]).toBeLessThan(480 + 60 + 120);
+  });
+
+  it("serves nothing from its empty volume", () => {
+    expect(recover([deletion(true)]).values("writesStopped")).toEqual([1500]);
+  });
+
+  it("cannot be restored while its claim exists", () => {
+    expect(recover([deletion(false), RESTORE]).ends[1]).toBe("nowhereToRestore");
+  });
+
+  it("needs volumeClaimTemplates for claims", () => {
+    expect(() => recover([deletion(true)], OBJECTS)).toThrow(/volumeClaimTemplates/);
+  });
+});
+
 describe("a replica with a size", () => {
   it("catches up its backlog at the bandwidth minus the writes", () => {
     const { periods } = disaster({ rule: ASYNC, data: SIZED, failures: [cut("a", "c", { for: "100s" })] });
@@ -313,6 +369,67 @@ describe("a replica with a size", () => {
   });
 });
 
+describe("the summary", () => {
+  const workspace = new Workspace();
+  afterAll(() => workspace.remove());
+  async function summaryOf(input: Disaster): Promise<string> {
+    workspace.write("db.yaml", scenarioText(OBJECTS, specOf(input), ["db"]));
+    const { stdout, stderr } = await workspace.inProcess("run", "db.yaml", "--replications", "1");
+    return `${stdout}${stderr}`.replace(/\s+/g, " ");
+  }
+
+  it("gives stranded writes as an upper bound, and advises no fence for an automatic failover", async () => {
+    const failures = ["b", "c"].map((other) => cut("a", other, { for: "5m" }));
+    const text = await summaryOf({ rule: { ...ASYNC, stepDown: "never" }, data: SIZED, failures });
+    expect(text).toContain("loses up to 5m 02s of acknowledged writes (30,200), if clients keep writing");
+    expect(text).toMatch(/100 % \d+s up to 5m 02s/);
+    expect(text).toContain("Make a primary that is cut off refuse writes");
+  });
+
+  it("credits the promotion that ends a partition from the primary", async () => {
+    const input = {
+      rule: { ...ASYNC, election: "none" },
+      failures: cityCutOff(),
+      runbooks: { "8m": [PROMOTE] },
+    };
+    const text = await summaryOf(input);
+    expect(text).toContain('by runbook "at-8m"');
+    expect(text).toContain("Fence them before the promotion.");
+  });
+
+  it("blames the bandwidth for a replica that the writes have outrun", async () => {
+    const data = { size: "1MB", writeSize: "20KB" };
+    const text = await summaryOf({ rule: { ...ASYNC, election: "lease" }, data, failures: [cityLost()] });
+    expect(text).toContain("in c kept falling behind");
+  });
+
+  it("names the role that lets a runbook promote a replica's StatefulSet", () => {
+    const replica = "statefulset/default/replica";
+    const rule = { ...ASYNC, election: "none", of: [DB, replica], roles: { [replica]: "replica" } };
+    const objects = [workload("db", ["a"]), workload("replica", ["c"]), service("db", { app: "db" })];
+    expect(() => disaster({ rule, runbooks: { "8m": [PROMOTE] } }, objects)).toThrow(/the role nonVoting/);
+  });
+});
+
+describe("a profile", () => {
+  it.each([
+    ["rewinds a former primary after an automatic failover", {}, false],
+    ["copies the whole store with rewind: false", { rewind: false }, true],
+  ])("of Patroni %s", (_, more, isWholeCopy) => {
+    const failures = ["b", "c", "control"].map((other) => cut("a", other, { for: "117s" }));
+    const { periods } = disaster({ rule: patroni("async"), data: { ...SIZED, ...more }, failures });
+    expect(periods("catchingUp").map(([, from, until]) => Number(until) - Number(from) >= 200)).toEqual([
+      isWholeCopy,
+    ]);
+  });
+
+  it("of Galera loses nothing in a forced quorum, because writes waited for every member", () => {
+    const input = { rule: { profile: "galera" }, failures: [cityLost()], runbooks: { "8m": [FORCE] } };
+    expect(disaster(input).values("rpo")).toEqual([0]);
+    expect(disaster({ ...input, failures: cityCutOff() }).values("rpo")[0]).toBeGreaterThan(100);
+  });
+});
+
 describe("the check that every acknowledged write is kept or counted", () => {
   afterEach(() => vi.restoreAllMocks());
   const behind = {
@@ -326,15 +443,21 @@ describe("the check that every acknowledged write is kept or counted", () => {
     failures: [cityLost()],
     runbooks: { "6m": [RESTORE] },
   };
-  function oneSecondLess(this: WriteLog, { positionUs }: Copy): number {
-    return Math.max(0, this.headUs - positionUs - 1_000_000);
-  }
+  const offBy = (errorUs: number) =>
+    function (this: WriteLog, { positionUs }: Copy): number {
+      return Math.max(0, this.headUs - positionUs + errorUs);
+    };
 
   it.each([
     [
       "a loss is counted one second too short",
       behind,
-      () => vi.spyOn(WriteLog.prototype, "missingUs").mockImplementation(oneSecondLess),
+      () => vi.spyOn(WriteLog.prototype, "missingUs").mockImplementation(offBy(-1_000_000)),
+    ],
+    [
+      "a loss is counted one second too long",
+      behind,
+      () => vi.spyOn(WriteLog.prototype, "missingUs").mockImplementation(offBy(1_000_000)),
     ],
     [
       "a promotion counts nothing",
@@ -348,9 +471,9 @@ describe("the check that every acknowledged write is kept or counted", () => {
     ],
   ])("fails if %s", (_, input, injectBug) => {
     const compiled = compiledOf(scenarioText(OBJECTS, specOf(input), ["db"]));
-    expect(uncountedWrites(compiled)).toEqual([]);
+    expect(miscountedWrites(compiled)).toEqual([]);
     injectBug();
-    expect(uncountedWrites(compiled)).toHaveLength(1);
+    expect(miscountedWrites(compiled)).toHaveLength(1);
   });
 });
 

@@ -12,7 +12,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { compiledOf } from "../scenarios.js";
-import { uncountedWrites } from "./combinations/acknowledged-writes.js";
+import { miscountedWrites } from "./combinations/acknowledged-writes.js";
 import { type Combination, combinationOf, FEATURES } from "./combinations/features.js";
 import { PROPERTIES } from "./combinations/properties.js";
 
@@ -66,8 +66,8 @@ function faultOf({ files }: Combination, checkInvariants = CHECKS_INVARIANTS): s
       const [counterexample] = property(run, model);
       if (counterexample !== undefined) return `${name}: ${JSON.stringify(counterexample).slice(0, 200)}`;
     }
-    const [uncounted] = uncountedWrites(compiled);
-    return uncounted && `every acknowledged write is kept or counted: ${JSON.stringify(uncounted)}`;
+    const [miscounted] = miscountedWrites(compiled);
+    return miscounted && `every acknowledged write is kept or counted: ${JSON.stringify(miscounted)}`;
   } catch (error) {
     return String(error);
   }

@@ -76,6 +76,8 @@ export interface ApplicationModel {
   readonly isCache?: true;
   /** Set if it cannot replicate synchronously. The simulation does not read it. */
   readonly isAsyncOnly?: true;
+  /** Set if a former primary undoes its own writes after an automatic failover. `recovery.rewinds` overrides it. */
+  readonly rewindsAfterFailover?: true;
   /** The rate of writes from `spec.data`, if it has an item for the application. */
   readonly writesPerSecond?: number;
   /** Set if `spec.data` gives its size or its backup, or if a step of a runbook acts on it. */

@@ -11,6 +11,8 @@ export const CLOUDNATIVEPG: ApplicationProfile = {
   sources: [
     "https://github.com/cloudnative-pg/cloudnative-pg: docs/src/failover.md, instance_manager.md, replication.md",
   ],
+  // The former primary runs pg_rewind (failure_modes.md).
+  rewinds: true,
   workloads: [
     {
       image: ".",

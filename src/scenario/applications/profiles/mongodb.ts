@@ -29,6 +29,8 @@ export const MONGODB: Profile = {
     "https://www.mongodb.com/docs/manual/reference/write-concern/",
     "https://github.com/mongodb/mongo: src/mongo/db/repl",
   ],
+  // A former primary rolls back the writes that the new one lacks.
+  rewinds: true,
   workloads: [
     {
       image: "(^|/)(mongo|mongodb|mongodb-(community|enterprise)-server|percona-server-mongodb)$",

@@ -31,6 +31,8 @@ export const PATRONI: Profile = {
     "https://github.com/zalando/postgres-operator: docs/reference/cluster_manifest.md",
   ],
   assumes: "its leader lock is in the Kubernetes API",
+  // Spilo sets use_pg_rewind (configure_spilo.py), although Patroni itself does not.
+  rewinds: true,
   workloads: [
     { image: "(^|/)(spilo[^/]*|patroni)$", signs: SIGNS },
     { image: "postgres|timescale", when: ["^PATRONI_(SCOPE|NAME|KUBERNETES_\\w+)="] },

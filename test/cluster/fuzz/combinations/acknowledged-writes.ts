@@ -3,7 +3,8 @@
  *
  * A write is identified by the time at which it was acknowledged, and each member keeps the intervals that it has. After
  * every event, this reference looks at which pod accepts writes and which pods reach it. Where it cannot tell what a
- * member has, such as which replica confirms writes, it assumes the most, so its loss is a lower bound.
+ * member has, such as which replica confirms writes, it assumes the most, so its loss is a lower bound. The sum of what it
+ * has assumed gives an upper bound: a lag that was confirmed, a handover, and the age of a backup before the run.
  */
 import type { Replication } from "../../../../src/base/metrics/replication.js";
 import { type Micros, SECOND } from "../../../../src/base/units/time.js";
@@ -27,10 +28,10 @@ interface State {
 }
 
 /**
- * Simulates the scenario, and returns the applications with a size, a backup or a runbook that lose more writes than
- * they count. A run that ends without any copy reports only a lower bound, and is left out.
+ * Simulates the scenario, and returns the applications with a size, a backup or a runbook that count too few or too many
+ * lost writes. A run that ends without any copy reports only a lower bound, and is left out.
  */
-export function uncountedWrites(compiled: ScenarioModel): object[] {
+export function miscountedWrites(compiled: ScenarioModel): object[] {
   const isFollowed = ({ recovery, writesPerSecond }: ApplicationModel): boolean =>
     recovery !== undefined && writesPerSecond !== undefined;
   if (!compiled.model.applications?.some(isFollowed)) return [];
@@ -42,7 +43,9 @@ export function uncountedWrites(compiled: ScenarioModel): object[] {
   });
   cluster.sim.run(compiled.model.horizonUs);
   const run = cluster.results(0);
-  return references.map((one) => one.losses(run)).filter(({ gone, counted }) => gone > counted + 0.001);
+  return references
+    .map((one) => one.losses(run))
+    .filter(({ gone, atMost, counted }) => counted < gone - 0.001 || counted > atMost + 0.001);
 }
 
 class AcknowledgedWrites {
@@ -56,6 +59,8 @@ class AcknowledgedWrites {
   /** What the last primary had when it left office. */
   #lastWrites: Writes = [];
   #observedUs: Micros = 0;
+  /** How much more than this reference the run may have lost. */
+  #uncertainUs: Micros = 0;
 
   constructor(cluster: Cluster, application: Application) {
     this.#cluster = cluster;
@@ -77,8 +82,8 @@ class AcknowledgedWrites {
     this.#state = primary && this.#stateUnder(primary);
   }
 
-  /** Returns the seconds of writes that are gone, and those that the run has counted. */
-  losses({ metrics }: Replication): { readonly gone: number; readonly counted: number } {
+  /** Returns the seconds of writes that are gone at least and at most, and those that the run has counted. */
+  losses({ metrics }: Replication): Readonly<Record<"gone" | "atMost" | "counted", number>> {
     this.observe();
     const { model, members } = this.#application;
     const metric = (name: string) => metrics.find((one) => one.metric === name && one.of === model.name);
@@ -88,10 +93,13 @@ class AcknowledgedWrites {
     const keptUs = Math.max(
       ...(last ? [last] : [...started, BACKUP]).map((name) => lengthOf(this.#of(name))),
     );
-    if (metric("writesLost")?.censored) return { gone: 0, counted: Infinity };
+    if (metric("writesLost")?.censored) return { gone: 0, atMost: Infinity, counted: 0 };
     const counted = (metric("writesLost")?.value ?? 0) - (metric("writesStranded")?.value ?? 0);
+    const gone = (this.#acknowledgedUs - keptUs) / SECOND;
     return {
-      gone: (this.#acknowledgedUs - keptUs) / SECOND,
+      gone,
+      // Without a primary at the end, the run reports a promotion that has not happened.
+      atMost: last === undefined ? Infinity : gone + this.#uncertainUs / SECOND,
       counted: counted / (model.writesPerSecond ?? 1),
     };
   }
@@ -115,7 +123,7 @@ class AcknowledgedWrites {
 
   #takeOffice(primary: PodRecord): void {
     const { network, sim } = this.#cluster;
-    const { members, steps } = this.#application;
+    const { model, members, steps } = this.#application;
     const former = this.#lastPrimary;
     this.#lastPrimary = primary;
     const isRestored = steps.rows.some(
@@ -126,9 +134,18 @@ class AcknowledgedWrites {
       (former.deletingUs >= 0 ||
         (members.running.some(({ pod }) => pod === former) &&
           network.nodesConnected(former.node, primary.node)));
-    if (isRestored) this.#held.set(primary.name, this.#of(BACKUP));
-    else if (handsOver && lengthOf(this.#lastWrites) > lengthOf(this.#of(primary.name)))
+    const lackedUs = lengthOf(this.#lastWrites) - lengthOf(this.#of(primary.name));
+    if (isRestored) {
+      this.#held.set(primary.name, this.#of(BACKUP));
+      this.#uncertainUs += model.recovery?.backup?.everyUs ?? 0;
+      return;
+    }
+    if (former !== undefined && model.replication.confirmations !== 0)
+      this.#uncertainUs += model.replication.lagUs;
+    if (handsOver && lackedUs > 0) {
       this.#held.set(primary.name, this.#lastWrites);
+      this.#uncertainUs += lackedUs;
+    }
   }
 
   #stateUnder(primary: PodRecord): State {

@@ -71,6 +71,20 @@ function totalOutages(run: Replication) {
   );
 }
 
+/** An outage has one RTO. It belongs to the failure that began it, even if an earlier one comes to prolong it. */
+function isCountedUnderLaterFailure(
+  { failures }: Replication,
+  own: Replication["failures"][number],
+  service: string,
+  nowUs: Micros,
+): boolean {
+  return failures.some((row) => {
+    if (row.workload !== own.workload || row.atUs <= own.atUs || row.atUs > nowUs) return false;
+    const { rtoUs, censored } = recoveryIn(row, service);
+    return censored || nowUs < row.atUs + (rtoUs ?? 0);
+  });
+}
+
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 export const PROPERTIES: Readonly<Record<string, Property>> = {
@@ -111,6 +125,7 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
     totalOutages(run).flatMap(({ service, failure, fromUs }) =>
       run.failures
         .filter((row) => row.failure === failure && run.backends?.[service]?.includes(row.workload))
+        .filter((row) => !isCountedUnderLaterFailure(run, row, service, fromUs))
         .map((row) => recoveryIn(row, service))
         .filter(({ rtoUs, preShare }) => rtoUs === 0 && !isDown(preShare))
         .map(() => ({ service, failure, fromUs })),
