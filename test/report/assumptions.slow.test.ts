@@ -10,10 +10,13 @@ interface Setup {
   readonly replicas?: number;
   readonly spec?: string;
   readonly pod?: string;
+  readonly traffic?: string;
 }
 
 /** Returns the fields of the defaults that the summary lists as deciding. */
-async function decidingFields({ failure, replicas = 3, spec = "", pod = "" }: Setup): Promise<string[]> {
+async function decidingFields(setup: Setup): Promise<string[]> {
+  const { failure, replicas = 3, spec = "", pod = "" } = setup;
+  const { traffic = "traffic: [{ service: default/web, from: { eu: 30/s } }]" } = setup;
   const zones = ["a", "b", "c"].map(
     (name) => `{ name: ${name}, nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }`,
   );
@@ -31,7 +34,7 @@ spec:
   failures: [{ ${failure}, at: 1m }]
   ${spec}
   workload:
-    traffic: [{ service: default/web, from: { eu: 30/s } }]
+    ${traffic}
     objects:
       - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
       - apiVersion: apps/v1
@@ -95,6 +98,13 @@ describe("the assumptions of an outage", () => {
   it("say that users stay in an isolated zone", async () => {
     expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }" })).toEqual([
       "network.entryPoints",
+    ]);
+  });
+
+  it("name no entry point if the clients run in the isolated zone", async () => {
+    const traffic = "defaultTraffic: { rate: 30/s }";
+    expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }", traffic })).toEqual([
+      "workload.traffic",
     ]);
   });
 });

@@ -36,21 +36,30 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
     steps.some(({ kind }) => kind === "shiftTrafficFrom"),
   );
   const dns = model.network.entryPoints?.find((one) => one.kind === "dns");
+  // No entry point can move the clients that run in the cluster.
+  const areClientsInside = model.traffic.every(({ inCluster }) => inCluster);
+  const canMoveUsers = !shiftsTraffic && !areClientsInside;
   const all: (Omit<OutageDefault, "file"> | false)[] = [
     network?.entryFailover === undefined && {
       decides: "entryFailover",
       text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
       field: "network.entryFailover",
     },
+    areClientsInside &&
+      spec.workload?.defaultTraffic !== undefined && {
+        decides: "isolatedEntry",
+        text: `the clients of Services that are not exposed run in every ${centre}, so some are isolated with it`,
+        field: "workload.traffic",
+      },
     model.network.entryPoints === undefined &&
-      !shiftsTraffic && {
+      canMoveUsers && {
         decides: "isolatedEntry",
         text: `users stay in an isolated ${centre}`,
         field: "network.entryPoints",
       },
     dns !== undefined &&
       dns.checkedService === undefined &&
-      !shiftsTraffic && {
+      canMoveUsers && {
         decides: "isolatedEntry",
         text: `${dns.name} checks no Service, so users stay in an isolated ${centre}`,
         field: "network.entryPoints[].check.service",
