@@ -40,7 +40,7 @@ export class Monitoring {
     const { etcd, store, model } = this.#core;
     switch (state.kind) {
       case "reachable":
-        return state.centres.every((centre) => this.#reachableCentres().has(centre));
+        return this.#isReachable(state.centres);
       case "serviceUp":
         return this.#successRateOf(state) >= model.metrics.recoveryThreshold;
       case "etcdHasLeader":
@@ -61,12 +61,30 @@ export class Monitoring {
   }
 
   #lasts(state: OutageState): boolean {
-    if (state.kind === "unreachable") return !state.centres.some((one) => this.#reachableCentres().has(one));
+    if (state.kind === "unreachable") return this.#isUnreachable(state.centres, state.from);
     return this.#successRateOf(state) < (state.below ?? this.#core.model.metrics.recoveryThreshold);
   }
 
-  /** Returns the largest group of centres that reach each other, directly or not. A tie leaves none. */
-  #reachableCentres(): ReadonlySet<number> {
+  /** Without `from`, the location is seen from the largest group of centres. If two are largest, neither counts. */
+  #isUnreachable(centres: readonly number[], from: readonly number[] | undefined): boolean {
+    const groups = this.#groups();
+    if (from === undefined) {
+      const [largest, second] = groups;
+      return largest?.size === second?.size || !centres.some((one) => largest?.has(one));
+    }
+    const own = groups.filter((group) => from.some((one) => group.has(one)));
+    return own.length > 0 && !own.some((group) => centres.some((one) => group.has(one)));
+  }
+
+  /** A site that is cut off as a whole is not reachable, even if it is the largest group. */
+  #isReachable(centres: readonly number[]): boolean {
+    const groups = this.#groups();
+    const own = groups.find((group) => centres.every((one) => group.has(one)));
+    return own !== undefined && (groups.length === 1 || own.size > centres.length);
+  }
+
+  /** Returns the groups of powered centres that reach each other, directly or not. The largest comes first. */
+  #groups(): ReadonlySet<number>[] {
     const { network, model } = this.#core;
     const left = new Set(
       model.topology.centres.map(({ id }) => id).filter((id) => network.isCentrePowered(id)),
@@ -80,8 +98,7 @@ export class Monitoring {
       }
       groups.push(group);
     }
-    const [largest = new Set<number>(), second] = groups.sort((a, b) => b.size - a.size);
-    return largest.size === second?.size ? new Set() : largest;
+    return groups.sort((a, b) => b.size - a.size);
   }
 
   #successRateOf({ namespace, name }: ServiceName): number {

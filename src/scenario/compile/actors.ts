@@ -136,9 +136,19 @@ function triggerOf(
     return { kind: "outage", state, forUs: durationUs(length) };
   }
   if (when?.unreachable !== undefined) {
-    const { location, for: length } = when.unreachable;
+    const { location, from, for: length } = when.unreachable;
     const centres = centresOf(location, cluster, placeBelow(place, "unreachable", "location"), problems);
-    return { kind: "outage", state: { kind: "unreachable", centres }, forUs: durationUs(length) };
+    if (from === undefined)
+      return { kind: "outage", state: { kind: "unreachable", centres }, forUs: durationUs(length) };
+    const at = placeBelow(place, "unreachable", "from");
+    const observers = centresOf(from, cluster, at, problems);
+    if (observers.some((one) => centres.includes(one)))
+      addProblem(at, [], { message: `expected a location outside ${location}`, value: from }, problems);
+    return {
+      kind: "outage",
+      state: { kind: "unreachable", centres, from: observers },
+      forUs: durationUs(length),
+    };
   }
   if (when !== undefined) {
     const condition = keysGiven(when)[0] as Condition;

@@ -33,7 +33,9 @@ const workload = workloadReference;
 
 const awaitedState = exactlyOne({
   reachable: locationName
-    .describe("All centres of this centre or site have power, and are connected to most of the others.")
+    .describe(
+      "All centres of this centre or site have power, and are connected to each other and to a centre elsewhere, if one has power.",
+    )
     .optional(),
   serviceUp: namespacedName
     .describe("The success rate of this Service's users is at least `metrics.recoveryThreshold`.")
@@ -222,9 +224,16 @@ const condition = exactlyOne({
     )
     .optional(),
   unreachable: z
-    .strictObject({ location: locationName.describe("A centre or a site."), for: outageLength })
+    .strictObject({
+      location: locationName.describe("A centre or a site."),
+      from: optional(
+        locationName,
+        "The centre or site that must reach it. Default: the largest group of centres that reach each other.",
+      ),
+      for: outageLength,
+    })
     .describe(
-      "Triggers when every centre of a location has been without power, or cut off from the largest group of centres. It requires `after`. If the outage has ended by then, no step runs.",
+      "Triggers when every centre of a location has been without power, or cut off. It requires `after`. If the outage has ended by then, no step runs.",
     )
     .optional(),
   nodeNotReadyFor: positiveDuration

@@ -42,6 +42,18 @@ describe("a trigger", () => {
     expect(runOf({ when: unreachable(location) }, [failure]).runbooks !== undefined).toBe(isTriggered);
   });
 
+  it("sees a city that is cut off only from the remote centre, and waits until it is connected again", () => {
+    const actor = {
+      when: { unreachable: { location: "city", from: "far", for: "1m" } },
+      do: [{ waitUntil: { reachable: "city" } }],
+    };
+    const farFails = { ...CITY_LOST, scope: { centre: "far" }, for: "8m" };
+    const [run] = runOf(actor, [{ ...farFails, kind: "isolate" }]).runbooks ?? [];
+    expect(minutes(run?.triggeredUs)).toBe(3);
+    expect(minutes(run?.endUs)).toBeCloseTo(10.2, 0);
+    expect(runOf(actor, [farFails]).runbooks).toBeUndefined();
+  });
+
   it("calls the runbook off if the outage ends before the decision", () => {
     const { runbooks = [] } = runOf({ when: unreachable("city") }, [{ ...CITY_LOST, for: "2m" }]);
     expect(runbooks.map(({ steps, endUs }) => [steps.length, minutes(endUs)])).toEqual([[0, 5]]);
@@ -127,6 +139,7 @@ it("compares the requests of a lost workload with the nodes of its standby", () 
 it.each([
   [{ after: undefined }, "expected after, the time that people need to decide"],
   [{ when: { serviceDown: { service: "default/wbe", for: "1m" } } }, "a Service with traffic"],
+  [{ when: { unreachable: { location: "city", from: "a", for: "1m" } } }, "a location outside city"],
   [{ when: unreachable("town") }, "a centre or a site"],
   [{ do: [{ addNodes: { like: "far-app-0", count: 1 } }] }, "expected takes"],
   [{ do: [{ addNodes: { like: "far-app-9", count: 1 }, takes: "1m" }] }, "far-app-9"],
