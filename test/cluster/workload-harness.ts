@@ -394,7 +394,7 @@ function modelOf(options: HarnessOptions): Model {
     warmUpUs: options.warmUpUs ?? 0,
     horizonUs: options.horizonUs ?? 3_600 * SECOND,
     topology,
-    controlPlane: { mode: "full", controllerManager, apiServers },
+    controlPlane: { mode: "full", controllerManager, apiServers, etcd: { members: [] } },
     network: {
       proxySyncUs: options.proxySyncUs ?? constant(100 * MILLISECOND),
       proxyMinSyncPeriodUs: SECOND,
