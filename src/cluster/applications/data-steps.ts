@@ -284,8 +284,10 @@ export class DataSteps {
     return primary !== undefined && this.#in(step, [primary]).length > 0;
   }
 
+  /** A pod that was evicted while it is cut off from the API keeps running, because its kubelet does not know. */
   #candidatesIn(step: DataStep, members: readonly Member[]): Member[] {
-    return this.#in(step, members).filter(({ canLead, pod }) => canLead && pod.deletingUs < 0);
+    const stays = ({ pod }: Member): boolean => pod.deletingUs < 0 || !this.#parts.members.reachesApi(pod);
+    return this.#in(step, members).filter((one) => one.canLead && stays(one));
   }
 
   #in({ centres }: DataStep, members: readonly Member[]): Member[] {

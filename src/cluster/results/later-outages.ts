@@ -76,8 +76,24 @@ function isMainCause(aftermath: Aftermath, nowUs: Micros): boolean {
 }
 
 /** A circumstantial cause names any failure that is in effect, even one that the cluster has long worked around. */
-function followsFrom({ failure, endedUs, replacedUs }: Aftermath, cause: CauseRow, nowUs: Micros): boolean {
+function followsFrom(aftermath: Aftermath, cause: CauseRow, nowUs: Micros): boolean {
+  const { failure, endedUs, replacedUs, causes } = aftermath;
   if (cause.failure !== failure) return false;
   if (causeKind(cause.kind).isCircumstantial !== true || nowUs < replacedUs(cause)) return true;
+  if (isFence(causes, cause)) return true;
   return endedUs !== null && nowUs >= endedUs && nowUs < endedUs + AFTERMATH_US;
+}
+
+/**
+ * A runbook that fences a primary that still serves does so because of the failure. The reason for a missing primary is
+ * sampled, so the fence may show only in the row that follows.
+ */
+function isFence(causes: readonly CauseRow[], { kind, object, fromUs, untilUs }: CauseRow): boolean {
+  return causes.some(
+    (other) =>
+      other.facts?.outage === "fenced" &&
+      other.kind === kind &&
+      other.object === object &&
+      (other.fromUs === fromUs || other.fromUs === untilUs),
+  );
 }

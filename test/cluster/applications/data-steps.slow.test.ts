@@ -80,6 +80,29 @@ describe("promoteReplica", () => {
     expect([zones, ...values("rpo", "writesStopped")]).toEqual(["c", 2, 185]);
   });
 
+  it("works on a pod that was evicted while cut off, and the outage from the fence belongs to the failure", () => {
+    const topology = {
+      ...TOPOLOGY,
+      sites: TOPOLOGY.sites.map(({ name, centres }) => ({
+        name,
+        centres: [
+          ...centres.filter((one) => one.name !== "control"),
+          ...(name === "city" ? [{ name: "control" }] : []),
+        ],
+      })),
+    };
+    // The pod in c is evicted after 10m 50s, but keeps running.
+    const input = {
+      rule: { ...ASYNC, election: "none" },
+      failures: [{ kind: "isolate", scope: { site: "city" }, at: "5m", for: "12m" }],
+      runbooks: { "12m": [FENCE, { ...PROMOTE, takes: "1m" }] },
+      more: { topology, workload: { objects: OBJECTS, traffic: [{ service: "db", from: { a: "10/s" } }] } },
+    };
+    const { ends, result } = disaster(input);
+    expect(ends).toEqual([720, 785]);
+    expect(result.failures[0]?.outageAfterUs).toBe(420_000_000);
+  });
+
   it("hands over without loss if the primary can be reached", () => {
     const { zones, values } = disaster({
       rule: { ...ASYNC, election: "operator" },
