@@ -121,7 +121,7 @@ export const CAUSES = {
   fenced: "a runbook had fenced its primary",
   noReplica: "no member that could do so was running there",
   nowhereToRestore:
-    "none of its pods was running there, and a pod leaves the zone of its volume only after `deletePods` with `claims: true`",
+    "none of its pods was running there, and a pod leaves the zone of its volume only after `cordon` of that zone and `deletePods` with `claims: true`",
   noSource: "the application had no primary",
   replicaBehind: "the member was fenced or left out, or had not caught up",
   tooFewReplicas: "too few replicas had caught up, so that writes would have stopped",
