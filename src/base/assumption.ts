@@ -31,6 +31,8 @@ export interface OutageDefault extends Required<Pick<Assumption, "text" | "file"
     | "isolatedEntry";
   /** The workloads to which it applies, if it does not apply to all. */
   readonly workloads?: readonly string[];
+  /** Set if other workloads have values of their own, so that the summary must name those without. */
+  readonly namesWorkloads?: true;
   /** The failures whose outage it does not decide. */
   readonly exceptFailures?: readonly string[];
 }

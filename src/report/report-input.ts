@@ -89,13 +89,15 @@ export interface ReportInput {
   readonly recovery?: readonly RecoveryTable[];
 }
 
-/** The length of a run after its warm-up. */
+/** The length of the longest run after its warm-up. */
 export function measuredText({
   horizonUs,
   warmUpUs,
   finishJobs,
-}: Pick<ReportInput, "horizonUs" | "warmUpUs" | "finishJobs">): string {
-  return `${finishJobs ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
+  runs,
+}: Pick<ReportInput, "horizonUs" | "warmUpUs" | "finishJobs" | "runs">): string {
+  const varies = finishJobs || runs.some(({ endUs = horizonUs }) => endUs < horizonUs);
+  return `${varies ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
 import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
+import { workloadOf } from "../small-scenario.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -11,11 +12,11 @@ interface Setup {
   readonly spec?: string;
   readonly pod?: string;
   readonly traffic?: string;
+  readonly object?: string;
 }
 
-/** Returns the fields of the defaults that the summary lists as deciding. */
-async function decidingFields(setup: Setup): Promise<string[]> {
-  const { failure, replicas = 3, spec = "", pod = "" } = setup;
+async function assumptionsOf(setup: Setup): Promise<Summary["assumptions"]> {
+  const { failure, replicas = 3, spec = "", pod = "", object = "" } = setup;
   const { traffic = "traffic: [{ service: default/web, from: { eu: 30/s } }]" } = setup;
   const zones = ["a", "b", "c"].map(
     (name) => `{ name: ${name}, nodePools: [{ name: w, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }`,
@@ -36,6 +37,7 @@ spec:
   workload:
     ${traffic}
     objects:
+      ${object}
       - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
       - apiVersion: apps/v1
         kind: Deployment
@@ -49,7 +51,12 @@ spec:
 `,
   );
   const { stdout } = await workspace.inProcess("run", "shop.yaml", "--json", "--out", "out");
-  const { assumptions } = (JSON.parse(stdout) as { answer: Summary }).answer;
+  return (JSON.parse(stdout) as { answer: Summary }).answer.assumptions;
+}
+
+/** Returns the fields of the defaults that the summary lists as deciding. */
+async function decidingFields(setup: Setup): Promise<string[]> {
+  const assumptions = await assumptionsOf(setup);
   return assumptions.flatMap(({ isKey, field }) => (isKey === true && field !== undefined ? field : []));
 }
 
@@ -77,6 +84,17 @@ describe("the assumptions of an outage", () => {
     const pod =
       "tolerations: [{ key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20 }]";
     expect(await decidingFields({ failure: NODE_LOST, replicas: 1, pod })).toEqual(others);
+  });
+
+  it("name the workloads without timings if others have them", async () => {
+    const assumptions = await assumptionsOf({
+      failure: NODE_LOST,
+      replicas: 1,
+      object: `- ${JSON.stringify(workloadOf("timed", 1))}\n      - ${JSON.stringify(workloadOf("bystander", 1))}`,
+      traffic:
+        "traffic: [{ service: default/web, from: { eu: 30/s } }]\n    timings: [{ of: deployment/default/timed, listen: 9s }]",
+    });
+    expect(assumptions.map(({ text }) => text)).toContain("pods start in seconds for web");
   });
 
   it("include the failover time of a profile", async () => {

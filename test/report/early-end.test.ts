@@ -2,7 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { bandOf } from "../../src/report/data/timeline-lines.js";
 import { runTimelineOf } from "../../src/report/data/timeline-run.js";
+import { measuredText } from "../../src/report/report-input.js";
 import { conditionRow, failureRow, seconds } from "../hand-made.js";
+import { runOf } from "./hand-made-runs.js";
 
 describe("the chart of a trial that ended before others", () => {
   it("ends with the trial", () => {
@@ -21,4 +23,12 @@ describe("the chart of a trial that ended before others", () => {
   it("does not pull the band of all runs down to 0", () => {
     expect(bandOf([[1], [1, 1, 1]]).min.values).toEqual([1]);
   });
+});
+
+it("gives the measured time as an upper bound only if a trial was shorter", () => {
+  const measured = (...ends: number[]) => {
+    const runs = ends.map((end, index) => ({ ...runOf(index, []), endUs: seconds(end) }));
+    return measuredText({ horizonUs: seconds(660), warmUpUs: seconds(60), runs });
+  };
+  expect([measured(660, 660), measured(300, 660)]).toEqual(["10m", "up to 10m"]);
 });

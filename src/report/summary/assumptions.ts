@@ -2,6 +2,7 @@
 
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
@@ -36,7 +37,12 @@ export function assumptionsOf(
   const uses = outages.map((outage) => ({ outage, defaults: decidingDefaults(outage, outageDefaults) }));
   const decisive = new Set(uses.flatMap(({ outage, defaults }) => decisiveDefault(outage, defaults) ?? []));
   const used = Array.from(new Set(uses.flatMap(({ defaults }) => defaults)), (one): Assumption => {
-    const { text, file, field } = one;
+    const { file, field, workloads = [], namesWorkloads } = one;
+    const involved = new Set(
+      uses.flatMap(({ outage, defaults }) => (defaults.includes(one) ? involvedIn(outage) : [])),
+    );
+    const names = workloads.filter((workload) => involved.has(workload)).map(nameText);
+    const text = namesWorkloads ? `${one.text} for ${listText(names)}` : one.text;
     return { text, file, field, isKey: true, ...(decisive.has(one) && { decidesResult: true }) };
   });
   const hadFailure = outages.some(({ recovery }) => recovery !== null);
@@ -58,17 +64,14 @@ function decisiveDefault(
 }
 
 /** Returns the defaults behind the stages of the most harmed Service's slowest recovery, the longest stage first. */
-function decidingDefaults(
-  { results, services, causes }: Outage,
-  all: readonly OutageDefault[],
-): OutageDefault[] {
+function decidingDefaults(outage: Outage, all: readonly OutageDefault[]): OutageDefault[] {
+  const { results, services } = outage;
   const [service] = services;
   if (service === undefined || !isHarmed(service)) return [];
-  const own = causes.filter((cause) => cause.matters && cause.services.includes(service.of));
   const { stages, row } = slowestRecovery(results, service);
   const kind = row && kindOfRecorded(row.kind);
   const outlasted = isUnrecovered(service) || stages.some(({ stage }) => stage === "repaired");
-  const isCutOff = outlasted && own.some((cause) => cause.kind === "partition");
+  const isCutOff = outlasted && ownCauses(outage).some((cause) => cause.kind === "partition");
   const decided: (Decided | undefined)[] = [
     kind === "linkDown" ? "rerouting" : undefined,
     kind === "slow" ? "lossyLink" : undefined,
@@ -77,7 +80,7 @@ function decidingDefaults(
       .toSorted((a, b) => b.seconds - a.seconds)
       .map(({ stage }) => BY_STAGE[stage]),
   ];
-  const involved = [...service.workloads, ...own.flatMap(({ objects }) => objects)];
+  const involved = involvedIn(outage);
   // A later occurrence has its number after the name.
   const [failure = ""] = row?.failure.split("#") ?? [];
   return decided.flatMap((what) =>
@@ -88,4 +91,16 @@ function decidingDefaults(
         (workloads?.some((one) => involved.includes(one)) ?? true),
     ),
   );
+}
+
+/** Returns the causes that matter for the most harmed Service. */
+function ownCauses({ services: [service], causes }: Outage): RankedCause[] {
+  return causes.filter(
+    (cause) => service !== undefined && cause.matters && cause.services.includes(service.of),
+  );
+}
+
+/** Returns the workloads of the most harmed Service, and the objects that caused its outage. */
+function involvedIn(outage: Outage): string[] {
+  return [...(outage.services[0]?.workloads ?? []), ...ownCauses(outage).flatMap(({ objects }) => objects)];
 }

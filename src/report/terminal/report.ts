@@ -96,11 +96,11 @@ function underFailure(
   };
 }
 
-function scopeText({ header }: CompactResult): string {
+function scopeText({ header, replications }: CompactResult): string {
   const { name, seed, policies, warmUpUs } = header;
   const policyText = policies.length === 1 ? `policy ${policies[0]}` : `${policies.length} policies`;
   const version = header.kubernetesVersion === undefined ? "" : `, Kubernetes ${header.kubernetesVersion}`;
-  const measured = measuredText(header);
+  const measured = measuredText({ ...header, runs: replications });
   const warmUp = warmUpUs === 0 ? "" : ` after ${durationText(warmUpUs)} of warm-up`;
   return `${name}: ${policyText}, ${counted(header.replications, "replication")}, ${measured}${warmUp}, seed "${seed}"${version}`;
 }

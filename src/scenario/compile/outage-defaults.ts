@@ -80,6 +80,7 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
       text: "pods start in seconds",
       field: "workload.timings",
       workloads: untimed.map(subjectOf),
+      ...((model.kubelet.timings?.size ?? 0) > 0 && { namesWorkloads: true }),
     },
     spec.topology?.routing?.protocol === "bgp" &&
       spec.topology.routing.connectRetry === undefined && {
