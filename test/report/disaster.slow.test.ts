@@ -176,11 +176,13 @@ describe("a runbook that does not end the outage", () => {
 
 it("does not put a step of another team outside the RTO if the recovery needed it", async () => {
   const etcd = "{ forceNewCluster: etcd-far-0, takes: 4m }";
-  const team = `    - { name: platform, when: { unreachable: { location: city, for: 1m } }, after: 1m, do: [${etcd}] }\n`;
+  const team = `    - { name: platform, when: { unreachable: { location: city, for: 1m } }, after: 1m, do: [${etcd}, { wait: 20m }] }\n`;
   const text = scenario({ repair: "" }).replace(`        - ${etcd}\n`, "") + team;
   const screen = prose(await run(text, "--out", "teams", "--details"));
   expect(screen).toContain("2m 4m to restart etcd from etcd-far-0 (in parallel)");
   expect(screen).toContain("to add 1 node in far (not in the RTO)");
+  // Steps that only wait are left out.
+  expect(screen).not.toMatch(/to wait[^(.]*\([^)]*not in the RTO/);
 });
 
 describe("with a load model", () => {

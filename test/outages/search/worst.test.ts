@@ -73,3 +73,21 @@ describe("the search for the worst case", () => {
     expect(study.vary["spec.horizon"]).toEqual([`2${start}`]);
   });
 });
+
+describe("the nodes that a runbook has yet to add", () => {
+  const add = { addNodes: { like: "a-web-0", count: 40 }, takes: "1h" };
+  const file = writeScenario(workspace, { a: [nodePool("web", 1)] }, [workloadOf("web", 1)], {
+    horizon: "5m",
+    actors: [{ name: "buy", at: "4m", do: [add] }],
+    objectives: [{ metric: "podsReady", atLeast: 0.99, under: "anyNode" }],
+  });
+
+  it("are no targets of the search", async () => {
+    const result = await searchWorstCase(file, { tries: 3, maxFailures: 1, workers: 0 });
+    expect(result).toMatchObject({ kind: "found", failures: [{ scope: { node: "a-web-0" } }] });
+  });
+
+  it("are not counted by validate", async () => {
+    expect((await workspace.inProcess("validate", file)).stdout).toMatch(/ 1 node,/);
+  });
+});
