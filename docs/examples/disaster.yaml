@@ -40,12 +40,12 @@ spec:
       after: 25m
       do:
         - { fence: { of: statefulset/shop/pg, in: city } }
-        - { forceNewCluster: etcd-far-0, takes: 15m }
-        - { promoteReplica: { of: statefulset/shop/pg, in: far }, takes: 2m }
+        - { forceNewCluster: etcd-far-0, duration: 15m }
+        - { promoteReplica: { of: statefulset/shop/pg, in: far }, duration: 2m }
         - { relaxReplication: { of: statefulset/shop/pg } }
         # The way back
         - { waitUntil: { reachable: city } }
-        - { addMember: etcd-a-0, takes: 10m }
+        - { addMember: etcd-a-0, duration: 10m }
         - { addMember: etcd-b-0 }
         - { rebuildReplica: { of: statefulset/shop/pg, in: city } }
         - { restoreReplication: { of: statefulset/shop/pg } }

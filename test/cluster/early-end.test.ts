@@ -17,7 +17,7 @@ function runOf(failure: object, steps: readonly object[], endsEarly = true) {
   return simulate({ ...model, ...(endsEarly && { earlyEnd }) }, present(policies[0], "a policy"), 0);
 }
 
-const SLOW = { ...SCALE_STANDBY, takes: "30m" };
+const SLOW = { ...SCALE_STANDBY, duration: "30m" };
 
 it.each([
   ["a failure that triggers no runbook", { ...CITY_LOST, scope: { centre: "a" } }, [SLOW], 17],

@@ -61,11 +61,11 @@ ${workload("Deployment", "web", 6, 2)}
       when: { serviceDown: { service: default/web, for: 3m } }
       after: 7m
       do:
-        - { forceNewCluster: etcd-far-0, takes: 4m }
+        - { forceNewCluster: etcd-far-0, duration: 4m }
         - { fence: { ${PG}, in: city } }
-        - { promoteReplica: { ${PG}, in: ${promoteIn} }, takes: 2m }
+        - { promoteReplica: { ${PG}, in: ${promoteIn} }, duration: 2m }
         - { relaxReplication: { ${PG} } }
-        - { addNodes: { like: far-w-0, count: 1 }, takes: 5m }
+        - { addNodes: { like: far-w-0, count: 1 }, duration: 5m }
         - { waitUntil: { reachable: city } }
         - { rebuildReplica: { ${PG}, in: city } }
         - { switchover: { ${PG}, to: a } }
@@ -175,7 +175,7 @@ describe("a runbook that does not end the outage", () => {
 });
 
 it("does not put a step of another team outside the RTO if the recovery needed it", async () => {
-  const etcd = "{ forceNewCluster: etcd-far-0, takes: 4m }";
+  const etcd = "{ forceNewCluster: etcd-far-0, duration: 4m }";
   const team = `    - { name: platform, when: { unreachable: { location: city, for: 1m } }, after: 1m, do: [${etcd}, { wait: 20m }] }\n`;
   const text = scenario({ repair: "" }).replace(`        - ${etcd}\n`, "") + team;
   const screen = prose(await run(text, "--out", "teams", "--details"));

@@ -22,9 +22,9 @@ export interface RunbookStep {
   readonly text: string;
   /** The workload on which the step acts, as `NAMESPACE/NAME`, if it names one. */
   readonly of?: string;
-  /** The step's `takes` begins here. */
+  /** The step's `duration` begins here. */
   readonly startUs: Micros;
-  /** When the step acted, after its `takes`. It is undefined if the run ended first. */
+  /** When the step acted, after its `duration`. It is undefined if the run ended first. */
   readonly actedUs?: Micros;
   readonly endUs: Micros | null;
   /** Why the step could not work. No further step follows it. */

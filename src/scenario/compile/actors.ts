@@ -73,9 +73,9 @@ export function compileActors(
           problems,
         );
       }
-      checkTakes(step, below, problems);
+      checkDuration(step, below, problems);
       if (compiled === undefined) return [];
-      return step.takes === undefined ? compiled : { ...compiled, takesUs: variateUs(step.takes) };
+      return step.duration === undefined ? compiled : { ...compiled, takesUs: variateUs(step.duration) };
     });
     const trigger = triggerOf(actor, cluster, placeBelow(at, "when"), problems);
     const actsOnData =
@@ -88,16 +88,16 @@ export function compileActors(
   });
 }
 
-function checkTakes(step: StepInput, place: Place, problems: Problems): void {
-  if (step.takes === undefined && step.addNodes !== undefined) {
-    const message = "expected takes, the time until the new nodes register, because it has no default";
+function checkDuration(step: StepInput, place: Place, problems: Problems): void {
+  if (step.duration === undefined && step.addNodes !== undefined) {
+    const message = "expected duration, the time until the new nodes register, because it has no default";
     addProblem(place, [], { message }, problems);
   }
-  if (step.takes !== undefined && (step.wait ?? step.waitUntil) !== undefined)
+  if (step.duration !== undefined && (step.wait ?? step.waitUntil) !== undefined)
     addProblem(
       place,
-      ["takes"],
-      { message: "expected no takes for a wait; add a step wait instead" },
+      ["duration"],
+      { message: "expected no duration for a wait; add a step wait instead" },
       problems,
     );
 }
@@ -164,7 +164,7 @@ function stepOf(
   place: Place,
   problems: Problems,
 ): ActorStep | undefined {
-  const key = keysGiven(step).find((one) => one !== "takes") as Exclude<keyof StepInput, "takes">;
+  const key = keysGiven(step).find((one) => one !== "duration") as Exclude<keyof StepInput, "duration">;
   switch (key) {
     case "waitUntil": {
       const state = awaitedStateOf(step.waitUntil ?? {}, cluster, placeBelow(place, key), problems);

@@ -184,7 +184,7 @@ const actions = {
         .optional(),
     })
     .describe(
-      "Adds nodes, which register when the step's `takes` has passed. That field is required here. If the step runs again, it adds no further nodes.",
+      "Adds nodes, which register when the step's `duration` has passed. That field is required here. If the step runs again, it adds no further nodes.",
     )
     .optional(),
   wait: positiveDuration.describe("Waits for this duration.").optional(),
@@ -196,12 +196,12 @@ const ACTIONS = Object.keys(actions);
 const step = z
   .strictObject({
     ...actions,
-    takes: optional(
+    duration: optional(
       distribution,
       "Beside any step but a wait: the time that people need for it. The step acts when this time has passed. Default: it acts at once.",
     ),
   })
-  .refine((value) => keysGiven(value).filter((key) => key !== "takes").length === 1, {
+  .refine((value) => keysGiven(value).filter((key) => key !== "duration").length === 1, {
     error: `expected exactly one of ${ACTIONS.join(", ")}`,
     params: { alternatives: ACTIONS },
   })

@@ -95,7 +95,7 @@ describe("promoteReplica", () => {
     const input = {
       rule: { ...ASYNC, election: "none" },
       failures: [{ kind: "isolate", scope: { site: "city" }, at: "5m", for: "12m" }],
-      runbooks: { "12m": [FENCE, { ...PROMOTE, takes: "1m" }] },
+      runbooks: { "12m": [FENCE, { ...PROMOTE, duration: "1m" }] },
       more: { topology, workload: { objects: OBJECTS, traffic: [{ service: "db", from: { a: "10/s" } }] } },
     };
     const { ends, result } = disaster(input);

@@ -71,8 +71,8 @@ describe("a trigger", () => {
 });
 
 describe("a step", () => {
-  it("acts when its `takes` has passed", () => {
-    const { pods, runbooks } = runOf({ do: [{ ...SCALE_STANDBY, takes: "3m" }] });
+  it("acts when its `duration` has passed", () => {
+    const { pods, runbooks } = runOf({ do: [{ ...SCALE_STANDBY, duration: "3m" }] });
     const created = pods
       .filter(({ workload }) => workload.endsWith("standby"))
       .map((pod) => minutes(pod.createdUs));
@@ -106,7 +106,7 @@ describe("a step", () => {
 
   it("adds nodes that take the Pending pods", () => {
     const scale = { scale: { ...SCALE_STANDBY.scale, replicas: 10 } };
-    const add = { addNodes: { like: "a-app-0", centre: "far", count: 2 }, takes: "4m" };
+    const add = { addNodes: { like: "a-app-0", centre: "far", count: 2 }, duration: "4m" };
     const { pods } = runOf({ do: [scale, add] });
     const onAdded = pods.filter(({ node }) => node.startsWith("far-added-"));
     expect(onAdded).toHaveLength(6);
@@ -114,7 +114,7 @@ describe("a step", () => {
   });
 
   it("stops the runbook with a cause if it cannot work", () => {
-    const add = { addNodes: { like: "a-app-0", count: 1 }, takes: "1m" };
+    const add = { addNodes: { like: "a-app-0", count: 1 }, duration: "1m" };
     const { runbooks, conditions } = runOf({ do: [add, SCALE_STANDBY] });
     expect(runbooks?.[0]?.steps.map(({ refusal }) => refusal)).toEqual(["centreDown"]);
     expect(conditions).toContainEqual(
@@ -124,7 +124,7 @@ describe("a step", () => {
 });
 
 it("gives no failure trial to a node that a runbook has yet to add", () => {
-  const add = { addNodes: { like: "far-app-0", count: 2 }, takes: "1m" };
+  const add = { addNodes: { like: "far-app-0", count: 2 }, duration: "1m" };
   const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
   const actors = [{ name: "dr", when: WEB_DOWN, after: "2m", do: [add] }];
   const { model } = compiledOf(JSON.stringify(twoSites({ failures, actors })));
@@ -141,10 +141,10 @@ it.each([
   [{ when: { serviceDown: { service: "default/wbe", for: "1m" } } }, "a Service with traffic"],
   [{ when: { unreachable: { location: "city", from: "a", for: "1m" } } }, "a location outside city"],
   [{ when: unreachable("town") }, "a centre or a site"],
-  [{ do: [{ addNodes: { like: "far-app-0", count: 1 } }] }, "expected takes"],
-  [{ do: [{ addNodes: { like: "far-app-9", count: 1 }, takes: "1m" }] }, "far-app-9"],
-  [{ do: [{ wait: "1m", takes: "1m" }] }, "expected no takes for a wait"],
-  [{ do: [{ takes: "1m" }] }, "expected exactly one of"],
+  [{ do: [{ addNodes: { like: "far-app-0", count: 1 } }] }, "expected duration"],
+  [{ do: [{ addNodes: { like: "far-app-9", count: 1 }, duration: "1m" }] }, "far-app-9"],
+  [{ do: [{ wait: "1m", duration: "1m" }] }, "expected no duration for a wait"],
+  [{ do: [{ duration: "1m" }] }, "expected exactly one of"],
   [{ do: [{ waitUntil: { etcdHasLeader: true } }] }, "a control plane with etcd members"],
 ])("refuses the actor %j", (actor, message) => {
   expect(() => runOf(actor)).toThrow(message);

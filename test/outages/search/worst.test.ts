@@ -75,7 +75,7 @@ describe("the search for the worst case", () => {
 });
 
 describe("the nodes that a runbook has yet to add", () => {
-  const add = { addNodes: { like: "a-web-0", count: 40 }, takes: "1h" };
+  const add = { addNodes: { like: "a-web-0", count: 40 }, duration: "1h" };
   const file = writeScenario(workspace, { a: [nodePool("web", 1)] }, [workloadOf("web", 1)], {
     horizon: "5m",
     actors: [{ name: "buy", at: "4m", do: [add] }],

@@ -73,7 +73,7 @@ function stepsOf(
   const relaxes = isSync && d.chance(0.6);
   const step = (kind: string, usual: string | undefined): Mapping => ({
     [kind]: { of, [kind === "switchover" ? "to" : "in"]: d.chance(0.85) ? usual : d.pick(d.centres) },
-    ...d.sometimes({ takes: "10s" }),
+    ...d.sometimes({ duration: "10s" }),
   });
   const recoveries = [
     ...(serves === "primary" ? ["promoteReplica"] : []),
