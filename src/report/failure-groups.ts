@@ -10,7 +10,10 @@ import { resultCell, rpoCell } from "./recovery-text.js";
 
 /** Failures of one kind that end alike. */
 export interface FailureGroup {
-  /** The name of its only failure, or else their kind and number, such as `a node lost (6)`. The node of the main store's primary is a kind of its own. */
+  /**
+   * The name of its only failure, or else their kind and number, such as `a node lost (6)`. The node of the main store's
+   * primary is a kind of its own.
+   */
   readonly label: string;
   /** Whether it is the first, and so the worst, group of its kind. */
   readonly isFirstOfKind: boolean;

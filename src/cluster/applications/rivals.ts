@@ -41,7 +41,7 @@ export class Rivals {
     else if (isInOffice) this.#deposed.set(primary, stepsDownUs);
   }
 
-  /** `leader` is the rightful primary, or the member that is about to become it. */
+  /** `leader` is the current primary, or the member that is about to become it. */
   update(leader: Member | undefined): void {
     const { now } = this.#core.sim;
     for (const [one, stepsDownUs] of this.#deposed)

@@ -88,7 +88,7 @@ function spansOf(row: FailureRow, actions: readonly Action[]): readonly UserSpan
   let fromUs = row.outageAfterUs ?? 0;
   for (const { atUs: endUs, ...stage } of ends) {
     const toUs = endUs - atUs;
-    // A step that takes no time is still part of the story.
+    // A step is listed even if it takes no time.
     if (toUs < fromUs || (toUs === fromUs && stage.stage !== "step")) continue;
     spans.push({ ...stage, fromUs, toUs });
     fromUs = toUs;

@@ -86,7 +86,7 @@ export function withDataSteps(
     const forcing = own.find(({ kind }) => FORCING.includes(kind));
     if (serves !== "quorum" && recovery.sizeBytes === undefined) {
       if (forcing !== undefined) addKeyAssumption(forcing.at, [], text, problems);
-      // Whoever gives a bandwidth expects copying to take time.
+      // A file with a bandwidth suggests that copying is meant to take time.
       else if (application.reportsData && topology?.links?.some(({ bandwidth }) => bandwidth))
         addAssumption(place, ["data"], text, problems);
     }
