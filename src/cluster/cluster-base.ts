@@ -1,29 +1,42 @@
 /**
  * Sets up what must exist before the first component is built: the simulation clock, the store of API
- * objects, and the `ClusterCore` object through which components reach shared services.
+ * objects, and the `ClusterCore` object through which components reach shared services. It also runs the components,
+ * whether they make up one cluster or connect several.
  *
  * These services depend on each other in a cycle: etcd notifies the API servers, and the API servers propose
  * writes to etcd. Each service therefore receives the `ClusterCore` before all services have been added to
  * it. Reading a service that has not been built yet fails an assertion.
  */
 import { fail } from "../base/assert.js";
+import type { Replication } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
 import type { RandomStreams } from "../engine/random.js";
-import { Simulation } from "../engine/simulation.js";
+import { Simulation, type SimulationPart } from "../engine/simulation.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
 import type { Component } from "./component.js";
 import { ComponentList } from "./component-list.js";
-import { type ClusterCore, Noise } from "./core.js";
+import { type Clock, type ClusterCore, Noise } from "./core.js";
+import type { EarlyEnd } from "./early-end.js";
 import { EVENT_NAMES, type EventName } from "./events.js";
 import { withTimeToFinish } from "./finish-jobs.js";
+import type { Actors } from "./manual-actions/actors.js";
+import type { Membership } from "./membership.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
-import { applyInitialObjects } from "./store/initial-objects.js";
-import { ClusterStore } from "./store/store.js";
+import { withCallees } from "./results/dependencies.js";
+import type { ClusterRecorder } from "./results/recorder.js";
+import { withRunbookStages } from "./results/runbook-stages.js";
+import type { ClusterStore } from "./store/store.js";
 
-/** This is a base class so that the field initialisers of `Cluster` can use the constructor's arguments. */
-export abstract class ClusterBase {
+/** This is a base class so that the field initialisers of its subclasses can use the constructor's arguments. */
+export abstract class ClusterBase<Store extends ClusterStore> {
+  /** Several clusters share one. */
   readonly sim: Simulation<EventName>;
-  readonly store = new ClusterStore();
+  readonly store: Store;
+  abstract readonly recorder: ClusterRecorder;
+  abstract readonly actors: Actors;
+  abstract readonly earlyEnd: EarlyEnd | undefined;
+  /** The events of this object's own components. */
+  protected readonly events: SimulationPart<EventName>;
   readonly core: ClusterCore;
   protected readonly model: Model;
   /** The scenario's horizon. With `finishJobs`, that of `model` is later. */
@@ -47,16 +60,70 @@ export abstract class ClusterBase {
     protected readonly registry: ReadonlyMap<string, PluginFactory>,
     streams: RandomStreams,
     protected readonly options: RunOptions,
+    protected readonly membership?: Membership,
   ) {
     const { stepsMax } = options;
     // A run that ends early changes the horizon of its model.
-    const model = given.earlyEnd ? { ...given } : withTimeToFinish(given);
+    const model = given.earlyEnd || membership ? { ...given } : withTimeToFinish(given);
     this.model = model;
     this.horizonUs = given.horizonUs;
     this.isReference = options.reference ?? options.literal ?? false;
-    this.sim = new Simulation<EventName>(EVENT_NAMES, stepsMax === undefined ? {} : { stepsMax });
-    applyInitialObjects(this.store, model);
-    this.core = new Core(model, this.sim, streams, this.store, this.#services);
+    this.sim =
+      membership?.sim ?? new Simulation<EventName>(EVENT_NAMES, stepsMax === undefined ? {} : { stepsMax });
+    this.events = membership ? this.sim.addPart() : this.sim;
+    this.store = this.createStore(model);
+    membership?.attach(this.store);
+    this.core = new Core(model, this.events, streams, this.store, this.#services);
+  }
+
+  /** Returns the store with the model's objects. It is called before any field of the subclass is initialised. */
+  protected abstract createStore(model: Model): Store;
+
+  /** Starts all components, as if they were switched on at time 0 with the model's objects in etcd. */
+  start(): void {
+    this.components.start();
+  }
+
+  /** Simulates up to the end of the run. */
+  run(): void {
+    if (this.earlyEnd === undefined) this.sim.run(this.horizonUs);
+    else {
+      this.earlyEnd.run(this.horizonUs);
+      this.endNow();
+    }
+  }
+
+  /** The model is then this run's own copy, from which all components read the end of the run for their results. */
+  endNow(): void {
+    Object.assign(this.model, { horizonUs: this.sim.now });
+  }
+
+  /** Returns the tables of the recorder and of the components. */
+  protected tables(replication: number): Replication {
+    const { model, policy, components, sim } = this;
+    const run = this.recorder.finish(
+      policy.name,
+      replication,
+      model.seed,
+      sim.steps,
+      components.warnings(),
+      this.options.pendingReasons,
+    );
+    const end = (model.finishJobs ?? model.earlyEnd) && {
+      endUs: model.horizonUs,
+      ...(this.earlyEnd?.isSettled && { isSettled: true as const }),
+    };
+    const { runs: runbooks } = this.actors;
+    return components.appendResults(
+      { ...run, ...end, ...(runbooks.length > 0 && { runbooks }) },
+      model.horizonUs,
+    );
+  }
+
+  /** Adds the steps of runbooks to the breakdowns of the recovery times. */
+  protected withRunbooks(tables: Replication): Replication {
+    const neededBy = (workload: string) => withCallees(this.model, this.store, [workload]);
+    return { ...tables, failures: withRunbookStages(tables, neededBy) };
   }
 
   /**
@@ -100,7 +167,7 @@ class Core implements ClusterCore {
 
   constructor(
     readonly model: Model,
-    readonly sim: Simulation<EventName>,
+    readonly sim: Clock,
     readonly streams: RandomStreams,
     readonly store: ClusterStore,
     services: Services,

@@ -5,8 +5,12 @@
  * in that order. The order also breaks ties between events at the same instant, so changing it can change
  * results. A constructor can be given only components that are declared above it, which the compiler checks.
  * A field is undefined if the scenario does not use that component.
+ *
+ * One of several clusters has no users, applications, failures or runbooks of its own. They belong to the set of
+ * clusters (cluster-set/cluster-set.ts), which it reaches through its `membership`.
  */
 
+import { assert } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { VolumeTable } from "../policies/framework/volumes.js";
 import { ApiServers } from "./api-servers/api-servers.js";
@@ -41,10 +45,12 @@ import { LoadProbes } from "./load/load-probes.js";
 import { LoadResults } from "./load/load-results.js";
 import { MemoryShortage } from "./load/memory-shortage.js";
 import { Actors } from "./manual-actions/actors.js";
+import { ClusterSteps } from "./manual-actions/cluster-steps.js";
 import { Etcdctl } from "./manual-actions/etcdctl.js";
 import { Kubectl } from "./manual-actions/kubectl.js";
 import { Monitoring } from "./manual-actions/monitoring.js";
 import { NodeUpgrades } from "./manual-actions/node-upgrades.js";
+import type { Model } from "./model/model.js";
 import { NetworkState } from "./network/network.js";
 import { Reroutings } from "./network/reroutings.js";
 import { externalLocation } from "./network/rules/locations.js";
@@ -54,10 +60,10 @@ import { PlaybackRecorder } from "./playback/playback-recorder.js";
 import { KueueController } from "./queues/kueue-controller.js";
 import { createRecorder } from "./results/create-recorder.js";
 import { DataItems } from "./results/data-items.js";
-import { withCallees } from "./results/dependencies.js";
 import { EtcdLosses } from "./results/etcd-losses.js";
-import { withRunbookStages } from "./results/runbook-stages.js";
 import { Scheduler } from "./scheduler/scheduler.js";
+import { applyInitialObjects } from "./store/initial-objects.js";
+import { ClusterStore } from "./store/store.js";
 import { Latency } from "./traffic/latency.js";
 import { Proxies } from "./traffic/proxies.js";
 import { Traffic } from "./traffic/traffic.js";
@@ -66,7 +72,9 @@ import { ClaimDeletions } from "./volumes/claim-deletions.js";
 import { Arrivals } from "./workload-changes/arrivals.js";
 import { Rollouts } from "./workload-changes/rollouts.js";
 
-export class Cluster extends ClusterBase {
+export class Cluster extends ClusterBase<ClusterStore> {
+  readonly #own: Pick<Model, "applications" | "load"> = this.membership ? {} : this.model;
+
   // Network and storage of the control plane
   readonly network = this.provide("network", new NetworkState(this.core));
   readonly api = this.add(this.provide("api", new ApiServers(this.core)));
@@ -86,34 +94,33 @@ export class Cluster extends ClusterBase {
   readonly instances = this.add(new Instances(this.core, this.kubelets));
   readonly proxies = this.add(new Proxies(this.core));
   readonly applications = this.add(
-    this.provide(
-      "roles",
-      this.model.applications &&
-        new Applications(this.core, this.model.applications, this.kubelets, this.proxies),
-    ),
+    this.#own.applications &&
+      new Applications(this.core, this.#own.applications, this.kubelets, this.proxies),
   );
+  readonly roles = this.provide("roles", this.applications ?? this.membership?.applications);
   readonly traffic = this.add(
-    new Traffic(this.core, this.applications ?? this.kubelets, this.applications ?? this.proxies),
+    new Traffic(this.core, this.roles ?? this.kubelets, this.applications ?? this.proxies),
   );
   readonly latency = this.add(this.model.metrics.latency && new Latency(this.core, this.traffic));
 
   // Load and autoscaling
   readonly load = this.add(
-    this.model.load &&
-      new Load(this.core, this.model.load, this.kubelets, this.traffic, this.network, this.isReference),
+    this.#own.load &&
+      new Load(this.core, this.#own.load, this.kubelets, this.traffic, this.network, this.isReference),
   );
   readonly loadProbes = this.load && new LoadProbes(this.core, this.load, this.kubelets);
   readonly callProbes = this.add(CallProbes.of(this.core, this.kubelets, this.traffic, this.load));
   readonly loadResults = this.add(
     this.load && this.loadProbes && new LoadResults(this.model, this.load, this.loadProbes),
   );
-  readonly memoryShortage = this.add(this.load && MemoryShortage.of(this.core, this.load, this.kubelets));
+  readonly #usage = this.load ?? this.membership?.load;
+  readonly memoryShortage = this.add(this.#usage && MemoryShortage.of(this.core, this.#usage, this.kubelets));
   readonly metricsServer = this.add(
-    this.load && MetricsServer.of(this.core, this.load, this.kubelets, this.#policyNeedsUsage()),
+    this.#usage && MetricsServer.of(this.core, this.#usage, this.kubelets, this.#policyNeedsUsage()),
   );
   readonly vertical = this.add(this.metricsServer && VerticalReport.of(this.core, this.metricsServer));
   readonly horizontal = this.addController(
-    this.load && this.metricsServer && HorizontalController.of(this.core, this.load, this.metricsServer),
+    this.#usage && this.metricsServer && HorizontalController.of(this.core, this.#usage, this.metricsServer),
   );
   readonly horizontalResults = this.add(
     this.horizontal && new HorizontalResults(this.model, this.horizontal, () => this.sim.now),
@@ -196,26 +203,30 @@ export class Cluster extends ClusterBase {
       this.components,
     ),
   );
-  readonly actors = this.add(
-    new Actors(this.core, {
-      kubectl: this.kubectl,
-      upgrades: new NodeUpgrades(this.core, this.kubectl, {
-        machines: this.failures.machines,
-        kubelets: this.kubelets,
-        instances: this.instances,
-        groups: this.nodeGroups,
-      }),
-      groups: this.nodeGroups,
+  readonly steps = new ClusterSteps(this.core, {
+    kubectl: this.kubectl,
+    upgrades: new NodeUpgrades(this.core, this.kubectl, {
+      machines: this.failures.machines,
+      kubelets: this.kubelets,
       instances: this.instances,
+      groups: this.nodeGroups,
+    }),
+    groups: this.nodeGroups,
+    instances: this.instances,
+    claims: new ClaimDeletions(this.core, {
+      table: this.scheduler.volumes,
+      attachments: this.volumes,
+      onDeleted: (pod) => this.roles?.volumeDeleted(pod),
+    }),
+    etcdctl: new Etcdctl(this.core, this.kubectl, this.etcd, (loss) => this.components.etcdRestored(loss)),
+    reconfigure: (settings) => this.components.reconfigure(settings),
+  });
+  readonly monitoring = new Monitoring(this.core, this.traffic);
+  readonly actors: Actors = this.add(
+    new Actors(this.core, {
+      clusters: [this],
       applications: this.applications,
-      claims: new ClaimDeletions(this.core, {
-        table: this.scheduler.volumes,
-        attachments: this.volumes,
-        onDeleted: (pod) => this.applications?.volumeDeleted(pod),
-      }),
-      monitoring: new Monitoring(this.core, this.traffic),
-      etcdctl: new Etcdctl(this.core, this.kubectl, this.etcd, (loss) => this.components.etcdRestored(loss)),
-      reconfigure: (settings) => this.components.reconfigure(settings),
+      monitoring: this.monitoring,
       shiftTraffic: (centres, isAway) => this.traffic.shiftTraffic(centres, isAway),
     }),
   );
@@ -239,27 +250,28 @@ export class Cluster extends ClusterBase {
 
   constructor(...parameters: ConstructorParameters<typeof ClusterBase>) {
     super(...parameters);
-    this.sim.attachNested(this.etcd);
-    // This does not compile if an event in events.ts has no handler in any of the fields above.
-    this.sim.handle(this.components.handlers<EventsHandledBy<Cluster[keyof Cluster]>>());
-    if (!this.isReference) this.sim.fastForward(this.components.idleHandlers());
-  }
-
-  /** Starts all components, as if the cluster were switched on at time 0 with the model's objects in etcd. */
-  start(): void {
-    this.components.start();
-  }
-
-  /** Simulates up to the end of the run. */
-  run(): void {
-    if (this.earlyEnd !== undefined) this.earlyEnd.run(this.horizonUs);
+    if (this.membership === undefined) this.sim.attachNested(this.etcd);
     else {
-      this.sim.run(this.horizonUs);
-      if (this.model.finishJobs !== true) return;
-      finishJobs(this.model, this.sim, this.store, () => this.arrivals.isCreating);
+      this.add(this.membership.listener);
+      this.recorder.shareWith(this.membership.observer);
     }
-    // The model is this run's own copy, from which all components read the end of the run for their results.
-    Object.assign(this.model, { horizonUs: this.sim.now });
+    // This does not compile if an event in events.ts has no handler in any of the fields above.
+    this.events.handle(this.components.handlers<EventsHandledBy<Cluster[keyof Cluster]>>());
+    if (!this.isReference) this.events.fastForward(this.components.idleHandlers());
+  }
+
+  protected createStore(model: Model): ClusterStore {
+    assert(model.clusters === undefined, "the model of several clusters is simulated by a ClusterSet");
+    const store = new ClusterStore();
+    applyInitialObjects(store, model);
+    return store;
+  }
+
+  override run(): void {
+    super.run();
+    if (this.earlyEnd !== undefined || this.model.finishJobs !== true) return;
+    finishJobs(this.model, this.sim, this.store, () => this.arrivals.isCreating);
+    this.endNow();
   }
 
   /**
@@ -267,26 +279,7 @@ export class Cluster extends ClusterBase {
    * horizon).
    */
   results(replication: number): Replication {
-    const { model, policy, components, sim } = this;
-    const run = this.recorder.finish(
-      policy.name,
-      replication,
-      model.seed,
-      sim.steps,
-      components.warnings(),
-      this.options.pendingReasons,
-    );
-    const end = (model.finishJobs ?? model.earlyEnd) && {
-      endUs: model.horizonUs,
-      ...(this.earlyEnd?.isSettled && { isSettled: true as const }),
-    };
-    const { runs: runbooks } = this.actors;
-    const tables = components.appendResults(
-      { ...run, ...end, ...(runbooks.length > 0 && { runbooks }), etcdSteps: this.etcd.steps },
-      model.horizonUs,
-    );
-    const neededBy = (workload: string) => withCallees(model, this.store, [workload]);
-    const results = { ...tables, failures: withRunbookStages(tables, neededBy) };
+    const results = this.withRunbooks({ ...this.tables(replication), etcdSteps: this.etcd.steps });
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

@@ -5,8 +5,8 @@
  * depends on the horizon, so a component that reads `model.horizonUs` for anything but its results must be named here.
  */
 import type { Micros } from "../base/units/time.js";
-import type { Cluster } from "./cluster.js";
 import type { Model } from "./model/model.js";
+import type { Simulated } from "./simulate.js";
 
 export function canContinue(model: Model): boolean {
   const { horizonUs, load, arrivals, autoscaling, finishJobs, rollouts, actors, failures } = model;
@@ -19,13 +19,14 @@ export function canContinue(model: Model): boolean {
     arrivals.length === 0 &&
     autoscaling?.nodes?.autoscaler === undefined &&
     finishJobs !== true &&
+    (model.clusters ?? []).every((cluster) => canContinue({ ...cluster.model, horizonUs })) &&
     plannedUs.every((atUs) => atUs <= horizonUs) &&
     failures.every(({ occurrence }) => occurrence.kind === "at")
   );
 }
 
 /** Afterwards, only the success rates can be read. The other results were closed at the horizon. */
-export function continueRun({ sim }: Cluster, untilUs: Micros): void {
+export function continueRun({ sim }: Simulated, untilUs: Micros): void {
   sim.reportProgress(undefined);
   sim.run(untilUs);
 }

@@ -30,6 +30,12 @@ export type LeaderOf = "etcd" | "kube-controller-manager" | "kube-scheduler";
 
 export type ConditionFact = Omit<ConditionRow, "fromUs" | "untilUs">;
 
+/** The reports of one of several clusters that the results of all clusters need. */
+export type SharedObserver = Pick<
+  Observer,
+  "pod" | "unschedulable" | "machineDown" | "proxies" | "leader" | "restoring" | "actor"
+>;
+
 export interface Observer {
   pod(transition: PodTransition, pod: PodRecord): void;
   /**

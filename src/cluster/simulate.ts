@@ -1,14 +1,19 @@
 /** Simulates one run. The result depends only on the arguments. */
 
+import { assert } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
 import { registryWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
+import { ClusterSet } from "./cluster-set/cluster-set.js";
 import { withEtcdWriteLatency } from "./etcd/commit-latency.js";
 import { Invariants } from "./invariants/invariants.js";
 import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import { modelForRun, streamsForRun } from "./under-policy.js";
+
+/** The one cluster of a run, or the set of its clusters. */
+export type Simulated = Cluster | ClusterSet;
 
 /**
  * Simulates one replication of a model under one policy, up to the model's end time. `registry` must hold
@@ -23,44 +28,59 @@ export function simulate(
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
   onProgress?: (fraction: number) => void,
 ): Replication {
-  const cluster = runCluster(model, policy, replication, options, registry, onProgress);
+  const cluster = runModel(model, policy, replication, options, registry, onProgress);
   return tablesOf(cluster, model, replication);
 }
 
-/** Returns the results of a cluster that {@link runCluster} has simulated. Call it once. */
-export function tablesOf(cluster: Cluster, model: Model, replication: number): Replication {
+/** Returns the results of what {@link runModel} has simulated. Call it once. */
+export function tablesOf(simulated: Simulated, model: Model, replication: number): Replication {
+  const run = simulated.results(replication);
   return withInconsistencyWarnings(
-    withEtcdWriteLatency(cluster.results(replication), model),
-    cluster.sim.now,
+    model.clusters === undefined ? withEtcdWriteLatency(run, model) : run,
+    simulated.sim.now,
   );
 }
 
-/** Like {@link simulate}, but returns the cluster in its final state, for callers that need more than its tables. */
-export function runCluster(
+/** Like {@link simulate}, but returns the final state, for callers that need more than the tables. */
+export function runModel(
   model: Model,
   policy: PolicyModel,
   replication: number,
   options: RunOptions = {},
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
   onProgress?: (fraction: number) => void,
-): Cluster {
+): Simulated {
   // The seed leaves out the policy, so that all policies of a replication see the same arrivals and failures.
   const streams = streamsForRun(model, replication);
-  const cluster = new Cluster(modelForRun(model, policy, replication), policy, registry, streams, options);
+  const Kind = model.clusters === undefined ? Cluster : ClusterSet;
+  const simulated = new Kind(modelForRun(model, policy, replication), policy, registry, streams, options);
   if (options.checkInvariants === true) {
-    const invariants = new Invariants({
-      model: cluster.core.model,
-      store: cluster.store,
-      etcd: cluster.etcd,
-      elections: [cluster.controllerElection, cluster.schedulerElection],
-      now: () => cluster.sim.now,
-      pods: { addresses: cluster.kubelets.addresses, routes: cluster.traffic.outcomes.routes },
-      parts: cluster,
+    const invariants = (simulated instanceof Cluster ? [simulated] : simulated.clusters).map(invariantsOf);
+    simulated.sim.observe(() => {
+      for (const one of invariants) one.check();
     });
-    cluster.sim.observe(() => invariants.check());
   }
-  cluster.sim.reportProgress(onProgress);
-  cluster.start();
-  cluster.run();
-  return cluster;
+  simulated.sim.reportProgress(onProgress);
+  simulated.start();
+  simulated.run();
+  return simulated;
+}
+
+/** {@link runModel} for a model with one cluster. */
+export function runCluster(...parameters: Parameters<typeof runModel>): Cluster {
+  const simulated = runModel(...parameters);
+  assert(simulated instanceof Cluster, "the model has one cluster");
+  return simulated;
+}
+
+function invariantsOf(cluster: Cluster): Invariants {
+  return new Invariants({
+    model: cluster.core.model,
+    store: cluster.store,
+    etcd: cluster.etcd,
+    elections: [cluster.controllerElection, cluster.schedulerElection],
+    now: () => cluster.sim.now,
+    pods: { addresses: cluster.kubelets.addresses, routes: cluster.traffic.outcomes.routes },
+    parts: cluster,
+  });
 }

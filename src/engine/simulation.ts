@@ -16,8 +16,8 @@ export type Handlers<Name extends string> = Readonly<Record<Name, Handler>>;
 export type EventKinds<Name extends string> = Readonly<Record<Name, number>>;
 
 /** Numbers a model's event kinds in the order given. */
-export function eventKinds<const Name extends string>(names: readonly Name[]): EventKinds<Name> {
-  return Object.fromEntries(names.map((name, index) => [name, index])) as Record<Name, number>;
+export function eventKinds<const Name extends string>(names: readonly Name[], first = 0): EventKinds<Name> {
+  return Object.fromEntries(names.map((name, index) => [name, first + index])) as Record<Name, number>;
 }
 
 /** Thrown when too many events occur at one instant without the clock advancing. */
@@ -41,6 +41,12 @@ export interface NestedSimulation {
   advance(): void;
 }
 
+/** A part of a model that has its own handler for each kind of event, and shares the event list with the others. */
+export type SimulationPart<Name extends string> = Pick<
+  Simulation<Name>,
+  "now" | "kinds" | "schedule" | "after" | "idleUntil" | "handle" | "fastForward"
+>;
+
 export interface SimulationLimits {
   /** Maximum number of events in one run, including those that idle fast-forward skips. The default is 2^40. */
   readonly stepsMax?: number;
@@ -55,13 +61,16 @@ export interface SimulationLimits {
 const PROGRESS_STEPS_MASK = 2 ** 13 - 1;
 
 export class Simulation<Name extends string> {
-  readonly #names: readonly Name[];
+  /** The name of each kind of event. They are repeated for each part. */
+  readonly #names: Name[];
+  readonly #kindsPerPart: number;
   readonly #list = new EventList();
   readonly #popped: PoppedEvent = { time: 0, kind: 0, subject: 0, detail: 0 };
   readonly #stepsMax: number;
   readonly #stepsPerInstantMax: number;
-  #handlers: readonly Handler[] | undefined;
-  #idleHandlers: readonly (IdleHandler | undefined)[];
+  readonly #handlers: (Handler | undefined)[];
+  #unhandledParts = 1;
+  readonly #idleHandlers: (IdleHandler | undefined)[];
   readonly #idleTimers = new IdleTimerQueue();
   #afterEvent: ((kind: Name, subject: number, detail: number) => void) | undefined;
   #onProgress: ((fraction: number) => void) | undefined;
@@ -76,7 +85,9 @@ export class Simulation<Name extends string> {
   readonly kinds: EventKinds<Name>;
 
   constructor(names: readonly Name[], limits: SimulationLimits = {}) {
-    this.#names = names;
+    this.#names = [...names];
+    this.#kindsPerPart = names.length;
+    this.#handlers = names.map(() => undefined);
     this.kinds = eventKinds(names);
     this.#idleHandlers = names.map(() => undefined);
     this.#stepsMax = limits.stepsMax ?? 2 ** 40;
@@ -128,15 +139,50 @@ export class Simulation<Name extends string> {
 
   /** Registers the handlers. Call it once, before the first `run`. */
   handle(handlers: Handlers<Name>): void {
-    assert(this.#handlers === undefined, "handlers registered twice");
-    this.#handlers = this.#names.map((name) =>
-      present(handlers[name], `no handler for events of kind "${name}"`),
-    );
+    this.#handleFrom(0, handlers);
   }
 
   /** Turns on idle fast-forward (idle-timers.ts) for these kinds of event, and turns it off for all others. */
   fastForward(handlers: IdleHandlers<Name>): void {
-    this.#idleHandlers = this.#names.map((name) => handlers[name]);
+    this.#fastForwardFrom(0, handlers);
+  }
+
+  /** Adds a further copy of every kind of event. Call it before the first `run`. */
+  addPart(): SimulationPart<Name> {
+    const first = this.#names.length;
+    const names = this.#namesOfPart;
+    this.#names.push(...names);
+    this.#handlers.push(...names.map(() => undefined));
+    this.#idleHandlers.push(...names.map(() => undefined));
+    this.#unhandledParts++;
+    const whole = this;
+    return {
+      get now() {
+        return whole.#now;
+      },
+      kinds: eventKinds(names, first),
+      schedule: (at, kind, subject, detail) => this.schedule(at, kind, subject, detail),
+      after: (delay, kind, subject, detail) => this.after(delay, kind, subject, detail),
+      idleUntil: (ignored) => this.idleUntil(ignored),
+      handle: (handlers) => this.#handleFrom(first, handlers),
+      fastForward: (handlers) => this.#fastForwardFrom(first, handlers),
+    };
+  }
+
+  get #namesOfPart(): Name[] {
+    return this.#names.slice(0, this.#kindsPerPart);
+  }
+
+  #handleFrom(first: number, handlers: Handlers<Name>): void {
+    assert(this.#handlers[first] === undefined, "handlers registered twice");
+    for (const [index, name] of this.#namesOfPart.entries())
+      this.#handlers[first + index] = present(handlers[name], `no handler for events of kind "${name}"`);
+    this.#unhandledParts--;
+  }
+
+  #fastForwardFrom(first: number, handlers: IdleHandlers<Name>): void {
+    for (const [index, name] of this.#namesOfPart.entries())
+      this.#idleHandlers[first + index] = handlers[name];
   }
 
   /**
@@ -181,7 +227,7 @@ export class Simulation<Name extends string> {
    */
   run(until: Micros): void {
     const handlers = this.#handlers;
-    assert(handlers !== undefined, "run was called before the handlers were registered");
+    assert(this.#unhandledParts === 0, "run was called before the handlers were registered");
     // Build the message only on failure, because a nested simulation calls `run` once per event.
     if (!(until >= this.#now && Number.isSafeInteger(until)))
       throw new AssertionError(`cannot run until ${until}: the time is not whole µs or is in the past`);

@@ -140,6 +140,7 @@ const NOUNS: Readonly<Record<Exclude<TargetName["kind"], "nodeOf">, string>> = {
   rack: "rack",
   centre: "centre",
   site: "site",
+  cluster: "cluster",
   link: "the link",
   etcdMember: "etcd member",
   apiServer: "API server",

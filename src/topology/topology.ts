@@ -30,6 +30,8 @@ export interface Centre {
   readonly site: number;
   /** Set if the centre forwards no traffic between other centres. */
   readonly transit?: false;
+  /** The index of its cluster in `Topology.clusters`. Undefined means 0. */
+  readonly cluster?: number;
 }
 
 export interface Rack {
@@ -93,6 +95,17 @@ export interface Topology {
   readonly withinCentreUs: Variate;
   /** Without it, two centres communicate only over their own link. */
   readonly routing?: Routing;
+  /** The names in `spec.clusters`, if the scenario has that field. */
+  readonly clusters?: readonly string[];
+}
+
+/** The only cluster of a scenario without `spec.clusters` is called `main`. */
+export function clusterNames({ clusters = ["main"] }: Pick<Topology, "clusters">): readonly string[] {
+  return clusters;
+}
+
+export function clusterOfCentre({ centres }: Pick<Topology, "centres">, centre: number): number {
+  return centres[centre]?.cluster ?? 0;
 }
 
 /** The validated specification of a node pool. */

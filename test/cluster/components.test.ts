@@ -4,6 +4,7 @@ import { ClusterBase } from "../../src/cluster/cluster-base.js";
 import type { Component } from "../../src/cluster/component.js";
 import { ComponentList } from "../../src/cluster/component-list.js";
 import { NetworkState } from "../../src/cluster/network/network.js";
+import { ClusterStore } from "../../src/cluster/store/store.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { clusterOf, threeCentresScenario } from "./scenarios.js";
 
@@ -93,8 +94,15 @@ describe("a cluster", () => {
     "webhooks",
     "cores",
   ] as const)("rejects a use of core.%s before it is built", (name) => {
-    class NetworkOnly extends ClusterBase {
+    class NetworkOnly extends ClusterBase<ClusterStore> {
+      declare readonly recorder: never;
+      declare readonly actors: never;
+      declare readonly earlyEnd: never;
       readonly network = this.provide("network", new NetworkState(this.core));
+
+      protected createStore(): ClusterStore {
+        return new ClusterStore();
+      }
     }
     const policy = { name: "none", profiles: [] };
     const { core, network } = new NetworkOnly(

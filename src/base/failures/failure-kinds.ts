@@ -7,13 +7,25 @@ import type { FailureKind, FailureSubject, FailureTrait } from "./failure-kind.j
 import type { FailureParameters } from "./fault-injector.js";
 import { type FailureTarget, isMachine } from "./targets.js";
 
-const MACHINES = ["node", "nodeOf", "rack", "centre", "site", "eachNode", "eachRack", "eachCentre"] as const;
+const MACHINES = [
+  "node",
+  "nodeOf",
+  "rack",
+  "centre",
+  "site",
+  "cluster",
+  "eachNode",
+  "eachRack",
+  "eachCentre",
+  "eachCluster",
+] as const;
 const LINKS = ["link", "between", "eachLink"] as const;
 const CONTROL_PLANE = [
   "etcdMember",
   "apiServer",
   "controllerManager",
   "scheduler",
+  "controlPlane",
   "eachEtcdMember",
   "eachApiServer",
 ] as const;
@@ -29,7 +41,8 @@ const KINDS = {
     traits: ["stopsNodes", "disruptsPods", "stopsProcesses", "stopsLeaders"],
     label: "no power",
     summary: ({ text, isPlural }) => `${text} lost ${isPlural ? "their" : "its"} power`,
-    description: "Everything in a node, rack, centre or site stops at once, and boots after the repair.",
+    description:
+      "Everything in a node, rack, centre, site or cluster stops at once, and boots after the repair.",
     button: "Power off",
   },
   isolate: {
@@ -230,7 +243,8 @@ function certificatesOf({ text, isPlural, kinds }: FailureSubject): string {
   if (areAll("apiServer")) return `the serving ${noun} of ${text}`;
   if (areAll("etcdMember")) return `the peer ${noun} of ${text}`;
   if (areAll("controllerManager", "scheduler")) return `the client ${noun} of ${text}`;
-  if (areAll("node", "rack", "centre", "site")) return `the client certificates of the kubelets of ${text}`;
+  if (areAll("node", "rack", "centre", "site", "cluster"))
+    return `the client certificates of the kubelets of ${text}`;
   return `the certificates of ${text}`;
 }
 

@@ -7,6 +7,7 @@ const PREFIXES = {
   rack: "rack",
   centre: "centre",
   site: "site",
+  cluster: "cluster",
   link: "link",
   etcdMember: "etcd",
   apiServer: "kube-apiserver",

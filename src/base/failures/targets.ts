@@ -7,6 +7,8 @@ export type FailureScope =
   | "rack"
   | "centre"
   | "site"
+  | "cluster"
+  | "controlPlane"
   | "link"
   | "between"
   | "etcdMember"
@@ -19,6 +21,7 @@ export type FailureScope =
   | "eachNode"
   | "eachRack"
   | "eachCentre"
+  | "eachCluster"
   | "eachLink"
   | "eachEtcdMember"
   | "eachApiServer";
@@ -28,6 +31,8 @@ export type FailureTarget =
   | { readonly kind: "rack"; readonly rack: number }
   | { readonly kind: "centre"; readonly centre: number }
   | { readonly kind: "site"; readonly site: number }
+  /** All nodes and control plane processes of a cluster. Its centres keep their power and their network. */
+  | { readonly kind: "cluster"; readonly cluster: number }
   /** One direction of the link between two centres. */
   | {
       readonly kind: "link";
@@ -43,7 +48,7 @@ export type FailureTarget =
   /** A host that runs an entry point (such as a load balancer), by its index in `hostsOf(network.entryPoints)`. */
   | { readonly kind: "entryPoint"; readonly host: number }
   /** The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure begins. */
-  | { readonly kind: "nodeOf"; readonly workload: string }
+  | { readonly kind: "nodeOf"; readonly workload: string; readonly cluster?: number }
   /** The containers or sandboxes of a workload's pods, or of one pod. */
   | {
       readonly kind: "podsOf";
@@ -51,9 +56,11 @@ export type FailureTarget =
       readonly what: "containers" | "sandboxes";
       /** Set if the failure has a time to repair. The containers then crash again whenever they start. */
       readonly untilRepair?: true;
+      /** Without it, the pods of all clusters are affected. */
+      readonly cluster?: number;
     };
 
 /** Whether the target consists of whole machines, rather than processes or links. */
 export function isMachine({ kind }: FailureTarget): boolean {
-  return kind === "node" || kind === "nodeOf" || kind === "rack" || kind === "centre" || kind === "site";
+  return ["node", "nodeOf", "rack", "centre", "site", "cluster"].includes(kind);
 }

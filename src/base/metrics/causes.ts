@@ -30,6 +30,8 @@ export interface Cause {
    * them. It is a callee, cluster DNS or an ingress controller.
    */
   readonly via?: string | undefined;
+  /** With several clusters: the one in which the requests fail, unless they fail before they reach any. */
+  readonly cluster?: string | undefined;
   /** The names and numbers that the sentence of this kind needs. */
   readonly detail?: string | undefined;
   /** A further observation, as a sentence without its full stop, such as what an autoscaler did meanwhile. */

@@ -153,6 +153,8 @@ export interface ConditionRow {
    * for example.
    */
   readonly of: string;
+  /** With several clusters: the one to which it applies, unless it concerns the users or the data of all. */
+  readonly cluster?: string;
   readonly condition: ConditionName;
   readonly cause: CauseName | null;
   /** The extent of the condition, in `unit`. See {@link CONDITIONS}. */

@@ -198,6 +198,8 @@ export interface PodRow {
   readonly reasons?: PendingReasons;
   /** Results stored by older versions lack this field. */
   readonly demand?: PodDemand;
+  /** Set if the scenario has several clusters. */
+  readonly cluster?: string;
 }
 
 /** What a pod asks of the scheduler. The requests include init containers and overhead. */
@@ -224,6 +226,8 @@ export interface NodeRow {
   readonly requestedMean: number;
   readonly requestedMax: number;
   readonly requestedAtEnd: number;
+  /** Set if the scenario has several clusters. */
+  readonly cluster?: string;
 }
 
 /** Gauges on a fixed time grid. A row holds the time-weighted mean of each column over one interval. */
@@ -240,6 +244,8 @@ export interface EventRow {
   readonly kind: string;
   readonly subject: string;
   readonly detail: string;
+  /** With several clusters: the one in which it happened, if it happened inside one. */
+  readonly cluster?: string;
 }
 
 /** The tables of one run. */

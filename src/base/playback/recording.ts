@@ -134,7 +134,17 @@ export interface RecordedProcess {
 
 /** Something that can fail, identified by its name. An entry point's host has the kind `users`. */
 export interface RecordedTarget {
-  readonly kind: ProcessKind | "site" | "centre" | "rack" | "node" | "link" | "pod" | "workload" | "users";
+  readonly kind:
+    | ProcessKind
+    | "cluster"
+    | "site"
+    | "centre"
+    | "rack"
+    | "node"
+    | "link"
+    | "pod"
+    | "workload"
+    | "users";
   readonly name: string;
 }
 

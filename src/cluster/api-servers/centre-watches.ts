@@ -8,7 +8,7 @@ import { assert, fail } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { mean } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
-import { centreAt, locationCount, nodeAt } from "../network/rules/locations.js";
+import { centreAt, isForeign, locationCount, nodeAt } from "../network/rules/locations.js";
 import type { ApiChange } from "../store/writes.js";
 import type { Server } from "./api-server.js";
 import { CACHED_READ_COST_RATIO, relistCost } from "./in-flight.js";
@@ -82,6 +82,7 @@ export class CentreWatches {
   /** Assigns each centre its initial server. Called before the run. */
   start(): void {
     this.#centres.forEach((watch, centre) => {
+      if (isForeign(this.#core.model, centre)) return;
       // etcd is bootstrapped after this call, and every member is up before the run begins.
       watch.server = this.#serverFor(centre, true);
       watch.open = watch.server;
@@ -182,7 +183,7 @@ export class CentreWatches {
     const { sim, noise, model } = this.#core;
     const watch = this.#watch(centre);
     const server = this.#servers[watch.server];
-    if (server !== undefined && this.#canServe(server, centre)) return;
+    if (server === undefined ? isForeign(model, centre) : this.#canServe(server, centre)) return;
     if (server !== undefined) {
       watch.last = server.id;
       const isGone = !server.up || server.abandoned;

@@ -12,7 +12,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Webhook } from "../../kube/api/webhooks.js";
 import { type PodWebhook, podWebhooks } from "../../kube/rules/pod-webhooks.js";
 import type { ClusterCore, WebhookAnswer } from "../core.js";
-import { centreAt } from "../network/rules/locations.js";
+import { centreAt, isForeign } from "../network/rules/locations.js";
 import type { NewPod } from "../store/writes.js";
 import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
@@ -79,7 +79,9 @@ export class Webhooks {
     const { model, network } = this.#core;
     const { centres } = model.topology;
     const own = centres[centreAt(model, location)];
-    return (own ?? centres.find(({ id }) => network.connected(location, id)))?.id ?? 0;
+    return (
+      (own ?? centres.find(({ id }) => !isForeign(model, id) && network.connected(location, id)))?.id ?? 0
+    );
   }
 
   #wasReady(service: number): boolean {

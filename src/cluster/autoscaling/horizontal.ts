@@ -8,7 +8,7 @@ import { milliValue } from "../../base/units/quantity.js";
 import type { HorizontalPodAutoscaler, MetricSpec } from "../../kube/api/autoscaling.js";
 import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
 import type { ApiClient, ClusterCore, Controller } from "../core.js";
-import type { Load } from "../load/load.js";
+import type { LoadUsage } from "../load/load.js";
 import type { PodRecord } from "../store/records.js";
 import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
 import type { MetricsServer } from "./metrics-server.js";
@@ -40,7 +40,7 @@ export class HorizontalController implements Controller {
   readonly scaled: readonly AutoscalerState[];
   readonly #core: ClusterCore;
   readonly #model: HorizontalModel;
-  readonly #load: Load;
+  readonly #load: LoadUsage;
   readonly #metrics: MetricsServer;
   readonly #client: ApiClient;
   readonly #requests = new WeakMap<PodSpec, PodRequests>();
@@ -49,13 +49,13 @@ export class HorizontalController implements Controller {
   #generation = 0;
 
   /** Returns undefined if the scenario has no horizontal autoscaling. */
-  static of(core: ClusterCore, load: Load, metrics: MetricsServer): HorizontalController | undefined {
+  static of(core: ClusterCore, load: LoadUsage, metrics: MetricsServer): HorizontalController | undefined {
     const settings = core.model.autoscaling?.horizontal;
     return settings && new HorizontalController(core, settings, load, metrics);
   }
 
   /** Must be called after the initial objects are in the store. */
-  constructor(core: ClusterCore, model: HorizontalModel, load: Load, metrics: MetricsServer) {
+  constructor(core: ClusterCore, model: HorizontalModel, load: LoadUsage, metrics: MetricsServer) {
     const { clientQps, clientBurst } = core.model.controlPlane.controllerManager;
     this.#core = core;
     this.#model = model;

@@ -6,7 +6,7 @@
 
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import type { Load } from "../load/load.js";
+import type { LoadUsage } from "../load/load.js";
 import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import type { PodMetric } from "./rules/horizontal/types.js";
@@ -25,7 +25,7 @@ const DEFAULT_RESOLUTION_US = 15_000_000;
 
 export class MetricsServer {
   readonly #core: ClusterCore;
-  readonly #load: Load;
+  readonly #load: LoadUsage;
   readonly #serving: ServingPods;
   readonly #resolutionUs: Micros;
   readonly #listeners: (() => void)[] = [];
@@ -34,7 +34,7 @@ export class MetricsServer {
   /** Returns undefined if neither an autoscaler nor the scheduling policy reads metrics. */
   static of(
     core: ClusterCore,
-    load: Load,
+    load: LoadUsage,
     serving: ServingPods,
     policyNeedsUsage: boolean,
   ): MetricsServer | undefined {
@@ -43,7 +43,7 @@ export class MetricsServer {
     return new MetricsServer(core, load, serving, autoscaling?.resolutionUs ?? DEFAULT_RESOLUTION_US);
   }
 
-  constructor(core: ClusterCore, load: Load, serving: ServingPods, resolutionUs: Micros) {
+  constructor(core: ClusterCore, load: LoadUsage, serving: ServingPods, resolutionUs: Micros) {
     this.#core = core;
     this.#load = load;
     this.#serving = serving;

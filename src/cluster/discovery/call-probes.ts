@@ -25,6 +25,11 @@ const CAUSE_OF: Readonly<Record<ProbeKind, CauseKindName>> = {
   startup: "startupDependency",
 };
 
+export type ProbingKubelets = Pick<
+  Kubelets,
+  "addProber" | "startedUs" | "restart" | "setReadiness" | "isServing" | "isProbed"
+>;
+
 /** A smaller probability is a rounding error. */
 const FAILING_MIN = 1e-6;
 
@@ -47,7 +52,7 @@ interface CallingProbe {
 
 export class CallProbes {
   readonly #core: ClusterCore;
-  readonly #kubelets: Kubelets;
+  readonly #kubelets: ProbingKubelets;
   readonly #traffic: Traffic;
   readonly #discovery: Discovery;
   readonly #load: Load | undefined;
@@ -58,14 +63,25 @@ export class CallProbes {
   #lastSubject = 0;
 
   /** Returns undefined unless a probe makes a call. */
-  static of(core: ClusterCore, kubelets: Kubelets, traffic: Traffic, load?: Load): CallProbes | undefined {
+  static of(
+    core: ClusterCore,
+    kubelets: ProbingKubelets,
+    traffic: Traffic,
+    load?: Load,
+  ): CallProbes | undefined {
     const { discovery } = traffic.outcomes;
     return discovery?.calls.some(({ probes }) => probes !== undefined)
       ? new CallProbes(core, kubelets, traffic, discovery, load)
       : undefined;
   }
 
-  constructor(core: ClusterCore, kubelets: Kubelets, traffic: Traffic, discovery: Discovery, load?: Load) {
+  constructor(
+    core: ClusterCore,
+    kubelets: ProbingKubelets,
+    traffic: Traffic,
+    discovery: Discovery,
+    load?: Load,
+  ) {
     this.#core = core;
     this.#kubelets = kubelets;
     this.#traffic = traffic;
@@ -180,7 +196,7 @@ export class CallProbes {
       const failing = this.#failureProbability(probe, call);
       if (failing < FAILING_MIN || failing > 1 - FAILING_MIN) return failing > 0.5;
       const stream = this.#core.streams.counted(`probes/${pod.workload}/${probe.kind}/${call.callee}`);
-      return stream.uniform(pod.id, this.#core.sim.now) < failing;
+      return stream.uniform((pod.original ?? pod).id, this.#core.sim.now) < failing;
     });
   }
 

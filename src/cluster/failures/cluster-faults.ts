@@ -3,7 +3,7 @@
  * counted, either here or by the affected component. A node, link or process is up again only when all
  * failures that took it down have been repaired.
  */
-import { assert, fail, present } from "../../base/assert.js";
+import { fail, present } from "../../base/assert.js";
 import type { ClockSkew, FaultInjector, Slowdown } from "../../base/failures/fault-injector.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
@@ -13,11 +13,12 @@ import type { EtcdMembers } from "../etcd/etcd.js";
 import type { Kubelets } from "../kubelets/kubelet.js";
 import type { Kubectl } from "../manual-actions/kubectl.js";
 import type { NetworkState } from "../network/network.js";
-import { externalLocation, locationOfNode } from "../network/rules/locations.js";
+import { locationOfNode } from "../network/rules/locations.js";
 import type { Instances } from "../nodes/instances.js";
 import type { NodeLeases } from "../nodes/leases.js";
-import { centresOf, nodesOf, podKey, processesIn } from "./failure-targets.js";
+import { centresOf, locationsOf, nodesOf, podKey, processesIn } from "./failure-targets.js";
 import { FaultCounts } from "./fault-counts.js";
+import { LinkFaults } from "./link-faults.js";
 
 /** The instances of one control plane component. */
 interface Processes {
@@ -58,6 +59,7 @@ export class ClusterFaults implements FaultInjector {
   readonly #core: ClusterCore;
   readonly #parts: FallibleParts;
   readonly #onPowerChange: () => void;
+  readonly #links: LinkFaults;
   readonly #killed = new FaultCounts();
   readonly #paused = new FaultCounts();
   /** For each workload or pod, the number of active failures that make its containers crash when they start. */
@@ -76,6 +78,7 @@ export class ClusterFaults implements FaultInjector {
     this.#core = core;
     this.#parts = parts;
     this.#onPowerChange = onPowerChange;
+    this.#links = new LinkFaults(core.model, parts.network);
     parts.kubelets.onBoot((node) => this.#startControlPlane(node));
     parts.instances.onDelivery((node) => {
       if (!this.#terminated.delete(node)) return;
@@ -90,6 +93,7 @@ export class ClusterFaults implements FaultInjector {
       this.#parts.network.powerOffCentre(centre);
       for (const instance of processesIn(controlPlane, centre)) this.kill(instance);
     }
+    for (const instance of this.#processesOfCluster(target)) this.kill(instance);
     for (const node of this.#nodesOf(target)) {
       this.#completeShutdown(node);
       this.#powerOffNode(node);
@@ -102,6 +106,7 @@ export class ClusterFaults implements FaultInjector {
       this.#parts.network.powerOnCentre(centre);
       for (const instance of processesIn(controlPlane, centre)) this.restart(instance);
     }
+    for (const instance of this.#processesOfCluster(target)) this.restart(instance);
     for (const node of this.#nodesOf(target)) this.#powerOnNode(node);
   }
 
@@ -163,46 +168,32 @@ export class ClusterFaults implements FaultInjector {
 
   isolate(target: FailureTarget): void {
     const { network, kubelets } = this.#parts;
-    const { links, nodes } = this.#boundaryOf(target);
-    for (const [from, to] of links) network.cut(from, to);
-    for (const node of nodes) if (network.isolateNode(node)) kubelets.isolate(node);
+    this.#links.isolate(target);
+    for (const node of this.#nodesToIsolate(target)) if (network.isolateNode(node)) kubelets.isolate(node);
   }
 
   rejoin(target: FailureTarget): void {
     const { network, kubelets } = this.#parts;
-    const { links, nodes } = this.#boundaryOf(target);
-    for (const [from, to] of links) network.heal(from, to);
-    for (const node of nodes) if (network.rejoinNode(node)) kubelets.reconnect(node);
+    this.#links.rejoin(target);
+    for (const node of this.#nodesToIsolate(target)) if (network.rejoinNode(node)) kubelets.reconnect(node);
   }
 
   setLinkDown(target: FailureTarget): void {
-    this.#parts.network.cut(...endsOf(target));
-    if (target.kind === "link" && target.losesCarrier) this.#parts.network.loseCarrier(...endsOf(target));
+    this.#links.setLinkDown(target);
   }
 
   setLinkUp(target: FailureTarget): void {
-    this.#parts.network.heal(...endsOf(target));
+    this.#links.setLinkUp(target);
   }
 
   addSlowdown(target: FailureTarget, slowdown: Slowdown): void {
     if (target.kind === "etcdMember") this.#parts.etcd.slow(target.member, slowdown.latency);
-    else for (const link of this.#linksOf(target)) this.#parts.network.addSlowdown(...link, slowdown);
+    else this.#links.addSlowdown(target, slowdown);
   }
 
   removeSlowdown(target: FailureTarget, slowdown: Slowdown): void {
     if (target.kind === "etcdMember") this.#parts.etcd.undoSlow(target.member, slowdown.latency);
-    else for (const link of this.#linksOf(target)) this.#parts.network.removeSlowdown(...link, slowdown);
-  }
-
-  /** For a centre or a site, returns the links to it and from it, and the networks inside its centres. */
-  #linksOf(target: FailureTarget): Link[] {
-    if (target.kind !== "centre" && target.kind !== "site") return [endsOf(target)];
-    const { centres } = this.#core.model.topology;
-    const isInside = ({ id, site }: (typeof centres)[number]): boolean =>
-      target.kind === "centre" ? id === target.centre : site === target.site;
-    return centres.flatMap((from) =>
-      centres.filter((to) => isInside(from) || isInside(to)).map((to): Link => [from.id, to.id]),
-    );
+    else this.#links.removeSlowdown(target, slowdown);
   }
 
   kill(target: FailureTarget): void {
@@ -311,20 +302,15 @@ export class ClusterFaults implements FaultInjector {
     for (let count = 0; count < pending; count++) this.#powerOffNode(node);
   }
 
-  /**
-   * Returns what must be disconnected to isolate the target from the network. For a centre or a site, these
-   * are its links to all other centres and to a managed control plane. For any other target, they are its nodes.
-   */
-  #boundaryOf(target: FailureTarget): { links: Link[]; nodes: number[] } {
-    const { topology } = this.#core.model;
-    const inside = centresOf(topology, target);
-    if (inside.length === 0) return { links: [], nodes: this.#nodesOf(target) };
-    const links: Link[] = [];
-    for (const outside of [...topology.centres.keys(), externalLocation(this.#core.model)]) {
-      if (outside < 0 || inside.includes(outside)) continue;
-      for (const centre of inside) links.push([centre, outside], [outside, centre]);
-    }
-    return { links, nodes: [] };
+  /** The nodes of a centre or a site still reach each other, so only its links are cut. */
+  #nodesToIsolate(target: FailureTarget): number[] {
+    return centresOf(this.#core.model.topology, target).length > 0 ? [] : this.#nodesOf(target);
+  }
+
+  #processesOfCluster(target: FailureTarget): FailureTarget[] {
+    const { model } = this.#core;
+    if (target.kind !== "cluster") return [];
+    return locationsOf(model, target).flatMap((location) => processesIn(model.controlPlane, location));
   }
 
   #crashPods(workload: string, withSandbox: boolean): void {
@@ -364,11 +350,4 @@ export class ClusterFaults implements FaultInjector {
         return fail(`a ${target.kind} is not a control plane process`);
     }
   }
-}
-
-type Link = [from: number, to: number];
-
-function endsOf(target: FailureTarget): Link {
-  assert(target.kind === "link", `a ${target.kind} is not a link`);
-  return [target.from, target.to];
 }

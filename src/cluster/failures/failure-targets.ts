@@ -5,12 +5,12 @@
 
 import type { TargetName } from "../../base/failures/target-names.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import type { Topology } from "../../topology/topology.js";
+import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.js";
 import { isActive } from "../controllers/pods.js";
 import { hostsOf } from "../entry-points/rules/model.js";
 import type { ControlPlaneModel } from "../model/control-plane.js";
 import type { Model } from "../model/model.js";
-import { locationName, locationOfNode } from "../network/rules/locations.js";
+import { clusterAt, locationCount, locationName, locationOfNode } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 
 /**
@@ -56,13 +56,18 @@ export function nodesOf(topology: Topology, target: FailureTarget): number[] {
       (node) =>
         centres.includes(node.centre) ||
         (target.kind === "node" && node.id === target.node) ||
-        (target.kind === "rack" && node.rack === target.rack),
+        (target.kind === "rack" && node.rack === target.rack) ||
+        (target.kind === "cluster" && clusterOfCentre(topology, node.centre) === target.cluster),
     )
     .map((node) => node.id);
 }
 
 /** Returns the centres and the control plane nodes that the target covers, as locations. */
 export function locationsOf(model: Model, target: FailureTarget): number[] {
+  if (target.kind === "cluster") {
+    const all = Array.from({ length: locationCount(model) }, (_, location) => location);
+    return all.filter((location) => clusterAt(model, location) === target.cluster);
+  }
   const centres = centresOf(model.topology, target);
   if (model.controlPlane.hosts === undefined) return centres;
   const hosts = nodesOf(model.topology, target).map((node) => locationOfNode(model, node));
@@ -118,6 +123,8 @@ export function nameOf(model: Model, target: FailureTarget): TargetName {
       return named("centre", topology.centres[target.centre]);
     case "site":
       return named("site", topology.sites[target.site]);
+    case "cluster":
+      return { kind: "cluster", name: clusterNames(topology)[target.cluster] ?? "" };
     case "link":
       return {
         ...named("link", topology.centres[target.from]),

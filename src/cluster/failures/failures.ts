@@ -1,32 +1,14 @@
-/**
- * Decides when each failure of the scenario begins and ends. The effect of each kind of failure is defined in
- * `FAILURE_KINDS`.
- */
-import { assert, present } from "../../base/assert.js";
+/** Injects the scenario's failures into a cluster, and repairs them. `FAILURE_KINDS` defines the effect of each kind. */
+import { present } from "../../base/assert.js";
 import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
-import type { Variate } from "../../base/units/variate.js";
-import type { CounterBasedStream } from "../../engine/random.js";
-import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { FailureModel } from "../model/failures.js";
 import { ClusterFaults, type FallibleParts } from "./cluster-faults.js";
 import { resolveTargets } from "./failure-targets.js";
+import { FailureTimes } from "./failure-times.js";
 import { NodeRepairs } from "./node-repairs.js";
-
-/**
- * The upper limit for a sampled time to failure or repair, which is longer than any run. Without it, a
- * heavy-tailed distribution could yield times that the clock cannot represent.
- */
-const NEVER_US = 2 ** 52;
-
-/**
- * Each occurrence of a failure uses two random numbers. These are their indices in the failure's random
- * stream.
- */
-const TIME_TO_FAILURE = 0;
-const TIME_TO_REPAIR = 1;
 
 /**
  * Receives notifications about injected failures. A failure is identified by its index in `model.failures`.
@@ -54,7 +36,7 @@ export class Failures {
   readonly #listener: FailureListener;
   readonly #faults: ClusterFaults;
   readonly #repairs: NodeRepairs;
-  readonly #random: readonly CounterBasedStream[];
+  readonly #times: FailureTimes;
   /** The failures that have begun and not ended. The key is `<failure index>/<occurrence>`. */
   readonly #active = new Map<string, ActiveFailure>();
 
@@ -64,30 +46,22 @@ export class Failures {
     this.#listener = listener;
     this.#faults = new ClusterFaults(core, parts, () => this.#changed());
     this.#repairs = new NodeRepairs(core, this.#faults, parts.kubectl);
-    this.#random = core.model.failures.map((failure) => core.streams.counted(`failure/${failure.name}`));
+    this.#times = new FailureTimes(core);
     parts.instances.onDelivery((node) => this.#repairNode(node));
   }
 
   start(): void {
-    const { sim, model } = this.#core;
+    const { model } = this.#core;
     if (model.downNodes !== undefined) {
       for (const node of model.downNodes) this.#faults.powerOff({ kind: "node", node });
       this.#changed();
     }
-    model.failures.forEach((failure, index) => {
-      if (failure.occurrence.kind === "at") {
-        failure.occurrence.timesUs.forEach((at, occurrence) => {
-          sim.schedule(at, sim.kinds["failure-begin"], index, occurrence);
-        });
-      } else {
-        this.#scheduleRandom(index, 0, failure.occurrence.notBeforeUs);
-      }
-    });
+    this.#times.start();
   }
 
   readonly handlers = {
     "failure-begin": (index: number, occurrence: number) => this.#begin(index, occurrence),
-    "failure-end": (index: number, occurrence: number) => this.#end(index, occurrence),
+    "failure-end": (index: number, occurrence: number) => this.repair(index, occurrence),
     "link-restored": (link: number) => {
       this.#parts.network.carriesAgain(link);
       this.#changed();
@@ -114,24 +88,33 @@ export class Failures {
 
   /** Repairs the first occurrence of a failure at this time, unless it has been repaired by then. */
   repairAt(index: number, atUs: Micros): void {
-    const { sim } = this.#core;
-    sim.schedule(atUs, sim.kinds["failure-end"], index, 0);
+    this.#times.repairAt(index, 0, atUs);
+  }
+
+  isActive(index: number, occurrence: number): boolean {
+    return this.#active.has(`${index}/${occurrence}`);
   }
 
   #begin(index: number, occurrence: number): void {
-    const { sim, store, observer } = this.#core;
+    const targets = resolveTargets(this.#failure(index).targets, this.#core.store.livePods);
+    this.inject(index, occurrence, targets, this.#times.repairDueUs(index, occurrence));
+  }
+
+  /** `repairDueUs` is undefined if the failure is never repaired. */
+  inject(
+    index: number,
+    occurrence: number,
+    targets: readonly FailureTarget[],
+    repairDueUs: Micros | undefined,
+  ): void {
+    const { observer } = this.#core;
     const failure = this.#failure(index);
-    const targets = resolveTargets(failure.targets, store.livePods);
     this.#listener.failureBegan(index, targets);
     this.#active.set(`${index}/${occurrence}`, { failure, targets, unrepaired: targets });
-    const repairDueUs =
-      failure.repairUs === undefined
-        ? undefined
-        : sim.now + this.#sampleUs(index, failure.repairUs, occurrence, TIME_TO_REPAIR);
     observer.failure("begin", index, occurrence, targets, repairDueUs);
     for (const target of targets) FAILURE_KINDS[failure.kind].inject(this.#faults, target, failure);
     this.#changed();
-    if (repairDueUs !== undefined) sim.schedule(repairDueUs, sim.kinds["failure-end"], index, occurrence);
+    if (repairDueUs !== undefined) this.#times.repairAt(index, occurrence, repairDueUs);
     if (failure.kind === "power") this.#leaveToProvider(index, occurrence);
   }
 
@@ -146,15 +129,15 @@ export class Failures {
         end: () => {
           active.unrepaired = active.unrepaired.filter((other) => other !== target);
           this.#faults.powerOn(target);
-          if (active.unrepaired.length === 0) this.#end(index, occurrence);
+          if (active.unrepaired.length === 0) this.repair(index, occurrence);
           else this.#changed();
         },
       });
     }
   }
 
-  #end(index: number, occurrence: number): void {
-    const { sim, observer } = this.#core;
+  repair(index: number, occurrence: number): void {
+    const { observer } = this.#core;
     const key = `${index}/${occurrence}`;
     const active = this.#active.get(key);
     // The provider or `repairAt` has already ended it.
@@ -164,7 +147,7 @@ export class Failures {
     for (const target of unrepaired) FAILURE_KINDS[failure.kind].repair(this.#faults, target, failure);
     observer.failure("end", index, occurrence, targets);
     this.#changed();
-    if (failure.occurrence.kind === "random") this.#scheduleRandom(index, occurrence + 1, sim.now);
+    this.#times.repaired(index, occurrence);
     this.#listener.failureEnded(index, targets);
   }
 
@@ -179,25 +162,6 @@ export class Failures {
       for (const target of own) FAILURE_KINDS[failure.kind].repair(this.#faults, target, failure);
       this.#changed();
     }
-  }
-
-  #scheduleRandom(index: number, occurrence: number, fromUs: Micros): void {
-    const { sim, model } = this.#core;
-    const failure = this.#failure(index);
-    assert(failure.occurrence.kind === "random", "only a random failure has a time to failure");
-    const at =
-      fromUs + this.#sampleUs(index, failure.occurrence.timeToFailureUs, occurrence, TIME_TO_FAILURE);
-    if (at <= model.horizonUs) sim.schedule(at, sim.kinds["failure-begin"], index, occurrence);
-  }
-
-  /**
-   * Samples a time to failure or to repair. The result is at least 1 µs, so that a failure and its repair
-   * never happen at the same time.
-   */
-  #sampleUs(index: number, variate: Variate, occurrence: number, purpose: number): Micros {
-    const random = present(this.#random[index], "each failure has a random stream");
-    const sampleUs = Math.round(quantile(variate, random.uniform(occurrence, purpose)));
-    return Math.max(1, Math.min(NEVER_US, sampleUs));
   }
 
   #changed(): void {

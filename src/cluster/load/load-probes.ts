@@ -85,7 +85,7 @@ export class LoadProbes {
     const failing = 1 - (1 - late) * (1 - refusedFraction);
     if (failing < 1e-6 || failing > 1 - 1e-6) return failing < 0.5;
     const stream = this.#core.streams.counted(`load/probes/${pod.workload}/${index}`);
-    return stream.uniform(pod.id, atUs) >= failing;
+    return stream.uniform((pod.original ?? pod).id, atUs) >= failing;
   }
 
   #probesOf(load: PodLoad): readonly TrackedProbe[] {

@@ -27,6 +27,11 @@ export type LoadRouting = Pick<
   "clients" | "flows" | "outcomes" | "requests" | "successRate" | "onPathsChanged"
 >;
 
+/** What the kubelets and the autoscalers of a cluster read. */
+export interface LoadUsage extends Pick<Load, "requestsOf" | "onStep"> {
+  readonly pods: Pick<PodLoads, "find">;
+}
+
 export class Load {
   readonly pods: PodLoads;
   readonly services: readonly ServiceLoad[];

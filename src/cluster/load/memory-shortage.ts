@@ -13,7 +13,7 @@ import { qosClassOf } from "../../kube/api/qos.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
-import type { Load } from "./load.js";
+import type { LoadUsage } from "./load.js";
 import { memoryLimitOf, memoryRequestOf } from "./pod-resources.js";
 import { EVICTION_HARD_BYTES, evictionOrder, type MemoryUser, oomVictim } from "./rules/node-memory.js";
 
@@ -36,7 +36,7 @@ interface User extends MemoryUser {
 
 export class MemoryShortage {
   readonly #core: ClusterCore;
-  readonly #load: Load;
+  readonly #load: LoadUsage;
   readonly #pods: KilledPods & ServingPods;
   /** The nodes whose kubelets evicted a pod in the previous step. */
   #evicting: ReadonlySet<number> = new Set();
@@ -44,13 +44,13 @@ export class MemoryShortage {
   #evictions = 0;
 
   /** Returns undefined unless the scenario gives the memory use of some pod. */
-  static of(core: ClusterCore, load: Load, pods: KilledPods & ServingPods): MemoryShortage | undefined {
+  static of(core: ClusterCore, load: LoadUsage, pods: KilledPods & ServingPods): MemoryShortage | undefined {
     const costs = [...(core.model.load?.costs.values() ?? [])];
     const usesMemory = costs.some((cost) => cost.memoryBytes > 0 || cost.memoryPerRequestBytes > 0);
     return usesMemory ? new MemoryShortage(core, load, pods) : undefined;
   }
 
-  constructor(core: ClusterCore, load: Load, pods: KilledPods & ServingPods) {
+  constructor(core: ClusterCore, load: LoadUsage, pods: KilledPods & ServingPods) {
     this.#core = core;
     this.#load = load;
     this.#pods = pods;

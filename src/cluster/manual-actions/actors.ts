@@ -4,25 +4,17 @@
  */
 
 import { present } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseName } from "../../base/metrics/conditions.js";
 import { idleSinceUs, type RunbookRun } from "../../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { quantile } from "../../engine/variates.js";
 import type { Applications } from "../applications/applications.js";
-import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { ClusterCore } from "../core.js";
-import { nodesOf, podKey, resolveTargets } from "../failures/failure-targets.js";
-import type { ActorModel, ActorStep, AwaitedState } from "../model/manual-actions.js";
-import type { Instances } from "../nodes/instances.js";
-import type { PodRecord } from "../store/records.js";
-import { findScaleTarget, type ScaleTarget } from "../store/scale-targets.js";
-import type { ClaimDeletions } from "../volumes/claim-deletions.js";
-import type { Etcdctl } from "./etcdctl.js";
+import type { ActorModel, ActorStep } from "../model/manual-actions.js";
+import type { ClusterSteps } from "./cluster-steps.js";
 import type { Kubectl } from "./kubectl.js";
 import type { Monitoring } from "./monitoring.js";
-import type { NodeUpgrades } from "./node-upgrades.js";
 import { RunbookLog, type StepDone } from "./runbook-log.js";
 import { stepText, stepWorkload } from "./step-text.js";
 import { NO_OBJECTS, Trigger, type Triggering } from "./triggers.js";
@@ -39,18 +31,20 @@ interface Execution {
   readonly log: RunbookLog;
 }
 
+/** What operators use in one cluster. */
+export interface OperatedCluster {
+  readonly core: ClusterCore;
+  readonly kubectl: Pick<Kubectl, "wait">;
+  readonly monitoring: Monitoring;
+  readonly steps: ClusterSteps;
+}
+
 /** The tools that operators use. */
 export interface ActorTools {
-  readonly kubectl: Kubectl;
-  readonly etcdctl: Etcdctl;
-  readonly upgrades: NodeUpgrades;
-  readonly groups: NodeGroups | undefined;
-  readonly instances: Pick<Instances, "deliver" | "exists">;
+  readonly clusters: readonly OperatedCluster[];
+  /** Shows the centres, and the success rates of the users. */
   readonly monitoring: Monitoring;
-  readonly claims: ClaimDeletions;
   readonly applications: Pick<Applications, "run"> | undefined;
-  /** Writes the control-plane components' configuration files and asks their processes to exit. */
-  readonly reconfigure: (settings: Extract<ActorStep, { kind: "reconfigure" }>) => void;
   /** Moves traffic away from the centres, or back to them. */
   readonly shiftTraffic: (centres: readonly number[], isAway: boolean) => void;
 }
@@ -66,7 +60,9 @@ export class Actors {
   constructor(core: ClusterCore, tools: ActorTools) {
     this.#core = core;
     this.#tools = tools;
-    this.#triggers = core.model.actors.map(({ trigger }) => new Trigger(core, tools.monitoring, trigger));
+    this.#triggers = core.model.actors.map(
+      (actor) => new Trigger(this.#clusterOf(actor).core, tools.monitoring, actor.trigger),
+    );
   }
 
   readonly handlers = {
@@ -130,7 +126,7 @@ export class Actors {
 
   #spend(timeUs: Variate, stream: string, { ordinal }: Execution, then: () => void): void {
     const us = quantile(timeUs, this.#core.streams.counted(stream).uniform(ordinal));
-    this.#tools.kubectl.wait(Math.max(0, Math.round(us)), then);
+    this.#wait(Math.max(0, Math.round(us)), then);
   }
 
   #step(execution: Execution, nth: number): void {
@@ -172,15 +168,13 @@ export class Actors {
   }
 
   #perform(name: string, step: ActorStep, triggering: Triggering, done: StepDone): void {
-    const { kubectl, etcdctl, upgrades } = this.#tools;
     const next = (): void => done();
     switch (step.kind) {
-      case "waitUntil":
-        this.#await(step.state, next);
+      case "waitUntil": {
+        const { monitoring } = step.cluster === undefined ? this.#tools : this.#clusterOf(step);
+        this.#await(() => monitoring.holds(step.state), next);
         return;
-      case "addNodes":
-        done(this.#addNodes(step.centre, step.added));
-        return;
+      }
       case "fence":
       case "promoteReplica":
       case "relaxReplication":
@@ -192,131 +186,29 @@ export class Actors {
         present(this.#tools.applications, "a step on data has an application").run(step, done);
         return;
       case "wait":
-        kubectl.wait(step.forUs, next);
-        return;
-      case "reconfigure":
-        this.#tools.reconfigure(step);
-        next();
+        this.#wait(step.forUs, next);
         return;
       case "shiftTrafficFrom":
       case "restoreTrafficTo":
         this.#tools.shiftTraffic(step.centres, step.kind === "shiftTrafficFrom");
         next();
         return;
-      case "scale":
-        kubectl.scale(this.#workloadOf(step.workload, step), step.replicas, next);
-        return;
-      case "rolloutUndo":
-        kubectl.undoRollout(this.#workloadOf(step.workload ?? "Deployment", step).id, next);
-        return;
-      case "forceNewCluster":
-        etcdctl.forceNewCluster(step.member, name, done);
-        return;
-      case "backup":
-        etcdctl.backUp(step.member);
-        next();
-        return;
-      case "restore":
-        etcdctl.restore(step.members, name, done);
-        return;
-      case "addMember":
-      case "promote":
-      case "removeMember": {
-        const request = requestOf(step.kind);
-        const members = step.member === "observed" ? triggering.members : [step.member];
-        inParallel(members, (member, done) => etcdctl.change({ ...request, member }, done), next);
-        return;
-      }
-      case "upgrade":
-        upgrades.run(step.nodes === "observed" ? triggering.nodes : this.#nodesOf(step.nodes), step, next);
-        return;
-      case "deletePods":
-        inParallel(
-          this.#podsOf(step.of, triggering),
-          (pod, done) => {
-            if (step.claims) this.#tools.claims.deleteWith(pod);
-            kubectl.deletePod(pod, step.force, done);
-          },
-          next,
-        );
-        return;
       default:
-        inParallel(
-          step.nodes === "observed" ? triggering.nodes : this.#nodesOf(step.nodes),
-          (node, done) => {
-            if (step.kind === "drain") kubectl.drain(node, done);
-            else if (step.kind === "deleteNode") this.#deleteNode(node, done);
-            else if (step.kind === "cordon" || step.kind === "uncordon") {
-              kubectl.cordon(node, step.kind === "cordon", done);
-            } else kubectl.outOfService(node, step.kind === "outOfService", done);
-          },
-          next,
-        );
+        this.#clusterOf(step).steps.perform(name, step, triggering, done);
     }
   }
 
-  #await(state: AwaitedState, done: () => void): void {
-    const { monitoring, kubectl } = this.#tools;
-    if (monitoring.holds(state)) done();
-    else kubectl.wait(POLL_US, () => this.#await(state, done));
+  #await(holds: () => boolean, done: () => void): void {
+    if (holds()) done();
+    else this.#wait(POLL_US, () => this.#await(holds, done));
   }
 
-  #addNodes(centre: number, nodes: readonly number[]): CauseName | undefined {
-    const { instances } = this.#tools;
-    if (!this.#core.network.isCentrePowered(centre)) return "centreDown";
-    for (const node of nodes) if (!instances.exists(node)) instances.deliver(node);
-    return undefined;
+  /** All clusters share one clock, so the timers of any will do. */
+  #wait(us: Micros, then: () => void): void {
+    this.#clusterOf({}).kubectl.wait(us, then);
   }
 
-  #deleteNode(node: number, done: () => void): void {
-    if (!this.#core.store.node(node).exists) done();
-    else
-      this.#tools.kubectl.deleteNode(node, () => {
-        this.#tools.groups?.nodeDeleted(node);
-        done();
-      });
-  }
-
-  #nodesOf(targets: readonly FailureTarget[]): number[] {
-    const { model, store } = this.#core;
-    return resolveTargets(targets, store.livePods).flatMap((target) => nodesOf(model.topology, target));
-  }
-
-  /** Returns the pods of a workload, a single pod by name, or the pods that triggered the actor. */
-  #podsOf(of: string | undefined, triggering: Triggering): readonly PodRecord[] {
-    if (of === undefined) {
-      const { store } = this.#core;
-      return triggering.pods.length > 0
-        ? triggering.pods
-        : triggering.nodes.flatMap((node) => [...store.node(node).pods]);
-    }
-    return [...this.#core.store.livePods].filter((pod) => pod.workload === of || podKey(pod) === of);
-  }
-
-  #workloadOf(kind: string, metadata: { readonly namespace: string; readonly name: string }): ScaleTarget {
-    return present(
-      findScaleTarget(this.#core.store, kind, metadata),
-      "a manual action names a workload of the model",
-    );
-  }
-}
-
-function requestOf(kind: "addMember" | "promote" | "removeMember") {
-  if (kind === "addMember") return { type: "memberAdd", isLearner: false } as const;
-  return { type: kind === "promote" ? "memberPromote" : "memberRemove" } as const;
-}
-
-/** Runs `each` for all items in parallel, and calls `done` when all have finished. */
-function inParallel<Item>(
-  items: readonly Item[],
-  each: (item: Item, done: () => void) => void,
-  done: () => void,
-): void {
-  let remaining = items.length;
-  if (remaining === 0) done();
-  for (const item of items) {
-    each(item, () => {
-      if (--remaining === 0) done();
-    });
+  #clusterOf({ cluster = 0 }: { readonly cluster?: number }): OperatedCluster {
+    return present(this.#tools.clusters[cluster], "an actor names a cluster of the model");
   }
 }

@@ -37,14 +37,14 @@ export class Monitoring {
   }
 
   holds(state: AwaitedState): boolean {
-    const { etcd, store, model } = this.#core;
+    const { store, model } = this.#core;
     switch (state.kind) {
       case "reachable":
         return this.#isReachable(state.centres);
       case "serviceUp":
         return this.#successRateOf(state) >= model.metrics.recoveryThreshold;
       case "etcdHasLeader":
-        return etcd.leader() >= 0;
+        return this.#core.etcd.leader() >= 0;
       case "podsReady":
         return firstCentreWithApi(this.#core) >= 0 && this.#areAllReady(state);
       case "nodesReady": {

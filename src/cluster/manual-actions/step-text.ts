@@ -7,7 +7,24 @@ import type { Topology } from "../../topology/topology.js";
 import type { ActorStep, AwaitedState } from "../model/manual-actions.js";
 import type { Model } from "../model/model.js";
 
-export function stepText(step: ActorStep, { topology, controlPlane }: Model): string {
+/** These steps can name the same workload in every cluster, or name nothing. */
+const AMBIGUOUS_STEPS: readonly ActorStep["kind"][] = [
+  "scale",
+  "scaleUp",
+  "rolloutUndo",
+  "deletePods",
+  "restore",
+  "reconfigure",
+  "waitUntil",
+];
+
+export function stepText(step: ActorStep, model: Model): string {
+  const cluster = model.clusters?.[step.cluster ?? -1];
+  const text = actionText(step, cluster?.model ?? model);
+  return cluster && AMBIGUOUS_STEPS.includes(step.kind) ? `${text} in cluster ${cluster.name}` : text;
+}
+
+function actionText(step: ActorStep, { topology, controlPlane }: Model): string {
   const member = (id: number | "observed"): string =>
     id === "observed" ? "the etcd members that are down" : (controlPlane.etcd.members[id]?.name ?? "");
   switch (step.kind) {
@@ -37,6 +54,8 @@ export function stepText(step: ActorStep, { topology, controlPlane }: Model): st
       return `delete the pods ${step.claims ? "and claims " : ""}of ${nameText(step.of)}`;
     case "scale":
       return `scale ${workloadText(step)} to ${step.replicas}`;
+    case "scaleUp":
+      return `scale up ${countText(step.sizes.length, "workload")}`;
     case "rolloutUndo":
       return `roll back ${workloadText(step)}`;
     case "addMember":

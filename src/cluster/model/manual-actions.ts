@@ -13,6 +13,8 @@ import type { PolicyModel } from "./model.js";
 export type ActorStep = Action & {
   /** The time that people need for the step, after which it acts. */
   readonly takesUs?: Variate;
+  /** With several clusters: the one whose API or etcd the step uses. The ids in the step are that cluster's own. */
+  readonly cluster?: number;
 };
 
 type Action =
@@ -32,13 +34,9 @@ type Action =
       readonly force: boolean;
       readonly claims?: true;
     }
-  | {
-      readonly kind: "scale";
-      readonly workload: ScalableWorkload["kind"];
-      readonly namespace: string;
-      readonly name: string;
-      readonly replicas: number;
-    }
+  | ({ readonly kind: "scale" } & WorkloadSize)
+  /** Gives the workloads that a cluster's `replicas` has reduced their full size. */
+  | { readonly kind: "scaleUp"; readonly sizes: readonly WorkloadSize[] }
   /** Rolls a workload back to its previous revision. */
   | {
       readonly kind: "rolloutUndo";
@@ -72,6 +70,13 @@ type Action =
   | { readonly kind: "addNodes"; readonly centre: number; readonly added: readonly number[] }
   | { readonly kind: "waitUntil"; readonly state: AwaitedState }
   | { readonly kind: "wait"; readonly forUs: Micros };
+
+export interface WorkloadSize {
+  readonly workload: ScalableWorkload["kind"];
+  readonly namespace: string;
+  readonly name: string;
+  readonly replicas: number;
+}
 
 export interface ServiceName {
   readonly namespace: string;
@@ -116,6 +121,8 @@ export interface ActorModel {
     | { readonly kind: "outage"; readonly state: OutageState; readonly forUs: Micros }
     /** `of` names a Deployment as `deployment/namespace/name`. */
     | { readonly kind: "rolloutFailed"; readonly of: string };
+  /** With several clusters: the one whose API or etcd the trigger watches. */
+  readonly cluster?: number;
   /** The reaction time from the trigger to the first step, in µs. */
   readonly afterUs: Variate;
   readonly steps: readonly ActorStep[];

@@ -21,6 +21,7 @@ import type { DiscoveryModel } from "../discovery/rules/model.js";
 import type { DeschedulerPolicy } from "../isolation/rules/descheduler/policy.js";
 import type { IsolationModel } from "../isolation/rules/model.js";
 import type { LoadModel } from "../load/rules/model.js";
+import type { ClusterModel } from "./clusters.js";
 import type { ControlPlaneModel } from "./control-plane.js";
 import type { DataModel } from "./data.js";
 import type { FailureModel } from "./failures.js";
@@ -89,6 +90,13 @@ export interface Model {
   readonly descheduler?: DeschedulerModel;
   /** Isolation rules; undefined if there are none. Constraints in the manifests are audited either way. */
   readonly isolation?: IsolationModel;
+  /**
+   * Set if the scenario has several clusters. This model then describes them together (clusters.ts), and each has a
+   * model of its own.
+   */
+  readonly clusters?: readonly ClusterModel[];
+  /** Set in the model of one of several clusters: its index. The other centres carry only its network traffic. */
+  readonly cluster?: number;
 }
 
 export interface DeschedulerModel extends DeschedulerPolicy {

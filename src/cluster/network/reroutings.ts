@@ -50,7 +50,8 @@ export class Reroutings {
     this.#account();
     const { model } = this.#core;
     const [longest] = [...this.#uses.values()].sort((a, b) => b.us - a.us);
-    if (longest === undefined) return [];
+    // Each of several clusters measures its own etcd.
+    if (longest === undefined || model.clusters !== undefined) return [];
     const routeOf = (from: number, to: number): Route =>
       longest.routes.get(linkBetween(model.topology, from, to)) ?? [];
     return commitLatencies(model, { routeOf, onlyLeader: true }).map(({ medianUs }) =>

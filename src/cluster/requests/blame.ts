@@ -49,6 +49,6 @@ export class Blame {
 }
 
 /** Causes that differ only in their note and their facts count as the same. */
-function keyOf({ kind, object, effect, failure = "", via = "", detail = "" }: Cause): string {
-  return `${kind}\n${object}\n${effect}\n${failure}\n${via}\n${detail}`;
+function keyOf({ kind, object, effect, failure = "", via = "", detail = "", cluster = "" }: Cause): string {
+  return `${kind}\n${object}\n${effect}\n${failure}\n${via}\n${detail}\n${cluster}`;
 }

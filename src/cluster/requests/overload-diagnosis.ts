@@ -6,7 +6,7 @@ import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { Blame } from "./blame.js";
-import type { PodLosses } from "./pod-losses.js";
+import type { Losses } from "./pod-losses.js";
 
 /** Below this utilisation, queueing is not the main reason for a timeout. */
 const BUSY_UTILISATION = 0.7;
@@ -38,12 +38,12 @@ export interface Overload {
   readonly previous: Blame | undefined;
 }
 
-export function whyOverloaded(core: ClusterCore, losses: PodLosses, overload: Overload): Blame {
+export function whyOverloaded(core: ClusterCore, losses: Losses, overload: Overload): Blame {
   const { offered, capacity, worst, isRetried, previous } = overload;
   const object = worst.pod.workload;
   const demand = whyDemandIsTooHigh(core, losses, overload);
   if (demand.kind === "slowResponse" && previous === undefined) return Blame.of(demand);
-  const missing = losses.missing(object, "overload");
+  const missing = losses.missing(object, "overload", core.model.topology.nodes[worst.pod.node]?.centre ?? -1);
   if (missing.total === 0) {
     // A backlog, or the retries that it provokes, can outlast the cause.
     const isAftermath =
@@ -68,7 +68,7 @@ export function whyOverloaded(core: ClusterCore, losses: PodLosses, overload: Ov
 
 function whyDemandIsTooHigh(
   { model, store }: ClusterCore,
-  { failures }: PodLosses,
+  { failures }: Losses,
   { service, offered, capacity, worst }: Overload,
 ): Cause {
   const object = worst.pod.workload;

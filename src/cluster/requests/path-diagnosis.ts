@@ -6,6 +6,7 @@
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { Call } from "../discovery/discovery.js";
 import type { EntryLoss } from "../entry-points/entry-point-chain.js";
@@ -20,10 +21,10 @@ import {
   fractionAt,
   internalClient,
 } from "../traffic/request-path.js";
-import { dependsOnNode, readyEndpoints } from "../traffic/rules/endpoint-choice.js";
+import { dependsOnNode, readyEndpoints, type ServiceEndpoints } from "../traffic/rules/endpoint-choice.js";
 import { Blame } from "./blame.js";
 import { partitionBetween } from "./partition-sides.js";
-import type { PodLosses } from "./pod-losses.js";
+import type { Losses } from "./pod-losses.js";
 
 /** The weight of a dead pod that a proxy avoids. It counts only if there is no other explanation. */
 const AVOIDED_WEIGHT = 1e-6;
@@ -42,7 +43,7 @@ const PROBE_CAUSES: readonly CauseKindName[] = [
 export class PathDiagnosis {
   readonly #core: ClusterCore;
   readonly #outcomes: RequestOutcomes;
-  readonly #losses: PodLosses;
+  readonly #losses: Losses;
   readonly #workloadsOf: (service: number) => readonly string[];
   readonly #known = new Map<string, Blame>();
   /** The keys of `#known` that the current search has added. */
@@ -51,7 +52,7 @@ export class PathDiagnosis {
   constructor(
     core: ClusterCore,
     outcomes: RequestOutcomes,
-    losses: PodLosses,
+    losses: Losses,
     workloadsOf: (service: number) => readonly string[],
   ) {
     this.#core = core;
@@ -192,7 +193,7 @@ export class PathDiagnosis {
       const own = new Blame();
       if (count === 0)
         own.addAll(
-          mesh ? this.#whyNoDestination(mesh) : this.#whyNoEndpoint(service, client.isExternal),
+          mesh ? this.#whyNoDestination(mesh, entry) : this.#whyNoEndpoint(service, entry, client.isExternal),
           fraction,
         );
       for (const endpoint of [...endpoints, ...ejected]) {
@@ -211,7 +212,7 @@ export class PathDiagnosis {
   }
 
   /** Explains requests for which a load balancer had no target in rotation. */
-  #whyNoTarget({ service, name, reason }: Extract<EntryLoss, { kind: "noTarget" }>): Blame {
+  #whyNoTarget({ service, name, reason, centre }: Extract<EntryLoss, { kind: "noTarget" }>): Blame {
     const object = this.#nameOf(service);
     const failure = this.#losses.failures.active()?.name;
     if (reason !== "none") {
@@ -220,7 +221,7 @@ export class PathDiagnosis {
     }
     const { store, model } = this.#core;
     const blame = new Blame();
-    for (const pod of store.service(service).endpoints.map((id) => store.pod(id))) {
+    for (const pod of this.#published(service, centre).pods.map((id) => store.pod(id))) {
       const fate = this.#outcomes.fateOf(
         pod,
         model.topology.nodes[pod.node]?.centre ?? -1,
@@ -229,13 +230,13 @@ export class PathDiagnosis {
       );
       if (fate === "nodeDown" || fate === "refused") blame.add(this.#losses.whyDead(pod, service), 1);
     }
-    return blame.total > 0 ? blame : this.#whyNoEndpoint(service, true);
+    return blame.total > 0 ? blame : this.#whyNoEndpoint(service, centre, true);
   }
 
   #whyNotServed(service: number, entry: number, { pod, centre, fate }: Endpoint): Cause {
     const object = pod.workload;
     if (fate === "denied") return { kind: "networkPolicy", object, effect: "direct" };
-    if (fate !== "partitioned") return this.#whyListed(service, pod);
+    if (fate !== "partitioned") return this.#whyListed(service, pod, centre);
     const detail = this.#core.model.topology.centres[entry]?.name;
     const failure = this.#losses.failures.blameFor("partitionsNetwork");
     const cause = { kind: "partition", object, effect: "direct", detail, failure } as const;
@@ -257,13 +258,13 @@ export class PathDiagnosis {
   }
 
   /** Explains why a pod that cannot answer is still an endpoint. */
-  #whyListed(service: number, pod: PodRecord): Cause {
+  #whyListed(service: number, pod: PodRecord, centre: number): Cause {
     const { store } = this.#core;
     const cause = this.#losses.whyDead(pod, service);
-    const { publishNotReadyAddresses, endpoints } = store.service(service);
+    const { publishNotReadyAddresses } = store.service(service);
     if (!publishNotReadyAddresses || pod.ready || cause.kind === "noQuorum" || cause.kind === "noPrimary")
       return cause;
-    if (endpoints.some((id) => store.pod(id).ready))
+    if (this.#published(service, centre).pods.some((id) => store.pod(id).ready))
       return {
         kind: "notReadyPublished",
         object: this.#nameOf(service),
@@ -323,29 +324,25 @@ export class PathDiagnosis {
     return blame;
   }
 
-  #whyNoDestination({ route, destination }: NonNullable<Branch["mesh"]>): Blame {
+  #whyNoDestination({ route, destination }: NonNullable<Branch["mesh"]>, centre: number): Blame {
     const { service, model } = destination;
     const { subset, workloads } = model;
-    if (subset === undefined) return this.#whyNoEndpoint(service, false);
+    if (subset === undefined) return this.#whyNoEndpoint(service, centre, false);
     if (workloads.length > 0) {
-      const { endpoints, details } = this.#core.store.service(service);
-      return this.#whyNoReadyPod(
-        service,
-        workloads,
-        readyEndpoints({ pods: endpoints, details }).some(destination.has),
-      );
+      const isPublished = readyEndpoints(this.#published(service, centre)).some(destination.has);
+      return this.#whyNoReadyPod(service, centre, workloads, isPublished);
     }
     const fault = subset.labels === undefined ? "no DestinationRule defines" : "selects no pod";
     const detail = `VirtualService ${route.model.splitBy} routed to subset ${subset.name}, which ${fault}`;
     return Blame.of({ kind: "invalidBackend", object: this.#nameOf(service), effect: "direct", detail });
   }
 
-  #whyNoEndpoint(service: number, isExternal: boolean): Blame {
+  #whyNoEndpoint(service: number, centre: number, isExternal: boolean): Blame {
     const object = this.#nameOf(service);
-    const { routing, endpoints: pods, details, invalidBackend } = this.#core.store.service(service);
+    const { routing, invalidBackend } = this.#core.store.service(service);
     if (invalidBackend !== undefined)
       return Blame.of({ kind: "invalidBackend", object, effect: "direct", detail: invalidBackend });
-    const endpoints = readyEndpoints({ pods, details });
+    const endpoints = readyEndpoints(this.#published(service, centre));
     const isLocal = (isExternal ? routing?.externalLocal : routing?.internalLocal) === true;
     if (isLocal && endpoints.length > 0) {
       const detail = isExternal ? "externalTrafficPolicy" : "internalTrafficPolicy";
@@ -353,17 +350,29 @@ export class PathDiagnosis {
     }
     const workloads = this.#workloadsOf(service);
     if (workloads.length === 0) return Blame.of({ kind: "noPods", object, effect: "direct" });
-    return this.#whyNoReadyPod(service, workloads, endpoints.length > 0);
+    return this.#whyNoReadyPod(service, centre, workloads, endpoints.length > 0);
+  }
+
+  /** Returns the EndpointSlices of the centre's cluster. */
+  #published(service: number, centre: number): ServiceEndpoints {
+    const { store, model } = this.#core;
+    const { endpoints, details } = store.service(service);
+    if (model.clusters === undefined) return { pods: endpoints, details };
+    const cluster = clusterOfCentre(model.topology, centre);
+    return { pods: endpoints.filter((id) => store.pod(id).cluster === cluster), details };
   }
 
   /** `isPublished` says whether the EndpointSlices have a Ready pod of the workloads. */
-  #whyNoReadyPod(service: number, workloads: readonly string[], isPublished: boolean): Blame {
+  #whyNoReadyPod(service: number, centre: number, workloads: readonly string[], isPublished: boolean): Blame {
     const object = this.#nameOf(service);
     const blame = new Blame();
     for (const workload of workloads) {
-      const outage = this.#losses.applicationOutage(workload, service);
+      const outage = this.#losses.applicationOutage(workload, service, centre);
       if (outage !== undefined) return Blame.of(outage);
-      const missing = this.#withoutFailingCalls(this.#losses.missing(workload, "noReadyPod"), workload);
+      const missing = this.#withoutFailingCalls(
+        this.#losses.missing(workload, "noReadyPod", centre),
+        workload,
+      );
       blame.addAll(missing, missing.total);
     }
     if (!isPublished && blame.total > 0) return blame;

@@ -81,6 +81,13 @@ interface Workload {
   lostAll: { readonly failure: RecentFailure; readonly pods: number; readonly wanted: number } | undefined;
 }
 
+/** What is known about lost pods. With several clusters, `centre` selects the one whose pods are meant. */
+export interface Losses extends Omit<PodLosses, "missing" | "applicationOutage" | "onChange"> {
+  missing(workload: string, effect: "noReadyPod" | "overload", centre: number): Blame;
+  applicationOutage(workload: string, service: number, centre: number): Cause | undefined;
+  onChange(listener: (workload?: string) => void): void;
+}
+
 export class PodLosses {
   readonly failures: RecentFailures;
   readonly #core: ClusterCore;
@@ -93,15 +100,13 @@ export class PodLosses {
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
   readonly #ready = new Set<PodRecord>();
   readonly #obstacleOwners = new Map<string, Workload>();
-  readonly #onChange: (workload?: string) => void;
+  readonly #listeners: ((workload?: string) => void)[] = [];
 
-  /** `onChange` is called when the result of {@link missing} may have changed, for one workload or for any. */
-  constructor(core: ClusterCore, serving: ServingPods, onChange: (workload?: string) => void) {
+  constructor(core: ClusterCore, serving: ServingPods) {
     this.#core = core;
     this.#serving = serving;
-    this.#onChange = onChange;
     this.failures = new RecentFailures(core);
-    if (core.model.traffic.length === 0) return;
+    if (!hasUsers(core.model)) return;
     for (const spec of scalableWorkloads(core.store)) this.#workloads.set(spec.workload, newWorkload(spec));
     for (const pod of core.store.livePods) {
       if (pod.services.length === 0 || !isActive(pod)) continue;
@@ -113,6 +118,15 @@ export class PodLosses {
       // A pod can restart so quickly that the API never shows it as not Ready.
       if (pod.ready && serving.isServing(pod)) this.#reasons.delete(pod);
     });
+  }
+
+  /** `listener` is called when the result of {@link missing} may have changed, for one workload or for any. */
+  onChange(listener: (workload?: string) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  #onChange(workload?: string): void {
+    for (const listener of this.#listeners) listener(workload);
   }
 
   // ── Reports from other components ──
@@ -142,7 +156,7 @@ export class PodLosses {
 
   failureBegan(failure: number, occurrence: number, targets: readonly FailureTarget[]): void {
     const { model, store } = this.#core;
-    if (model.traffic.length === 0) return;
+    if (!hasUsers(model)) return;
     const atRisk = targetsAtRisk((model.failures[failure] as FailureModel).kind, targets);
     const nodes = new Set(atRisk.flatMap((target) => nodesOf(model.topology, target)));
     const begun = this.failures.begin(failure, occurrence, targets, nodes);
@@ -496,6 +510,11 @@ export class PodLosses {
     }
     return workload;
   }
+}
+
+/** The users of one of several clusters are in the model of all. */
+function hasUsers({ traffic, cluster }: ClusterCore["model"]): boolean {
+  return traffic.length > 0 || cluster !== undefined;
 }
 
 function newWorkload(spec: Workload["spec"]): Workload {

@@ -119,6 +119,7 @@ export class RecentFailures {
       ...phrase("on node", "on nodes", namesOf("node")),
       ...phrase("in rack", "in racks", namesOf("rack")),
       ...phrase("in", "in", namesOf("centre", "site")),
+      ...phrase("in cluster", "in clusters", namesOf("cluster")),
     ].join(" and ");
   }
 }

@@ -1,30 +1,23 @@
 /** Holds the request counts of every Service with traffic, and what is needed to explain their failures. */
 import { assert } from "../../base/assert.js";
 import type { ClusterCore } from "../core.js";
-import type { ServingPods } from "../traffic/endpoints.js";
 import type { RequestOutcomes } from "../traffic/request-outcomes.js";
 import { PathDiagnosis } from "./path-diagnosis.js";
-import { PodLosses } from "./pod-losses.js";
+import type { Losses } from "./pod-losses.js";
 import { RequestCounts } from "./request-counts.js";
 import { workloadsBehind } from "./workload-replicas.js";
 
 export class Requests {
-  readonly losses: PodLosses;
+  readonly losses: Losses;
   readonly #core: ClusterCore;
   readonly #outcomes: RequestOutcomes;
   readonly #counts = new Map<number, RequestCounts>();
   readonly #workloads = new Map<number, readonly string[]>();
 
-  /** `onLossesChanged` is called when the reasons why pods are missing may have changed. */
-  constructor(
-    core: ClusterCore,
-    outcomes: RequestOutcomes,
-    serving: ServingPods,
-    onLossesChanged: (workload?: string) => void,
-  ) {
+  constructor(core: ClusterCore, outcomes: RequestOutcomes, losses: Losses) {
     this.#core = core;
     this.#outcomes = outcomes;
-    this.losses = new PodLosses(core, serving, onLossesChanged);
+    this.losses = losses;
   }
 
   addService(service: number, ratePerSecond: number): void {

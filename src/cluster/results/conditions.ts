@@ -201,7 +201,15 @@ export class Conditions {
    * by `namespace/name`.
    */
   rows(histories: ReadonlyMap<string, SuccessHistory>): ConditionRow[] {
-    const { horizonUs } = this.#model;
+    const { horizonUs, clusters } = this.#model;
+    const isLeaderless = ({ of, condition }: ConditionRow): boolean =>
+      of === "etcd" && condition === "noLeader";
+    const reported = [...this.#rows.filter((row) => !isLeaderless(row)), ...this.#reported.values()];
+    const ofUsers = [...histories].flatMap(([service, history]) =>
+      failingServiceRows(this.#model, this.#store, service, history),
+    );
+    // Each of several clusters reports its own control plane, nodes and pods.
+    if (clusters !== undefined) return [...reported, ...ofUsers];
     const open = this.#leaderless;
     // If enough members are running, the run may only have ended during an election.
     const mayBeElecting =
@@ -229,8 +237,6 @@ export class Conditions {
         facts: { failures, evictedPods: evicted },
       }),
     );
-    const isLeaderless = ({ of, condition }: ConditionRow): boolean =>
-      of === "etcd" && condition === "noLeader";
     const etcd = mergeEpisodes([
       ...this.#rows.filter(isLeaderless),
       ...(quorum === undefined ? [] : [leaderlessRow("etcd", quorum.sinceUs, null, quorum.reason)]),
@@ -239,8 +245,7 @@ export class Conditions {
     const hasNoControllers = quorum !== undefined || lost.length > 0;
     const hadNoControllers = (atUs: Micros): boolean => this.#gaps.isOpenAt("kube-controller-manager", atUs);
     return [
-      ...this.#rows.filter((row) => !isLeaderless(row)),
-      ...this.#reported.values(),
+      ...reported,
       ...etcd,
       ...lost,
       // Skip a period without a leader that lasts until the end of the run if `lost` already reports it with
@@ -256,9 +261,7 @@ export class Conditions {
       ...blockedJobRows(this.#model, this.#store),
       ...failedJobRows(this.#model, this.#store),
       ...this.#rolloutRows(),
-      ...[...histories].flatMap(([service, history]) =>
-        failingServiceRows(this.#model, this.#store, service, history),
-      ),
+      ...ofUsers,
     ];
   }
 

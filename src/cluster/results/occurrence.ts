@@ -56,21 +56,23 @@ export interface Occurrence {
   readonly byService: Map<number, Set<WorkloadLoss>>;
 }
 
+/** The location of each component's current leader in each cluster. */
+export type LeaderCentres = Partial<Record<StageName, readonly number[]>>;
+
 export type Injection = Pick<Occurrence, "failure" | "occurrence" | "targets" | "repairDueUs">;
 
-/** Returns a record without any lost pods yet. `leaderCentres` has the centre of each component's current leader. */
+/** Returns a record without any lost pods yet. */
 export function createOccurrence(
   model: Model,
   { failure, occurrence, targets, repairDueUs }: Injection,
   now: Micros,
-  leaderCentres: Partial<Record<StageName, number>>,
+  leaderCentres: LeaderCentres,
 ): Occurrence {
   const lost = targetsAtRisk((model.failures[failure] as FailureModel).kind, targets);
   const affectedCentres = new Set(lost.flatMap((target) => controlCentresOf(model, target)));
-  const lostLeaders = Object.values(LEADER_STAGES).filter((stage) => {
-    const centre = leaderCentres[stage];
-    return centre !== undefined && affectedCentres.has(centre);
-  });
+  const lostLeaders = Object.values(LEADER_STAGES).filter((stage) =>
+    leaderCentres[stage]?.some((centre) => affectedCentres.has(centre)),
+  );
   return {
     failure,
     occurrence,

@@ -17,9 +17,10 @@ import { isTerminal } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import type { PathChange } from "../entry-points/path-change.js";
 import type { Model } from "../model/model.js";
-import type { ConditionFact, LeaderOf, Observer, PodTransition } from "../observer.js";
+import { clusterAt } from "../network/rules/locations.js";
+import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.js";
 import type { PlaybackRecorder } from "../playback/playback-recorder.js";
-import type { PodLosses } from "../requests/pod-losses.js";
+import type { Losses } from "../requests/pod-losses.js";
 import type { SuccessHistory } from "../requests/success-history.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -63,7 +64,7 @@ export class ClusterRecorder implements Observer {
   readonly #causes: RecoveryCauses;
   readonly #capacities: RemainingCapacities;
   readonly #conditions: Conditions;
-  readonly #losses: PodLosses;
+  readonly #losses: Losses;
   readonly #splitBrains = new SplitBrains();
   readonly #counts = new Map<CountedMetric, number>();
   readonly #interventionsUs: number[] = [];
@@ -71,20 +72,21 @@ export class ClusterRecorder implements Observer {
   readonly #ended = new IdSet();
   readonly #nodeReady = new Map<number, NodeReady>();
   readonly #nodeTaints = new Map<number, readonly Taint[]>();
-  readonly #leaders: Partial<Record<StageName, number>> = {};
+  readonly #leaders: Partial<Record<StageName, number[]>> = {};
   /**
    * Set only during an etcd restore. For each workload, it holds the pods that the restore has removed and
    * that have not yet been matched with a pod that it brings back.
    */
   #removedByRestore: Map<string, PodRecord[]> | undefined;
   #playback: PlaybackRecorder | undefined;
+  #set: SharedObserver | undefined;
 
   constructor(
     model: Model,
     store: ClusterStore,
     now: () => Micros,
     users: SuccessRates,
-    losses: PodLosses,
+    losses: Losses,
     keepEvents: boolean,
   ) {
     this.#model = model;
@@ -116,6 +118,11 @@ export class ClusterRecorder implements Observer {
   forwardTo(playback: PlaybackRecorder): PlaybackRecorder {
     this.#playback = playback;
     return playback;
+  }
+
+  /** In one of several clusters: passes on what the results of all clusters need. */
+  shareWith(set: SharedObserver): void {
+    this.#set = set;
   }
 
   /** Records the initial contents of the store. Call it before the run starts. */
@@ -185,7 +192,7 @@ export class ClusterRecorder implements Observer {
       conditions: [
         ...this.#conditions.rows(this.#users.histories()),
         ...earlyStopRows(causes, (workload) => this.#losses.earlyExits(workload)),
-        ...this.#splitBrains.rows(horizonUs),
+        ...(this.#model.clusters === undefined ? this.#splitBrains.rows(horizonUs) : []),
       ],
       requests: this.#users.totals(),
       causes,
@@ -371,7 +378,9 @@ export class ClusterRecorder implements Observer {
 
   #endpointsChanged(service: number, pods: readonly number[]): void {
     const now = this.#now();
-    this.#recovery.endpoints(service, pods, (pod) => this.#store.pod(pod).services, now);
+    // With several clusters, `pods` are those of one.
+    const { endpoints } = this.#store.service(service);
+    this.#recovery.endpoints(service, endpoints, (pod) => this.#store.pod(pod).services, now);
     this.#causes.published(pods, now);
     this.#log.endpoints(service, pods, now);
   }
@@ -400,6 +409,7 @@ export class ClusterRecorder implements Observer {
       for (const listener of this.#containerListeners) listener(pod, -1);
     }
     this.#log.pod(transition, pod, now);
+    if (transition === "started" || transition === "stopped") this.#set?.pod(transition, pod);
   }
 
   podFailed(pod: PodRecord, cause: CauseKindName, detail?: string): void {
@@ -420,6 +430,7 @@ export class ClusterRecorder implements Observer {
     this.#count("unschedulableAttempts");
     this.#log.unschedulable(pod, message, this.#now());
     this.#playback?.unschedulable(pod, filterMessage, reasons);
+    this.#set?.unschedulable(pod, message, reasons, filterMessage);
   }
 
   maintenance(node: number, isOff: boolean): void {
@@ -429,6 +440,7 @@ export class ClusterRecorder implements Observer {
   machineDown(node: number, isDown: boolean): void {
     this.#conditions.machineDown(node, isDown);
     this.#playback?.machineDown(node);
+    this.#set?.machineDown(node, isDown);
   }
 
   proxies(service: number, centre: number, pods: readonly number[]): void {
@@ -436,6 +448,7 @@ export class ClusterRecorder implements Observer {
     this.#recovery.proxies(service, pods, now);
     this.#causes.synced(service, centre, pods, now);
     this.#log.proxies(service, centre, pods, now);
+    this.#set?.proxies(service, centre, pods);
   }
 
   entryPoint(name: string, description: string, path: PathChange): void {
@@ -473,11 +486,13 @@ export class ClusterRecorder implements Observer {
       const stage = LEADER_STAGES[of];
       this.#recovery.leader(stage, now);
       const centre = of === "etcd" ? this.#model.controlPlane.etcd.members[holder]?.centre : holder;
-      if (centre !== undefined) this.#leaders[stage] = centre;
+      this.#leaders[stage] ??= [];
+      if (centre !== undefined) this.#leaders[stage][clusterAt(this.#model, centre)] = centre;
       this.#count("leaderChanges");
     }
     this.#log.leader(of, holder, term, now);
     this.#playback?.leader(of, holder);
+    this.#set?.leader(of, holder, term);
   }
 
   voters(members: readonly number[]): void {
@@ -488,6 +503,7 @@ export class ClusterRecorder implements Observer {
 
   restoring(isUnderWay: boolean): void {
     this.#removedByRestore = isUnderWay ? new Map() : undefined;
+    this.#set?.restoring(isUnderWay);
   }
 
   process(name: string, action: "exit" | "start"): void {
@@ -533,6 +549,7 @@ export class ClusterRecorder implements Observer {
     this.#log.actor(name, step, this.#now());
     if (!ROUTINE_STEPS.includes(step)) this.#interventionsUs.push(this.#now());
     this.#playback?.note("action", name, step);
+    this.#set?.actor(name, step);
   }
 
   condition(key: string, fact: ConditionFact | undefined): void {

@@ -36,6 +36,7 @@ import {
   type Injection,
   indexByService,
   isClosed,
+  type LeaderCentres,
   type Occurrence,
   repairedAfter,
   SETTLE_US,
@@ -99,16 +100,8 @@ export class RecoveryTracker {
       });
   }
 
-  /**
-   * Starts tracking an occurrence of a failure, and records the pods on the affected nodes as lost.
-   * `leaderCentres` has the centre of each component's current leader.
-   */
-  begin(
-    injected: Injection,
-    now: Micros,
-    livePods: Iterable<PodRecord>,
-    leaderCentres: Partial<Record<StageName, number>>,
-  ): void {
+  /** Starts tracking an occurrence of a failure, and records the pods on the affected nodes as lost. */
+  begin(injected: Injection, now: Micros, livePods: Iterable<PodRecord>, leaderCentres: LeaderCentres): void {
     this.#settle(now);
     this.#open = this.#open.filter((open) => !isClosed(open));
     const record = createOccurrence(this.#model, injected, now, leaderCentres);

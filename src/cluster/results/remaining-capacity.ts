@@ -58,7 +58,7 @@ export class RemainingCapacities {
     const { failures, topology, load, applications = [] } = this.#model;
     const kind = failures[failure]?.kind;
     if (kind === undefined || !hasTrait(kind, "disruptsPods") || this.#trafficWorkloads.length === 0) return;
-    if (!targets.some((target) => target.kind === "centre" || target.kind === "site")) return;
+    if (!targets.some(({ kind }) => kind === "centre" || kind === "site" || kind === "cluster")) return;
     const lostNodes = new Set(targets.flatMap((target) => nodesOf(topology, target)));
     const needed = withCallees(this.#model, this.#store, this.#trafficWorkloads);
     const pods = [...this.#store.livePods].filter((pod) => pod.node >= 0 && isActive(pod));

@@ -55,6 +55,7 @@ const TESTS: Readonly<Record<string, readonly Test[]>> = {
   inService: [placedPod],
   reconfigure: [placedPod],
   scale: [createdPod, placedPod],
+  scaleUp: [createdPod, placedPod],
   rolloutUndo: [createdPod, placedPod],
   deletePods: [createdPod, placedPod, releasedPod],
   deleteNode: [createdPod, releasedPod],

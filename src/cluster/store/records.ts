@@ -80,6 +80,9 @@ export interface PodRecord {
   readonly reasons: PendingReasons;
   /** The number of container restarts (`restartCount`). */
   readonly restarts: number;
+  /** Set only on the copies in the view of several clusters: the index of the pod's cluster, and its own record. */
+  readonly cluster?: number;
+  readonly original?: PodRecord;
 }
 
 export interface NodeRecord {

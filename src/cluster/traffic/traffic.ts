@@ -11,6 +11,7 @@ import type { ClusterCore } from "../core.js";
 import type { Discovery, StartedPods } from "../discovery/discovery.js";
 import type { CentreFraction } from "../entry-points/entry-point.js";
 import { EntryPointChain } from "../entry-points/entry-point-chain.js";
+import { type Losses, PodLosses } from "../requests/pod-losses.js";
 import { Requests } from "../requests/requests.js";
 import type { PodRecord } from "../store/records.js";
 import { Clients } from "./clients.js";
@@ -56,17 +57,21 @@ export class Traffic {
   readonly #pathsListeners: PathsListener[] = [];
 
   /** Must be called after the initial objects are in the store. */
-  constructor(core: ClusterCore, serving: ServingPods & StartedPods, proxies: ObservedEndpoints) {
+  constructor(
+    core: ClusterCore,
+    serving: ServingPods & StartedPods,
+    proxies: ObservedEndpoints,
+    losses?: Losses,
+  ) {
     this.#core = core;
     this.outcomes = new RequestOutcomes(core, serving, proxies);
-    this.requests = new Requests(core, this.outcomes, serving, (workload) =>
-      this.#diagnosis.podStatusChanged(workload),
-    );
+    this.requests = new Requests(core, this.outcomes, losses ?? new PodLosses(core, serving));
+    this.requests.losses.onChange((workload) => this.#diagnosis.podStatusChanged(workload));
     this.flows = new Flows(core, this.requests);
     const { entryPoints } = core.model.network;
     const plain = new UserEntries(core);
     this.entryPoints =
-      entryPoints === undefined
+      entryPoints === undefined || core.model.cluster !== undefined
         ? undefined
         : new EntryPointChain(core, entryPoints, this.outcomes, serving, proxies);
     this.#entries = this.entryPoints ?? plain;
@@ -137,7 +142,7 @@ export class Traffic {
   readonly clients: Clients;
   /**
    * Undefined if the scenario defines no entry points, in which case users fail over to another centre after
-   * `entryFailover`.
+   * `entryFailover`. One of several clusters has no users of its own, and so has none either.
    */
   readonly entryPoints: EntryPointChain | undefined;
 

@@ -8,16 +8,16 @@ import { present } from "../../base/assert.js";
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import type { Micros } from "../../base/units/time.js";
-import type { Cluster } from "../../cluster/cluster.js";
 import { canContinue, continueRun } from "../../cluster/continue-run.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model, PolicyModel, RunOptions } from "../../cluster/model/model.js";
-import { runCluster } from "../../cluster/simulate.js";
+import type { Simulated } from "../../cluster/simulate.js";
+import { runModel } from "../../cluster/simulate.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 
 /** A cluster that has reached its horizon, and what it was built from. */
 export interface EndedSimulation {
-  readonly cluster: Cluster;
+  readonly cluster: Simulated;
   readonly model: Model;
   readonly policy: PolicyModel;
   readonly registry: ReadonlyMap<string, PluginFactory>;
@@ -88,10 +88,10 @@ export class RepairRuns {
     // Nothing but the success rates is read, so the other measurements are left out.
     const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs: horizonUs };
     const changed = { ...model, failures, metrics, horizonUs, earlyEnd: undefined };
-    return this.#successRates(runCluster(changed, policy, round, { audit: false }, registry));
+    return this.#successRates(runModel(changed, policy, round, { audit: false }, registry));
   }
 
-  #successRates({ recorder, sim }: Cluster): SeriesTable {
+  #successRates({ recorder, sim }: Simulated): SeriesTable {
     const histories = recorder.histories();
     const columns = Array.from(histories.keys(), (name) => `service/${name}`);
     const series = new SeriesRecorder(this.#subject.intervalUs, columns);

@@ -1,7 +1,7 @@
 import { present } from "../../base/assert.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import { runCluster, tablesOf } from "../../cluster/simulate.js";
+import { runModel, tablesOf } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import { withFailureCost } from "./failure-cost.js";
@@ -19,7 +19,7 @@ export async function simulateCluster(
   const options =
     replication === scenario.eventsOf ? { ...scenario.options, events: true } : scenario.options;
   return blocking(() => {
-    const cluster = runCluster(scenario.model, policy, replication, options, registry, onProgress);
+    const cluster = runModel(scenario.model, policy, replication, options, registry, onProgress);
     const run = tablesOf(cluster, scenario.model, replication);
     return withFailureCost(run, { model: scenario.model, policy, registry, cluster, options });
   });

@@ -32,6 +32,7 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
   };
   if (index < 0) return [];
   switch (kind) {
+    case "cluster":
     case "site":
     case "rack":
     case "centre":

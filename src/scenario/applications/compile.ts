@@ -228,7 +228,7 @@ function quorumOf(
   return quorum ?? (tolerates === undefined ? undefined : Math.max(majorityOf(voters), voters - tolerates));
 }
 
-function operatorsOf(
+export function operatorsOf(
   { place }: FoundApplication,
   { operator, operatorImage }: ApplicationSettings,
   workloads: readonly Workload[],

@@ -10,6 +10,7 @@ import type {
   AwaitedState,
   ServiceName,
   TriggerKind,
+  WorkloadSize,
 } from "../../cluster/model/manual-actions.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
@@ -20,11 +21,19 @@ import {
   subjectOf,
   type WorkloadController,
 } from "../../kube/rules/workload-kinds.js";
+import { clusterNames } from "../../topology/topology.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, fractionOf, fullReference, variateUs } from "../scalars.js";
 import type { ActorInput, StepInput } from "../schema/actors.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import {
+  clusterIndexOf,
+  needsCluster,
+  onlyCluster,
+  type SharedStep,
+  watchesCluster,
+} from "./actor-clusters.js";
 import type { AddedNodes } from "./added-nodes.js";
 import { dataStepOf } from "./data-steps.js";
 import { resolveScope, type ScopeContext } from "./failures.js";
@@ -34,17 +43,25 @@ import type { ScenarioObjects } from "./objects.js";
 /** Looks up a policy by name. If there is none, it reports an error at `place`. */
 export type PolicyLookup = (name: string, place: Place) => PolicyModel | undefined;
 
-type ActorContext = ScopeContext &
-  Pick<ScenarioSpec, "provider"> &
-  Pick<Model, "traffic"> & { readonly policyOf: PolicyLookup; readonly addedNodes: AddedNodes["byStep"] };
+/** What all clusters share: the centres, the workloads and the users. */
+type ActorContext = ScopeContext & Pick<Model, "traffic">;
+
+export interface OperatedCluster extends ActorContext, Pick<ScenarioSpec, "provider"> {
+  readonly policyOf: PolicyLookup;
+  readonly addedNodes: AddedNodes["byStep"];
+  /** The workloads that the cluster's `replicas` has reduced. */
+  readonly fullSizes: readonly WorkloadSize[];
+}
 
 /** Compiles the actors. `place` is the location of `spec` in the scenario file, for error messages. */
 export function compileActors(
   input: readonly ActorInput[],
-  cluster: ActorContext,
+  shared: ActorContext,
+  clusters: readonly OperatedCluster[],
   place: Place,
   problems: Problems,
 ): ActorModel[] {
+  const known = clusterNames(shared.topology);
   const names = new Set<string>();
   return input.map((actor, index) => {
     const at = placeBelow(place, "actors", index);
@@ -57,35 +74,71 @@ export function compileActors(
       );
     }
     names.add(actor.name);
-    const steps = actor.do.flatMap((step, nth) => {
-      const below = placeBelow(at, "do", nth);
-      const compiled = stepOf(step, cluster, below, problems);
-      if (
-        compiled !== undefined &&
-        (("nodes" in compiled && compiled.nodes === "observed") ||
-          ("member" in compiled && compiled.member === "observed")) &&
-        actor.when === undefined
-      ) {
-        addProblem(
-          below,
-          [],
-          { message: 'expected an explicit target, because "observed" needs a `when` condition' },
-          problems,
-        );
-      }
-      checkDuration(step, below, problems);
-      if (compiled === undefined) return [];
-      return step.duration === undefined ? compiled : { ...compiled, takesUs: variateUs(step.duration) };
-    });
-    const trigger = triggerOf(actor, cluster, placeBelow(at, "when"), problems);
+    if (actor.cluster !== undefined && !known.includes(actor.cluster))
+      addUnknown(at, ["cluster"], { what: "a cluster", value: actor.cluster, known }, problems);
+    const steps = actor.do.flatMap(
+      (step, nth) => compileStep(step, actor, shared, clusters, placeBelow(at, "do", nth), problems) ?? [],
+    );
+    const watched = watchedCluster(actor, known, at, problems);
+    const trigger = triggerOf(actor, clusters[watched] ?? shared, placeBelow(at, "when"), problems);
     const actsOnData =
       trigger.kind !== "at" && actor.do.some((step) => DATA_STEPS.some((kind) => step[kind]));
     if ((trigger.kind === "outage" || actsOnData) && actor.after === undefined) {
       const message = "expected after, the time that people need to decide, because it has no default";
       addProblem(at, [], { message }, problems);
     }
-    return { name: actor.name, trigger, afterUs: variateUs(actor.after ?? "0s"), steps };
+    const cluster = clusters.length > 1 && watched >= 0 && { cluster: watched };
+    return { name: actor.name, trigger, ...cluster, afterUs: variateUs(actor.after ?? "0s"), steps };
   });
+}
+
+/** Returns -1 if the trigger watches no cluster. */
+function watchedCluster(
+  actor: ActorInput,
+  names: readonly string[],
+  place: Place,
+  problems: Problems,
+): number {
+  if (!watchesCluster(actor)) return -1;
+  if (actor.cluster !== undefined) return names.indexOf(actor.cluster);
+  return onlyCluster(names, "on this actor", placeBelow(place, "when"), problems);
+}
+
+function compileStep(
+  step: StepInput,
+  actor: ActorInput,
+  shared: ActorContext,
+  clusters: readonly OperatedCluster[],
+  place: Place,
+  problems: Problems,
+): ActorStep | undefined {
+  checkDuration(step, place, problems);
+  const duration = step.duration !== undefined && { takesUs: variateUs(step.duration) };
+  if (step.cluster !== undefined && (!needsCluster(step) || step.scaleUp !== undefined)) {
+    const message = "expected no cluster, because this step names its place itself, or needs none";
+    addProblem(place, ["cluster"], { message, value: step.cluster }, problems);
+  }
+  if (!needsCluster(step)) {
+    const compiled = sharedStepOf(step, shared, place, problems);
+    return compiled && { ...compiled, ...duration };
+  }
+  const index = clusterIndexOf(step, actor, clusterNames(shared.topology), place, problems);
+  const cluster = clusters[index];
+  const compiled = cluster && stepOf(step, cluster, place, problems);
+  if (compiled === undefined) return undefined;
+  const isObserved =
+    ("nodes" in compiled && compiled.nodes === "observed") ||
+    ("member" in compiled && compiled.member === "observed");
+  if (isObserved && actor.when === undefined) {
+    const message = 'expected an explicit target, because "observed" needs a `when` condition';
+    addProblem(place, [], { message }, problems);
+  }
+  const usesTrigger = isObserved || (compiled.kind === "deletePods" && compiled.of === undefined);
+  if (usesTrigger && clusters.length > 1 && (step.cluster ?? actor.cluster) !== actor.cluster) {
+    const message = "expected the actor's cluster, because the step acts on what has triggered it";
+    addProblem(place, ["cluster"], { message, value: step.cluster }, problems);
+  }
+  return { ...compiled, ...duration, ...(clusters.length > 1 && { cluster: index }) };
 }
 
 function checkDuration(step: StepInput, place: Place, problems: Problems): void {
@@ -158,43 +211,56 @@ function triggerOf(
   return { kind: "at", timesUs: times.map(durationUs).sort((a, b) => a - b) };
 }
 
-function stepOf(
+function kindOf(step: StepInput): Exclude<keyof StepInput, "duration" | "cluster"> {
+  return keysGiven(step).find((one) => one !== "duration" && one !== "cluster") as ReturnType<typeof kindOf>;
+}
+
+/** Compiles a step that is sent to no cluster. */
+function sharedStepOf(
   step: StepInput,
-  cluster: ActorContext,
+  shared: ActorContext,
   place: Place,
   problems: Problems,
 ): ActorStep | undefined {
-  const key = keysGiven(step).find((one) => one !== "duration") as Exclude<keyof StepInput, "duration">;
+  const key = kindOf(step);
+  const at = placeBelow(place, key);
+  const onData = DATA_STEPS.find((kind) => kind === key);
+  if (onData !== undefined)
+    return dataStepOf(onData, step[onData] ?? { of: "" }, shared.topology, at, problems);
+  if (key === "shiftTrafficFrom" || key === "restoreTrafficTo")
+    return { kind: key, centres: centresOf(step[key] ?? "", shared, at, problems) };
+  if (key === "wait") return { kind: key, forUs: durationUs(step.wait ?? "0s") };
+  const state = awaitedStateOf(step.waitUntil ?? {}, shared, at, problems);
+  return state && { kind: "waitUntil", state };
+}
+
+function stepOf(
+  step: StepInput,
+  cluster: OperatedCluster,
+  place: Place,
+  problems: Problems,
+): ActorStep | undefined {
+  const key = kindOf(step) as Exclude<ReturnType<typeof kindOf>, SharedStep>;
   switch (key) {
-    case "waitUntil": {
-      const state = awaitedStateOf(step.waitUntil ?? {}, cluster, placeBelow(place, key), problems);
-      return state && { kind: key, state };
-    }
+    case "waitUntil":
+      return sharedStepOf(step, cluster, place, problems);
     case "addNodes": {
       const added = cluster.addedNodes.get(step) ?? [];
       const centre = cluster.topology.nodes[added[0] ?? -1]?.centre;
       return centre === undefined ? undefined : { kind: key, centre, added };
     }
-    case "fence":
-    case "promoteReplica":
-    case "relaxReplication":
-    case "restoreReplication":
-    case "forceQuorum":
-    case "restoreData":
-    case "rebuildReplica":
-    case "switchover":
-      return dataStepOf(key, step[key] ?? { of: "" }, cluster.topology, placeBelow(place, key), problems);
-    case "wait":
-      return { kind: "wait", forUs: durationUs(step.wait ?? "0s") };
+    case "scaleUp": {
+      const message = "expected a cluster whose replicas reduces a workload";
+      if (cluster.fullSizes.length === 0 && cluster.loaded.complete)
+        addProblem(place, [key], { message, value: step.scaleUp }, problems);
+      return { kind: key, sizes: cluster.fullSizes };
+    }
     case "reconfigure": {
       const { nodeMonitorGracePeriod: grace, policy } = step.reconfigure ?? {};
       if (grace !== undefined) return { kind: key, nodeMonitorGracePeriodUs: durationUs(grace) };
       const found = cluster.policyOf(policy ?? "", placeBelow(place, key, "policy"));
       return found && { kind: key, policy: found };
     }
-    case "shiftTrafficFrom":
-    case "restoreTrafficTo":
-      return { kind: key, centres: centresOf(step[key] ?? "", cluster, placeBelow(place, key), problems) };
     case "deletePods": {
       const { of, force = false, claims } = step.deletePods ?? {};
       if (claims) checkClaims(of, cluster.loaded, placeBelow(place, key), problems);

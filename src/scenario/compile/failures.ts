@@ -10,11 +10,11 @@ import type { Variate } from "../../base/units/variate.js";
 import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
-import { locationName } from "../../cluster/network/rules/locations.js";
+import { clusterAt, locationName } from "../../cluster/network/rules/locations.js";
 import { quantile } from "../../engine/variates.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Topology } from "../../topology/topology.js";
+import { clusterNames, type Topology } from "../../topology/topology.js";
 import { PUBLISHED_RATES } from "../defaults.js";
 import { PARAMETER_GROUPS } from "../failure-parameters.js";
 import { keysGiven } from "../fields.js";
@@ -63,16 +63,44 @@ export function compileFailures(
     const groups = resolveScope(failure.scope, cluster, at, problems).filter(
       ({ targets }) => !(each && failure.separateRuns === true && targets.some(isAbsent)),
     );
-    return groups.map((group) => {
-      const base = failure.name ?? `${recordedKind(failure.kind)}-${group.name}`;
-      const targetName =
-        failure.separateRuns === true ? group.name.replace(/^(?:centre|node|rack)-/, "") : group.name;
-      const fullName = each && failure.name !== undefined ? `${base}/${targetName}` : base;
-      const name = failure.name !== undefined && !each ? fullName : uniqueName(fullName, names);
-      names.add(name);
-      return { ...failureModel(failure, group), name };
-    });
+    return inCluster(groups, failure, cluster.topology, placeBelow(place, "failures", index), problems).map(
+      (group) => {
+        const base = failure.name ?? `${recordedKind(failure.kind)}-${group.name}`;
+        const targetName =
+          failure.separateRuns === true
+            ? group.name.replace(/^(?:centre|node|rack|cluster)-/, "")
+            : group.name;
+        const fullName = each && failure.name !== undefined ? `${base}/${targetName}` : base;
+        const name = failure.name !== undefined && !each ? fullName : uniqueName(fullName, names);
+        names.add(name);
+        return { ...failureModel(failure, group), name };
+      },
+    );
   });
+}
+
+/** Confines the targets that name a workload to the pods of the failure's `cluster`. */
+function inCluster(
+  groups: readonly TargetGroup[],
+  { cluster: value }: FailureInput,
+  topology: Topology,
+  place: Place,
+  problems: Problems,
+): readonly TargetGroup[] {
+  if (value === undefined) return groups;
+  const known = clusterNames(topology);
+  const cluster = known.indexOf(value);
+  const namesPods = (target: FailureTarget) => target.kind === "nodeOf" || target.kind === "podsOf";
+  if (cluster < 0) addUnknown(place, ["cluster"], { what: "a cluster", value, known }, problems);
+  else if (groups.some(({ targets }) => !targets.some(namesPods))) {
+    const message =
+      "expected cluster only with the scopes nodeOf, containersOf and sandboxesOf; a whole cluster fails with scope.cluster";
+    addProblem(place, ["cluster"], { message, value }, problems);
+  }
+  return groups.map(({ name, targets }) => ({
+    name: `${name}-in-${value}`,
+    targets: targets.map((target) => (namesPods(target) ? { ...target, cluster } : target)),
+  }));
 }
 
 /** Rounds up the number of runs, so that each failure with `separateRuns` gets the same number. */
@@ -212,6 +240,11 @@ const SITES: TargetKind = {
   what: "site",
   targetsOf: ({ sites }) => sites.map(({ name }, site) => ({ name, target: { kind: "site", site } })),
 };
+const CLUSTERS: TargetKind = {
+  what: "cluster",
+  targetsOf: (topology) =>
+    clusterNames(topology).map((name, cluster) => ({ name, target: { kind: "cluster", cluster } })),
+};
 const ETCD_MEMBERS: TargetKind = {
   what: "etcd member",
   targetsOf: (_, { etcd }) =>
@@ -252,15 +285,19 @@ const ENTRY_POINT_HOSTS: TargetKind = {
 
 type LinkScope = "link" | "between" | "eachLink";
 type PodScope = "containersOf" | "sandboxesOf";
-type EachScope = "eachNode" | "eachRack" | "eachCentre" | "eachEtcdMember" | "eachApiServer";
+type EachScope = "eachNode" | "eachRack" | "eachCentre" | "eachCluster" | "eachEtcdMember" | "eachApiServer";
 
 const SINGLE_SCOPES: Readonly<
-  Record<Exclude<keyof ScopeInput, LinkScope | EachScope | "all" | "nodeOf" | PodScope>, TargetKind>
+  Record<
+    Exclude<keyof ScopeInput, LinkScope | EachScope | "all" | "nodeOf" | "controlPlane" | PodScope>,
+    TargetKind
+  >
 > = {
   node: NODES,
   rack: RACKS,
   centre: CENTRES,
   site: SITES,
+  cluster: CLUSTERS,
   etcdMember: ETCD_MEMBERS,
   apiServer: API_SERVERS,
   controllerManager: CONTROLLER_MANAGERS,
@@ -272,6 +309,7 @@ const EACH_SCOPES: Readonly<Record<EachScope, TargetKind>> = {
   eachNode: NODES,
   eachRack: RACKS,
   eachCentre: CENTRES,
+  eachCluster: CLUSTERS,
   eachEtcdMember: ETCD_MEMBERS,
   eachApiServer: API_SERVERS,
 };
@@ -324,6 +362,13 @@ export function resolveScope(
       if (a === undefined || b === undefined) return [];
       return linkGroups(a.id, b.id, key === "between", topology, place, problems);
     }
+    case "controlPlane": {
+      const names = clusterNames(topology).map((name, index) => ({ name, index }));
+      const found = find(names, scope[key] ?? "", "cluster", [key], place, problems);
+      return found === undefined
+        ? []
+        : [{ name: `control-plane-${found.name}`, targets: processesOf(found.index, cluster) }];
+    }
     case "all": {
       const parts = (scope.all ?? []).flatMap((one, nth) =>
         resolveScope(one, cluster, placeBelow(place, "all", nth), problems),
@@ -341,6 +386,7 @@ export function resolveScope(
     case "eachNode":
     case "eachRack":
     case "eachCentre":
+    case "eachCluster":
     case "eachEtcdMember":
     case "eachApiServer": {
       const { what, targetsOf } = EACH_SCOPES[key];
@@ -359,6 +405,22 @@ export function resolveScope(
       return found === undefined ? [] : [groupOf(what, found)];
     }
   }
+}
+
+function processesOf(cluster: number, model: ScopeContext): FailureTarget[] {
+  const { controlPlane } = model;
+  const isOwn = ({ centre }: { readonly centre: number }): boolean => clusterAt(model, centre) === cluster;
+  return [
+    ...controlPlane.etcd.members.flatMap((one, member) =>
+      isOwn(one) ? ({ kind: "etcdMember", member } as const) : [],
+    ),
+    ...controlPlane.apiServers.instances.flatMap((one, instance) =>
+      isOwn(one) ? ({ kind: "apiServer", instance } as const) : [],
+    ),
+    ...(["controllerManager", "scheduler"] as const)
+      .flatMap((kind) => [...new Set(controlPlane[kind].instances)].map((centre) => ({ kind, centre })))
+      .filter(isOwn),
+  ];
 }
 
 /**

@@ -1,20 +1,24 @@
-/** Resolves the name of a centre or a site. */
+/** Resolves the name of a centre, a site or a cluster. */
 import type { Problems } from "../../kube/read/problems.js";
 import type { Topology } from "../../topology/topology.js";
 import { addUnknown, type Place } from "../shape.js";
 
-/** Returns the ids of a centre, or of a site's centres. An unknown name is reported at `place`. */
+/** Returns the ids of a centre, or of a site's or a cluster's centres. An unknown name is reported at `place`. */
 export function centresOf(
   value: string,
-  { topology: { centres, sites } }: { readonly topology: Topology },
+  { topology: { centres, sites, clusters = [] } }: { readonly topology: Topology },
   place: Place,
   problems: Problems,
 ): number[] {
-  const centre = centres.filter(({ name }) => name === value);
-  const named = centre.length > 0 ? centre : centres.filter(({ site }) => sites[site]?.name === value);
+  const [named = []] = [
+    centres.filter(({ name }) => name === value),
+    centres.filter(({ site }) => sites[site]?.name === value),
+    centres.filter(({ cluster = -1 }) => clusters[cluster] === value),
+  ].filter(({ length }) => length > 0);
   if (named.length === 0) {
-    const known = [...centres, ...sites].map(({ name }) => name);
-    addUnknown(place, [], { what: "a centre or a site", value, known }, problems);
+    const known = [...new Set([...[...centres, ...sites].map(({ name }) => name), ...clusters])];
+    const what = clusters.length === 0 ? "a centre or a site" : "a centre, a site or a cluster";
+    addUnknown(place, [], { what, value, known }, problems);
   }
   return named.map(({ id }) => id);
 }

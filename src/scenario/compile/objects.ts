@@ -127,12 +127,14 @@ interface Collected {
   readonly deschedulerPolicies: WrittenPolicy[];
 }
 
+export type WrittenObjects = ScenarioObjects & Collected & { readonly nodes: readonly Node[] };
+
 /** Loads the objects that are applied at the start of the run. */
 export function compileObjects(
   manifests: readonly string[],
   inline: readonly Readonly<Record<string, unknown>>[],
   context: ObjectContext,
-): ScenarioObjects & Collected & { readonly nodes: readonly Node[] } {
+): WrittenObjects {
   const { problems, manifestObjects } = context;
   const before = problems.errorCount;
   const written = manifestObjects === undefined ? manifestDocuments(manifests, context) : [];

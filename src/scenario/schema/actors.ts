@@ -86,6 +86,11 @@ const actions = {
     })
     .describe("Changes a workload's number of replicas (kubectl scale).")
     .optional(),
+  scaleUp: name
+    .describe(
+      "Gives the workloads that the `replicas` of this cluster has reduced the replicas of their manifests.",
+    )
+    .optional(),
   rolloutUndo: workload
     .describe(
       "Rolls a Deployment back to its previous revision (kubectl rollout undo). Give it as `deployment/namespace/name`.",
@@ -200,8 +205,12 @@ const step = z
       distribution,
       "Beside any step but a wait: the time that people need for it. The step acts when this time has passed. Default: it acts at once.",
     ),
+    cluster: optional(
+      name,
+      "With several clusters: the one whose API, etcd or nodes the step uses. Default: that of the actor. Steps on data and on traffic need none.",
+    ),
   })
-  .refine((value) => keysGiven(value).filter((key) => key !== "duration").length === 1, {
+  .refine((value) => keysGiven(value).filter((key) => ACTIONS.includes(key)).length === 1, {
     error: `expected exactly one of ${ACTIONS.join(", ")}`,
     params: { alternatives: ACTIONS },
   })
@@ -261,6 +270,10 @@ const condition = exactlyOne({
 export const actor = withExactlyOneOf(
   z.strictObject({
     name: name.describe("A unique name for the actor."),
+    cluster: optional(
+      name,
+      "With several clusters: the one whose nodes, pods or etcd `when` watches, and the default for the steps.",
+    ),
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
       "The time or times at which the actor is triggered.",

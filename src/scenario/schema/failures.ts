@@ -22,6 +22,16 @@ const singleScopes = {
   rack: locationName.describe("A rack, named `<centre>-r<ordinal from 1>`.").optional(),
   centre: locationName.describe("A centre, by name.").optional(),
   site: locationName.describe("A site, by name.").optional(),
+  cluster: name
+    .describe(
+      "All nodes and control plane processes of a cluster, whose centres keep their power and their network. Without `spec.clusters`, the cluster is named `main`.",
+    )
+    .optional(),
+  controlPlane: name
+    .describe(
+      "All etcd members, API servers, controller managers and schedulers of the cluster with this name.",
+    )
+    .optional(),
   nodeOf: workloadReference
     .describe(
       "The node that runs a workload (`kind/namespace/name`) or a pod (`pod/namespace/name`) when the failure occurs. If the workload has several pods, the oldest one is used.",
@@ -73,6 +83,7 @@ const scope = exactlyOne({
   eachNode: trueOnly.describe("Creates a separate failure for each node.").optional(),
   eachRack: trueOnly.describe("Creates a separate failure for each rack.").optional(),
   eachCentre: trueOnly.describe("Creates a separate failure for each centre.").optional(),
+  eachCluster: trueOnly.describe("Creates a separate failure for each cluster.").optional(),
   eachLink: trueOnly
     .describe("Creates a separate failure for the link between each pair of centres, in both directions.")
     .optional(),
@@ -90,6 +101,10 @@ export const failure = z
       "What happens to the target. `docs/reference/failure-kinds.md` describes each kind and its scopes.",
     ),
     scope: scope.describe("The target of the failure."),
+    cluster: optional(
+      name,
+      "With several clusters and the scope `nodeOf`, `containersOf` or `sandboxesOf`: the cluster whose pods are meant. Default: for `nodeOf` the first in which the workload has a pod, and otherwise all.",
+    ),
     separateRuns: optional(
       flag,
       "If `true`, each run has only one of the failures that set this field, and they take turns. With a scope such as `eachZone`, every target is then tried from the same initial state. `replications` is rounded up to a multiple of their number.",

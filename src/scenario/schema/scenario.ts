@@ -30,6 +30,7 @@ import {
 import { actor } from "./actors.js";
 import { applications } from "./applications.js";
 import { autoscaling } from "./autoscaling.js";
+import { CLUSTERS_MAX, cluster } from "./clusters.js";
 import { configuration, controlPlane } from "./control-plane.js";
 import { dataItem } from "./data.js";
 import { descheduler } from "./descheduler.js";
@@ -305,6 +306,10 @@ const spec = z.strictObject({
     "The Kubernetes objects that run in the cluster, and the traffic that they receive.",
   ),
   autoscaling: optional(autoscaling, "The settings of pod and node autoscaling."),
+  clusters: optional(
+    z.array(cluster).min(1).max(CLUSTERS_MAX),
+    "The clusters, each with its own etcd, control plane, scheduler and autoscalers. Default: one cluster named `main`, which spans all centres.",
+  ),
   isolation: optional(
     z.array(isolationRule),
     "Rules that spread, separate or restrict workloads. They are translated into Kubernetes fields, and violations during the run are reported.",

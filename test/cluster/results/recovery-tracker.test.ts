@@ -60,9 +60,9 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   const tracker = new RecoveryTracker(modelWith({ failures: [failureModel(kind, targets)] }), store, []);
   const begin = (occurrence: number, time: number): void =>
     tracker.begin({ failure: 0, occurrence, targets, repairDueUs: undefined }, plus(time), pods, {
-      etcdLeader: 0,
-      kcmLeader: 0,
-      schedulerLeader: 1,
+      etcdLeader: [0],
+      kcmLeader: [0],
+      schedulerLeader: [1],
     });
   begin(0, 0);
   const rows = (...steps: [number, number][]) => {

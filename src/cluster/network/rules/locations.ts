@@ -5,12 +5,14 @@
  * which shares its centre's links but can fail alone, and last the provider's network outside the cluster.
  * Wherever the control plane's code takes a centre, it accepts any location.
  */
-import type { Topology } from "../../../topology/topology.js";
+import { clusterOfCentre, type Topology } from "../../../topology/topology.js";
 
 export interface ControlPlaneHost {
   readonly name: string;
   /** The node's id, or -1 for a host outside the cluster, which never fails. */
   readonly node: number;
+  /** Set in the model of several clusters. */
+  readonly cluster?: number;
 }
 
 interface Located {
@@ -34,6 +36,19 @@ export function nodeAt(model: Located, location: number): number {
 /** Returns the centre of a control plane node. Any other location is returned unchanged. */
 export function centreAt(model: Located, location: number): number {
   return model.topology.nodes[nodeAt(model, location)]?.centre ?? location;
+}
+
+/** Returns the index of the cluster to which the location belongs. */
+export function clusterAt(model: Located & { readonly cluster?: number }, location: number): number {
+  const host = hostAt(model, location);
+  return host === undefined
+    ? clusterOfCentre(model.topology, location)
+    : (host.cluster ?? model.cluster ?? 0);
+}
+
+/** Whether the location belongs to another cluster than the model's. */
+export function isForeign(model: Located & { readonly cluster?: number }, location: number): boolean {
+  return model.cluster !== undefined && clusterAt(model, location) !== model.cluster;
 }
 
 /** Returns the location of a control plane node, or -1 for any other node. */

@@ -1,0 +1,149 @@
+/**
+ * Several clusters in one run.
+ *
+ * Each is an ordinary `Cluster` with its own store, etcd, control plane, kubelets and autoscalers, and knows nothing of
+ * the others. This object owns what they share: the failures, the users and their entry points, the calls between
+ * Services, the applications' data, the runbooks, and the users' results.
+ *
+ * It does so with the components that a single cluster uses. They read a copy of all clusters' objects (set-store.ts), in
+ * which Services and workloads of the same name are one. A request stays in the cluster that it enters, because each
+ * centre's proxies know only the endpoints of their own cluster. member.ts translates what crosses the boundary.
+ *
+ * All clusters share one event list, so they are always at the same instant, and idle time is skipped for all at once.
+ */
+import { assert } from "../../base/assert.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
+import { Applications } from "../applications/applications.js";
+import type { Cluster } from "../cluster.js";
+import { ClusterBase } from "../cluster-base.js";
+import { CallProbes } from "../discovery/call-probes.js";
+import { EarlyEnd } from "../early-end.js";
+import { withEtcdWriteLatency } from "../etcd/commit-latency.js";
+import type { EventName } from "../events.js";
+import { Load } from "../load/load.js";
+import { LoadProbes } from "../load/load-probes.js";
+import { LoadResults } from "../load/load-results.js";
+import { Actors } from "../manual-actions/actors.js";
+import { Monitoring } from "../manual-actions/monitoring.js";
+import type { Model } from "../model/model.js";
+import { Reroutings } from "../network/reroutings.js";
+import { createRecorder } from "../results/create-recorder.js";
+import { DataItems } from "../results/data-items.js";
+import { Latency } from "../traffic/latency.js";
+import { Traffic } from "../traffic/traffic.js";
+import { Members } from "./members.js";
+import { SetFailures } from "./set-failures.js";
+import { SetLosses } from "./set-losses.js";
+import { withClusterResults } from "./set-results.js";
+import { SetStore } from "./set-store.js";
+import { SetApi, SetKubelets, SetNetwork, SetProxies } from "./set-views.js";
+
+export class ClusterSet extends ClusterBase<SetStore> {
+  readonly members: Members = new Members(this, {
+    policy: this.policy,
+    registry: this.registry,
+    options: this.options,
+  });
+  readonly clusters: readonly Cluster[] = this.members.all.map(({ cluster }) => cluster);
+
+  // The views of all clusters together
+  readonly network = this.provide("network", new SetNetwork(this.core, this.members));
+  readonly api = this.provide("api", new SetApi(this.members));
+  readonly kubelets = new SetKubelets(this.members);
+  readonly proxies = new SetProxies(this.members);
+  readonly reroutings = this.add(this.model.topology.routing && new Reroutings(this.core));
+
+  // Applications, users and load
+  readonly applications = this.add(
+    this.model.applications &&
+      new Applications(this.core, this.model.applications, this.kubelets, this.proxies),
+  );
+  readonly traffic = this.add(
+    new Traffic(
+      this.core,
+      this.applications ?? this.kubelets,
+      this.applications ?? this.proxies,
+      new SetLosses(this.core, this.members),
+    ),
+  );
+  readonly latency = this.add(this.model.metrics.latency && new Latency(this.core, this.traffic));
+  readonly load = this.add(
+    this.model.load &&
+      new Load(this.core, this.model.load, this.kubelets, this.traffic, this.network, this.isReference),
+  );
+  readonly loadProbes = this.load && new LoadProbes(this.core, this.load, this.kubelets);
+  readonly callProbes = this.add(CallProbes.of(this.core, this.kubelets, this.traffic, this.load));
+  readonly loadResults = this.add(
+    this.load && this.loadProbes && new LoadResults(this.model, this.load, this.loadProbes),
+  );
+  readonly recorder = this.provide(
+    "observer",
+    createRecorder(this.core, this.traffic, this.load, undefined, this.options.events === true),
+  );
+
+  // Failures, runbooks and data loss
+  readonly failures = this.add(
+    new SetFailures(this.core, this.members, this.network, this.traffic.entryPoints, this.components),
+  );
+  readonly actors = this.add(
+    new Actors(this.core, {
+      clusters: this.clusters,
+      applications: this.applications,
+      monitoring: new Monitoring(this.core, this.traffic),
+      shiftTraffic: (centres, isAway) => this.traffic.shiftTraffic(centres, isAway),
+    }),
+  );
+  readonly earlyEnd = this.add(
+    this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors),
+  );
+  readonly #copies = this.model.data?.filter(({ source }) => source !== undefined);
+  readonly data = this.add(this.#copies && new DataItems(this.core, this.#copies));
+
+  constructor(...parameters: ConstructorParameters<typeof ClusterBase>) {
+    super(...parameters);
+    for (const member of this.members.all) member.connect();
+    const etcds = this.clusters.map(({ etcd }) => etcd);
+    const { sim } = this;
+    sim.attachNested({
+      get nextUs(): Micros {
+        let nextUs = Number.POSITIVE_INFINITY;
+        for (const etcd of etcds) nextUs = Math.min(nextUs, etcd.nextUs);
+        return nextUs;
+      },
+      advance(): void {
+        for (const etcd of etcds) if (etcd.nextUs <= sim.now) etcd.advance();
+      },
+    });
+    this.events.handle(this.components.handlers<EventName>());
+    if (!this.isReference) this.events.fastForward(this.components.idleHandlers());
+  }
+
+  protected createStore(model: Model): SetStore {
+    assert(model.clusters !== undefined, "a set has several clusters");
+    return new SetStore(model);
+  }
+
+  override start(): void {
+    for (const cluster of this.clusters) cluster.start();
+    this.members.hasStarted = true;
+    super.start();
+    // The nodes that are down in a snapshot have lost their power while their clusters started.
+    if (this.model.downNodes !== undefined) this.components.networkChanged();
+  }
+
+  override endNow(): void {
+    super.endNow();
+    for (const cluster of this.clusters) cluster.endNow();
+  }
+
+  /** Returns the result tables of the run. Call it once, after the simulation has reached its end time. */
+  results(replication: number): Replication {
+    for (const { copies } of this.members.all) copies.refresh();
+    const own = this.members.all.map(({ name, cluster }) => ({
+      name,
+      run: withEtcdWriteLatency(cluster.results(replication), cluster.core.model),
+    }));
+    return this.withRunbooks(withClusterResults(this.tables(replication), own));
+  }
+}

@@ -1,0 +1,92 @@
+/** Why pods are out of service. Each cluster knows that of its own pods, and its name is added to the cause. */
+import { targetsAtRisk } from "../../base/failures/failure-kinds.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import type { Cause } from "../../base/metrics/causes.js";
+import type { ClusterCore } from "../core.js";
+import { nodesOf } from "../failures/failure-targets.js";
+import type { FailureModel } from "../model/failures.js";
+import { Blame } from "../requests/blame.js";
+import type { Losses } from "../requests/pod-losses.js";
+import { RecentFailures } from "../requests/recent-failures.js";
+import type { PodRecord } from "../store/records.js";
+import { type Member, originalOf } from "./member.js";
+import type { Members } from "./members.js";
+
+const ignore = (): void => undefined;
+
+export class SetLosses implements Losses {
+  readonly failures: RecentFailures;
+  readonly #core: ClusterCore;
+  readonly #members: Members;
+
+  constructor(core: ClusterCore, members: Members) {
+    this.#core = core;
+    this.#members = members;
+    this.failures = new RecentFailures(core);
+  }
+
+  /** These reports come from inside a cluster, which has already noted them. */
+  readonly evicting = ignore;
+  readonly unschedulable = ignore;
+  readonly autoscaledDown = ignore;
+
+  onChange(listener: (workload?: string) => void): void {
+    for (const member of this.#members.all) lossesOf(member).onChange(listener);
+  }
+
+  podFailed(...[pod, ...why]: Parameters<Losses["podFailed"]>): void {
+    lossesOf(this.#members.ofPod(pod)).podFailed(originalOf(pod), ...why);
+  }
+
+  failureBegan(failure: number, occurrence: number, targets: readonly FailureTarget[]): void {
+    const { failures, topology } = this.#core.model;
+    const atRisk = targetsAtRisk((failures[failure] as FailureModel).kind, targets);
+    const nodes = new Set(atRisk.flatMap((target) => nodesOf(topology, target)));
+    this.failures.begin(failure, occurrence, targets, nodes);
+  }
+
+  /** The state of an application can explain an outage in any cluster. */
+  condition(...report: Parameters<Losses["condition"]>): void {
+    for (const member of this.#members.all) lossesOf(member).condition(...report);
+  }
+
+  whyDead(pod: PodRecord, service?: number): Cause {
+    const member = this.#members.ofPod(pod);
+    return this.#inCluster(
+      lossesOf(member).whyDead(originalOf(pod), member.copies.ownService(service ?? -1)),
+      member,
+    );
+  }
+
+  missing(workload: string, effect: "noReadyPod" | "overload", centre: number): Blame {
+    const member = this.#members.at(centre);
+    const own = lossesOf(member).missing(workload, effect, centre);
+    const blame = new Blame();
+    blame.addAll(own, own.total, (cause) => this.#inCluster(cause, member));
+    return blame;
+  }
+
+  applicationOutage(workload: string, service: number, centre: number): Cause | undefined {
+    const member = this.#members.at(centre);
+    const own = member.copies.ownService(service);
+    const cause = own === undefined ? undefined : lossesOf(member).applicationOutage(workload, own, centre);
+    return cause && this.#inCluster(cause, member);
+  }
+
+  earlyExits(workload: string): number {
+    return this.#members.all.reduce((sum, member) => sum + lossesOf(member).earlyExits(workload), 0);
+  }
+
+  /** A cluster does not know of the failure elsewhere that has sent users to it. */
+  #inCluster(cause: Cause, member: Member): Cause {
+    const { failures } = lossesOf(member);
+    const elsewhere = this.failures.find(
+      ({ name, nodes }) => nodes.size > 0 && !failures.nodesOf(name)?.size,
+    );
+    return { ...cause, cluster: member.name, failure: cause.failure ?? elsewhere?.name };
+  }
+}
+
+function lossesOf({ cluster }: Member): Losses {
+  return cluster.traffic.requests.losses;
+}

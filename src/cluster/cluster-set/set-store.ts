@@ -1,0 +1,44 @@
+/**
+ * A read-only copy of the API objects of all clusters, for the components that follow users and data across them.
+ *
+ * Services, Deployments, StatefulSets and DaemonSets of the same namespace and name are one object here (the
+ * "namespace sameness" of KEP-1645), with the endpoints, replicas and pods of all clusters together. Every other record
+ * is a copy with an id of its own. A change is copied, and its listeners are called, at the instant of the write.
+ */
+import type { Model } from "../model/model.js";
+import { applyInitialObjects } from "../store/initial-objects.js";
+import type { PodRecord } from "../store/records.js";
+import { ClusterStore } from "../store/store.js";
+import type { StoreTables } from "../store/tables.js";
+import type { ChangeListener } from "../store/writes.js";
+import { ObjectCopies } from "./object-copies.js";
+
+export class SetStore extends ClusterStore {
+  override readonly livePods = new Set<PodRecord>();
+  readonly #tables: StoreTables;
+  readonly #listeners: ChangeListener[] = [];
+  readonly #clusters: ObjectCopies[] = [];
+
+  constructor(model: Model) {
+    super();
+    applyInitialObjects(this, { ...model, objects: model.objects.filter(({ kind }) => kind === "Service") });
+    this.#tables = this.tablesToFill();
+  }
+
+  override listen(listener: ChangeListener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Copies the objects of a cluster, and from now on its changes. Its nodes have the ids from `firstNode` on. */
+  follow(store: ClusterStore, cluster: number, firstNode: number): ObjectCopies {
+    const target = { tables: this.#tables, livePods: this.livePods, clusters: this.#clusters };
+    const copies = new ObjectCopies(store, cluster, firstNode, target);
+    this.#clusters.push(copies);
+    copies.refresh();
+    store.listen((change) => {
+      const copied = copies.apply(change);
+      for (const listener of this.#listeners) listener(copied);
+    });
+    return copies;
+  }
+}

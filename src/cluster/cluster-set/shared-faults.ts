@@ -1,0 +1,69 @@
+/** Applies injected failures to what belongs to no cluster: the power of centres, the links and the entry points. */
+import type { FaultInjector } from "../../base/failures/fault-injector.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import type { Topology } from "../../topology/topology.js";
+import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
+import { centresOf } from "../failures/failure-targets.js";
+import { FaultCounts } from "../failures/fault-counts.js";
+import { LinkFaults } from "../failures/link-faults.js";
+import type { Model } from "../model/model.js";
+import type { NetworkState } from "../network/network.js";
+
+export function isShared({ kind }: FailureTarget): boolean {
+  return kind === "centre" || kind === "site" || kind === "link" || kind === "entryPoint";
+}
+
+const leftToClusters = (): void => undefined;
+
+export class SharedFaults extends LinkFaults implements FaultInjector {
+  readonly #topology: Topology;
+  readonly #network: NetworkState;
+  readonly #entryPoints: EntryPointChain | undefined;
+  readonly #killed = new FaultCounts();
+
+  constructor(model: Model, network: NetworkState, entryPoints: EntryPointChain | undefined) {
+    super(model, network);
+    this.#topology = model.topology;
+    this.#network = network;
+    this.#entryPoints = entryPoints;
+  }
+
+  powerOff(target: FailureTarget): void {
+    for (const centre of centresOf(this.#topology, target)) this.#network.powerOffCentre(centre);
+  }
+
+  powerOn(target: FailureTarget): void {
+    for (const centre of centresOf(this.#topology, target)) this.#network.powerOnCentre(centre);
+  }
+
+  kill(target: FailureTarget): void {
+    if (target.kind === "entryPoint" && this.#killed.add(target.kind, target.host))
+      this.#entryPoints?.crash(target.host);
+  }
+
+  terminate(target: FailureTarget): void {
+    if (target.kind === "entryPoint") this.#entryPoints?.terminate(target.host);
+    this.kill(target);
+  }
+
+  restart(target: FailureTarget): void {
+    if (target.kind === "entryPoint" && this.#killed.remove(target.kind, target.host))
+      this.#entryPoints?.restart(target.host);
+  }
+
+  readonly shutDown = leftToClusters;
+  readonly startUp = leftToClusters;
+  readonly drain = leftToClusters;
+  readonly uncordon = leftToClusters;
+  readonly terminateInstances = leftToClusters;
+  readonly replaceInstances = leftToClusters;
+  readonly pause = leftToClusters;
+  readonly resume = leftToClusters;
+  readonly expireCertificate = leftToClusters;
+  readonly renewCertificate = leftToClusters;
+  readonly blockApi = leftToClusters;
+  readonly unblockApi = leftToClusters;
+  readonly reportReady = leftToClusters;
+  readonly skewClocks = leftToClusters;
+  readonly correctClocks = leftToClusters;
+}

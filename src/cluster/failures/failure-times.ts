@@ -1,0 +1,76 @@
+/** Decides when each failure of the scenario begins and ends, and schedules `failure-begin` and `failure-end`. */
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Variate } from "../../base/units/variate.js";
+import { quantile } from "../../engine/variates.js";
+import type { ClusterCore } from "../core.js";
+import type { FailureModel } from "../model/failures.js";
+
+/**
+ * The upper limit for a sampled time to failure or repair, which is longer than any run. Without it, a
+ * heavy-tailed distribution could yield times that the clock cannot represent.
+ */
+const NEVER_US = 2 ** 52;
+
+/**
+ * Each occurrence of a failure uses two random numbers. These are their indices in the failure's random
+ * stream.
+ */
+const TIME_TO_FAILURE = 0;
+const TIME_TO_REPAIR = 1;
+
+export class FailureTimes {
+  readonly #core: ClusterCore;
+
+  constructor(core: ClusterCore) {
+    this.#core = core;
+  }
+
+  start(): void {
+    const { sim, model } = this.#core;
+    for (const [index, { occurrence }] of model.failures.entries()) {
+      if (occurrence.kind === "random") this.#scheduleRandom(index, 0, occurrence.notBeforeUs);
+      else
+        for (const [nth, atUs] of occurrence.timesUs.entries())
+          sim.schedule(atUs, sim.kinds["failure-begin"], index, nth);
+    }
+  }
+
+  /** Returns when an occurrence that begins now is repaired, or undefined if it never is. */
+  repairDueUs(index: number, occurrence: number): Micros | undefined {
+    const { repairUs } = this.#failure(index);
+    return repairUs && this.#core.sim.now + this.#sampleUs(index, repairUs, occurrence, TIME_TO_REPAIR);
+  }
+
+  repairAt(index: number, occurrence: number, atUs: Micros): void {
+    const { sim } = this.#core;
+    sim.schedule(atUs, sim.kinds["failure-end"], index, occurrence);
+  }
+
+  /** The time to the next occurrence of a random failure counts from its repair. */
+  repaired(index: number, occurrence: number): void {
+    this.#scheduleRandom(index, occurrence + 1, this.#core.sim.now);
+  }
+
+  #scheduleRandom(index: number, occurrence: number, fromUs: Micros): void {
+    const { sim, model } = this.#core;
+    const when = this.#failure(index).occurrence;
+    if (when.kind !== "random") return;
+    const atUs = fromUs + this.#sampleUs(index, when.timeToFailureUs, occurrence, TIME_TO_FAILURE);
+    if (atUs <= model.horizonUs) sim.schedule(atUs, sim.kinds["failure-begin"], index, occurrence);
+  }
+
+  /**
+   * Samples a time to failure or to repair. The result is at least 1 µs, so that a failure and its repair
+   * never happen at the same time.
+   */
+  #sampleUs(index: number, variate: Variate, occurrence: number, purpose: number): Micros {
+    const random = this.#core.streams.counted(`failure/${this.#failure(index).name}`);
+    const sampleUs = Math.round(quantile(variate, random.uniform(occurrence, purpose)));
+    return Math.max(1, Math.min(NEVER_US, sampleUs));
+  }
+
+  #failure(index: number): FailureModel {
+    return present(this.#core.model.failures[index], `failure ${index} exists`);
+  }
+}

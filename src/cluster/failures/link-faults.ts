@@ -1,0 +1,73 @@
+/** Applies injected failures to the links between centres. */
+import { assert } from "../../base/assert.js";
+import type { Slowdown } from "../../base/failures/fault-injector.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import type { Model } from "../model/model.js";
+import type { NetworkState } from "../network/network.js";
+import { externalLocation } from "../network/rules/locations.js";
+import { centresOf } from "./failure-targets.js";
+
+type Link = [from: number, to: number];
+
+export class LinkFaults {
+  readonly #model: Model;
+  readonly #network: NetworkState;
+
+  constructor(model: Model, network: NetworkState) {
+    this.#model = model;
+    this.#network = network;
+  }
+
+  isolate(target: FailureTarget): void {
+    for (const link of this.#boundaryOf(target)) this.#network.cut(...link);
+  }
+
+  rejoin(target: FailureTarget): void {
+    for (const link of this.#boundaryOf(target)) this.#network.heal(...link);
+  }
+
+  setLinkDown(target: FailureTarget): void {
+    this.#network.cut(...endsOf(target));
+    if (target.kind === "link" && target.losesCarrier) this.#network.loseCarrier(...endsOf(target));
+  }
+
+  setLinkUp(target: FailureTarget): void {
+    this.#network.heal(...endsOf(target));
+  }
+
+  addSlowdown(target: FailureTarget, slowdown: Slowdown): void {
+    for (const link of this.#linksOf(target)) this.#network.addSlowdown(...link, slowdown);
+  }
+
+  removeSlowdown(target: FailureTarget, slowdown: Slowdown): void {
+    for (const link of this.#linksOf(target)) this.#network.removeSlowdown(...link, slowdown);
+  }
+
+  /** For a centre or a site, returns the links to it and from it, and the networks inside its centres. */
+  #linksOf(target: FailureTarget): Link[] {
+    const { topology } = this.#model;
+    const inside = centresOf(topology, target);
+    if (inside.length === 0) return [endsOf(target)];
+    const all = [...topology.centres.keys()];
+    return all.flatMap((from) =>
+      all.filter((to) => inside.includes(from) || inside.includes(to)).map((to): Link => [from, to]),
+    );
+  }
+
+  /** For a centre or a site, returns its links to all other centres and to a managed control plane. */
+  #boundaryOf(target: FailureTarget): Link[] {
+    const { topology } = this.#model;
+    const inside = centresOf(topology, target);
+    const links: Link[] = [];
+    for (const outside of [...topology.centres.keys(), externalLocation(this.#model)]) {
+      if (outside < 0 || inside.includes(outside)) continue;
+      for (const centre of inside) links.push([centre, outside], [outside, centre]);
+    }
+    return links;
+  }
+}
+
+function endsOf(target: FailureTarget): Link {
+  assert(target.kind === "link", `a ${target.kind} is not a link`);
+  return [target.from, target.to];
+}

@@ -1,0 +1,26 @@
+/** What one of several clusters knows of the others. All ids and records here are the cluster's own. */
+import type { Simulation } from "../engine/simulation.js";
+import type { Applications } from "./applications/applications.js";
+import type { Component } from "./component.js";
+import type { RoleLabels } from "./core.js";
+import type { StartedPods } from "./discovery/discovery.js";
+import type { EventName } from "./events.js";
+import type { LoadUsage } from "./load/load.js";
+import type { SharedObserver } from "./observer.js";
+import type { ClusterStore } from "./store/store.js";
+import type { ServingPods } from "./traffic/endpoints.js";
+
+export interface Membership {
+  readonly sim: Simulation<EventName>;
+  /** Is called with the filled store before any component listens to it. */
+  attach(store: ClusterStore): void;
+  /** Undefined if the scenario has no applications. */
+  readonly applications:
+    | (RoleLabels & ServingPods & StartedPods & Pick<Applications, "volumeDeleted">)
+    | undefined;
+  /** The load that reaches the cluster's pods; undefined without a load model. */
+  readonly load: LoadUsage | undefined;
+  readonly observer: SharedObserver;
+  /** Is notified after all components of the cluster. */
+  readonly listener: Component;
+}

@@ -1,0 +1,31 @@
+/**
+ * The model of a scenario with several clusters.
+ *
+ * Each cluster has an ordinary model of its own, with its own ids for nodes, etcd members, API servers and hosts. Sites,
+ * centres and racks have the same ids in all of them. The model of the set has what the clusters share: the users, entry
+ * points, calls, applications, data, failures and actors. It also lists the nodes and the control plane processes of all
+ * clusters, one cluster after the other, and one object of each name. Its other settings are those of the first cluster.
+ */
+import { clusterNames } from "../../topology/topology.js";
+import type { Model } from "./model.js";
+
+export interface ClusterModel {
+  readonly name: string;
+  readonly centres: readonly number[];
+  /** What to add to the cluster's own ids to get those of the set. */
+  readonly offsets: Readonly<Record<"node" | "etcdMember" | "apiServer" | "host", number>>;
+  /** The set's seed, times, failures and actors take the place of those in this model. */
+  readonly model: Model;
+}
+
+/** Returns the clusters of any model, even if it has only one. */
+export function clustersOf(model: Model): readonly ClusterModel[] {
+  const [name = ""] = clusterNames(model.topology);
+  const offsets = { node: 0, etcdMember: 0, apiServer: 0, host: 0 };
+  return model.clusters ?? [{ name, centres: [...model.topology.centres.keys()], offsets, model }];
+}
+
+/** Returns the set's id for a location (network/rules/locations.ts) of the cluster. */
+export function sharedLocation({ model, offsets }: ClusterModel, location: number): number {
+  return location < model.topology.centres.length ? location : location + offsets.host;
+}

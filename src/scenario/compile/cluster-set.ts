@@ -1,0 +1,163 @@
+/**
+ * Compiles a scenario with `spec.clusters`. Each cluster is compiled by itself. What they share is then compiled against
+ * the objects and nodes of all of them, because a call or a failure may name what only one cluster has.
+ */
+import { present } from "../../base/assert.js";
+import { hostsOf } from "../../cluster/entry-points/rules/model.js";
+import type { Model } from "../../cluster/model/model.js";
+import { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { Problems } from "../../kube/read/problems.js";
+import { compileApplications } from "../applications/compile.js";
+import { unreplicatedStores } from "../applications/unreplicated.js";
+import { warnOfUnreachedCosts } from "../call-graph.js";
+import { checkScenario } from "../checks.js";
+import { compileDiscovery } from "../discovery.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { placeBelow } from "../shape.js";
+import { compileActors } from "./actors.js";
+import { type CompiledCluster, compileCluster, compileServices, type ModelInput } from "./cluster.js";
+import { addClusterProblems, checkCluster, checkSharedFields } from "./cluster-checks.js";
+import { withClusterReplicas } from "./cluster-replicas.js";
+import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
+import { compileNetwork } from "./control-plane.js";
+import { compileData } from "./data.js";
+import { withDefaultTraffic } from "./default-traffic.js";
+import { compileFailures } from "./failures.js";
+import { compileInitContainers } from "./init-containers.js";
+import { compileLoad } from "./load.js";
+import {
+  clusterModels,
+  firstOf,
+  mergedControlPlane,
+  mergedObjects,
+  mergedTopology,
+} from "./merge-clusters.js";
+import { compileMesh } from "./meshes.js";
+import type { ObjectContext, WrittenObjects } from "./objects.js";
+import { compileRequestPath } from "./request-path.js";
+import { noteRequestPathLimits } from "./request-path-limits.js";
+import { compileTimings } from "./timings.js";
+import { warnOfUnreachablePorts } from "./unreachable-ports.js";
+import { compileTraffic } from "./workload.js";
+
+export function compileClusterSet(
+  spec: ScenarioSpec,
+  input: ModelInput,
+  context: ObjectContext,
+): Model | undefined {
+  const { place, problems } = context;
+  const { document, scenario } = input.parsed;
+  checkSharedFields(spec, place, problems);
+  const owners = assignCentres(spec, place, problems);
+  if (owners === undefined) return undefined;
+  const names = (spec.clusters ?? []).map(({ name }) => name);
+  const { objects: _, ...withoutObjects } = input.overrides;
+  const configuration = input.overrides.configuration ?? new PodConfiguration();
+  const results = clusterSpecs(spec, owners, document).map((cluster, index) => {
+    const own = {
+      ...context,
+      place: cluster.place,
+      problems: names.length === 1 ? problems : new Problems(),
+    };
+    const at = placeBelow(place, "clusters", index);
+    const checked = new Problems();
+    checkScenario(
+      { document: cluster.place.document, scenario: { ...scenario, spec: cluster.spec } },
+      checked,
+    );
+    // The warnings are those that the scenario has already had.
+    for (const problem of checked.list()) if (problem.severity === "error") own.problems.add(problem);
+    const overrides = { ...(hasOwnObjects(cluster.input) ? withoutObjects : input.overrides), configuration };
+    const resize = (written: WrittenObjects) => withClusterReplicas(cluster.input, spec, written, at, own);
+    const compiled = compileCluster(cluster.spec, { ...input, overrides }, own, {
+      index,
+      names,
+      owners,
+      resize,
+    });
+    if (compiled !== undefined) checkCluster(compiled.model, cluster, at, own.problems);
+    return { name: cluster.input.name, compiled, problems: own.problems };
+  });
+  if (names.length === 1) return results[0]?.compiled?.model;
+  addClusterProblems(results, problems);
+  const compiled = results.flatMap((one) => one.compiled ?? []);
+  return compiled.length === names.length ? compileShared(spec, compiled, context) : undefined;
+}
+
+function compileShared(
+  spec: ScenarioSpec,
+  compiled: readonly CompiledCluster[],
+  context: ObjectContext,
+): Model {
+  const { place, problems } = context;
+  const { workload = {} } = spec;
+  const clusters = clusterModels(compiled.map(({ model }) => model));
+  const [topology, controlPlane] = [mergedTopology(clusters), mergedControlPlane(clusters)];
+  const written = {
+    ...present(compiled[0], "a set has a cluster").written,
+    objects: mergedObjects(compiled.map((one) => one.written.objects)),
+    nodes: compiled.flatMap((one) => one.written.nodes),
+    complete: compiled.every((one) => one.written.complete),
+  };
+  const { found, resolved, users, loaded } = compileServices(spec, written, context);
+  const listed = compileTraffic(users, loaded, topology, place, problems);
+  const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems);
+  const load = compileLoad(workload, users, traffic, loaded, context);
+  const network = compileRequestPath(spec, topology, loaded, context);
+  const discovery = compileDiscovery(spec, loaded, place, problems, users, network.container);
+  noteRequestPathLimits(spec, users, loaded, place, problems);
+  warnOfUnreachablePorts(workload, users, traffic, loaded, place, problems);
+  warnOfUnreachedCosts(workload, traffic, discovery, loaded, place, problems);
+  const { name, kubernetesVersion, terms, seed, warmUpUs, horizonUs, kubelet, metrics } = firstOf(clusters);
+  const { objects } = loaded;
+  const { entryPoints } = network;
+  const scope = { topology, controlPlane, loaded, entryPointHosts: hostsOf(entryPoints) };
+  const jobs = compiled.flatMap((one) => one.jobs);
+  const downNodes = clusters.flatMap(
+    ({ model, offsets }) => model.downNodes?.map((id) => id + offsets.node) ?? [],
+  );
+  return {
+    name,
+    ...(kubernetesVersion && { kubernetesVersion }),
+    ...(terms && { terms }),
+    seed,
+    warmUpUs,
+    horizonUs,
+    clusters,
+    topology,
+    ...(downNodes.length > 0 && { downNodes }),
+    controlPlane,
+    kubelet: {
+      ...kubelet,
+      ...compileTimings(workload.timings ?? [], kubelet, loaded, jobs, context),
+      ...compileInitContainers(workload.initContainers ?? [], loaded, jobs, context),
+    },
+    network: { ...compileNetwork(spec.network ?? {}), ...network },
+    objects: mergedObjects([objects, ...clusters.map(({ model }) => model.objects)]),
+    arrivals: clusters.flatMap(({ model }) => model.arrivals),
+    rollouts: clusters.flatMap(({ model }) => model.rollouts),
+    traffic,
+    failures: compileFailures(spec.failures ?? [], scope, place, problems),
+    actors: compileActors(
+      spec.actors ?? [],
+      { ...scope, traffic },
+      compiled.map((one) => one.operated),
+      place,
+      problems,
+    ),
+    metrics,
+    ...(discovery && { discovery }),
+    ...compileMesh(
+      { objects, traffic, ...(load && { load }), calls: discovery?.calls ?? [], entryPoints },
+      context,
+    ),
+    ...compileData(spec, compileApplications(found, resolved, topology, problems), {
+      topology,
+      loaded,
+      place,
+      problems,
+    }),
+    ...unreplicatedStores(objects, found.found),
+    ...(load && { load }),
+  };
+}

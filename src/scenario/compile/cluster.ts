@@ -1,0 +1,307 @@
+/** Compiles the model of one cluster: that of a scenario, or one entry of its `spec.clusters`. */
+
+import { hostsOf } from "../../cluster/entry-points/rules/model.js";
+import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
+import type { Model } from "../../cluster/model/model.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Job } from "../../kube/api/workloads.js";
+import { type Topology, withSurgeNodes } from "../../topology/topology.js";
+import { topologyTermsOf } from "../aliases.js";
+import { compileApplications } from "../applications/compile.js";
+import { findApplications } from "../applications/find.js";
+import { resolveServices } from "../applications/services.js";
+import { unreplicatedStores } from "../applications/unreplicated.js";
+import { warnOfUnreachedCosts } from "../call-graph.js";
+import { declaredMetricsOf } from "../declared-metrics.js";
+import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
+import { controlPlaneOf } from "../detected-control-plane.js";
+import { compileDiscovery } from "../discovery.js";
+import { needsMeasurement } from "../objectives.js";
+import { durationUs } from "../scalars.js";
+import type { ScenarioFile } from "../scenario.js";
+import type { SchedulerConfiguration } from "../scheduler-configuration.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { scenarioSchema } from "../schema/scenario.js";
+import { type Place, placeBelow } from "../shape.js";
+import { checkStandby } from "../standby.js";
+import { usersOfServices } from "../traffic.js";
+import { withTypicalPods } from "../typical-pods.js";
+import type { OperatedCluster } from "./actors.js";
+import { compileActors, type PolicyLookup } from "./actors.js";
+import { withAddedNodes } from "./added-nodes.js";
+import { compileAutoscaling } from "./autoscaling.js";
+import type { CompileOverrides } from "./compile.js";
+import {
+  compileControlPlane,
+  compileKubelet,
+  compileMetrics,
+  compileNetwork,
+  defaultTolerations,
+} from "./control-plane.js";
+import { compileCronJobs } from "./cron.js";
+import { compileData } from "./data.js";
+import { withDefaultTraffic } from "./default-traffic.js";
+import { compileDescheduler } from "./descheduler.js";
+import { checkClaims, withDevices } from "./devices.js";
+import { compileDownNodes } from "./down-nodes.js";
+import { compileFailures } from "./failures.js";
+import { withFargate } from "./fargate.js";
+import { compileInitContainers } from "./init-containers.js";
+import { compileIsolation, type Isolated } from "./isolation.js";
+import { compileLoad } from "./load.js";
+import { compileMesh } from "./meshes.js";
+import { compileNodeGroups } from "./node-groups.js";
+import type { WrittenObjects } from "./objects.js";
+import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
+import { withOverrides } from "./overrides.js";
+import { compilePlacement } from "./placement.js";
+import { compileProvider, hasSurgeUpgrade } from "./provider.js";
+import { compileRequestPath } from "./request-path.js";
+import { noteRequestPathLimits } from "./request-path-limits.js";
+import { withWellKnownZones } from "./storage-zones.js";
+import { compileTimings } from "./timings.js";
+import { compileTopology, poolNodeTest } from "./topology.js";
+import { fittingIntervalUs, horizonWithTraces } from "./trace-end.js";
+import { warnOfUnreachablePorts } from "./unreachable-ports.js";
+import { checkNodeVersions, versionOf } from "./version.js";
+import { compileRollouts, compileTraces, compileTraffic } from "./workload.js";
+
+export interface ModelInput {
+  readonly parsed: ScenarioFile;
+  readonly clusterScheduler: SchedulerConfiguration;
+  readonly overrides: CompileOverrides;
+  readonly policyOf: PolicyLookup;
+}
+
+/** The place of a cluster in `spec.clusters`. */
+interface Entry {
+  readonly index: number;
+  readonly names: readonly string[];
+  /** The index of each centre's cluster. */
+  readonly owners: readonly number[];
+  resize(written: WrittenObjects): {
+    objects: readonly KubernetesObject[];
+    fullSizes: readonly WorkloadSize[];
+  };
+}
+
+export interface CompiledCluster {
+  /** That of one of several clusters has no actors. */
+  readonly model: Model;
+  /** The objects at the size that the manifests give them. */
+  readonly written: WrittenObjects;
+  /** The runs of its CronJobs. */
+  readonly jobs: readonly Job[];
+  readonly operated: OperatedCluster;
+}
+
+export function compileCluster(
+  spec: ScenarioSpec,
+  { parsed: { scenario, document }, clusterScheduler, overrides, policyOf }: ModelInput,
+  baseContext: ObjectContext,
+  entry?: Entry,
+): CompiledCluster | undefined {
+  const { metadata } = scenario;
+  const isOneOfSeveral = entry !== undefined && entry.names.length > 1;
+  const context = {
+    ...baseContext,
+    isPoolNode: poolNodeTest(spec.topology ?? {}),
+    ...(overrides.objects && { manifestObjects: overrides.objects }),
+    ...(overrides.configuration && { configuration: overrides.configuration }),
+    editManifests: overrides.editManifests,
+    nativeSidecars: spec.workload?.nativeSidecars,
+    defaultTolerationSeconds: defaultTolerations(spec.controlPlane?.apiServer ?? {}),
+    admissionPlugins: spec.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],
+    scaleToZero: spec.controlPlane?.featureGates?.HPAScaleToZero ?? CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
+  };
+  const { place, problems } = context;
+  const { workload = {} } = spec;
+  const givenHorizonUs = overrides.horizonUs ?? durationUs(spec.horizon);
+  const written = withFargate(
+    spec,
+    compileObjects(workload.manifests ?? [], workload.objects ?? [], context),
+  );
+  const { objects: resized, fullSizes } = entry?.resize(written) ?? { ...written, fullSizes: [] };
+  const { found, resolved, users, loaded } = compileServices(spec, { ...written, objects: resized }, context);
+  const { objects, nodes } = loaded;
+  if (overrides.kubernetesVersion === undefined) checkNodeVersions(spec, nodes, place, problems);
+  const traces = compileTraces(workload.traces ?? [], overrides.tracesFolder, givenHorizonUs, context);
+  const horizonUs = overrides.horizonUs ?? horizonWithTraces(spec, traces.arrivals, place, problems);
+  const arrivals = compileArrivals(workload.arrivals ?? [], objects, horizonUs, context);
+  checkClaims(objects, arrivals, place, problems);
+  const rollouts = compileRollouts(workload.rollouts ?? [], loaded, place, problems);
+  const allNodes = [...nodes, ...traces.nodes];
+  const { nodePoolCount, nodePoolCounts = [] } = overrides;
+  const counts = nodePoolCount === undefined ? nodePoolCounts : [...nodePoolCounts, nodePoolCount];
+  const declared = compileTopology(spec.topology ?? {}, allNodes, counts, place, problems);
+  if (declared === undefined) return undefined;
+  const added = withAddedNodes(inClusters(declared, entry), spec.actors ?? [], place, problems);
+  const machines = hasSurgeUpgrade(spec) ? withSurgeNodes(added.topology) : added.topology;
+  const { jobs, cronJobs } = compileCronJobs(
+    objects,
+    spec.startsAt ?? SCENARIO_DEFAULTS.startsAt,
+    horizonUs,
+    place,
+    problems,
+  );
+  const nodeGroups = compileNodeGroups(
+    spec,
+    [...objects, ...nodes, ...jobs],
+    [...arrivals, ...traces.arrivals],
+    machines,
+    context,
+  );
+  const { topology } = nodeGroups;
+  const listed = compileTraffic(users, loaded, topology, place, problems);
+  const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems);
+  const load = compileLoad(workload, users, traffic, loaded, context);
+  const autoscaling = compileAutoscaling(spec, load, loaded, nodeGroups, context);
+  const network = compileRequestPath(spec, topology, loaded, context);
+  const discovery = compileDiscovery(spec, loaded, place, problems, users, network.container);
+  noteRequestPathLimits(spec, users, loaded, place, problems);
+  warnOfUnreachablePorts(workload, users, traffic, loaded, place, problems);
+  warnOfUnreachedCosts(workload, traffic, discovery, loaded, place, problems);
+  const isolated = applyIsolation(
+    spec,
+    loaded,
+    {
+      objects: jobs.length === 0 ? objects : [...objects, ...jobs],
+      arrivals: [...arrivals, ...traces.arrivals],
+      topology,
+    },
+    context,
+  );
+  const { standby = [] } = network;
+  const controlPlane = compileControlPlane(
+    controlPlaneOf(spec, nodes, place, problems),
+    topology,
+    clusterScheduler,
+    place,
+    problems,
+    isOneOfSeveral
+      ? topology.centres.flatMap(({ id, cluster }) => (cluster === entry.index ? [] : id))
+      : standby,
+  );
+  checkStandby(standby, topology, controlPlane, place, problems);
+  const cluster = {
+    topology,
+    controlPlane,
+    loaded,
+    provider: spec.provider,
+    entryPointHosts: hostsOf(network.entryPoints),
+    traffic,
+    addedNodes: added.byStep,
+    fullSizes,
+    policyOf: (name: string, at: Place) => {
+      const policy = policyOf(name, at);
+      return policy && withTypicalPods([policy], isolated.arrivals)[0];
+    },
+  };
+  const kubelet = compileKubelet(spec.kubelet ?? {}, topology, place, problems);
+  const terms = topologyTermsOf(scenarioSchema, document.data);
+  const model: Model = {
+    name: metadata.name,
+    ...(isOneOfSeveral && { cluster: entry.index }),
+    kubernetesVersion: versionOf(spec, overrides),
+    ...(terms === undefined ? {} : { terms }),
+    seed: overrides.seed ?? String(spec.seed ?? SCENARIO_DEFAULTS.seed),
+    warmUpUs: Math.min(overrides.warmUpUs ?? durationUs(spec.warmUp ?? SCENARIO_DEFAULTS.warmUp), horizonUs),
+    horizonUs,
+    ...(spec.finishJobs === true && { finishJobs: true }),
+    ...compileProvider(spec),
+    ...isolated,
+    objects: withOverrides(workload.overrides ?? [], { ...loaded, objects: isolated.objects }, context),
+    ...compilePlacement(workload.placement ?? [], loaded, topology, context),
+    ...compileDownNodes(nodes, topology, controlPlane.mode, context),
+    controlPlane,
+    kubelet: {
+      ...kubelet,
+      ...compileTimings(workload.timings ?? [], kubelet, loaded, jobs, context),
+      ...compileInitContainers(workload.initContainers ?? [], loaded, jobs, context),
+    },
+    network: { ...compileNetwork(spec.network ?? {}), ...network },
+    rollouts,
+    traffic,
+    failures: compileFailures(spec.failures ?? [], cluster, place, problems),
+    actors: isOneOfSeveral ? [] : compileActors(spec.actors ?? [], cluster, [cluster], place, problems),
+    metrics: {
+      ...compileMetrics(spec.metrics ?? {}, fittingIntervalUs(spec, horizonUs, traces.arrivals)),
+      ...(measuresLatency(spec) ? { latency: true } : {}),
+      ...(needsMeasurement(namedMetrics(spec), "etcdWriteLatency") ? { etcdWriteLatency: true } : {}),
+    },
+    ...compileDescheduler(spec.descheduler, written.deschedulerPolicies, objects, context),
+    ...(cronJobs.length === 0 ? {} : { cronJobs }),
+    ...(discovery === undefined ? {} : { discovery }),
+    ...compileMesh(
+      {
+        objects,
+        traffic,
+        ...(load && { load }),
+        calls: discovery?.calls ?? [],
+        entryPoints: network.entryPoints,
+      },
+      context,
+    ),
+    ...compileData(spec, compileApplications(found, resolved, topology, problems), {
+      topology,
+      loaded,
+      place,
+      problems,
+    }),
+    ...unreplicatedStores(objects, found.found),
+    ...(load === undefined ? {} : { load }),
+    ...(autoscaling === undefined ? {} : { autoscaling }),
+  };
+  return { model, written, jobs, operated: cluster };
+}
+
+/** Finds the applications and the users, and completes the Services and volumes for them. */
+export function compileServices(spec: ScenarioSpec, written: WrittenObjects, context: ObjectContext) {
+  const found = findApplications(spec.applications, written, context);
+  const resolved = resolveServices(found.found, written.objects);
+  const zoned = withWellKnownZones(resolved.objects, spec.topology, written.nodes);
+  const applied = { ...written, objects: withDevices(zoned, spec.topology) };
+  const { users, missing } = usersOfServices(spec, applied, context.place, context.problems);
+  const loaded = missing.length === 0 ? applied : { ...applied, objects: [...applied.objects, ...missing] };
+  return { found, resolved, users, loaded };
+}
+
+function inClusters(topology: Topology, entry: Entry | undefined): Topology {
+  if (entry === undefined) return topology;
+  const centres = topology.centres.map((centre) => ({ ...centre, cluster: entry.owners[centre.id] ?? 0 }));
+  return { ...topology, centres, clusters: entry.names };
+}
+
+/**
+ * Applies the isolation rules. Returns `plain` unchanged if there are no rules and no objective needs the
+ * isolation audit.
+ */
+function applyIsolation(
+  spec: ScenarioFile["scenario"]["spec"],
+  { complete }: ScenarioObjects,
+  plain: Isolated,
+  { place, problems }: ObjectContext,
+): Isolated & Pick<Model, "isolation"> {
+  const { isolation, kubelet } = spec;
+  const measured = needsMeasurement(namedMetrics(spec), "isolationAudit");
+  if (isolation === undefined && !measured) return plain;
+  const hasStaticCpuManager = kubelet?.cpuManagerPolicy === "static";
+  return compileIsolation(
+    isolation ?? [],
+    plain,
+    { complete, hasStaticCpuManager },
+    placeBelow(place, "isolation"),
+    problems,
+  );
+}
+
+function measuresLatency(spec: ScenarioFile["scenario"]["spec"]): boolean {
+  return spec.metrics?.latency === true || needsMeasurement(namedMetrics(spec), "latency");
+}
+
+/** The metrics that the scenario asks for, in objectives or for its summary. */
+export function namedMetrics(
+  spec: ScenarioFile["scenario"]["spec"],
+): { readonly metric: string; readonly of?: string | undefined }[] {
+  return [...(spec.objectives ?? []), ...declaredMetricsOf(spec).map(({ name }) => name)];
+}
