@@ -65,7 +65,7 @@ describe("entry points", () => {
     expect(messages).toEqual([
       "spec.network.doors[0].ttl: an entry point of kind vrrp has no ttl; it applies only to dns, cloudLoadBalancer",
       'spec.network.doors[1].name: expected each entry point to have a unique name, got "vip"',
-      'spec.network.doors[1].in[0]: expected a centre (production, local-dr), got "prodution"; did you mean "production"?',
+      'spec.network.doors[1].in[0]: expected a centre or a site (production, local-dr, metro), got "prodution"; did you mean "production"?',
       'spec.network.doors[2].nodes[0]: expected a node (production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1), got "production-web-9"; did you mean "production-web-0"?',
       'spec.network.doors[3].workload: expected a workload in the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
       "spec.network.doors[4].workload: expected the workload that runs the proxies, but it is missing",

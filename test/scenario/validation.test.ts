@@ -156,7 +156,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "metro: 10/s",
     "metr: 10/s",
     [
-      'scenario.yaml:27:23: spec.workload.traffic[0].from.metr: expected a centre or site (production, local-dr, metro), got "metr"; did you mean "metro"?',
+      'scenario.yaml:27:23: spec.workload.traffic[0].from.metr: expected a centre or a site (production, local-dr, metro), got "metr"; did you mean "metro"?',
     ],
   ],
   [

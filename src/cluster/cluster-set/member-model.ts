@@ -20,6 +20,12 @@ export function memberModel(set: Model, index: number, policy: PolicyModel): Mod
     horizonUs,
     metrics,
     traffic: [],
+    network: {
+      ...own.network,
+      externalServices: own.traffic.flatMap((one) =>
+        one.inCluster ? [] : `${one.namespace}/${one.service}`,
+      ),
+    },
     ...(discovery && { discovery: { ...discovery, calls: [] } }),
     ...(applications && { applications }),
     ...(data && { data: data.filter(({ source }) => source === undefined) }),

@@ -1,5 +1,6 @@
 /**
- * Models DNS failover, in which a name resolves to the nearest or preferred centre that passes its health checks.
+ * Models DNS failover, in which a name resolves to the nearest or preferred centre that passes its health checks, or to
+ * several by weight.
  * Resolvers cache the record, and their copies expire at different times. After the record changes, users
  * therefore move to the new centre at a constant rate over one TTL. That movement is simulated in steps.
  */
@@ -8,24 +9,28 @@ import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { Topology } from "../../topology/topology.js";
 import { distance } from "./bgp-entry-point.js";
 import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
-import { answerFor, type Candidates, type CentreStates } from "./rules/dns-answer.js";
+import { answerFor, type Candidates, type CentreStates, weightedAnswer } from "./rules/dns-answer.js";
 import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
-import type { DnsEntryPointModel } from "./rules/model.js";
+import type { DnsEntryPointModel, WeightedRecord } from "./rules/model.js";
 import { ServiceCheck } from "./service-check.js";
 
 /** The number of steps in which users move to a changed DNS record during one TTL. */
 const STEPS = 50;
-/** Stands in for a centre id while the name's servers are down. */
-const NOWHERE = -1;
-/** Stands in for a centre id if the servers answer without an address. Resolvers cache that too, as with k8gb. */
-const NO_ADDRESS = -2;
+
+/** Where the name sends the resolvers that ask now. Equal answers are the same object. */
+type Answer = readonly CentreFraction[];
+
+/** Stands in for an answer while the name's servers are down. */
+const NOWHERE: Answer = [];
+/** An answer without an address. Resolvers cache that too, as with k8gb. */
+const NO_ADDRESS: Answer = [];
 
 /** Why users get no working address, and a centre with power that they might have used. */
 export interface StrandedUsers {
   readonly kind: "noHealthyCentre" | "manualFailback";
   readonly unused: number;
-  /** The centre to which the name resolves for want of a better one, unless only the resolvers' caches are behind. */
-  readonly lastResort: number | undefined;
+  /** The centres to which the name resolves for want of better ones, unless only the resolvers' caches are behind. */
+  readonly lastResort: readonly number[];
 }
 
 /** A change of a record at `answerUs`, and the time of the failure or recovery that caused it. */
@@ -34,14 +39,18 @@ interface RecordChange {
   readonly sinceUs: Micros;
 }
 
-interface UserGroup extends Candidates {
-  /** The centre to which the name currently resolves. */
-  answer: number;
+interface Choices extends Candidates {
+  /** The nearest centre of each record comes first. */
+  readonly weights: readonly WeightedRecord[] | undefined;
+}
+
+interface UserGroup extends Choices {
+  answer: Answer;
   latest: RecordChange;
   /** For each earlier answer, the change that outdated it. */
-  readonly outdatedBy: Map<number, RecordChange>;
+  readonly outdatedBy: Map<Answer, RecordChange>;
   /** The answers that equal parts of the resolvers have cached, in the order in which they expire. */
-  cached: readonly number[];
+  cached: readonly Answer[];
   /** The same as fractions of the users, without those who have no address. */
   entries: readonly CentreFraction[];
   /** The number of steps until all resolvers have the current record. */
@@ -57,6 +66,7 @@ export class DnsEntryPoint implements EntryPoint {
    */
   readonly #checks: ReadonlyMap<number, number>;
   readonly #users: readonly UserGroup[];
+  readonly #answers = new Map<string, Answer>();
   readonly #serviceCheck: ServiceCheck | undefined;
   /**
    * Under manual failback, the centres that users have left. A `released` one has been restored by an operator, and is
@@ -94,7 +104,7 @@ export class DnsEntryPoint implements EntryPoint {
     };
     this.#users = core.model.topology.centres.map(({ id }) => {
       const candidates = candidatesOf(model, core.model.topology, id);
-      const answer = candidates.preferred[0] ?? NOWHERE;
+      const answer = this.#answerAmong(candidates);
       const caches = cachesOf(Array.from({ length: STEPS }, () => answer));
       const latest = { answerUs: 0, sinceUs: 0 };
       return { ...candidates, ...caches, answer, latest, outdatedBy: new Map(), stepsLeft: 0 };
@@ -119,11 +129,11 @@ export class DnsEntryPoint implements EntryPoint {
     const isCurrent = users.preferred.every((centre) => isHeld(centre) || !isHealthy(centre));
     if (!isCurrent && !users.cached.includes(NO_ADDRESS)) return undefined;
     const held = users.preferred.find((centre) => isCurrent && isHealthy(centre));
-    const unused = held ?? users.preferred.find((one) => this.#context.core.network.isCentrePowered(one));
+    const unused = held ?? users.preferred.find((one) => this.#context.answersAt(one));
     return {
       kind: held === undefined ? "noHealthyCentre" : "manualFailback",
       unused: unused ?? -1,
-      lastResort: isCurrent && unused !== undefined ? users.answer : undefined,
+      lastResort: isCurrent && unused !== undefined ? users.answer.map(({ centre }) => centre) : [],
     };
   }
 
@@ -166,17 +176,17 @@ export class DnsEntryPoint implements EntryPoint {
       const isHealthy = this.#context.hasBackendFrom(centre);
       views.setActual(index, isHealthy, () => {
         if (isHealthy) return checkRecoveryMs(check, random()) * MILLISECOND;
-        return (
-          checkDetectionMs(check, core.network.isCentrePowered(centre) ? "killed" : "powerLoss", random()) *
-          MILLISECOND
-        );
+        const mode = this.#context.answersAt(centre) ? "killed" : "powerLoss";
+        return checkDetectionMs(check, mode, random()) * MILLISECOND;
       });
     }
   }
 
   get description(): string {
     const { centres } = this.#context.core.model.topology;
-    const answers = new Set(this.#users.map(({ answer }) => centres[answer]?.name ?? "nowhere"));
+    const namesOf = (answer: Answer) =>
+      answer.length === 0 ? "nowhere" : answer.map(({ centre }) => centres[centre]?.name);
+    const answers = new Set(this.#users.flatMap(({ answer }) => namesOf(answer)));
     return `leads to ${[...answers].join(", ")}`;
   }
 
@@ -233,9 +243,26 @@ export class DnsEntryPoint implements EntryPoint {
     }
   }
 
-  #answerFor(users: UserGroup): number {
-    const isServerUp = this.#model.hosts.every((host) => this.#context.isUp(host));
-    return isServerUp ? (answerFor(users, this.#states) ?? NO_ADDRESS) : NOWHERE;
+  #answerFor(users: UserGroup): Answer {
+    return this.#model.hosts.every((host) => this.#context.isUp(host)) ? this.#answerAmong(users) : NOWHERE;
+  }
+
+  #answerAmong(choices: Choices): Answer {
+    const { whenAllUnhealthy } = this.#model;
+    const best = answerFor(choices, this.#states);
+    if (best === undefined) return NO_ADDRESS;
+    const isFallback =
+      typeof whenAllUnhealthy === "object" &&
+      whenAllUnhealthy.fallback.includes(best) &&
+      !(this.#checks.has(best) && this.#states.isHealthy(best));
+    const answer =
+      choices.weights === undefined || isFallback
+        ? [{ centre: best, fraction: 1 }]
+        : weightedAnswer(best, choices.weights, this.#states);
+    const key = JSON.stringify(answer);
+    const known = this.#answers.get(key) ?? answer;
+    this.#answers.set(key, known);
+    return known;
   }
 
   /** Updates the record for each group of users from the current health check results. */
@@ -261,22 +288,28 @@ export class DnsEntryPoint implements EntryPoint {
   }
 }
 
-function candidatesOf(model: DnsEntryPointModel, topology: Topology, home: number): Candidates {
+function candidatesOf(model: DnsEntryPointModel, topology: Topology, home: number): Choices {
   const { centres, prefer = [], whenAllUnhealthy } = model;
   const nearestFirst = (some: readonly number[]): number[] =>
     some.toSorted((a, b) => distance(topology, home, a) - distance(topology, home, b) || a - b);
   const preferred = [...new Set([...prefer, centres].flatMap(nearestFirst))];
-  if (whenAllUnhealthy === "noAddress") return { preferred, lastResort: [] };
-  return { preferred, lastResort: [...nearestFirst(whenAllUnhealthy?.fallback ?? []), ...preferred] };
+  const weights = model.weights?.map((record) => ({ ...record, centres: nearestFirst(record.centres) }));
+  if (whenAllUnhealthy === "noAddress") return { preferred, weights, lastResort: [] };
+  return {
+    preferred,
+    weights,
+    lastResort: [...nearestFirst(whenAllUnhealthy?.fallback ?? []), ...preferred],
+  };
 }
 
 /** Gives the current answer at once to the resolvers whose cached answer is `affected`. */
-function refetch(users: UserGroup, affected: (cached: number) => boolean): void {
+function refetch(users: UserGroup, affected: (cached: Answer) => boolean): void {
   Object.assign(users, cachesOf(users.cached.map((one) => (affected(one) ? users.answer : one))));
 }
 
-function cachesOf(cached: readonly number[]): Pick<UserGroup, "cached" | "entries"> {
-  const centres = [...new Set(cached)].filter((centre) => centre >= 0).sort((a, b) => a - b);
-  const fractionOf = (centre: number): number => cached.filter((one) => one === centre).length / STEPS;
-  return { cached, entries: centres.map((centre) => ({ centre, fraction: fractionOf(centre) })) };
+function cachesOf(cached: readonly Answer[]): Pick<UserGroup, "cached" | "entries"> {
+  const sums = new Map<number, number>();
+  for (const { centre, fraction } of cached.flat()) sums.set(centre, (sums.get(centre) ?? 0) + fraction);
+  const entries = Array.from(sums, ([centre, sum]) => ({ centre, fraction: sum / STEPS }));
+  return { cached, entries: entries.sort((a, b) => a.centre - b.centre) };
 }

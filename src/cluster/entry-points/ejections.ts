@@ -5,6 +5,7 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { PodRecord } from "../store/records.js";
 import type { EntryPointContext } from "./entry-point.js";
 import type { IngressModel, NginxModel } from "./rules/model.js";
@@ -105,8 +106,12 @@ export class Ejections {
     // Under a Local policy, a node is ejected only for its own pods, so those with working pods remain.
     const fails = store.service(service).routing?.externalLocal === true ? refused === 1 : refused > 0;
     if (!fails) return this.#isInRotation(service, entry, NODES, NEVER);
+    const cluster = clusterOfCentre(model.topology, entry);
     const nodes = model.topology.nodes.filter(
-      ({ id, centre }) => centres.includes(centre) && store.node(id).exists,
+      ({ id, centre }) =>
+        centres.includes(centre) &&
+        clusterOfCentre(model.topology, centre) === cluster &&
+        store.node(id).exists,
     );
     // The nodes are ejected one after the other, and the outage ends when the first one returns.
     const elapsedMs = allEjectedAfterMs(this.#health, nodes.length, refused, this.#ratePerProxy(service));

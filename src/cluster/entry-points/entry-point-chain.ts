@@ -4,11 +4,13 @@
  *
  * Individual requests are not simulated. Each entry point forwards fractions of the traffic according to its
  * observed state, which lags behind the real one. The fractions are recomputed whenever something on the path
- * changes.
+ * changes. With several clusters, an entry point can have an instance in each (rules/cluster-instances.ts).
  */
-import { unreachable } from "../../base/assert.js";
+import { present, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
+import type { ClusterModel } from "../model/clusters.js";
 import { retriesWithin, shortestClientWaitUs } from "../traffic/client-wait.js";
 import { DelayedViews } from "../traffic/delayed-views.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
@@ -24,6 +26,7 @@ import { Machines } from "./machines.js";
 import { NodeBalancer } from "./node-balancer.js";
 import type { PathChange } from "./path-change.js";
 import { ProxyRetries } from "./proxy-retries.js";
+import { instanceIn, isPerCluster } from "./rules/cluster-instances.js";
 import type { HostFailureMode } from "./rules/host-failures.js";
 import { type EntryPointHost, type EntryPointModel, hostsOf } from "./rules/model.js";
 import { ServicePaths } from "./service-paths.js";
@@ -52,10 +55,19 @@ export type EntryLoss = { readonly fraction: number } & (
     } & NoTarget)
 );
 
+interface Instance {
+  readonly model: EntryPointModel;
+  readonly entryPoint: EntryPoint;
+  /** Undefined if it is the only instance of its entry point. */
+  readonly cluster: ClusterModel | undefined;
+}
+
 export class EntryPointChain {
   readonly #core: ClusterCore;
   readonly #outcomes: RequestOutcomes;
   readonly #models: readonly EntryPointModel[];
+  /** By position in the chain, and then by cluster if there are several. */
+  readonly #instances: readonly (readonly Instance[])[];
   readonly #entryPoints: readonly EntryPoint[];
   readonly #names: readonly DnsEntryPoint[];
   readonly #paths: ServicePaths;
@@ -70,10 +82,10 @@ export class EntryPointChain {
   readonly #listeners: (() => void)[] = [];
   /**
    * Collects the routing changes that entry points report while their observed states are being updated,
-   * keyed by position in the chain. The changes are applied after the update. At other times this is
+   * keyed by instance. The changes are applied after the update. At other times this is
    * undefined.
    */
-  #pendingChanges: Map<number, PathChange> | undefined;
+  #pendingChanges: Map<Instance, { readonly position: number; readonly change: PathChange }> | undefined;
   /**
    * Caches the result of `entriesOf` by Service and the users' centre. It is cleared whenever the network or an entry
    * point changes.
@@ -108,7 +120,14 @@ export class EntryPointChain {
     this.#views = new DelayedViews(core, "entry-point-view");
     this.#hosts = hostsOf(models);
     this.#machines = new Machines(core, this.#views, () => this.#onBooted());
-    this.#entryPoints = models.map((model, position) => this.#create(model, position));
+    this.#instances = models.map((whole, position) => {
+      const clusters = isPerCluster(models, position) ? core.model.clusters : undefined;
+      return (clusters ?? [undefined]).map((cluster) => {
+        const model = cluster ? instanceIn(whole, cluster.centres) : whole;
+        return { model, cluster, entryPoint: this.#create(model, position, cluster) };
+      });
+    });
+    this.#entryPoints = this.#instances.flat().map(({ entryPoint }) => entryPoint);
     this.#names = this.#entryPoints.filter((one) => one instanceof DnsEntryPoint);
     this.#lastProxy = models.findLastIndex(({ kind }) => kind === "ingress" || kind === "nginx");
     const proxy = models[this.#lastProxy];
@@ -122,16 +141,16 @@ export class EntryPointChain {
       "entry-point-view": () => {
         this.#pendingChanges = new Map();
         this.#views.applyDue();
-        const changes = [...this.#pendingChanges].sort(([a], [b]) => b - a);
+        const changes = [...this.#pendingChanges].sort(([, a], [, b]) => b.position - a.position);
         this.#pendingChanges = undefined;
-        for (const [position, change] of changes) this.#changed(position, change);
+        for (const [instance, { position, change }] of changes) this.#changed(position, instance, change);
       },
       "entry-point-dns": (position: number) => {
-        const entryPoint = this.#entryPoints[position];
+        const entryPoint = this.#at(position, 0)?.entryPoint;
         if (entryPoint instanceof DnsEntryPoint) entryPoint.advance();
       },
       "entry-point-check": (position: number) => {
-        const entryPoint = this.#entryPoints[position];
+        const entryPoint = this.#at(position, 0)?.entryPoint;
         if (entryPoint instanceof DnsEntryPoint) entryPoint.checkService();
       },
     };
@@ -164,6 +183,11 @@ export class EntryPointChain {
     return this.#losses(0, home, service, 1);
   }
 
+  /** See {@link Machines.answersAt}. */
+  answersAt(centre: number): boolean {
+    return this.#machines.answersAt(centre);
+  }
+
   /** Returns how the last proxy before the Service's pods retries requests. */
   retryPolicyOf(service: number): RetryPolicy {
     if (this.#retries === undefined || this.#paths.bypasses(this.#lastProxy, service)) return NO_RETRY;
@@ -171,17 +195,19 @@ export class EntryPointChain {
   }
 
   #losses(position: number, centre: number, service: number, fraction: number): EntryLoss[] {
-    const [entryPoint, model] = [this.#entryPoints[position], this.#models[position]];
-    const isPowered = this.#core.network.isCentrePowered(centre);
-    if (entryPoint === undefined || model === undefined)
-      return isPowered ? [] : [{ kind: "centre", centre, fraction }];
+    const instance = this.#at(position, centre);
+    const isPowered = this.answersAt(centre);
+    if (instance === undefined) return isPowered ? [] : [{ kind: "centre", centre, fraction }];
+    const { entryPoint, model } = instance;
     if (this.#isSkipped(position, centre, service))
       return this.#losses(position + 1, centre, service, fraction);
+    // Nothing behind the choice of a cluster is to blame if that whole cluster is down.
+    if (instance.cluster !== undefined && !isPowered) return [{ kind: "centre", centre, fraction }];
     const { name } = model;
     const target = this.#paths.nextService(position, service);
     const forwarded = entryPoint.forward(centre, target);
     const sent = forwarded.reduce((sum, next) => sum + next.fraction, 0);
-    const withinCapacity = this.#withinCapacity(position);
+    const withinCapacity = this.#withinCapacity(instance);
     const untargeted = entryPoint.withoutTarget?.(centre, target) ?? [];
     const failed = untargeted.reduce((rest, one) => rest - one.fraction, 1 - sent);
     const lost = fraction * failed;
@@ -216,7 +242,7 @@ export class EntryPointChain {
     ]
       .filter((loss) => loss.fraction > 0)
       .map((loss) =>
-        loss.kind === "centre" && loss.centre === stranded?.lastResort
+        loss.kind === "centre" && stranded?.lastResort.includes(loss.centre)
           ? { ...loss, ...stranded, name, service }
           : loss,
       );
@@ -230,7 +256,7 @@ export class EntryPointChain {
   networkChanged(): void {
     const withNodes = this.#hasTargetGroups || this.#entryPoints.some((one) => one instanceof NodeBalancer);
     this.#machines.refresh(this.#hosts, withNodes);
-    this.#refreshBefore(this.#entryPoints.length);
+    this.#refreshBefore(this.#models.length);
   }
 
   /** Must be called when the success rate of a request that has entered the cluster may have changed. */
@@ -248,7 +274,7 @@ export class EntryPointChain {
    * entry point without health checks reports no change itself.
    */
   #onBooted(): void {
-    this.#refreshBefore(this.#entryPoints.length);
+    this.#refreshBefore(this.#models.length);
     for (const listener of this.#listeners) listener();
   }
 
@@ -273,9 +299,15 @@ export class EntryPointChain {
     this.networkChanged();
   }
 
-  #create(model: EntryPointModel, position: number): EntryPoint {
+  /** Returns the instance that gets the requests that arrive at the centre. */
+  #at(position: number, centre: number): Instance | undefined {
+    const instances = this.#instances[position];
+    return instances?.[instances.length === 1 ? 0 : clusterOfCentre(this.#core.model.topology, centre)];
+  }
+
+  #create(model: EntryPointModel, position: number, cluster: ClusterModel | undefined): EntryPoint {
     const { sim } = this.#core;
-    const context = this.#contextOf(position);
+    const context = this.#contextOf(position, cluster);
     switch (model.kind) {
       case "dns":
         return new DnsEntryPoint(model, this.#paths.checked[position], context, (event, atUs) =>
@@ -308,7 +340,7 @@ export class EntryPointChain {
     }
   }
 
-  #contextOf(position: number): EntryPointContext {
+  #contextOf(position: number, cluster?: ClusterModel): EntryPointContext {
     const core = this.#core;
     return {
       core,
@@ -319,6 +351,8 @@ export class EntryPointChain {
       services: this.#paths.servicesAfter(position),
       isUp: (host) => this.#isUp(host),
       isNodeUp: (node) => this.#machines.isNodeUp(node),
+      answersAt: (centre) => this.answersAt(centre),
+      isOwn: (centre) => cluster?.centres.includes(centre) ?? true,
       isOutermost: position === 0,
       isLastBeforeCluster: this.#models.slice(position + 1).every(({ kind }) => kind === "ingress"),
       checkedService: this.#paths.nextService(position, -1),
@@ -332,7 +366,10 @@ export class EntryPointChain {
         let nth = 0;
         return () => stream.uniform(atUs, nth++);
       },
-      changed: (change) => this.#changed(position, change),
+      changed: (change) => {
+        const instance = present(this.#at(position, cluster?.centres[0] ?? 0), "the entry point exists");
+        this.#changed(position, instance, change);
+      },
     };
   }
 
@@ -353,7 +390,7 @@ export class EntryPointChain {
         (sum, entry) => sum + entry.fraction * outcomes.successRateFrom(service, entry.centre, client),
         0,
       ),
-      isRefused: this.#core.network.isCentrePowered(centre) && entries.every(refuses),
+      isRefused: this.answersAt(centre) && entries.every(refuses),
     };
   }
 
@@ -374,13 +411,13 @@ export class EntryPointChain {
    * chain. Returns the fraction that enters the cluster at each centre.
    */
   #route(position: number, centre: number, service: number): readonly CentreFraction[] {
-    const entryPoint = this.#entryPoints[position];
-    if (entryPoint === undefined)
-      return this.#core.network.isCentrePowered(centre) ? [{ centre, fraction: 1 }] : [];
+    const instance = this.#at(position, centre);
+    if (instance === undefined) return this.answersAt(centre) ? [{ centre, fraction: 1 }] : [];
     if (this.#isSkipped(position, centre, service)) return this.#route(position + 1, centre, service);
+    if (instance.cluster !== undefined && !this.answersAt(centre)) return [];
     const sums = new Map<number, number>();
-    const withinCapacity = this.#withinCapacity(position);
-    for (const { centre: next, fraction: sent } of entryPoint.forward(
+    const withinCapacity = this.#withinCapacity(instance);
+    for (const { centre: next, fraction: sent } of instance.entryPoint.forward(
       centre,
       this.#paths.nextService(position, service),
     )) {
@@ -396,15 +433,15 @@ export class EntryPointChain {
   #isSkipped(position: number, centre: number, service: number): boolean {
     return (
       this.#paths.bypasses(position, service) ||
-      (position > 0 && this.#entryPoints[position]?.handles(centre) === false)
+      (position > 0 && this.#at(position, centre)?.entryPoint.handles(centre) === false)
     );
   }
 
   /** Asks the innermost entry point that chooses pods for the Service's requests. */
   #groupsAt(service: number, centre: number): readonly EndpointGroup[] | undefined {
-    const end = this.#paths.positionOf(service) ?? this.#entryPoints.length;
+    const end = this.#paths.positionOf(service) ?? this.#models.length;
     for (let position = end - 1; position >= 0; position--) {
-      const [entryPoint, model] = [this.#entryPoints[position], this.#models[position]];
+      const { entryPoint, model } = this.#at(position, centre) ?? {};
       if (model?.kind === "ingress" && !this.#paths.bypasses(position, service))
         return [
           { pods: this.#outcomes.selection.ofIngress(service, centre, model.isTopologyAware), fraction: 1 },
@@ -419,26 +456,37 @@ export class EntryPointChain {
    * Returns the fraction of requests that the active hosts have capacity for. All Services share the same
    * hosts.
    */
-  #withinCapacity(position: number): number {
-    const model = this.#models[position];
-    if (model?.hostCapacity === undefined) return 1;
+  #withinCapacity({ model, cluster }: Instance): number {
+    if (model.hostCapacity === undefined) return 1;
     const used = model.kind === "vrrp" ? 1 : model.hosts.filter((host) => this.#isUp(host)).length;
     const capacity = model.hostCapacity * used;
-    return capacity >= this.#offeredPerSecond ? 1 : capacity / this.#offeredPerSecond;
+    const offered = cluster === undefined ? this.#offeredPerSecond : this.#offeredTo(cluster);
+    return capacity >= offered ? 1 : capacity / offered;
   }
 
-  #changed(position: number, change: PathChange): void {
+  /** Returns the requests per second that the outermost entry point sends to a cluster. */
+  #offeredTo({ centres }: ClusterModel): number {
+    let offered = 0;
+    for (const { ratePerSecond, inCluster } of this.#core.model.traffic) {
+      for (const [home, rate] of inCluster ? [] : ratePerSecond.entries()) {
+        for (const { centre, fraction } of this.#at(0, home)?.entryPoint.forward(home, -1) ?? [])
+          if (centres.includes(centre)) offered += rate * fraction;
+      }
+    }
+    return offered;
+  }
+
+  #changed(position: number, instance: Instance, change: PathChange): void {
     if (this.#pendingChanges !== undefined) {
-      this.#pendingChanges.set(position, change);
+      this.#pendingChanges.set(instance, { position, change });
       return;
     }
-    const entryPoint = this.#entryPoints[position];
-    if (entryPoint === undefined) return;
+    const { entryPoint, model, cluster } = instance;
     this.#refreshBefore(position);
-    const { description } = entryPoint;
+    const description = `${entryPoint.description}${cluster ? ` in cluster ${cluster.name}` : ""}`;
     const isNew = this.#descriptions.get(entryPoint) !== description;
     this.#descriptions.set(entryPoint, description);
-    this.#core.observer.entryPoint(this.#models[position]?.name ?? "", isNew ? description : "", change);
+    this.#core.observer.entryPoint(model.name, isNew ? description : "", change);
     for (const listener of this.#listeners) listener();
   }
 
@@ -448,7 +496,8 @@ export class EntryPointChain {
    */
   #refreshBefore(position: number): void {
     this.#entries.clear();
-    for (let outer = position - 1; outer >= 0; outer--) this.#entryPoints[outer]?.refresh();
+    for (let outer = position - 1; outer >= 0; outer--)
+      for (const { entryPoint } of this.#instances[outer] ?? []) entryPoint.refresh();
     this.#entries.clear();
   }
 }

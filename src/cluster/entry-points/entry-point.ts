@@ -74,6 +74,10 @@ export interface EntryPointContext {
   isUp(host: EntryPointHost): boolean;
   /** Whether the node is on the network and, if it lost power, has finished booting. */
   isNodeUp(node: number): boolean;
+  /** See `Machines.answersAt`. */
+  answersAt(centre: number): boolean;
+  /** False for the centres of other clusters, if each has its own instance of the entry point. */
+  isOwn(centre: number): boolean;
   /** True for the first entry point of the chain. */
   readonly isOutermost: boolean;
   /** True if the entry point passes requests to the cluster's nodes, and not to another entry point outside it. */

@@ -3,6 +3,7 @@
  * entry point host or a cluster node.
  */
 import { quantile } from "../../engine/variates.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { DelayedViews } from "../traffic/delayed-views.js";
 import type { EntryPointHost } from "./rules/model.js";
@@ -20,11 +21,24 @@ export class Machines {
   /** The nodes that have lost power at least once. */
   readonly #everLostPower = new Set<number>();
 
-  /** `changed` is called when a machine has gone down or finished booting. */
+  /** With several clusters: whether each has a node that is up. */
+  #liveClusters: readonly boolean[] | undefined;
+
+  /** `changed` is called when a machine has gone down or finished booting, or has changed {@link answersAt}. */
   constructor(core: ClusterCore, views: DelayedViews, changed: () => void) {
     this.#core = core;
     this.#views = views;
-    this.#changed = changed;
+    this.#changed = () => {
+      this.#findLiveClusters();
+      changed();
+    };
+    if (core.model.clusters === undefined) return;
+    // The change is announced in an event of its own, because the store is in the middle of a write.
+    const announcement = views.add(this.#changed);
+    core.store.listen((change) => {
+      if (change.type !== "nodeAdded" && change.type !== "nodeRemoved") return;
+      if (this.#findLiveClusters()) views.suspend(announcement, 0);
+    });
   }
 
   /** Must be called when machines may have lost or regained power. */
@@ -33,12 +47,37 @@ export class Machines {
     for (const { name, centre, node } of hosts) {
       if (centre >= 0 && node < 0) this.#trackPower(`machine/${name}`, network.isCentrePowered(centre));
     }
-    if (!withNodes && hosts.every(({ node }) => node < 0)) return;
+    if (!withNodes && model.clusters === undefined && hosts.every(({ node }) => node < 0)) return;
     for (const { id, name } of model.topology.nodes) {
       if (network.isNodePowered(id) && !this.#everLostPower.has(id)) continue;
       this.#everLostPower.add(id);
       this.#trackPower(`node/${name}`, network.isNodePowered(id));
     }
+    this.#findLiveClusters();
+  }
+
+  /**
+   * Whether anything answers at the centre's address. With several clusters, that takes a node of its cluster as well
+   * as power, because a cluster can be lost in a centre that has power.
+   */
+  answersAt(centre: number): boolean {
+    const { network, model } = this.#core;
+    return (
+      network.isCentrePowered(centre) &&
+      this.#liveClusters?.[clusterOfCentre(model.topology, centre)] !== false
+    );
+  }
+
+  /** Returns whether the result has changed. */
+  #findLiveClusters(): boolean {
+    const { model, store } = this.#core;
+    const before = this.#liveClusters;
+    this.#liveClusters = model.clusters?.map(({ model: own, offsets }) =>
+      own.topology.nodes.some(
+        ({ id }) => store.node(id + offsets.node).exists && this.isNodeUp(id + offsets.node),
+      ),
+    );
+    return this.#liveClusters?.some((isLive, cluster) => isLive !== before?.[cluster]) === true;
   }
 
   isHostUp({ name, centre, node }: EntryPointHost): boolean {

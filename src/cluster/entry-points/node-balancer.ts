@@ -58,6 +58,7 @@ export class NodeBalancer implements EntryPoint {
     this.#redispatches = redispatches;
     context.core.store.listen((change) => {
       if (change.type !== "nodeAdded" && change.type !== "nodeRemoved") return;
+      if (!context.isOwn(context.core.model.topology.nodes[change.node]?.centre ?? -1)) return;
       this.#refreshNode(change.node);
       context.changed({ sinceUs: context.core.sim.now, milestones: [] });
     });
@@ -123,7 +124,8 @@ export class NodeBalancer implements EntryPoint {
 
   refresh(): void {
     for (const group of this.#groups.values()) group.refresh();
-    for (const { id } of this.#context.core.model.topology.nodes) this.#refreshNode(id);
+    for (const { id, centre } of this.#context.core.model.topology.nodes)
+      if (this.#context.isOwn(centre)) this.#refreshNode(id);
     this.#refreshLinks();
   }
 

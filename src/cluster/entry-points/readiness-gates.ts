@@ -5,6 +5,7 @@
  */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import { isForeign } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 import { ServicePaths } from "./service-paths.js";
 
@@ -24,7 +25,8 @@ export class ReadinessGates {
     const models = core.model.network.entryPoints ?? [];
     const paths = new ServicePaths(core, models);
     for (const [position, model] of models.entries()) {
-      if (model.kind !== "cloudLoadBalancer") continue;
+      if (model.kind !== "cloudLoadBalancer" || model.centres.every((one) => isForeign(core.model, one)))
+        continue;
       for (const service of paths.servicesAfter(position)) {
         const { namespace, name } = core.store.service(service);
         const settings = model.services[`${namespace}/${name}`];

@@ -38,6 +38,7 @@ export class ServicePaths {
       ...model.traffic
         .filter(({ inCluster }) => !inCluster)
         .map(({ namespace, service }) => idOf(`${namespace}/${service}`)),
+      ...(model.network.externalServices ?? []).map(idOf),
       ...this.checked.filter((service) => service !== undefined),
     ];
   }

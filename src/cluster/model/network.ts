@@ -31,6 +31,8 @@ export interface NetworkModel {
    * them. If set, they replace `entryFailoverUs`.
    */
   readonly entryPoints?: readonly EntryPointModel[];
+  /** For one of several clusters, which has no `traffic`: its Services with users outside, as `NAMESPACE/NAME`. */
+  readonly externalServices?: readonly string[];
   /**
    * The centres that have a separate standby cluster, which serves all requests that enter there; undefined
    * if there are none.

@@ -63,8 +63,7 @@ export class Clients {
         ? shifts.entries(home, (centre) => this.#entries.entriesOf(centre, service))
         : this.#entries.entriesOf(home, service);
     }
-    const { network } = this.#core;
-    return inClusterEntries(home, this.#flows.of(service).rates, (centre) => network.isCentrePowered(centre));
+    return inClusterEntries(home, this.#flows.of(service).rates, (centre) => this.#entries.answersAt(centre));
   }
 
   /** Returns where the requests fail that {@link entriesOf} leaves out. */

@@ -1,6 +1,6 @@
 /**
  * Clients that are pods of the cluster. They use their own node's kube-proxy and pass no entry point. When a
- * centre loses power its clients are gone and send nothing, so the remaining clients make up all requests.
+ * centre or cluster is lost, its clients are gone and send nothing, so the remaining clients make up all requests.
  */
 import type { CentreFraction } from "../entry-points/entry-point.js";
 

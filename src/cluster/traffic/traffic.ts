@@ -69,12 +69,11 @@ export class Traffic {
     this.requests.losses.onChange((workload) => this.#diagnosis.podStatusChanged(workload));
     this.flows = new Flows(core, this.requests);
     const { entryPoints } = core.model.network;
-    const plain = new UserEntries(core);
     this.entryPoints =
       entryPoints === undefined || core.model.cluster !== undefined
         ? undefined
         : new EntryPointChain(core, entryPoints, this.outcomes, serving, proxies);
-    this.#entries = this.entryPoints ?? plain;
+    this.#entries = this.entryPoints ?? new UserEntries(core);
     this.clients = new Clients(core, this.outcomes, this.#entries, this.flows);
     this.#diagnosis = new FlowDiagnosis(core, this.requests, this.flows, this.clients, this.#entries);
     for (const users of core.model.traffic) {
@@ -97,11 +96,6 @@ export class Traffic {
     discovery?.onChange((service) => this.#serviceChanged(service, -1, "names"));
     this.#entries.onChange(() => this.#onEntryChanged());
     const none = (): void => undefined;
-    const entryPointHandlers = this.entryPoints?.handlers ?? {
-      "entry-point-view": none,
-      "entry-point-dns": none,
-      "entry-point-check": none,
-    };
     this.outcomes.routes.onChange((nodes) => {
       const isAffected = ({ node }: PodRecord): boolean => nodes?.has(node) !== false;
       if (
@@ -122,8 +116,10 @@ export class Traffic {
       "mesh-view": () => {
         if (this.outcomes.mesh?.applyEjections()) this.#clientsMoved("balancer");
       },
-      ...plain.handlers,
-      ...entryPointHandlers,
+      "entry-failover": none,
+      "entry-point-dns": none,
+      "entry-point-check": none,
+      ...this.#entries.handlers,
       ...nameHandlers,
       ...this.outcomes.routes.handlers,
       ...this.outcomes.headless.handlers,
@@ -157,7 +153,7 @@ export class Traffic {
    */
   start(): void {
     this.#started = true;
-    this.entryPoints?.networkChanged();
+    if (this.entryPoints ?? this.#core.model.clusters) this.#entries.networkChanged();
     this.outcomes.start();
     this.outcomes.discovery?.refreshDns();
     for (const [service, flow] of this.flows.byService) {

@@ -19,14 +19,16 @@ import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
 import type { check, EntryPointInput, ejection } from "../schema/entry-points.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { dnsRules } from "./dns-entry-point.js";
+import { checkAcrossClusters } from "./entry-point-clusters.js";
 import { annotatedRetries, ingressRetries } from "./ingress-annotations.js";
+import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
 
 type Kind = EntryPointInput["kind"];
 
 /** The fields that each kind of entry point accepts, in addition to `name` and `kind`. */
 const FIELDS: Readonly<Record<Kind, readonly (keyof EntryPointInput)[]>> = {
-  dns: ["in", "check", "ttl", "prefer", "whenAllUnhealthy", "failback"],
+  dns: ["in", "check", "ttl", "prefer", "weights", "whenAllUnhealthy", "failback"],
   vrrp: ["in", "nodes", "check", "advert", "preempt", "followsEndpoints", "hostCapacity"],
   bgp: ["in", "nodes", "check", "hold", "bfd", "paths", "followsEndpoints", "hostCapacity"],
   loadBalancer: ["in", "nodes", "check", "to", "redispatch", "connectTimeout", "hostCapacity"],
@@ -60,7 +62,7 @@ export function compileEntryPoints(
   problems: Problems,
 ): EntryPointModel[] {
   const names = new Set<string>();
-  return input.flatMap((one, index) => {
+  const chain = input.flatMap((one, index) => {
     const at = placeBelow(place, index);
     const report = (below: (string | number)[], message: string, value?: unknown): void =>
       addProblem(at, below, { message, ...(value === undefined ? {} : { value }) }, problems);
@@ -98,6 +100,8 @@ export function compileEntryPoints(
       problems,
     );
   });
+  if (chain.length === input.length) checkAcrossClusters(chain, topology, place, problems);
+  return chain;
 }
 
 /** `kinds` has the kinds of all entry points in the chain. */
@@ -252,20 +256,15 @@ function healthCheckOf(
   };
 }
 
-/** Returns the ids of the named centres, or of all centres if `names` is undefined. */
+/** Returns the centres of the named locations, or all centres if `names` is undefined. */
 function centresNamed(
   names: readonly string[] | undefined,
-  { centres }: Topology,
+  topology: Topology,
   place: Place,
   problems: Problems,
 ): number[] {
-  if (names === undefined) return centres.map(({ id }) => id);
-  return names.flatMap((value, index) => {
-    const found = centres.find((centre) => centre.name === value);
-    if (found !== undefined) return [found.id];
-    addUnknown(place, [index], { what: "a centre", value, known: centres.map((one) => one.name) }, problems);
-    return [];
-  });
+  if (names === undefined) return topology.centres.map(({ id }) => id);
+  return names.flatMap((value, index) => centresOf(value, { topology }, placeBelow(place, index), problems));
 }
 
 function entryPointHosts(

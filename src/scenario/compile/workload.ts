@@ -29,6 +29,7 @@ import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
 import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ServiceUsers } from "../traffic.js";
+import { centresOf } from "./locations.js";
 import type { ObjectContext, ScenarioObjects } from "./objects.js";
 
 export interface CompiledTraces {
@@ -300,21 +301,14 @@ function canMerge(one: ServiceUsers, other: ServiceUsers): boolean {
  */
 function ratesByCentre(
   from: Readonly<Record<string, string>>,
-  { centres, sites }: Topology,
+  topology: Topology,
   place: Place,
   problems: Problems,
 ): number[] {
-  const rates = centres.map(() => 0);
+  const rates = topology.centres.map(() => 0);
   for (const [name, input] of Object.entries(from)) {
-    const site = sites.find((candidate) => candidate.name === name);
-    const centre = centres.find((candidate) => candidate.name === name);
-    const entering =
-      centre === undefined ? centres.filter((candidate) => candidate.site === site?.id) : [centre];
-    if (entering.length === 0) {
-      const known = [...centres, ...sites].map((candidate) => candidate.name);
-      addUnknown(place, [name], { what: "a centre or site", value: name, known }, problems);
-    }
-    for (const { id } of entering) rates[id] = (rates[id] ?? 0) + ratePerSecond(input) / entering.length;
+    const entering = centresOf(name, { topology }, placeBelow(place, name), problems);
+    for (const id of entering) rates[id] = (rates[id] ?? 0) + ratePerSecond(input) / entering.length;
   }
   return rates;
 }

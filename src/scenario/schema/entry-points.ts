@@ -72,7 +72,7 @@ export const entryPoint = z.strictObject({
   ),
   in: optional(
     z.array(locationName).min(1),
-    "A list of centres. For `vrrp`, `bgp`, `loadBalancer` and `nginx`, each item creates one host, so a centre may be listed twice. For `vrrp`, the first host initially holds the address. For `dns`, the name can resolve to these centres. For `nodePort`, clients connect to the nodes in these centres. For `cloudLoadBalancer`, they are its zones. Default: all centres.",
+    "A list of centres. A site or cluster stands for its centres. For `vrrp`, `bgp`, `loadBalancer` and `nginx`, each centre creates one host, so a centre may be listed twice. For `vrrp`, the first host initially holds the address. For `dns`, the name can resolve to these centres. For `nodePort`, clients connect to the nodes in these centres. For `cloudLoadBalancer`, they are its zones. Default: all centres.",
   ),
   nodes: optional(
     z.array(locationName).min(1),
@@ -82,7 +82,7 @@ export const entryPoint = z.strictObject({
     check.extend({
       service: optional(
         namespacedName,
-        "For `dns`: the Service that the check requests through each centre. The check then fails if the Service's pods or their calls do. By default, it only tests whether the centre answers.",
+        "For `dns`: the Service that the check requests through each centre. The check then fails if the Service's pods or their calls do. By default, it only tests whether the centre answers, which with several clusters takes a node of its cluster.",
       ),
     }),
     "The health check. For `dns`, `loadBalancer` and `cloudLoadBalancer`, it detects failed backends. A cloud load balancer has its provider's defaults. For `vrrp` and `bgp`, it models a script that makes a host give up the address when none of its backends responds. By default, those two kinds have no health check.",
@@ -94,19 +94,25 @@ export const entryPoint = z.strictObject({
   ),
   prefer: optional(
     z.array(locationName).min(1),
-    "For `dns`: centres or sites in the order in which all users are sent to them, as in an active-passive pair. Those that are not listed come last. Default: each user goes to the nearest healthy centre.",
+    "For `dns`: centres, sites or clusters in the order in which all users are sent to them, as in an active-passive pair. Those that are not listed come last. Default: each user goes to the nearest healthy centre.",
+  ),
+  weights: optional(
+    z.record(locationName, wholeNumber(0, 1_000_000)),
+    "For `dns`, instead of `prefer`: divides the users among the healthy centres, sites or clusters, as in `{ main: 80, dr: 20 }`. Within each, they go to the nearest healthy centre. Those with weight 0 or without one get users only if all others are unhealthy (Route 53).",
   ),
   whenAllUnhealthy: optional(
     z.union(
       [
         z.enum(["failOpen", "noAddress"], { error: ALL_UNHEALTHY_EXPECTED }),
         z.strictObject({
-          fallback: locationName.describe("The centre or site that gets the users, whatever its health."),
+          fallback: locationName.describe(
+            "The centre, site or cluster that gets the users, whatever its health.",
+          ),
         }),
       ],
       { error: ALL_UNHEALTHY_EXPECTED },
     ),
-    "For `dns`: the answer if every centre fails its check. `failOpen`: the nearest or the preferred centre, as if all were healthy (Route 53). `noAddress`: none (k8gb). `{ fallback: CENTRE }`: that centre or site (Cloudflare's fallback pool).",
+    "For `dns`: the answer if every centre fails its check. `failOpen`: the nearest or the preferred centre, as if all were healthy (Route 53). `noAddress`: none (k8gb). `{ fallback: CENTRE }`: that centre, site or cluster (Cloudflare's fallback pool).",
     "failOpen",
   ),
   failback: optional(

@@ -31,7 +31,7 @@ export const network = z.strictObject({
   ),
   entryFailover: optional(
     distribution,
-    "The time that health checks and DNS take to redirect the clients of a failed centre to the next one. It takes equally long to send them back after the centre recovers.",
+    "The time that health checks and DNS take to redirect the clients of a failed centre, or of one of several clusters that has no node up, to the next one. It takes equally long to send them back after the centre recovers.",
     NETWORK_DEFAULTS.entryFailover,
   ),
   healRetransmission: optional(

@@ -196,7 +196,7 @@ const trafficFields = z.strictObject({
   from: z
     .record(locationName, rate)
     .describe(
-      "The request rate of the clients at each centre or site. A site's rate is split evenly among its centres.",
+      "The request rate of the clients at each centre, site or cluster. The rate of a site or cluster is split evenly among its centres.",
     ),
   inCluster: optional(
     flag,

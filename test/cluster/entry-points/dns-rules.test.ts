@@ -6,7 +6,7 @@ import {
   isAtRest,
   isHealthy,
 } from "../../../src/cluster/entry-points/rules/checkers.js";
-import { answerFor } from "../../../src/cluster/entry-points/rules/dns-answer.js";
+import { answerFor, weightedAnswer } from "../../../src/cluster/entry-points/rules/dns-answer.js";
 
 const FRESH = healthyCheckers({ failures: 3, successes: 2 });
 
@@ -58,5 +58,33 @@ describe("the answer of a DNS name", () => {
       isAvoided: (centre: number) => avoided.includes(centre),
     };
     expect(answerFor({ preferred: [0, 1, 2], lastResort }, states)).toBe(expected);
+  });
+});
+
+describe("a weighted DNS name", () => {
+  const records = [
+    { centres: [0, 1], weight: 60 },
+    { centres: [2], weight: 20 },
+    { centres: [3], weight: 0 },
+    { centres: [4], weight: 0 },
+  ];
+  const all = [0, 1, 2, 3, 4];
+
+  it.each([
+    ["divides the users by weight", [], [], { 0: 0.75, 2: 0.25 }],
+    ["keeps a record's weight while one of its centres is healthy", [0], [], { 1: 0.75, 2: 0.25 }],
+    ["gives the users of an unhealthy record to the others", [0, 1], [], { 2: 1 }],
+    ["uses the records of weight 0 in equal parts once no other is left", [0, 1, 2], [], { 3: 0.5, 4: 0.5 }],
+    ["treats all records as healthy if none is", all, [], { 0: 0.75, 2: 0.25 }],
+    ["leaves out the centres that an operator avoids", [], [0, 1], { 2: 1 }],
+  ])("%s", (_, unhealthy: number[], avoided: number[], expected) => {
+    const states = {
+      isHealthy: (centre: number) => !unhealthy.includes(centre),
+      isHeld: () => false,
+      isAvoided: (centre: number) => avoided.includes(centre),
+    };
+    const best = answerFor({ preferred: all, lastResort: all }, states) ?? -1;
+    const answer = weightedAnswer(best, records, states);
+    expect(Object.fromEntries(answer.map(({ centre, fraction }) => [centre, fraction]))).toEqual(expected);
   });
 });

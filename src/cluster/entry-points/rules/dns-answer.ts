@@ -1,4 +1,5 @@
-/** Chooses the centre to which a DNS name resolves for one group of users. */
+/** Chooses the centres to which a DNS name resolves for one group of users. */
+import type { WeightedRecord } from "./model.js";
 
 export interface Candidates {
   /** The centres that have a health check, in the order of preference. */
@@ -22,4 +23,29 @@ export function answerFor({ preferred, lastResort }: Candidates, states: CentreS
     return usable.find((centre) => !states.isAvoided(centre)) ?? usable[0];
   };
   return bestOf(preferred.filter(states.isHealthy)) ?? bestOf(lastResort);
+}
+
+/**
+ * Divides the users among the records that have a centre as good as `best`, the result of {@link answerFor}. Each record
+ * stands for the first such centre in its list.
+ *
+ * As in Route 53, an unhealthy record's users go to the others in proportion to their weights, and records of weight 0
+ * get users only if no other is left, in equal parts. If none is healthy, all count as healthy (the developer guide,
+ * "Weighted routing" and "How Amazon Route 53 chooses records when health checking is configured").
+ */
+export function weightedAnswer(
+  best: number,
+  records: readonly WeightedRecord[],
+  { isHealthy, isHeld, isAvoided }: CentreStates,
+): { readonly centre: number; readonly fraction: number }[] {
+  const isAsGood = (centre: number): boolean =>
+    !isHeld(centre) && isHealthy(centre) === isHealthy(best) && isAvoided(centre) === isAvoided(best);
+  const usable = records.flatMap(({ centres, weight }) => {
+    const centre = centres.find(isAsGood);
+    return centre === undefined ? [] : { centre, weight };
+  });
+  const total = usable.reduce((sum, { weight }) => sum + weight, 0);
+  return usable
+    .map(({ centre, weight }) => ({ centre, fraction: total > 0 ? weight / total : 1 / usable.length }))
+    .filter(({ fraction }) => fraction > 0);
 }

@@ -39,6 +39,11 @@ interface EntryPointBase {
   readonly hostCapacity?: number;
 }
 
+export interface WeightedRecord {
+  readonly centres: readonly number[];
+  readonly weight: number;
+}
+
 /** A DNS name that resolves to the nearest centre that passes its health checks. */
 export interface DnsEntryPointModel extends EntryPointBase {
   readonly kind: "dns";
@@ -50,6 +55,8 @@ export interface DnsEntryPointModel extends EntryPointBase {
   readonly checkedService?: string;
   /** Groups of centres that come before all others, however near those are. */
   readonly prefer?: readonly (readonly number[])[];
+  /** Groups of centres that share the users, wherever those are. Together they have all of `centres`. */
+  readonly weights?: readonly WeightedRecord[];
   /** By default, the name fails open. */
   readonly whenAllUnhealthy?: "noAddress" | { readonly fallback: readonly number[] };
   readonly isFailbackManual?: true;

@@ -1,0 +1,40 @@
+/** Refuses the entry points that would carry requests between clusters in a way that is not simulated. */
+import { isPerCluster } from "../../cluster/entry-points/rules/cluster-instances.js";
+import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
+import type { Problems } from "../../kube/read/problems.js";
+import { clusterNames, clusterOfCentre, type Topology } from "../../topology/topology.js";
+import { addProblem, type Place } from "../shape.js";
+
+/** `place` is the location of the list. */
+export function checkAcrossClusters(
+  chain: readonly EntryPointModel[],
+  topology: Topology,
+  place: Place,
+  problems: Problems,
+): void {
+  const names = clusterNames(topology);
+  if (names.length === 1) return;
+  const namesOf = (centres: readonly number[]): string[] =>
+    names.filter((_, cluster) => centres.some((centre) => clusterOfCentre(topology, centre) === cluster));
+  for (const [position, one] of chain.entries()) {
+    const report = (key: string, message: string, value?: string): void =>
+      addProblem(place, [position, key], { message, ...(value && { value }) }, problems);
+    const backends = namesOf(("centres" in one && one.centres) || []);
+    const isSplit = isPerCluster(chain, position);
+    if (!isSplit && backends.length > 1 && (one.kind === "cloudLoadBalancer" || one.kind === "nginx")) {
+      const reason =
+        one.kind === "nginx"
+          ? "the retries of nginx in another cluster are not simulated"
+          : "each cluster has its own cloud load balancer";
+      const message = `expected an entry point of kind dns before this one, to choose among the clusters ${backends.join(" and ")}: ${reason}`;
+      report("kind", message, one.kind);
+    }
+    if (!isSplit || one.hosts.length === 0 || backends.length === 0) continue;
+    const hosts = namesOf(one.hosts.map(({ centre }) => centre));
+    if (hosts.join() !== backends.join())
+      report(
+        "to",
+        `expected hosts and backends in the same clusters, because a request behind a DNS name stays in its cluster, but the hosts are in ${hosts.join(" and ")} and the backends in ${backends.join(" and ")}`,
+      );
+  }
+}
