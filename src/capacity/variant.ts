@@ -117,11 +117,14 @@ async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInp
   const { failures, topology } = (await compileAndValidate(opened)).compiled.model;
   // A failure without a key is repaired after a fixed time, unlike a loss.
   const losses = failures.map((one) => classifyFailure(one, topology)).filter(({ key }) => key !== undefined);
-  const placeOf = ({ centre, site, classes }: ClassifiedFailure) =>
-    centre === undefined ? (site === undefined ? classes.slice(0, 1) : [{ site }]) : [{ centre }];
+  const placeOf = ({ centre, site, cluster, classes }: ClassifiedFailure): Place[] => {
+    if (centre !== undefined) return [{ centre }];
+    if (site !== undefined) return [{ site }];
+    return cluster === undefined ? classes.slice(0, 1) : [{ cluster }];
+  };
   return objectives.flatMap((objective) => {
     const under = selectorsOf(objective)?.flatMap((one) =>
-      isName(one) ? losses.filter((loss) => selects(one, loss)).flatMap<Place>(placeOf) : one,
+      isName(one) ? losses.filter((loss) => selects(one, loss)).flatMap(placeOf) : one,
     );
     if (under === undefined) return objective;
     return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };

@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
+import type { Micros } from "../base/units/time.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
 import { registryWith } from "../policies/registry.js";
 import { Cluster } from "./cluster.js";
@@ -50,12 +51,9 @@ export function runModel(
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
   onProgress?: (fraction: number) => void,
 ): Simulated {
-  // The seed leaves out the policy, so that all policies of a replication see the same arrivals and failures.
-  const streams = streamsForRun(model, replication);
-  const Kind = model.clusters === undefined ? Cluster : ClusterSet;
-  const simulated = new Kind(modelForRun(model, policy, replication), policy, registry, streams, options);
+  const simulated = createRun(model, policy, replication, options, registry);
   if (options.checkInvariants === true) {
-    const invariants = (simulated instanceof Cluster ? [simulated] : simulated.clusters).map(invariantsOf);
+    const invariants = clustersIn(simulated).map(invariantsOf);
     simulated.sim.observe(() => {
       for (const one of invariants) one.check();
     });
@@ -64,6 +62,39 @@ export function runModel(
   simulated.start();
   simulated.run();
   return simulated;
+}
+
+/** Simulates one replication up to `atUs`, and leaves it unfinished. */
+export function simulatedUntil(
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+  atUs: Micros,
+  registry: ReadonlyMap<string, PluginFactory>,
+): Simulated {
+  const simulated = createRun(model, policy, replication, {}, registry);
+  simulated.start();
+  simulated.sim.run(atUs);
+  return simulated;
+}
+
+/** Builds a run that has not started yet. */
+export function createRun(
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+  options: RunOptions,
+  registry: ReadonlyMap<string, PluginFactory>,
+): Simulated {
+  // The seed leaves out the policy, so that all policies of a replication see the same arrivals and failures.
+  const streams = streamsForRun(model, replication);
+  const Kind = model.clusters === undefined ? Cluster : ClusterSet;
+  return new Kind(modelForRun(model, policy, replication), policy, registry, streams, options);
+}
+
+/** Returns the clusters of a run, even if it has only one. */
+export function clustersIn(simulated: Simulated): readonly Cluster[] {
+  return simulated instanceof Cluster ? [simulated] : simulated.clusters;
 }
 
 /** {@link runModel} for a model with one cluster. */

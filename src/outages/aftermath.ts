@@ -1,5 +1,6 @@
 /** Finds what a failure did besides failing requests: the quorums that it broke, and the pods that stay missing. */
 import type { ConditionRow } from "../base/metrics/conditions.js";
+import { groupedBy } from "../base/units/lists.js";
 import { SECOND } from "../base/units/time.js";
 import {
   courseAtEnd,
@@ -33,14 +34,22 @@ function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome 
   const isOutage = (row: ConditionRow): boolean =>
     isWithoutQuorum(row) || row.condition === "noQuorum" || row.condition === "noPrimary";
   const rows = conditions.filter((row) => row.of === of && isOutage(row) && (row.untilUs ?? endUs) > atUs);
-  const value =
-    rows.reduce((sum, row) => sum + (row.untilUs ?? endUs) - Math.max(row.fromUs, atUs), 0) / SECOND;
+  // Each cluster has an etcd of its own, so their times do not add up.
+  const byCluster = groupedBy(rows, ({ cluster }) => cluster);
+  const secondsIn = (own: readonly ConditionRow[] = []): number =>
+    own.reduce((sum, row) => sum + (row.untilUs ?? endUs) - Math.max(row.fromUs, atUs), 0) / SECOND;
   const times = rows.map((row): RecoveryTime => {
     const end = quorumEnd(run, row);
     const course = courseOfEnd(end) ?? courseAtEnd(run, facts, isLasting(row));
-    return { replication, value, censored: end === "none", end, course };
+    return {
+      replication,
+      value: secondsIn(byCluster.get(row.cluster)),
+      censored: end === "none",
+      end,
+      course,
+    };
   });
-  const [lostFor = { replication, value, censored: false, end: "automatic", course: "recovers" }] =
+  const [lostFor = { replication, value: 0, censored: false, end: "automatic", course: "recovers" }] =
     times.sort(slowerFirst);
   return { of, lostFor, cause: rows.at(-1)?.cause ?? null };
 }

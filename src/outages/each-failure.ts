@@ -6,7 +6,7 @@ import { HOUR, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import { clusterAt } from "../cluster/store/objects-at.js";
+import { simulatedUntil } from "../cluster/simulate.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
@@ -24,7 +24,7 @@ const RUNS_PER_FAILURE = 3;
 /** `recompile` compiles the scenario again with another horizon. */
 export async function withEachFailure(
   valid: ValidatedScenario,
-  { parsed, options }: OpenedScenario,
+  { parsed, options, isComparedWithClusters }: OpenedScenario,
   recompile: (horizonUs: Micros) => Promise<ValidatedScenario>,
 ): Promise<ValidatedScenario> {
   const { model: own } = valid.compiled;
@@ -43,6 +43,7 @@ export async function withEachFailure(
     atUs,
     rounds,
     usesPublished: options.publishedRates === true,
+    losesOnlyCluster: isComparedWithClusters === true,
   });
   const tried = new Set(standard.map(keyOf));
   // Without these, the yearly availability would be too high.
@@ -111,6 +112,8 @@ export interface TrialOptions {
   readonly rounds: number;
   /** Whether a failure without rates in the scenario gets the published ones. */
   readonly usesPublished?: boolean;
+  /** Whether the loss of a cluster is tried even if there is no other. */
+  readonly losesOnlyCluster?: boolean;
   /** If set, only these losses are tried, and there is no limit on their number. */
   readonly survive?: readonly Survival[];
 }
@@ -121,14 +124,20 @@ export interface TrialOptions {
  */
 export async function failuresToTry(
   { model, policies }: Pick<ScenarioModel, "model" | "policies">,
-  { atUs, rounds, usesPublished = false, survive }: TrialOptions,
+  { atUs, rounds, usesPublished = false, losesOnlyCluster = false, survive }: TrialOptions,
 ): Promise<FailureModel[]> {
   const lenders = groupedBy(model.failures, keyOf);
   const lentTo = (failure: Subject): Rates[] =>
     lenders.get(keyOf(failure))?.flatMap((one) => ratesOf(one) ?? []) ?? [];
   const states: ClusterState[] = [];
   const list = (): StandardFailure[] => {
-    const all = standardFailures(model, states, (target) => lentTo({ kind: "power", targets: [target] }));
+    const ratesOfLoss = (target: FailureTarget): Rates[] => lentTo({ kind: "power", targets: [target] });
+    const all = standardFailures(
+      model,
+      states,
+      ratesOfLoss,
+      model.clusters !== undefined || losesOnlyCluster,
+    );
     if (survive !== undefined) return all.filter((one) => isLossOf(one, survive, model));
     const kept = all.filter((one) => one.isRedundant !== true || lentTo(one).length > 0);
     if (kept.length <= FAILURES_MAX) return kept;
@@ -140,7 +149,7 @@ export async function failuresToTry(
   for (const policy of needsStates ? policies : []) {
     const registry = await registryFor(policy);
     for (let round = 0; round < rounds; round++) {
-      states.push(stateOf(clusterAt({ ...model, failures: [] }, policy, round, atUs, registry)));
+      states.push(stateOf(simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry)));
       // A cluster with too many different nodes is refused before its other runs are simulated.
       if (states.length === 1) list();
     }

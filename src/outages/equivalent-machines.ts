@@ -13,7 +13,9 @@ import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { isActive } from "../cluster/controllers/pods.js";
 import { hostsOf } from "../cluster/entry-points/rules/model.js";
+import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
+import { clustersIn, type Simulated } from "../cluster/simulate.js";
 import { LABEL_HOSTNAME, LABEL_RACK } from "../topology/topology.js";
 
 /** A node or a rack. */
@@ -97,11 +99,16 @@ function nthOfEach(lists: readonly (readonly Machine[])[], index: number): Machi
  * Describes each node without its pods, by id. A node is unlike all others if it hosts a part of the control plane or
  * an entry point, or if a manual action names it.
  */
-export function nodeKinds({ topology, controlPlane, network, actors }: Model): string[] {
+export function nodeKinds(model: Model): string[] {
+  const { topology, controlPlane, network, actors } = model;
+  // A step has the ids of its own cluster.
   const named = actors
     .flatMap(({ steps }) => steps)
-    .flatMap((step) => ("nodes" in step && step.nodes !== "observed" ? step.nodes : []))
-    .filter((target) => target.kind === "node");
+    .flatMap((step) => {
+      const firstNode = clustersOf(model)[step.cluster ?? 0]?.offsets.node ?? 0;
+      const targets = "nodes" in step && step.nodes !== "observed" ? step.nodes : [];
+      return targets.flatMap((target) => (target.kind === "node" ? { node: firstNode + target.node } : []));
+    });
   const special = [...(controlPlane.hosts ?? []), ...hostsOf(network.entryPoints), ...named];
   const unique = new Set(special.map(({ node }) => node));
   return topology.nodes.map(({ id, centre, labels, taints, allocatable, unschedulable }) => {
@@ -111,7 +118,11 @@ export function nodeKinds({ topology, controlPlane, network, actors }: Model): s
   });
 }
 
-export function stateOf({ store, core: { model } }: Cluster): ClusterState {
+export function stateOf(simulated: Simulated): ClusterState {
+  return clustersIn(simulated).flatMap(stateOfCluster);
+}
+
+function stateOfCluster({ store, core: { model } }: Cluster): ClusterState {
   const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
   const hasIdentity = (workload: string): boolean =>
     members.has(workload) || parseSubject(workload).kind === "statefulset";

@@ -20,6 +20,7 @@ import {
   settledAtUs,
   slowerFirst,
   wasDownBefore,
+  withoutEtcdOfLostClusters,
 } from "./recovery-time.js";
 import { disasterResults } from "./timeline.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
@@ -59,25 +60,30 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
   );
   const everywhere = [...general.values()].flatMap((alike) => alike.slice(0, 1));
   const yearly = yearlyAvailability(runs, separateFailures);
-  const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) =>
-    outcomeOf(failure, yearly?.services[0]?.of, {
+  const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) => {
+    const judgedRuns = own.map((run) => withoutEtcdOfLostClusters(run, sources));
+    return outcomeOf(failure, yearly?.services[0]?.of, {
       ...sources,
-      runs: own,
+      runs: judgedRuns,
+      noQuorum: worst(own.flatMap((run) => timesWithoutQuorum(run, sources.horizonUs))),
       verdicts: under(failure).filter(isTested),
       bounded: [...everywhere, ...under(failure).filter(({ objective }) => objective.under)],
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
-      needsQuorum: own.some(needsHelpForQuorum),
+      needsQuorum: judgedRuns.some(needsHelpForQuorum),
       facts: sources.failures?.find(({ name }) => name === failure),
-    }),
-  );
+    });
+  });
   if (failures.length === 0) return null;
   const shared =
     separateFailures.length < 2 ? [] : injectedIn(runs).filter((name) => !separateFailures.includes(name));
+  const omitsClusterLoss = failures.some(
+    (one) => one.class === "anyCluster" && yearly?.notIncluded.includes(one.failure),
+  );
   return {
     policy,
     failures: failures.sort(worseOutcomeFirst),
     ...(shared.length > 0 && { sharedFailures: shared }),
-    ...(yearly && { yearly }),
+    ...(yearly && { yearly: { ...yearly, ...(omitsClusterLoss && { omitsClusterLoss }) } }),
   };
 }
 
@@ -124,6 +130,7 @@ interface FailureSources extends RecoverySources {
   readonly didOccur: boolean;
   /** Whether etcd lost its quorum and did not get it back by itself. */
   readonly needsQuorum: boolean;
+  readonly noQuorum: Measured | null;
   readonly facts: FailureFacts | undefined;
 }
 
@@ -168,7 +175,7 @@ function outcomeOf(
     ...(stores[0]?.isCache && { isCache: true }),
     rpo: data.rpo,
     lostWrites: data.lostWrites,
-    noQuorum: hasEtcd && didOccur ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
+    noQuorum: hasEtcd && didOccur ? sources.noQuorum : null,
     manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
     ...result,
     ...(downtime && { downtimePerYear: downtime }),
@@ -302,10 +309,16 @@ function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
   );
 }
 
-function timeWithoutQuorum({ conditions = [], replication, endUs }: OutageRun, horizonUs: Micros): Measured {
-  const rows = conditions.filter(isWithoutQuorum);
-  const us = rows.reduce((sum, { fromUs, untilUs }) => sum + (untilUs ?? endUs ?? horizonUs) - fromUs, 0);
-  return { value: us / SECOND, censored: rows.some(({ untilUs }) => untilUs === null), replication };
+/** Returns a time for each cluster whose etcd lost its quorum, or else one of 0. */
+function timesWithoutQuorum(
+  { conditions = [], replication, endUs }: OutageRun,
+  horizonUs: Micros,
+): Measured[] {
+  const byCluster = groupedBy(conditions.filter(isWithoutQuorum), ({ cluster }) => cluster);
+  return (byCluster.size === 0 ? [[]] : [...byCluster.values()]).map((rows) => {
+    const us = rows.reduce((sum, { fromUs, untilUs }) => sum + (untilUs ?? endUs ?? horizonUs) - fromUs, 0);
+    return { value: us / SECOND, censored: rows.some(({ untilUs }) => untilUs === null), replication };
+  });
 }
 
 /** Adds the result of the objectives on the row's subject and on the workloads behind it. */

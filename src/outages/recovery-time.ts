@@ -223,6 +223,25 @@ export function needsHelpForQuorum(run: OutageRun): boolean {
   return (run.conditions ?? []).some((row) => isWithoutQuorum(row) && quorumEnd(run, row) !== "automatic");
 }
 
+/**
+ * The etcd of a cluster that is lost as a whole is a part of the failure, and no harm of its own. Whether the failure
+ * needs anyone's help depends on what the other clusters serve.
+ */
+export function withoutEtcdOfLostClusters(run: OutageRun, facts: TrialFacts): OutageRun {
+  const isPartOf = (
+    { cluster = "", fromUs, untilUs }: ConditionRow,
+    { failure, atUs, endedUs }: InjectedFailure,
+  ) =>
+    facts.failures?.find(({ name }) => name === failureNameOf(failure))?.lostClusters?.includes(cluster) &&
+    fromUs >= atUs &&
+    (endedUs === null || (fromUs <= endedUs && untilUs !== null));
+  const injected = [...run.failures, ...(run.unfelt ?? [])];
+  const conditions = run.conditions?.filter(
+    (row) => !isWithoutQuorum(row) || !injected.some((failure) => isPartOf(row, failure)),
+  );
+  return conditions === undefined ? run : { ...run, conditions };
+}
+
 export function endsWithoutQuorum({ conditions = [] }: OutageRun): boolean {
   return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
 }

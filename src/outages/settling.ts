@@ -11,6 +11,7 @@ import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import type { ApplicationModel } from "../cluster/applications/rules/model.js";
 import { longestCopyUs } from "../cluster/applications/rules/step-times.js";
+import { ownTargets } from "../cluster/cluster-set/member-model.js";
 import type { EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
 import { longestBootUs, repairOf } from "../cluster/failures/node-repairs.js";
@@ -35,17 +36,18 @@ const REACTION_US = MINUTE;
 const RUNBOOK_MAX_US = 7 * DAY;
 
 /**
- * Returns the time to settle in whole minutes. Without `failure`, it is enough for the loss of any node, rack, centre
- * or site.
+ * Returns the time to settle in whole minutes. Without `failure`, it is enough for the loss of any node, rack, centre,
+ * site or cluster.
  */
 export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">): Micros {
-  const detectionUs = Math.max(...gracePeriodsOf(model)) + taintingUs(model, failure?.targets);
-  const { evictionUs, startUs } = podTimesOf(model);
+  const slowest = (timeUs: TimeInCluster): Micros => slowestCluster(model, failure?.targets, timeUs);
+  const detectionUs = Math.max(...gracePeriodsOf(model)) + slowest(taintingUs);
+  const evictionUs = slowest((one) => podTimesOf(one).evictionUs);
   const reroutingUs = longest([longestReroutingUs(model.topology.routing)]);
   const replacementUs =
-    Math.max(detectionUs + evictionUs, providerRepairUs(model, failure?.targets), reroutingUs) +
-    newNodeUs(model) +
-    startUs +
+    Math.max(detectionUs + evictionUs, slowest(providerRepairUs), reroutingUs) +
+    slowest(newNodeUs) +
+    slowest((one) => podTimesOf(one).startUs) +
     longest((model.applications ?? []).map(failoverUs)) +
     longest((model.network.entryPoints ?? []).map(returnUs));
   const totalUs =
@@ -60,7 +62,10 @@ export function withoutRunbooks(model: Model): Model {
 
 /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
 export function getsHelp(model: Model, { targets }: Pick<FailureModel, "targets">): boolean {
-  return model.actors.some(({ trigger }) => trigger.kind !== "at") || providerRepairUs(model, targets) > 0;
+  return (
+    model.actors.some(({ trigger }) => trigger.kind !== "at") ||
+    slowestCluster(model, targets, providerRepairUs) > 0
+  );
 }
 
 /** An upper bound on the time from the start of a pod's sandbox and containers until it is Ready. */
@@ -80,6 +85,20 @@ export function longestUs(variate: Variate | undefined): Micros {
 /** A timer of more than a day counts as one that never runs out. */
 function longest(timesUs: readonly Micros[]): Micros {
   return timesUs.reduce((max, us) => (us <= DAY ? Math.max(max, us) : max), 0);
+}
+
+type TimeInCluster = (cluster: Model, targets: readonly FailureTarget[] | undefined) => Micros;
+
+/** A chain of events can pass from one cluster to another, so each of its steps takes as long as in the slowest. */
+function slowestCluster(
+  model: Model,
+  targets: readonly FailureTarget[] | undefined,
+  timeUs: TimeInCluster,
+): Micros {
+  if (model.clusters === undefined) return timeUs(model, targets);
+  return Math.max(
+    ...model.clusters.map((one, index) => timeUs(one.model, targets && ownTargets(model, index, targets))),
+  );
 }
 
 /** The failed nodes of each zone are tainted one after the other, and only then do the tolerations start to run out. */

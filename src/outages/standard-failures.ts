@@ -1,4 +1,4 @@
-/** Lists the failures that `--each-failure` tries: those of every node, rack, centre, site and link. */
+/** Lists the failures that `--each-failure` tries: those of every node, rack, centre, site, cluster and link. */
 import { present } from "../base/assert.js";
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../base/failures/targets.js";
@@ -6,6 +6,7 @@ import { placeText, termFor } from "../base/topology-terms.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
+import { clusterNames } from "../topology/topology.js";
 import {
   type Choice,
   type ClusterState,
@@ -36,6 +37,7 @@ export function standardFailures(
   model: Model,
   states: readonly ClusterState[],
   ratesOf: (target: FailureTarget) => readonly Rates[],
+  losesClusters = model.clusters !== undefined,
 ): StandardFailure[] {
   const { sites, centres, racks } = model.topology;
   const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
@@ -65,6 +67,13 @@ export function standardFailures(
     return inside.length === 1 && ratesOf(target).length === 0 ? [] : [{ target, name, nodes: inside }];
   });
   return [
+    ...(losesClusters ? clusterNames(model.topology) : []).map(
+      (name, cluster): StandardFailure => ({
+        name: `cluster ${name} lost`,
+        kind: "power",
+        targets: [{ kind: "cluster", cluster }],
+      }),
+    ),
     ...sites.map(
       ({ id, name }): StandardFailure => ({
         name: `${placeText(siteWord, name)} lost`,

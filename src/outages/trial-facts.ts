@@ -3,7 +3,9 @@
 import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { Micros } from "../base/units/time.js";
+import { nodesOf } from "../cluster/failures/failure-targets.js";
 import { repairOf } from "../cluster/failures/node-repairs.js";
+import { clusterOfNode } from "../cluster/model/clusters.js";
 import { cachesOf } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.js";
@@ -43,6 +45,8 @@ export interface FailureFacts {
   readonly unaided?: Pick<FailureFacts, "settlingUs" | "getsHelp">;
   /** The data stores whose loss the simulation cannot tell under this failure. */
   readonly untestedStores: readonly string[];
+  /** With several clusters: those of which it stops every node. */
+  readonly lostClusters?: readonly string[];
 }
 
 export function trialFactsOf(model: Model): TrialFacts {
@@ -87,7 +91,10 @@ function failureFactsOf(model: Model): FailureFacts[] {
   const triggers = model.actors.flatMap(({ trigger }) => (trigger.kind === "at" ? [] : trigger.kind));
   const unaided =
     triggers.length > 0 && triggers.every((kind) => kind === "outage") && withoutRunbooks(model);
-  const kindOfNode = (node: number) => [model.topology.nodes[node]?.pool, repairOf(model, node)?.afterUs];
+  const kindOfNode = (node: number) => {
+    const { name, model: own, offsets } = clusterOfNode(model, node);
+    return [name, model.topology.nodes[node]?.pool, repairOf(own, node - offsets.node)?.afterUs];
+  };
   return model.failures.map((failure) => {
     const key = JSON.stringify(
       failure.targets.map((one) => (one.kind === "node" ? kindOfNode(one.node) : one)),
@@ -108,8 +115,23 @@ function failureFactsOf(model: Model): FailureFacts[] {
       standsFor: failure.standsFor,
       ...times,
       untestedStores: storesOfLostMachines(model, failure),
+      ...(model.clusters && { lostClusters: lostClustersOf(model, failure) }),
     };
   });
+}
+
+/** Returns the names of the clusters of which the failure stops every node. It is empty if there is only one cluster. */
+export function lostClustersOf(
+  { clusters = [], topology }: Model,
+  { kind, targets }: FailureModel,
+): string[] {
+  if (!hasTrait(kind, "stopsNodes")) return [];
+  // The control plane can outlive the only node or rack of a cluster.
+  const places = targets.filter((target) => target.kind !== "node" && target.kind !== "rack");
+  const lost = new Set(places.flatMap((target) => nodesOf(topology, target)));
+  return clusters.flatMap(({ name, model, offsets }) =>
+    model.topology.nodes.every(({ id }) => lost.has(offsets.node + id)) ? name : [],
+  );
 }
 
 /** A primary in `spec.data` is tied to a centre, so the simulation cannot tell whether a node or rack there held it. */

@@ -125,6 +125,8 @@ export interface YearlyAvailability {
   readonly overlapSeconds: number;
   /** The failures that have no rates, or no runs. */
   readonly notIncluded: readonly string[];
+  /** Set if the loss of a cluster is among them. Layouts differ most in this failure, which has no published rate. */
+  readonly omitsClusterLoss?: true;
   /** Set if an outage still lasted after this time, and is assumed to last until the repair. */
   readonly extrapolatedAfterSeconds?: number;
 }

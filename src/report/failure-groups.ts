@@ -101,6 +101,7 @@ function kindText({ class: own, kind }: FailureOutcome, terms: TopologyTerms | u
     anyRack: "a rack lost",
     anyCentre: `a ${termFor("centre", terms)} lost`,
     anySite: `a ${termFor("site", terms)} lost`,
+    anyCluster: "a cluster lost",
     anyLink: "a link down",
     anyIsolation: "an isolation",
     anyDrain: "a drain",

@@ -149,6 +149,7 @@ export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): stri
   const failing = services.reduce((most, one) => (one.failingAnyway > most.failingAnyway ? one : most));
   const uncertain = services.find(({ downtime }) => downtime.certainty !== "settled");
   const notes = [
+    yearly.omitsClusterLoss === true && "This leaves out the loss of a cluster, which has no rate.",
     uncertain?.downtime.certainty === "lowerBound" && `${nameText(uncertain.of)} stays down after a repair.`,
     uncertain?.downtime.certainty === "unsettled" && "An outage had not settled; raise the horizon.",
     extrapolatedAfterSeconds !== undefined &&

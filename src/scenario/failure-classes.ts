@@ -7,7 +7,7 @@ import { type FailureTarget, isMachine } from "../base/failures/targets.js";
 import { namePattern } from "../base/name-pattern.js";
 import { sortTexts } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
-import type { Topology } from "../topology/topology.js";
+import { clusterNames, type Topology } from "../topology/topology.js";
 import type { ScenarioFile } from "./scenario.js";
 import type { FailureInput } from "./schema/failures.js";
 import type { ObjectiveInput, ScenarioSpec } from "./schema/scenario.js";
@@ -21,6 +21,9 @@ export function classifyFailure(failure: FailureModel, topology: Topology): Clas
   if (kind === "drain") return { ...identity, classes: ["anyDrain"] };
   if (kind === "linkDown") return { ...identity, classes: isOneLink(targets) ? ["anyLink"] : [] };
   if (!hasTrait(kind, "stopsNodes") || !targets.every(isMachine)) return { ...identity, classes: [] };
+  const [target] = targets;
+  if (targets.length === 1 && target?.kind === "cluster")
+    return { ...identity, classes: ["anyCluster"], cluster: clusterNames(topology)[target.cluster] ?? "" };
   return { ...identity, ...(lostPlace(targets, topology) ?? { classes: machineClasses(targets, topology) }) };
 }
 
@@ -92,6 +95,8 @@ function lossSelectors({
   if (kind !== "power" || duration !== undefined) return [];
   if (scope.centre !== undefined) return [{ centre: scope.centre }];
   if (scope.site !== undefined) return [{ site: scope.site }];
+  if (scope.cluster !== undefined) return [{ cluster: scope.cluster }];
+  if (scope.eachCluster) return ["anyCluster"];
   if (scope.eachCentre) return ["anyCentre"];
   return scope.eachRack ? ["anyRack"] : scope.eachNode ? ["anyNode"] : [];
 }

@@ -121,8 +121,15 @@ export async function openLayoutsExperiment(
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   const warnings: string[] = [];
+  const isComparedWithClusters = opened.some(
+    ({ parsed }) => (parsed.scenario.spec.clusters?.length ?? 1) > 1,
+  );
   for (const layout of opened) {
-    const { compiled, objectives, warnings: own } = await compileWithFailures(layout, options.nodes);
+    const {
+      compiled,
+      objectives,
+      warnings: own,
+    } = await compileWithFailures({ ...layout, isComparedWithClusters }, options.nodes);
     warnings.push(...own);
     // Each failure gets its own runs here, so their number need not be a multiple of anything.
     const scenario = { ...compiled, replications: compiled.wantedReplications ?? compiled.replications };

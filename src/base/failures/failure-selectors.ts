@@ -2,23 +2,25 @@
 import { namePattern } from "../name-pattern.js";
 import { type TopologyTerms, termFor } from "../topology-terms.js";
 
-/** The first four are the losses that `--survive` takes. */
+/** The first five are the losses that `--survive` takes. */
 export const FAILURE_CLASSES = [
   "anyNode",
   "anyRack",
   "anyCentre",
   "anySite",
+  "anyCluster",
   "anyLink",
   "anyIsolation",
   "anyDrain",
 ] as const;
 export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
-/** A class of failures, the loss of one centre or site, or the failures whose names match a pattern. */
+/** A class of failures, the loss of one centre, site or cluster, or the failures whose names match a pattern. */
 export type FailureSelector =
   | FailureClass
   | { readonly centre: string }
   | { readonly site: string }
+  | { readonly cluster: string }
   | NamedFailures;
 
 interface NamedFailures {
@@ -37,12 +39,15 @@ export interface ClassifiedFailure {
   readonly centre?: string;
   /** Set if the failure is the loss of exactly this site. */
   readonly site?: string;
+  /** Set if the failure is the loss of this cluster, whose centres keep their power. */
+  readonly cluster?: string;
 }
 
 export function selects(selector: FailureSelector, failure: ClassifiedFailure): boolean {
   if (typeof selector === "string") return failure.classes.includes(selector);
   if ("centre" in selector) return failure.centre === selector.centre;
   if ("site" in selector) return failure.site === selector.site;
+  if ("cluster" in selector) return failure.cluster === selector.cluster;
   // An entry with a scope such as `eachNode` becomes the failures `<name>/<target>`.
   const isNamed = [selector.name, `${selector.name}/*`].some((name) => namePattern(name).test(failure.name));
   return isNamed || selector.keys?.some((key) => key === failure.key) === true;
@@ -52,6 +57,7 @@ export function selects(selector: FailureSelector, failure: ClassifiedFailure): 
 export function selectorWord(selector: FailureSelector): string {
   if (typeof selector === "string") return selector;
   if ("centre" in selector) return `centre=${selector.centre}`;
+  if ("cluster" in selector) return `cluster=${selector.cluster}`;
   return "site" in selector ? `site=${selector.site}` : selector.name;
 }
 
@@ -63,6 +69,7 @@ export function selectorsText(selectors: readonly FailureSelector[], terms?: Top
     if (selector === "anySite") return `any ${site}`;
     if (typeof selector === "string") return selector.replace("any", "any ").toLowerCase();
     if ("centre" in selector) return `${centre} ${selector.centre}`;
+    if ("cluster" in selector) return `cluster ${selector.cluster}`;
     return "site" in selector ? `${site} ${selector.site}` : selector.name;
   });
   return [texts.slice(0, -1).join(", "), texts.at(-1)].filter(Boolean).join(" or ");

@@ -6,6 +6,7 @@
  * points, calls, applications, data, failures and actors. It also lists the nodes and the control plane processes of all
  * clusters, one cluster after the other, and one object of each name. Its other settings are those of the first cluster.
  */
+import { present } from "../../base/assert.js";
 import { clusterNames } from "../../topology/topology.js";
 import type { Model } from "./model.js";
 
@@ -23,6 +24,14 @@ export function clustersOf(model: Model): readonly ClusterModel[] {
   const [name = ""] = clusterNames(model.topology);
   const offsets = { node: 0, etcdMember: 0, apiServer: 0, host: 0 };
   return model.clusters ?? [{ name, centres: [...model.topology.centres.keys()], offsets, model }];
+}
+
+/** Returns the cluster that has the set's node with this id. */
+export function clusterOfNode(model: Model, node: number): ClusterModel {
+  return present(
+    clustersOf(model).findLast(({ offsets }) => offsets.node <= node),
+    "a node is in a cluster",
+  );
 }
 
 /** Returns the set's id for a location (network/rules/locations.ts) of the cluster. */

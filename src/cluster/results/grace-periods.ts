@@ -1,10 +1,14 @@
-/** Returns every node monitor grace period of the run: the initial one and those that operators set later. */
+/** Returns every node monitor grace period of the run: the initial ones and those that operators set later. */
 import type { Micros } from "../../base/units/time.js";
+import { clustersOf } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
 
-export function gracePeriodsOf({ controlPlane, actors }: Model): Micros[] {
-  const changed = actors.flatMap(({ steps }) =>
+export function gracePeriodsOf(model: Model): Micros[] {
+  const changed = model.actors.flatMap(({ steps }) =>
     steps.flatMap((step) => (step.kind === "reconfigure" ? (step.nodeMonitorGracePeriodUs ?? []) : [])),
   );
-  return [controlPlane.controllerManager.nodeMonitorGracePeriodUs, ...changed];
+  const initial = clustersOf(model).map(
+    (one) => one.model.controlPlane.controllerManager.nodeMonitorGracePeriodUs,
+  );
+  return [...initial, ...changed];
 }

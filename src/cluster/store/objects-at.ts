@@ -3,6 +3,7 @@
  * analysis.
  */
 
+import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { KueueWorkload } from "../../kube/api/kueue.js";
 import { newMetadata, type ObjectMeta, type OwnerReference } from "../../kube/api/metadata.js";
@@ -16,15 +17,16 @@ import { KueueJobs } from "../../policies/kueue/jobs.js";
 import type { Workload } from "../../policies/kueue/types.js";
 import { registryWith } from "../../policies/registry.js";
 import type { TopologyNode } from "../../topology/topology.js";
-import { Cluster } from "../cluster.js";
+import type { Cluster } from "../cluster.js";
 import type { Model, PolicyModel } from "../model/model.js";
 import { specOf } from "../scheduler/pod-shapes.js";
-import { modelForRun, streamsForRun } from "../under-policy.js";
+import { clustersIn, simulatedUntil } from "../simulate.js";
 import type { NodeRecord, PodRecord, ReplicaSetRecord } from "./records.js";
 
 /**
  * Simulates one replication up to `atUs`, and returns the API objects. Nodes, pods, ReplicaSets and volumes
- * have their state at that time. All other objects are returned as they were at the start.
+ * have their state at that time. All other objects are returned as they were at the start. `index` selects one of
+ * several clusters.
  */
 export function objectsAt(
   model: Model,
@@ -32,8 +34,12 @@ export function objectsAt(
   replication: number,
   atUs: Micros,
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
+  index = 0,
 ): KubernetesObject[] {
-  const cluster = clusterAt(model, policy, replication, atUs, registry);
+  const cluster = present(
+    clustersIn(simulatedUntil(model, policy, replication, atUs, registry))[index],
+    "the model has this cluster",
+  );
   const effectiveModel = cluster.core.model;
   const { store, scheduler } = cluster;
   const { nodes } = effectiveModel.topology;
@@ -53,21 +59,6 @@ export function objectsAt(
     ...store.replicaSets.filter(({ replicas, pods }) => replicas > 0 || pods.size > 0).map(replicaSetObject),
     ...Array.from(store.livePods, (pod) => podObject(pod, cluster)),
   ];
-}
-
-/** Simulates one replication up to `atUs`. */
-export function clusterAt(
-  model: Model,
-  policy: PolicyModel,
-  replication: number,
-  atUs: Micros,
-  registry: ReadonlyMap<string, PluginFactory>,
-): Cluster {
-  const streams = streamsForRun(model, replication);
-  const cluster = new Cluster(modelForRun(model, policy, replication), policy, registry, streams, {});
-  cluster.start();
-  cluster.sim.run(atUs);
-  return cluster;
 }
 
 function workloadObject({

@@ -44,6 +44,8 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly hashes: Map<string, string | null>;
   /** Set if the scenario is a variant of a study. */
   readonly variantOf?: { readonly file: string; readonly variant: number };
+  /** Set for a layout if one of those in its comparison has several clusters. */
+  readonly isComparedWithClusters?: boolean;
   readonly hidesWarning?: (problem: Problem) => boolean;
   readonly editManifests?: CompileOverrides["editManifests"];
 }

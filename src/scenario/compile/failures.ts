@@ -173,12 +173,12 @@ export function withRates(
   return { repairUs: { kind: "constant", value }, expected };
 }
 
-/** There are no published rates for the loss of a site, nor for the isolation of a centre. */
+/** There are no published rates for the loss of a site or a cluster, nor for the isolation of a centre. */
 export function publishedRates({
   kind,
   targets,
 }: Pick<FailureModel, "kind" | "targets">): FailureModel["expected"] {
-  if (kind === "isolate" || targets[0]?.kind === "site") return undefined;
+  if (kind === "isolate" || targets[0]?.kind === "site" || targets[0]?.kind === "cluster") return undefined;
   const { failure, repair } = ratesOf(targets[0]);
   return { timeToFailureUs: variateUs(failure), repairUs: variateUs(repair) };
 }

@@ -1,9 +1,10 @@
-/** Resolves the centres, sites and failures that objectives name in `under`. */
+/** Resolves the centres, sites, clusters and failures that objectives name in `under`. */
 import { FAILURE_CLASSES, type FailureSelector, selects } from "../../base/failures/failure-selectors.js";
 import { termFor } from "../../base/topology-terms.js";
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
 import type { Model } from "../../cluster/model/model.js";
 import { closestOf, Problems } from "../../kube/read/problems.js";
+import { clusterNames } from "../../topology/topology.js";
 import { classifyFailure } from "../failure-classes.js";
 import { compileObjectives, type Objective, selectorsOf } from "../objectives.js";
 import type { ScenarioFile } from "../scenario.js";
@@ -33,6 +34,11 @@ export function resolveObjectives(
   const failures = [...written, ...classified(model.failures)];
   const resolve = (selector: FailureSelector, at: Place): FailureSelector => {
     if (typeof selector === "string") return selector;
+    if ("cluster" in selector) {
+      const [value, known] = [selector.cluster, clusterNames(topology)];
+      if (!known.includes(value)) addUnknown(at, ["cluster"], { what: "a cluster", value, known }, problems);
+      return selector;
+    }
     if (!("name" in selector)) {
       const [key, value, places] =
         "centre" in selector
@@ -77,8 +83,9 @@ function reportUnknownName(
   const places = [
     ...topology.centres.flatMap(({ name }) => (name === value ? `{ ${centre}: ${name} }` : [])),
     ...topology.sites.flatMap(({ name }) => (name === value ? `{ ${site}: ${name} }` : [])),
+    ...clusterNames(topology).flatMap((name) => (name === value ? `{ cluster: ${name} }` : [])),
   ];
-  const message = `expected ${FAILURE_CLASSES.join(", ")}, { ${centre}: NAME }, { ${site}: NAME } or the name of a failure in spec.failures`;
+  const message = `expected ${FAILURE_CLASSES.join(", ")}, { ${centre}: NAME }, { ${site}: NAME }, { cluster: NAME } or the name of a failure in spec.failures`;
   const suggestion = places[0] ?? closestOf(value, [...FAILURE_CLASSES.flatMap(currentSpellings), ...names]);
   addProblem(at, [], { message, value, suggestion }, problems);
 }

@@ -113,13 +113,14 @@ const assumption = z.strictObject({
 });
 
 const SELECTOR_EXPECTED =
-  "expected a class such as anyNode or anyCentre, { centre: NAME }, { site: NAME } or the name of a failure";
+  "expected a class such as anyNode or anyCentre, { centre: NAME }, { site: NAME }, { cluster: NAME } or the name of a failure";
 
 const failureSelectors = [
   z.enum(FAILURE_CLASSES, { error: SELECTOR_EXPECTED }),
   z.string().min(1),
   z.strictObject({ centre: locationName.describe("The loss of this centre.") }),
   z.strictObject({ site: locationName.describe("The loss of this site.") }),
+  z.strictObject({ cluster: name.describe("The loss of this cluster, whose centres keep their power.") }),
 ] as const;
 
 export const objective = withExactlyOneOf(
@@ -145,7 +146,7 @@ export const objective = withExactlyOneOf(
           error: `${SELECTOR_EXPECTED}, or a list of them`,
         },
       ),
-      "The failures to which the objective applies, as one item or a list. `anyNode`, `anyRack`, `anyCentre` and `anySite` are the loss of one of them. `anyLink` is a link that is down, `anyIsolation` a failure of kind `isolate`, and `anyDrain` one of kind `drain`. Any other text is the name of a failure in `failures`, in which `*` matches any characters. Default: all failures.",
+      "The failures to which the objective applies, as one item or a list. `anyNode`, `anyRack`, `anyCentre`, `anySite` and `anyCluster` are the loss of one of them. `anyLink` is a link that is down, `anyIsolation` a failure of kind `isolate`, and `anyDrain` one of kind `drain`. Any other text is the name of a failure in `failures`, in which `*` matches any characters. Default: all failures.",
     ),
   }),
   ["atLeast", "atMost"],
