@@ -244,7 +244,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
   // The recording for playback comes last, so that it sees the state that the other components have reached.
   readonly playback = this.add(
     this.options.playback === true
-      ? this.recorder.forwardTo(new PlaybackRecorder(this.core, this))
+      ? this.recorder.forwardTo(new PlaybackRecorder(this.core, this, [this]))
       : undefined,
   );
 

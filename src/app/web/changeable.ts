@@ -1,6 +1,7 @@
 /** Lists what the user can change in a scenario, with the current values. */
 
 import { SECOND } from "../../base/units/time.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { policyNames } from "../../experiments/input/policy-choice.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -11,18 +12,25 @@ import { ROLLOUT_KINDS } from "../../scenario/compile/workload.js";
 import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { FailureInput } from "../../scenario/schema/failures.js";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { RepairField, TimerName } from "./changes.js";
 
 export interface Changeable {
-  readonly workloads: readonly ScalableWorkload[];
-  /** The nodes that the user can copy to add new nodes. There is one for each node pool of each centre. */
-  readonly templateNodes: readonly string[];
+  readonly clusters: readonly ChangeableCluster[];
   /** The policies that the scenario lists. */
   readonly ownPolicies: readonly string[];
   /** The built-in policies that it does not list. */
   readonly otherPolicies: readonly string[];
-  readonly timerSeconds: Readonly<Record<TimerName, number>>;
   readonly restorable: readonly RestorableFailure[];
+}
+
+export interface ChangeableCluster {
+  /** Undefined if the scenario has no `spec.clusters`. */
+  readonly name: string | undefined;
+  readonly workloads: readonly ScalableWorkload[];
+  /** The nodes that the user can copy to add new nodes. There is one for each node pool of each centre. */
+  readonly templateNodes: readonly string[];
+  readonly timerSeconds: Readonly<Record<TimerName, number>>;
 }
 
 export interface ScalableWorkload {
@@ -45,26 +53,37 @@ export interface RestorableFailure {
 }
 
 export function changeableOf(parsed: ScenarioFile, model: Model): Changeable {
-  const { controlPlane, failures = [] } = parsed.scenario.spec;
-  const templates = new Map<string, string>();
-  for (const { name, centre, pool, joinsAtUs } of model.topology.nodes) {
-    const key = `${centre}/${pool}`;
-    if (joinsAtUs === undefined && !templates.has(key)) templates.set(key, name);
-  }
+  const { spec } = parsed.scenario;
   const ownPolicies = policyNames(parsed);
   const builtIn = POLICY_REGISTRY.filter(({ origin }) => origin === "research").map(({ name }) => name);
   return {
-    workloads: model.objects.flatMap(scalableOf),
-    templateNodes: [...templates.values()],
+    clusters: clustersOf(model).map((cluster, index) => changeableCluster(spec, cluster.model, index)),
     ownPolicies,
     otherPolicies: [DEFAULT_POLICY, ...builtIn].filter((name) => !ownPolicies.includes(name)),
+    restorable: restorableOf(spec.failures ?? [], model),
+  };
+}
+
+function changeableCluster(spec: ScenarioSpec, model: Model, index: number): ChangeableCluster {
+  const own = spec.clusters?.[index];
+  const templates = new Map<string, string>();
+  for (const { name, centre, pool, joinsAtUs } of model.topology.nodes) {
+    const key = `${centre}/${pool}`;
+    // `topology.joining` finds the cluster of a node by the centre in its name, and otherwise takes the first.
+    const isFound = index === 0 || name.startsWith(`${model.topology.centres[centre]?.name}-`);
+    if (joinsAtUs === undefined && isFound && !templates.has(key)) templates.set(key, name);
+  }
+  return {
+    name: own?.name,
+    workloads: model.objects.flatMap(scalableOf),
+    templateNodes: [...templates.values()],
     timerSeconds: {
       nodeMonitorGracePeriod: model.controlPlane.controllerManager.nodeMonitorGracePeriodUs / SECOND,
       defaultUnreachableTolerationSeconds:
-        controlPlane?.apiServer?.defaultUnreachableTolerationSeconds ??
+        own?.controlPlane?.apiServer?.defaultUnreachableTolerationSeconds ??
+        spec.controlPlane?.apiServer?.defaultUnreachableTolerationSeconds ??
         API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds,
     },
-    restorable: restorableOf(failures, model),
   };
 }
 

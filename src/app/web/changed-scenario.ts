@@ -2,7 +2,7 @@
 
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { changedYaml, type YamlChange } from "../../kube/read/yaml.js";
+import { changedYaml, readFullYaml, type YamlChange } from "../../kube/read/yaml.js";
 import { type Change, TIMERS } from "./changes.js";
 import type { Folder } from "./messages.js";
 
@@ -26,7 +26,17 @@ export function changedScenario(text: string, change: ScenarioChange): string {
   const taken = new Set([...text.matchAll(/\bmanual-(\d+)\b/g)].map(([, number]) => Number(number)));
   let number = 1;
   while (taken.has(number)) number++;
-  return changedYaml(text, [yamlChanges(change, `manual-${number}`)].flat());
+  return changedYaml(text, [yamlChanges(change, `manual-${number}`, settingsPath(text, change))].flat());
+}
+
+/** Returns where the workload and the control plane of the change's cluster are set. */
+function settingsPath(text: string, { cluster }: Change): (string | number)[] {
+  if (cluster === undefined) return ["spec"];
+  const data = readFullYaml(text).data as { spec?: { clusters?: unknown } } | null | undefined;
+  const clusters = [data?.spec?.clusters].flat() as ({ name?: unknown } | null | undefined)[];
+  const index = clusters.findIndex((one) => one?.name === cluster);
+  if (index < 0) throw new BadInput([`expected a cluster of spec.clusters to change, got "${cluster}"`]);
+  return ["spec", "clusters", index];
 }
 
 /** The key by which an entry of `workload.rollouts` names a workload of this kind, such as `statefulSet`. */
@@ -40,7 +50,12 @@ function editedText(text: string, { line, removed, added }: Edit): string {
   return edited.join(text.includes("\r\n") ? "\r\n" : "\n");
 }
 
-function yamlChanges(change: ScenarioChange, newName: string): YamlChange | YamlChange[] {
+function yamlChanges(
+  change: ScenarioChange,
+  newName: string,
+  settings: readonly (string | number)[],
+): YamlChange | YamlChange[] {
+  const cluster = change.cluster === undefined ? {} : { cluster: change.cluster };
   switch (change.kind) {
     case "restore":
       return { path: ["spec", "failures", change.entry, change.field], value: `${change.forSeconds}s` };
@@ -48,7 +63,7 @@ function yamlChanges(change: ScenarioChange, newName: string): YamlChange | Yaml
       const { failure, target, atSeconds, forSeconds, skipsLaterFailures } = change;
       const scope = { [change.scope]: target.length === 1 ? target[0] : target };
       const span = forSeconds === null ? {} : { for: `${forSeconds}s` };
-      const value = { name: newName, kind: failure, scope, at: `${atSeconds}s`, ...span };
+      const value = { name: newName, kind: failure, scope, ...cluster, at: `${atSeconds}s`, ...span };
       const path = ["spec", "failures"];
       const added = { path, append: value };
       return skipsLaterFailures
@@ -58,7 +73,7 @@ function yamlChanges(change: ScenarioChange, newName: string): YamlChange | Yaml
     case "scale": {
       const { workload, name, replicas, atSeconds } = change;
       const value = { at: `${atSeconds}s`, [rolloutKeyOf(workload)]: name, change: { replicas } };
-      return { path: ["spec", "workload", "rollouts"], append: value };
+      return { path: [...settings, "workload", "rollouts"], append: value };
     }
     case "nodes": {
       const { like, count, atSeconds } = change;
@@ -68,19 +83,21 @@ function yamlChanges(change: ScenarioChange, newName: string): YamlChange | Yaml
       };
     }
     case "policy":
-      return reconfiguring(newName, change.atSeconds, { policy: change.policy });
+      return reconfiguring({ name: newName, ...cluster }, change.atSeconds, { policy: change.policy });
     case "timer": {
       if (change.atSeconds !== null)
-        return reconfiguring(newName, change.atSeconds, { [change.timer]: `${change.seconds}s` });
+        return reconfiguring({ name: newName, ...cluster }, change.atSeconds, {
+          [change.timer]: `${change.seconds}s`,
+        });
       const { path, isDuration } = TIMERS[change.timer];
-      return { path, value: isDuration ? `${change.seconds}s` : change.seconds };
+      return { path: [...settings, ...path], value: isDuration ? `${change.seconds}s` : change.seconds };
     }
   }
 }
 
 /** Adds an actor that restarts a component with a new setting, as an operator would. */
-function reconfiguring(name: string, atSeconds: number, reconfigure: object): YamlChange {
-  return { path: ["spec", "actors"], append: { name, at: `${atSeconds}s`, do: [{ reconfigure }] } };
+function reconfiguring(actor: object, atSeconds: number, reconfigure: object): YamlChange {
+  return { path: ["spec", "actors"], append: { ...actor, at: `${atSeconds}s`, do: [{ reconfigure }] } };
 }
 
 /**

@@ -5,7 +5,12 @@ import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 
-export type Change =
+export type Change = ChangeBody & {
+  /** The entry of `spec.clusters` whose workload, pod, timer or scheduler is meant. */
+  readonly cluster?: string;
+};
+
+export type ChangeBody =
   | {
       readonly kind: "fail";
       readonly failure: FailureKindName;
@@ -68,14 +73,14 @@ export const TIMERS = {
   nodeMonitorGracePeriod: {
     text: "node-monitor-grace-period",
     description: "How long kube-controller-manager waits before it marks a silent node NotReady.",
-    path: ["spec", "controlPlane", "controllerManager", "nodeMonitorGracePeriod"],
+    path: ["controlPlane", "controllerManager", "nodeMonitorGracePeriod"],
     isDuration: true,
     canChangeDuringRun: true,
   },
   defaultUnreachableTolerationSeconds: {
     text: "default-unreachable-toleration-seconds",
     description: "The tolerationSeconds of pods that set none: how long they stay on an unreachable node.",
-    path: ["spec", "controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
+    path: ["controlPlane", "apiServer", "defaultUnreachableTolerationSeconds"],
     isDuration: false,
     /** Existing pods keep the toleration that they were created with. */
     canChangeDuringRun: false,
@@ -87,6 +92,7 @@ export type TimerName = keyof typeof TIMERS;
 /** The keys of a failure's `scope` that are not plain words. */
 const SCOPE_TEXTS: Readonly<Record<string, string>> = {
   between: "link",
+  controlPlane: "the control plane of cluster",
   etcdMember: "etcd member",
   apiServer: "API server",
   controllerManager: "kube-controller-manager",
@@ -116,6 +122,7 @@ export function editOf(path: string, before: string, after: string): Change | un
 export function changeText(change: Change): string {
   const seconds = timeOf(change);
   const at = seconds === null ? "" : ` at ${secondsText(seconds)}`;
+  const where = change.cluster === undefined ? "" : ` in cluster ${change.cluster}`;
   switch (change.kind) {
     case "fail": {
       const { failure, scope, forSeconds, skipsLaterFailures } = change;
@@ -130,21 +137,21 @@ export function changeText(change: Change): string {
     case "restore":
       return `${change.target} was restored${at}`;
     case "scale":
-      return `${change.name} was scaled to ${counted(change.replicas, "replica")}${at}`;
+      return `${change.name} was scaled to ${counted(change.replicas, "replica")}${where}${at}`;
     case "nodes":
       return `${counted(change.count, "node")} like ${change.like} joined${at}`;
     case "policy":
-      return `the scheduling policy changed to ${change.policy}${at}`;
+      return `the scheduling policy changed to ${change.policy}${where}${at}`;
     case "timer":
-      return `${TIMERS[change.timer].text} was set to ${secondsText(change.seconds)}${at}`;
+      return `${TIMERS[change.timer].text} was set to ${secondsText(change.seconds)}${where}${at}`;
     case "edit":
       return `${change.path} was edited at line ${change.line}`;
   }
 }
 
 /** For example `node web-3`, or `zone-b` if the name already says what it is. */
-export function targetText({ scope, target }: Extract<Change, { readonly kind: "fail" }>): string {
-  const names = target.join(" – ");
+export function targetText({ scope, target, cluster }: Extract<Change, { readonly kind: "fail" }>): string {
+  const names = `${target.join(" – ")}${cluster === undefined ? "" : ` in cluster ${cluster}`}`;
   return names.startsWith(`${scope}-`) ? names : `${SCOPE_TEXTS[scope] ?? scope} ${names}`;
 }
 

@@ -22,6 +22,8 @@ export interface Recording {
   readonly truncatedSeconds: number | null;
   /** `managed` runs outside the cluster, `externalEtcd` has only its datastore there, and `ideal` has no processes. */
   readonly controlPlane: "own" | "externalEtcd" | "managed" | "ideal";
+  /** Set only if there are several. So is every `cluster`, which is an index into this list unless it is a name. */
+  readonly clusters?: readonly RecordedCluster[];
   readonly sites: readonly string[];
   readonly centres: readonly RecordedCentre[];
   readonly racks: readonly string[];
@@ -31,7 +33,7 @@ export interface Recording {
   /** The distinct lists of amounts that nodes offer and pods request. */
   readonly amounts: readonly (readonly number[])[];
   readonly nodes: Columns<RecordedNode>;
-  readonly pods: Columns<RecordedPod>;
+  readonly pods: Columns<RecordedPod> & { readonly cluster?: readonly number[] };
   /** As `deployment/shop/web`. */
   readonly workloads: readonly string[];
   /** The Services that have traffic. */
@@ -45,13 +47,13 @@ export interface Recording {
   readonly changes: { readonly [Table in keyof States]: Changes<States[Table]> };
 }
 
-/** The state that each table of changes records. `etcd` and `traffic` have the single subject 0. */
+/** The state that each table of changes records. The subjects of `etcd` are the clusters, and `traffic` has only 0. */
 export interface States {
   readonly centres: { readonly isPowered: boolean };
   readonly links: LinkState;
   readonly nodes: NodeState;
   readonly pods: PodState;
-  /** `spec.replicas`, or null for a kind of workload that has none. */
+  /** `spec.replicas`, or null for a kind of workload that has none. The subjects are given by {@link replicasSubject}. */
   readonly workloads: number | null;
   /** The success rate, from 0 to 1. */
   readonly services: number;
@@ -75,9 +77,15 @@ export interface Changes<State> {
   readonly state: readonly number[];
 }
 
+export interface RecordedCluster {
+  readonly name: string;
+  readonly controlPlane: Recording["controlPlane"];
+}
+
 export interface RecordedCentre {
   readonly name: string;
   readonly site: number;
+  readonly cluster?: number;
   /** Whether it has a separate standby cluster, whose nodes and control plane are not simulated. */
   readonly isStandby: boolean;
 }
@@ -130,6 +138,7 @@ export interface RecordedProcess {
   readonly centre: number;
   /** The control plane node that it runs on, or -1. */
   readonly node: number;
+  readonly cluster?: number;
 }
 
 /** Something that can fail, identified by its name. An entry point's host has the kind `users`. */
@@ -146,6 +155,8 @@ export interface RecordedTarget {
     | "workload"
     | "users";
   readonly name: string;
+  /** The name of the cluster of a pod or workload. Without it, those of all clusters are meant. */
+  readonly cluster?: string;
 }
 
 export interface RecordedFailure {
@@ -225,6 +236,11 @@ export interface TrafficState {
   readonly failing: readonly number[];
   /** The fraction that fails anywhere. */
   readonly failed: number;
+}
+
+/** Each workload has its replicas in each cluster. With one cluster, the subject is the workload's index. */
+export function replicasSubject(workload: number, cluster: number, clusterCount: number): number {
+  return workload * clusterCount + cluster;
 }
 
 /** The name of the link between two centres, given in the order of their ids. */

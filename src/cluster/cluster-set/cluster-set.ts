@@ -28,6 +28,7 @@ import { Actors } from "../manual-actions/actors.js";
 import { Monitoring } from "../manual-actions/monitoring.js";
 import type { Model } from "../model/model.js";
 import { Reroutings } from "../network/reroutings.js";
+import { PlaybackRecorder } from "../playback/playback-recorder.js";
 import { createRecorder } from "../results/create-recorder.js";
 import { DataItems } from "../results/data-items.js";
 import { Latency } from "../traffic/latency.js";
@@ -100,6 +101,13 @@ export class ClusterSet extends ClusterBase<SetStore> {
   readonly #copies = this.model.data?.filter(({ source }) => source !== undefined);
   readonly data = this.add(this.#copies && new DataItems(this.core, this.#copies));
 
+  // The recording for playback comes last, so that it sees the state that the other components have reached.
+  readonly playback = this.add(
+    this.options.playback === true
+      ? this.recorder.forwardTo(new PlaybackRecorder(this.core, this, this.clusters))
+      : undefined,
+  );
+
   constructor(...parameters: ConstructorParameters<typeof ClusterBase>) {
     super(...parameters);
     for (const member of this.members.all) member.connect();
@@ -144,6 +152,7 @@ export class ClusterSet extends ClusterBase<SetStore> {
       name,
       run: withEtcdWriteLatency(cluster.results(replication), cluster.core.model),
     }));
-    return this.withRunbooks(withClusterResults(this.tables(replication), own));
+    const results = this.withRunbooks(withClusterResults(this.tables(replication), own));
+    return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 }

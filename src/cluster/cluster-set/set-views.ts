@@ -21,6 +21,16 @@ export class SetKubelets implements ServingPods, ProbingKubelets {
     this.#members = members;
   }
 
+  isRunning(node: number): boolean {
+    const member = this.#members.ofNode(node);
+    return member?.cluster.kubelets.isRunning(node - member.model.offsets.node) === true;
+  }
+
+  reachesApi(node: number): boolean {
+    const member = this.#members.ofNode(node);
+    return member?.cluster.kubelets.reachesApi(node - member.model.offsets.node) === true;
+  }
+
   isServing(pod: PodRecord): boolean {
     return this.#of(pod).isServing(originalOf(pod));
   }

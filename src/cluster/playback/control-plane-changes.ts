@@ -1,4 +1,5 @@
 /** Records the processes of the control plane, their leaders, and etcd's quorum. */
+import { present } from "../../base/assert.js";
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type {
   EtcdState,
@@ -8,10 +9,10 @@ import type {
   RecordedProcess,
   Recording,
 } from "../../base/playback/recording.js";
+import type { ClusterCore } from "../core.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
 import type { Model } from "../model/model.js";
-import type { NetworkState } from "../network/network.js";
-import { centreAt, externalLocation, locationName, nodeAt } from "../network/rules/locations.js";
+import { centreAt, clusterAt, locationName, nodeAt } from "../network/rules/locations.js";
 import type { LeaderOf } from "../observer.js";
 import { ChangeWriter, type RecordingClock } from "./change-writer.js";
 
@@ -22,13 +23,29 @@ const COMPONENTS = {
   scheduler: "kube-scheduler",
 } as const satisfies Record<ProcessKind, string>;
 
-export class ControlPlaneChanges {
-  readonly kind: Recording["controlPlane"];
+/** The processes of all clusters, and their tables of changes. */
+export class ControlPlaneTables {
   readonly list: readonly RecordedProcess[];
   readonly processes: ChangeWriter<ProcessState>;
   readonly etcd: ChangeWriter<EtcdState>;
+
+  constructor(clock: RecordingClock, model: Model) {
+    this.list = processesOf(model);
+    this.processes = new ChangeWriter<ProcessState>(clock, "running");
+    this.etcd = new ChangeWriter(clock, { leader: -1, voters: 0, connected: 0 });
+  }
+}
+
+/** Follows the control plane of one cluster, whose reports use that cluster's own ids and names. */
+export class ControlPlaneChanges {
+  readonly kind: Recording["controlPlane"];
+  readonly #tables: ControlPlaneTables;
+  readonly #cluster: number;
+  readonly #own: readonly RecordedProcess[];
+  /** The index in the tables of each process in `#own`. */
+  readonly #ids: readonly number[];
   readonly #model: Model;
-  readonly #network: NetworkState;
+  readonly #network: ClusterCore["network"];
   readonly #members: EtcdMembers;
   readonly #activeFailures: () => Iterable<RecordedFailure>;
   /** The processes that have exited, as `COMPONENT/NAME`. */
@@ -37,19 +54,20 @@ export class ControlPlaneChanges {
   readonly #leaders = new Map<LeaderOf, number>();
 
   constructor(
-    clock: RecordingClock,
-    model: Model,
-    parts: { readonly network: NetworkState; readonly etcd: EtcdMembers },
+    tables: ControlPlaneTables,
+    { model, network }: ClusterCore,
+    members: EtcdMembers,
     activeFailures: () => Iterable<RecordedFailure>,
   ) {
+    this.#tables = tables;
+    this.#cluster = model.cluster ?? 0;
     this.#model = model;
-    this.#network = parts.network;
-    this.#members = parts.etcd;
+    this.#network = network;
+    this.#members = members;
     this.#activeFailures = activeFailures;
-    this.list = processesOf(model);
-    this.kind = kindOf(this.list);
-    this.processes = new ChangeWriter<ProcessState>(clock, "running");
-    this.etcd = new ChangeWriter(clock, { leader: -1, voters: 0, connected: 0 });
+    this.#own = processesOf(model);
+    this.#ids = tables.list.flatMap(({ cluster = 0 }, id) => (cluster === this.#cluster ? id : []));
+    this.kind = kindOf(this.#own);
   }
 
   leader(of: LeaderOf, holder: number): void {
@@ -70,12 +88,14 @@ export class ControlPlaneChanges {
   refresh(): void {
     if (this.kind === "ideal") return;
     const etcd = this.#etcdState();
-    this.etcd.set(0, etcd);
-    for (const [id, instance] of this.list.entries())
-      this.processes.set(
+    this.#tables.etcd.set(this.#cluster, { ...etcd, leader: this.#ids[etcd.leader] ?? -1 });
+    for (const [own, instance] of this.#own.entries()) {
+      const id = present(this.#ids[own], "the tables have the processes of every cluster");
+      this.#tables.processes.set(
         id,
-        instance.kind === "etcdMember" ? this.#memberState(id, etcd) : this.#stateOf(instance),
+        instance.kind === "etcdMember" ? this.#memberState(own, etcd) : this.#stateOf(instance, id),
       );
+    }
   }
 
   #etcdState(): EtcdState {
@@ -108,12 +128,13 @@ export class ControlPlaneChanges {
       : "running";
   }
 
-  #stateOf({ kind, name }: RecordedProcess): ProcessState {
+  #stateOf({ kind, name }: RecordedProcess, id: number): ProcessState {
     const component = COMPONENTS[kind];
     if (this.#exited.has(`${component}/${name}`)) return "down";
+    const listed = this.#tables.list[id]?.name;
     for (const failure of this.#activeFailures()) {
       if (!hasTrait(failure.kind, "pausesProcesses")) continue;
-      if (failure.targets.some((target) => target.kind === kind && target.name === name)) return "paused";
+      if (failure.targets.some((target) => target.kind === kind && target.name === listed)) return "paused";
     }
     const leader = component === "kube-apiserver" ? -1 : (this.#leaders.get(component) ?? -1);
     return leader >= 0 && locationName(this.#model, leader) === name ? "leader" : "running";
@@ -135,8 +156,9 @@ function processesOf(model: Model): RecordedProcess[] {
   ): RecordedProcess => ({
     kind,
     name,
-    centre: location === externalLocation(model) ? -1 : centreAt(model, location),
+    centre: model.topology.centres[centreAt(model, location)]?.id ?? -1,
     node: nodeAt(model, location),
+    ...(model.clusters && { cluster: clusterAt(model, location) }),
   });
   return [
     ...etcd.members.map(({ centre, name }) => at("etcdMember", centre, name)),
@@ -146,7 +168,7 @@ function processesOf(model: Model): RecordedProcess[] {
   ];
 }
 
-function kindOf(processes: readonly RecordedProcess[]): Recording["controlPlane"] {
+export function kindOf(processes: readonly RecordedProcess[]): Recording["controlPlane"] {
   if (processes.length === 0) return "ideal";
   if (processes.every(({ centre }) => centre < 0)) return "managed";
   return processes.some(({ kind }) => kind === "etcdMember") ? "own" : "externalEtcd";

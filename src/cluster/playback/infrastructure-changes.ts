@@ -11,6 +11,8 @@ import { ChangeWriter, type RecordingClock, rounded } from "./change-writer.js";
 const HEALTHY_NODE: NodeState = { machine: "up", ready: "True", isCordoned: false, isEvicting: false };
 const ABSENT_NODE: NodeState = { ...HEALTHY_NODE, machine: "down", ready: "absent" };
 
+export type NodeKubelets = Pick<Kubelets, "isRunning" | "reachesApi">;
+
 export class InfrastructureChanges {
   readonly pairs: readonly RecordedLink[];
   readonly centres: ChangeWriter<States["centres"]>;
@@ -18,11 +20,11 @@ export class InfrastructureChanges {
   readonly nodes: ChangeWriter<NodeState>;
   readonly #core: ClusterCore;
   readonly #network: NetworkState;
-  readonly #kubelets: Kubelets;
+  readonly #kubelets: NodeKubelets;
   /** The state of each machine as last recorded. */
   readonly #machines: NodeState["machine"][] = [];
 
-  constructor(clock: RecordingClock, core: ClusterCore, network: NetworkState, kubelets: Kubelets) {
+  constructor(clock: RecordingClock, core: ClusterCore, network: NetworkState, kubelets: NodeKubelets) {
     this.#core = core;
     this.#network = network;
     this.#kubelets = kubelets;

@@ -19,23 +19,30 @@ import { amountOf } from "../../policies/framework/pod-requests.js";
 import type { ClusterCore } from "../core.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
 import { nameOf } from "../failures/failure-targets.js";
-import type { Kubelets } from "../kubelets/kubelet.js";
 import type { Load } from "../load/load.js";
 import type { Model } from "../model/model.js";
 import type { NetworkState } from "../network/network.js";
-import type { LeaderOf } from "../observer.js";
+import type { ClusterRecorder } from "../results/recorder.js";
 import type { PodRecord, Writable } from "../store/records.js";
+import type { ServingPods } from "../traffic/endpoints.js";
 import type { Traffic } from "../traffic/traffic.js";
 import { ChangeWriter, DistinctValues, RecordingClock } from "./change-writer.js";
-import { ControlPlaneChanges } from "./control-plane-changes.js";
-import { InfrastructureChanges } from "./infrastructure-changes.js";
+import { ControlPlaneChanges, ControlPlaneTables, kindOf } from "./control-plane-changes.js";
+import { InfrastructureChanges, type NodeKubelets } from "./infrastructure-changes.js";
 import { PodChanges } from "./pod-changes.js";
 import { TrafficChanges } from "./traffic-changes.js";
 
+/** What each cluster has for itself. */
+export interface ClusterParts {
+  readonly core: ClusterCore;
+  readonly etcd: EtcdMembers;
+  readonly recorder: Pick<ClusterRecorder, "forwardControlPlaneTo">;
+}
+
+/** The parts of one cluster, or the views of all clusters together. */
 export interface RecordedParts {
   readonly network: NetworkState;
-  readonly etcd: EtcdMembers;
-  readonly kubelets: Kubelets;
+  readonly kubelets: NodeKubelets & ServingPods;
   readonly traffic: Traffic;
   readonly load: Load | undefined;
 }
@@ -44,7 +51,8 @@ export class PlaybackRecorder {
   readonly #model: Model;
   readonly #clock: RecordingClock;
   readonly #infrastructure: InfrastructureChanges;
-  readonly #controlPlane: ControlPlaneChanges;
+  readonly #processes: ControlPlaneTables;
+  readonly #controlPlanes: readonly ControlPlaneChanges[];
   readonly #pods: PodChanges;
   readonly #traffic: TrafficChanges;
   readonly #applications: readonly RecordedApplication[];
@@ -54,14 +62,20 @@ export class PlaybackRecorder {
   readonly #activeFailures = new Map<string, Writable<RecordedFailure>>();
   readonly #log: LogEntry[] = [];
 
-  constructor(core: ClusterCore, parts: RecordedParts) {
+  constructor(core: ClusterCore, parts: RecordedParts, clusters: readonly ClusterParts[]) {
     const { model, sim, store } = core;
     const clock = new RecordingClock(() => sim.now, model.warmUpUs);
     this.#model = model;
     this.#clock = clock;
     this.#infrastructure = new InfrastructureChanges(clock, core, parts.network, parts.kubelets);
-    this.#controlPlane = new ControlPlaneChanges(clock, model, parts, () => this.#activeFailures.values());
-    this.#pods = new PodChanges(clock, store, parts.kubelets);
+    this.#processes = new ControlPlaneTables(clock, model);
+    this.#controlPlanes = clusters.map(({ core: own, etcd, recorder }) =>
+      recorder.forwardControlPlaneTo(
+        new ControlPlaneChanges(this.#processes, own, etcd, () => this.#activeFailures.values()),
+      ),
+    );
+    const stores = clusters.map((cluster) => cluster.core.store);
+    this.#pods = new PodChanges(clock, store, stores, parts.kubelets);
     this.#traffic = new TrafficChanges(clock, core, parts.traffic, parts.load);
     this.#applications = (model.applications ?? [])
       .filter(({ serves }) => serves !== "quorum")
@@ -79,7 +93,7 @@ export class PlaybackRecorder {
   networkChanged(): void {
     if (this.#clock.truncatedSeconds !== null) return;
     this.#infrastructure.refresh();
-    this.#controlPlane.refresh();
+    for (const controlPlane of this.#controlPlanes) controlPlane.refresh();
   }
 
   // Reports that the run's recorder passes on (see `Observer`)
@@ -92,18 +106,6 @@ export class PlaybackRecorder {
     this.#pods.unschedulable(pod, filterMessage, reasons);
   }
 
-  leader(of: LeaderOf, holder: number): void {
-    this.#controlPlane.leader(of, holder);
-  }
-
-  voters(): void {
-    this.#controlPlane.refresh();
-  }
-
-  process(name: string, action: "exit" | "start"): void {
-    this.#controlPlane.process(name, action);
-  }
-
   primary(application: string, pod: PodRecord | undefined): void {
     const index = this.#applications.findIndex(({ name }) => name === application);
     if (index >= 0) this.#primaries.set(index, pod?.id ?? -1);
@@ -112,7 +114,7 @@ export class PlaybackRecorder {
   note(kind: LogEntry["kind"], name: string, text: string): void {
     if (this.#clock.admit()) this.#log.push({ seconds: this.#clock.seconds, kind, name, text });
     // A manual action can change the members of etcd.
-    if (kind === "action") this.#controlPlane.refresh();
+    if (kind === "action") for (const controlPlane of this.#controlPlanes) controlPlane.refresh();
   }
 
   failure(
@@ -135,7 +137,7 @@ export class PlaybackRecorder {
   }
 
   recording(): Recording {
-    const { terms, topology, network, warmUpUs, horizonUs } = this.#model;
+    const { terms, clusters, topology, network, warmUpUs, horizonUs } = this.#model;
     const offered = new Set(topology.nodes.flatMap(({ allocatable }) => Object.keys(allocatable)));
     const resources = [...offered].filter((name) => name !== "pods").sort();
     const amounts = new DistinctValues<readonly number[]>();
@@ -144,11 +146,18 @@ export class PlaybackRecorder {
       startSeconds: warmUpUs / SECOND,
       endSeconds: horizonUs / SECOND,
       truncatedSeconds: this.#clock.truncatedSeconds,
-      controlPlane: this.#controlPlane.kind,
+      controlPlane: kindOf(this.#processes.list),
+      ...(clusters && {
+        clusters: this.#controlPlanes.map(({ kind }, id) => ({
+          name: clusters[id]?.name ?? "",
+          controlPlane: kind,
+        })),
+      }),
       sites: topology.sites.map(({ name }) => name),
-      centres: topology.centres.map(({ id, name, site }) => ({
+      centres: topology.centres.map(({ id, name, site, cluster = 0 }) => ({
         name,
         site,
+        ...(clusters && { cluster }),
         isStandby: network.standby?.includes(id) === true,
       })),
       racks: topology.racks.map(({ name }) => name),
@@ -167,7 +176,7 @@ export class PlaybackRecorder {
       workloads: this.#pods.workloads.values,
       services: this.#traffic.list,
       applications: this.#applications,
-      processes: this.#controlPlane.list,
+      processes: this.#processes.list,
       failures: this.#failures,
       log: this.#log,
       changes: this.#changes(),
@@ -183,8 +192,8 @@ export class PlaybackRecorder {
       workloads: this.#pods.replicas.table(),
       services: this.#traffic.successRates.table(),
       applications: this.#primaries.table(),
-      processes: this.#controlPlane.processes.table(),
-      etcd: this.#controlPlane.etcd.table(),
+      processes: this.#processes.processes.table(),
+      etcd: this.#processes.etcd.table(),
       traffic: this.#traffic.totals.table(),
     };
   }
@@ -198,7 +207,11 @@ function recordedTarget(model: Model, target: FailureTarget): RecordedTarget {
   }
   if (target.kind === "podsOf" || target.kind === "nodeOf") {
     const pod = /^pod\/(.*)$/.exec(target.workload)?.[1];
-    return pod === undefined ? { kind: "workload", name: target.workload } : { kind: "pod", name: pod };
+    const cluster = model.clusters?.[target.cluster ?? -1]?.name;
+    return {
+      ...(pod === undefined ? { kind: "workload", name: target.workload } : { kind: "pod", name: pod }),
+      ...(cluster !== undefined && { cluster }),
+    };
   }
   const { name } = nameOf(model, target);
   return { kind: target.kind === "entryPoint" ? "users" : target.kind, name };

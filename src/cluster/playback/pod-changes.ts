@@ -1,6 +1,12 @@
 /** Records the pods and their workloads. */
 import { type PendingReasons, pendingReasonSet } from "../../base/metrics/pending-reasons.js";
-import { POD_PHASES, type PodPhase, type PodState, type Recording } from "../../base/playback/recording.js";
+import {
+  POD_PHASES,
+  type PodPhase,
+  type PodState,
+  type Recording,
+  replicasSubject,
+} from "../../base/playback/recording.js";
 import { isTerminal, type PodSpec } from "../../kube/api/pods.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import { scalableWorkloads } from "../requests/workload-replicas.js";
@@ -10,12 +16,18 @@ import type { ApiChange } from "../store/writes.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import { ChangeWriter, DistinctValues, type RecordingClock } from "./change-writer.js";
 
+interface Scalable {
+  readonly workload: string;
+  readonly replicas: number;
+}
+
 export class PodChanges {
   readonly pods: ChangeWriter<PodState>;
   readonly replicas: ChangeWriter<number | null>;
   readonly workloads = new DistinctValues<string>();
   readonly #clock: RecordingClock;
   readonly #store: ClusterStore;
+  readonly #clusterStores: readonly ClusterStore[];
   readonly #kubelets: ServingPods;
   readonly #phaseCodes: Readonly<Record<PodPhase, number>>;
   readonly #codesByMessage = new Map<string, number>();
@@ -24,7 +36,14 @@ export class PodChanges {
   /** The number of pods that had been created when the recording ended. */
   #podCount = 0;
 
-  constructor(clock: RecordingClock, store: ClusterStore, kubelets: ServingPods) {
+  /** `store` has the pods of all clusters. With one cluster, it is also the only one of `clusterStores`. */
+  constructor(
+    clock: RecordingClock,
+    store: ClusterStore,
+    clusterStores: readonly ClusterStore[],
+    kubelets: ServingPods,
+  ) {
+    this.#clusterStores = clusterStores;
     this.#clock = clock;
     this.#store = store;
     this.#kubelets = kubelets;
@@ -32,13 +51,21 @@ export class PodChanges {
     this.replicas = new ChangeWriter<number | null>(clock, null);
     const codes = POD_PHASES.map((phase) => [phase, this.pods.codeOf({ phase })]);
     this.#phaseCodes = Object.fromEntries(codes) as Record<PodPhase, number>;
-    store.listen((change) => this.#onChange(change));
+    store.listen((change) => {
+      if ("pod" in change) this.#record(change.pod);
+    });
+    for (const [cluster, own] of clusterStores.entries())
+      own.listen((change) => {
+        const workload = scalableOf(own, change);
+        if (workload !== undefined) this.#recordReplicas(workload, cluster);
+      });
     kubelets.onServing((pod) => this.#record(pod));
   }
 
   start(): void {
     for (const pod of this.#store.livePods) this.#record(pod);
-    for (const workload of scalableWorkloads(this.#store)) this.#recordReplicas(workload);
+    for (const [cluster, own] of this.#clusterStores.entries())
+      for (const workload of scalableWorkloads(own)) this.#recordReplicas(workload, cluster);
   }
 
   unschedulable(pod: PodRecord, filterMessage: string, { filters }: PendingReasons): void {
@@ -71,22 +98,13 @@ export class PodChanges {
       workload: pods.map(({ workload }) => this.workloads.indexOf(workload)),
       node: pods.map(({ node }) => node),
       requests: pods.map(requestsOf),
+      ...(this.#clusterStores.length > 1 && { cluster: pods.map(({ cluster = 0 }) => cluster) }),
     };
   }
 
-  #onChange(change: ApiChange): void {
-    if ("pod" in change) this.#record(change.pod);
-    else if (change.type === "replicaSet") {
-      const replicaSet = this.#store.replicaSet(change.replicaSet);
-      if (replicaSet.deployment < 0) this.#recordReplicas(replicaSet);
-    } else if (change.type === "workload") {
-      if (change.kind === "Deployment") this.#recordReplicas(this.#store.deployment(change.id));
-      if (change.kind === "StatefulSet") this.#recordReplicas(this.#store.statefulSet(change.id));
-    }
-  }
-
-  #recordReplicas({ workload, replicas }: { readonly workload: string; readonly replicas: number }): void {
-    this.replicas.set(this.workloads.indexOf(workload), replicas);
+  #recordReplicas({ workload, replicas }: Scalable, cluster: number): void {
+    const subject = replicasSubject(this.workloads.indexOf(workload), cluster, this.#clusterStores.length);
+    this.replicas.set(subject, replicas);
   }
 
   #record(pod: PodRecord): void {
@@ -104,4 +122,15 @@ export class PodChanges {
     if (pod.ready) return this.#kubelets.isServing(pod) ? "ready" : "unresponsive";
     return pod.readyUs < 0 ? "starting" : "notReady";
   }
+}
+
+/** Returns the workload that has changed, if it has `spec.replicas`. */
+function scalableOf(store: ClusterStore, change: ApiChange): Scalable | undefined {
+  if (change.type === "replicaSet") {
+    const replicaSet = store.replicaSet(change.replicaSet);
+    return replicaSet.deployment < 0 ? replicaSet : undefined;
+  }
+  if (change.type !== "workload") return undefined;
+  if (change.kind === "Deployment") return store.deployment(change.id);
+  return change.kind === "StatefulSet" ? store.statefulSet(change.id) : undefined;
 }

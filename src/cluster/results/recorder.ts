@@ -19,6 +19,7 @@ import type { PathChange } from "../entry-points/path-change.js";
 import type { Model } from "../model/model.js";
 import { clusterAt } from "../network/rules/locations.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.js";
+import type { ControlPlaneChanges } from "../playback/control-plane-changes.js";
 import type { PlaybackRecorder } from "../playback/playback-recorder.js";
 import type { Losses } from "../requests/pod-losses.js";
 import type { SuccessHistory } from "../requests/success-history.js";
@@ -79,6 +80,7 @@ export class ClusterRecorder implements Observer {
    */
   #removedByRestore: Map<string, PodRecord[]> | undefined;
   #playback: PlaybackRecorder | undefined;
+  #controlPlanePlayback: ControlPlaneChanges | undefined;
   #set: SharedObserver | undefined;
 
   constructor(
@@ -118,6 +120,12 @@ export class ClusterRecorder implements Observer {
   forwardTo(playback: PlaybackRecorder): PlaybackRecorder {
     this.#playback = playback;
     return playback;
+  }
+
+  /** The reports about the control plane go their own way, because each of several clusters has its own. */
+  forwardControlPlaneTo(changes: ControlPlaneChanges): ControlPlaneChanges {
+    this.#controlPlanePlayback = changes;
+    return changes;
   }
 
   /** In one of several clusters: passes on what the results of all clusters need. */
@@ -491,14 +499,14 @@ export class ClusterRecorder implements Observer {
       this.#count("leaderChanges");
     }
     this.#log.leader(of, holder, term, now);
-    this.#playback?.leader(of, holder);
+    this.#controlPlanePlayback?.leader(of, holder);
     this.#set?.leader(of, holder, term);
   }
 
   voters(members: readonly number[]): void {
     this.#conditions.voters(members);
     this.#log.voters(members, this.#now());
-    this.#playback?.voters();
+    this.#controlPlanePlayback?.refresh();
   }
 
   restoring(isUnderWay: boolean): void {
@@ -510,7 +518,7 @@ export class ClusterRecorder implements Observer {
     const now = this.#now();
     if (action === "exit") this.#conditions.processEnded(name, now);
     this.#log.process(name, action, now);
-    this.#playback?.process(name, action);
+    this.#controlPlanePlayback?.process(name, action);
   }
 
   failure(

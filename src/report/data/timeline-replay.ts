@@ -1,8 +1,7 @@
 /** Adds what only a replay knows to the timeline of a run: the state of etcd, and the events. */
-import { lanesOf } from "../playback/lanes.js";
+import { etcdLanes } from "../playback/lanes.js";
 import { failureEvents, type PlaybackEvent, playbackEvents } from "../playback/moments.js";
 import type { Playback } from "../playback/playback.js";
-import { ETCD } from "../playback/selection.js";
 import { ETCD_LANE } from "./timeline-run.js";
 import type { Mark, RunTimeline } from "./timeline-types.js";
 
@@ -11,7 +10,7 @@ const GROUP_SECONDS = 1;
 const TEXTS_MAX = 3;
 
 export function withReplay({ focus, ownExtent, lanes }: RunTimeline, playback: Playback): RunTimeline {
-  const etcd = lanesOf(playback, ETCD);
+  const etcd = etcdLanes(playback);
   const others = etcd.length === 0 ? lanes : lanes.filter(({ label }) => label !== ETCD_LANE);
   return { focus, ownExtent, lanes: [...etcd, ...others], marks: marksOf(playback) };
 }

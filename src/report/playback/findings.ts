@@ -1,7 +1,8 @@
 /** The parts of an inspection, and the pieces that several kinds of selection share. */
 
 import { groupedBy } from "../../base/units/lists.js";
-import { nameText, subjectText } from "../../base/words.js";
+import { subjectText } from "../../base/words.js";
+import { clusterOfPod, podSelection, podText, selectionIn } from "./clusters.js";
 import type { MapItem } from "./map-data.js";
 import type { PlaybackCause } from "./playback.js";
 import type { Selection } from "./selection.js";
@@ -47,11 +48,15 @@ export function podList(state: ClusterState, title: string, pods: readonly numbe
   const sorted = Object.keys(POD_STATUS).flatMap((phase) => byPhase.get(phase) ?? []);
   const primaries = state.playback.applications.map((_, id) => state.applications.of(id));
   const itemOf = (pod: number): Item => {
-    const name = state.playback.pods.name[pod] ?? "";
     const { text, health } = POD_STATUS[podPhase(state, pod)];
     const short = podPhase(state, pod) === "unresponsive" ? "not responding" : text;
     const detail = primaries.includes(pod) ? `primary, ${short}` : short;
-    return { selection: { kind: "pod", name }, text: nameText(`pod/${name}`), detail, health };
+    return {
+      selection: podSelection(state.playback, pod),
+      text: podText(state.playback, pod),
+      detail,
+      health,
+    };
   };
   return { title, count: pods.length, items: (limit) => sorted.slice(0, limit).map(itemOf) };
 }
@@ -65,8 +70,9 @@ export function workloadList(state: ClusterState, title: string, pods: readonly 
   const itemOf = ([workload, own]: (typeof groups)[number]): Item => {
     const name = workloads[workload] ?? "";
     const health = worstHealth(own.map((pod) => POD_STATUS[podPhase(state, pod)].health));
+    const [cluster, other] = new Set(own.map((pod) => clusterOfPod(state.playback, pod)));
     return {
-      selection: { kind: "workload", name },
+      selection: selectionIn({ kind: "workload", name }, other === undefined ? cluster : undefined),
       text: subjectText(name),
       detail: String(own.length),
       health,
@@ -88,11 +94,14 @@ export function causeSentences(state: ClusterState, matches: (cause: PlaybackCau
   return [...new Set(causesNow(state, matches).map(({ sentence }) => sentence))].slice(0, SENTENCES_SHOWN);
 }
 
-/** Returns the sentences of the abnormal conditions that hold now and whose subject matches. */
+/** Returns the sentences of the abnormal conditions that hold now and whose subject matches, in one cluster or in all. */
 export function conditionSentencesOf(
   { playback, seconds }: ClusterState,
   matches: (of: string) => boolean,
+  cluster?: string,
 ): string[] {
-  const holding = playback.conditions.filter((one) => isDuring(one, seconds) && matches(one.of));
+  const holding = playback.conditions
+    .filter((one) => isDuring(one, seconds) && matches(one.of))
+    .filter((one) => cluster === undefined || (one.cluster ?? cluster) === cluster);
   return [...new Set(holding.map(({ sentence }) => sentence))].slice(0, SENTENCES_SHOWN);
 }

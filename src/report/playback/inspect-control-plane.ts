@@ -1,8 +1,9 @@
 /** The inspection of etcd and of the control plane's processes. */
 import type { RecordedProcess } from "../../base/playback/recording.js";
+import { clusterName, controlPlaneOf, etcdSelection } from "./clusters.js";
 import { conditionSentencesOf, type Findings, type Item, itemList } from "./findings.js";
 import { quorumAlarm } from "./map-data.js";
-import { ETCD, PROCESS_NAMES, selectionText } from "./selection.js";
+import { PROCESS_NAMES, selectionText } from "./selection.js";
 import type { ClusterState } from "./state.js";
 import { etcdStatus, hasQuorum, processStatus, quorumSize } from "./status.js";
 
@@ -13,27 +14,28 @@ const NOT_SIMULATED = {
   ideal: "This scenario studies placement alone: writes take effect at once, and nothing fails.",
 } as const;
 
-export function inspectControlPlane(state: ClusterState): Findings {
+export function inspectControlPlane(state: ClusterState, cluster: number): Findings {
   const { playback } = state;
   const lists = [
     itemList(
       "Members",
-      processItems(state, ({ kind }) => kind === "etcdMember"),
+      processItems(state, (one) => one.kind === "etcdMember" && (one.cluster ?? 0) === cluster),
     ),
     itemList(
       "Components",
-      processItems(state, ({ kind }) => kind !== "etcdMember"),
+      processItems(state, (one) => one.kind !== "etcdMember" && (one.cluster ?? 0) === cluster),
     ),
   ];
-  if (playback.controlPlane !== "own") return { explanation: [NOT_SIMULATED[playback.controlPlane]], lists };
-  const etcd = state.etcd.of(0);
-  const alarm = quorumAlarm(state);
+  const kind = controlPlaneOf(playback, cluster);
+  if (kind !== "own") return { explanation: [NOT_SIMULATED[kind]], lists };
+  const etcd = state.etcd.of(cluster);
+  const alarm = quorumAlarm(state, cluster);
   const spare = etcd.connected - quorumSize(etcd);
   return {
     status: etcdStatus(playback, etcd),
     explanation: [
       ...(alarm === undefined ? [] : [`etcd has ${alarm}`]),
-      ...conditionSentencesOf(state, (of) => of === "etcd"),
+      ...conditionSentencesOf(state, (of) => of === "etcd", clusterName(playback, cluster)),
     ],
     facts: [
       { label: "Quorum", value: `${quorumSize(etcd)} of ${etcd.voters} voting members` },
@@ -47,20 +49,31 @@ export function inspectControlPlane(state: ClusterState): Findings {
 
 export function inspectProcess(state: ClusterState, id: number): Findings {
   const { playback } = state;
-  const { kind, name, centre } = playback.processes[id] as RecordedProcess;
+  const { kind, name, centre, cluster = 0 } = playback.processes[id] as RecordedProcess;
   const component = kind === "etcdMember" ? "etcd" : PROCESS_NAMES[kind];
-  const etcd = playback.controlPlane === "own" ? etcdStatus(playback, state.etcd.of(0)) : undefined;
+  const etcd =
+    controlPlaneOf(playback, cluster) === "own" ? etcdStatus(playback, state.etcd.of(cluster)) : undefined;
   return {
     status: processStatus(kind, state.processes.of(id)),
     explanation: [
       ...(centre < 0 ? [NOT_SIMULATED.managed] : []),
-      ...conditionSentencesOf(state, (of) => of === component || of === `${component}/${name}`),
+      ...conditionSentencesOf(
+        state,
+        (of) => of === component || of === `${component}/${name}`,
+        clusterName(playback, cluster),
+      ),
     ],
-    facts: etcd === undefined ? [] : [{ label: "etcd", value: etcd.text, selection: ETCD }],
+    facts:
+      etcd === undefined
+        ? []
+        : [{ label: "etcd", value: etcd.text, selection: etcdSelection(playback, cluster) }],
     lists: [
       itemList(
         kind === "etcdMember" ? "Other members" : "Other instances",
-        processItems(state, (other) => other.kind === kind && other.name !== name),
+        processItems(
+          state,
+          (other) => other.kind === kind && other.name !== name && (other.cluster ?? 0) === cluster,
+        ),
       ),
     ],
   };

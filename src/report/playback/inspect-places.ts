@@ -1,6 +1,5 @@
 /** The inspection of sites, centres, racks, nodes and links. */
 import { percentText } from "../../base/metrics/metric-text.js";
-import type { NodeState } from "../../base/playback/recording.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised } from "../../base/words.js";
@@ -25,14 +24,14 @@ export function inspectPlace(state: ClusterState, place: Selection, index: numbe
   const { playback, placement } = state;
   const nodes = nodesIn(playback, place).filter((node) => state.nodes.of(node).ready !== "absent");
   const isCentre = place.kind === "centre";
-  const traffic = isCentre ? trafficOf(state, index) : undefined;
+  const traffic = isCentre ? trafficOf(state, [index]) : undefined;
   const looks = [...countLooks(state, nodes)].map(([look, count]) => `${count} ${NODE_LOOKS[look].text}`);
   const isStandby = isCentre && playback.centres[index]?.isStandby === true;
   return {
     status: placeStatus(state, place, nodes),
     explanation: isStandby
       ? [
-          "A separate standby cluster runs here. It serves every request that enters it; its nodes are not simulated.",
+          "A separate standby cluster runs here. Its nodes are not simulated, so its capacity and cost are unknown.",
         ]
       : [],
     facts: [
@@ -59,7 +58,7 @@ export function inspectPlace(state: ClusterState, place: Selection, index: numbe
   };
 }
 
-function placeStatus(state: ClusterState, place: Selection, nodes: readonly number[]): Status {
+export function placeStatus(state: ClusterState, place: Selection, nodes: readonly number[]): Status {
   const failure = placeFailure(state, place);
   if (failure !== undefined)
     return { health: failure.health, text: `${failure.text} for ${elapsedText(state, failure.from)}` };
@@ -74,7 +73,7 @@ function centreItems(state: ClusterState, site: number): Item[] {
     .map(({ name }) => centreItem(state, name));
 }
 
-function centreItem(state: ClusterState, name: string): Item {
+export function centreItem(state: ClusterState, name: string): Item {
   const selection = { kind: "centre", name } as const;
   const { text, health } = placeStatus(state, selection, nodesIn(state.playback, selection));
   return { selection, text: name, detail: text, health };
@@ -91,7 +90,7 @@ function nodeList(state: ClusterState, nodes: readonly number[]): ItemList {
   return { title: "Nodes", count: nodes.length, items: (limit) => sorted.slice(0, limit).map(itemOf) };
 }
 
-function fillFacts({ playback, placement }: ClusterState, nodes: readonly number[]): Fact[] {
+export function fillFacts({ playback, placement }: ClusterState, nodes: readonly number[]): Fact[] {
   return shownResources(playback).flatMap(({ index, label }) => {
     const fill = placement.fill(nodes, index);
     if (fill === undefined) return [];
@@ -109,7 +108,7 @@ export function inspectNode(state: ClusterState, node: number): Findings {
   return {
     status: nodeStatus(now),
     explanation: [
-      ...nodeExplanation(state, now),
+      ...nodeExplanation(state, node),
       ...conditionSentencesOf(state, (of) => of === `node/${name}`),
     ],
     facts: now.ready === "absent" ? [] : fillFacts(state, [node]),
@@ -124,11 +123,13 @@ export function inspectNode(state: ClusterState, node: number): Findings {
 }
 
 /** Says what Kubernetes does next with a node in this state, and which setting decides when. */
-export function nodeExplanation(state: ClusterState, node: NodeState): string[] {
+export function nodeExplanation(state: ClusterState, id: number): string[] {
+  const { centres, nodes } = state.playback;
+  const node = state.nodes.of(id);
   const look = nodeLook(node);
   if (look === "stale" || (look === "ready" && node.machine === "noApi")) {
     const next =
-      quorumAlarm(state) === undefined
+      quorumAlarm(state, centres[nodes.centre[id] ?? -1]?.cluster ?? 0) === undefined
         ? "The node is marked NotReady once its heartbeats have been missing for node-monitor-grace-period."
         : "The node cannot be marked NotReady while etcd has no quorum.";
     return [`Kubernetes has not noticed yet, so the node's pods remain endpoints. ${next}`];

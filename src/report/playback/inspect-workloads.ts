@@ -1,7 +1,17 @@
 /** The inspection of pods, workloads, Services and groups of Pending pods. */
 
 import { percentText } from "../../base/metrics/metric-text.js";
-import { countText, nameText, subjectText } from "../../base/words.js";
+import { countText, nameText } from "../../base/words.js";
+import {
+  clusterIds,
+  clusterName,
+  clustersIn,
+  isPodIn,
+  podSelection,
+  podText,
+  selectionIn,
+  subjectIn,
+} from "./clusters.js";
 import {
   causeSentences,
   causesNow,
@@ -15,19 +25,20 @@ import {
 } from "./findings.js";
 import { nodeExplanation } from "./inspect-places.js";
 import { replicasStatus } from "./lanes.js";
-import { elapsedText, shortReason } from "./map-data.js";
+import { elapsedText, runningClusters, shortReason } from "./map-data.js";
 import type { PlaybackCause } from "./playback.js";
 import { quantityText, shownResources } from "./resources.js";
-import { currentPod } from "./selection.js";
+import { currentPod, type Selection, selectionText } from "./selection.js";
 import { type ClusterState, NOT_TRIED, type PendingGroup, podPhase } from "./state.js";
 import { failingHealth, nodeLook, POD_STATUS, type Status } from "./status.js";
 
-export function inspectPod(state: ClusterState, name: string): Findings {
+export function inspectPod(state: ClusterState, selection: Selection): Findings {
   const { playback } = state;
-  const pod = currentPod(state, name);
+  const pod = currentPod(state, selection);
   const phase = podPhase(state, pod);
   const since = state.pods.since(pod);
   const workload = playback.workloads[playback.pods.workload[pod] ?? -1] ?? "";
+  const owner = selectionIn({ kind: "workload", name: workload }, selection.cluster);
   const requests = playback.amounts[playback.pods.requests[pod] ?? -1] ?? [];
   const isPrimary = playback.applications.some((_, id) => state.applications.of(id) === pod);
   const status = POD_STATUS[phase];
@@ -36,10 +47,12 @@ export function inspectPod(state: ClusterState, name: string): Findings {
     status: { ...status, text: phase === "gone" ? gone : `${isPrimary ? "primary, " : ""}${status.text}` },
     explanation: [
       ...podExplanation(state, pod),
-      ...(phase === "ready" || phase === "gone" ? [] : conditionSentencesOf(state, (of) => of === workload)),
+      ...(phase === "ready" || phase === "gone"
+        ? []
+        : conditionSentencesOf(state, (of) => of === workload, selection.cluster)),
     ],
     facts: [
-      { label: "Workload", value: subjectText(workload), selection: { kind: "workload", name: workload } },
+      { label: "Workload", value: selectionText(playback, owner), selection: owner },
       ...shownResources(playback)
         .filter(({ index }) => (requests[index] ?? 0) > 0)
         .map(({ index, label }) => ({ label, value: quantityText(playback, index, requests[index] ?? 0) })),
@@ -51,8 +64,8 @@ function podExplanation(state: ClusterState, pod: number): string[] {
   const { phase, reason = NOT_TRIED } = state.pods.of(pod);
   if (phase === "gone") return [];
   if (phase === "pending") return [reasonSentence(reason)];
-  const node = state.nodes.of(state.playback.pods.node[pod] ?? -1);
-  const look = nodeLook(node);
+  const node = state.playback.pods.node[pod] ?? -1;
+  const look = nodeLook(state.nodes.of(node));
   if (look === "ready" || look === "cordoned") return [];
   if (phase !== "terminating") return nodeExplanation(state, node);
   return look === "notReady"
@@ -66,20 +79,21 @@ function reasonSentence(reason: string): string {
     : `The scheduler found no node: ${reason}.`;
 }
 
-export function inspectWorkload(state: ClusterState, workload: number): Findings {
+export function inspectWorkload(state: ClusterState, selection: Selection, workload: number): Findings {
   const { playback } = state;
-  const name = playback.workloads[workload] ?? "";
-  const pods = podsOf(state, workload);
+  const { name, cluster } = selection;
+  const clusters = clustersIn(playback, selection);
+  const pods = podsOf(state, workload).filter((pod) => isPodIn(playback, pod, selection));
   const services = playback.services.flatMap(({ workloads }, id) => (workloads.includes(name) ? [id] : []));
   const isOwn = ({ object }: PlaybackCause): boolean => object === name;
   const reasons = state.pending.filter((group) =>
-    group.pods.some((pod) => playback.pods.workload[pod] === workload),
+    group.pods.some((pod) => playback.pods.workload[pod] === workload && isPodIn(playback, pod, selection)),
   );
   return {
-    status: workloadStatus(state, workload),
+    status: workloadStatus(state, workload, clusters),
     explanation: [
       ...causeSentences(state, isOwn),
-      ...conditionSentencesOf(state, (of) => of === name),
+      ...conditionSentencesOf(state, (of) => of === name, cluster),
       ...reasons.slice(0, 2).map(({ reason }) => reasonSentence(reason)),
     ],
     remedy: causesNow(state, isOwn)[0]?.remedy,
@@ -89,6 +103,7 @@ export function inspectWorkload(state: ClusterState, workload: number): Findings
         "Success rate",
         services.map((id) => serviceItem(state, id)),
       ),
+      itemList("By cluster", clusters.length > 1 ? itemsByCluster(state, workload) : []),
       podList(state, "Pods", pods),
     ],
   };
@@ -102,50 +117,82 @@ function podsOf({ playback, pods }: ClusterState, workload: number): number[] {
   return found;
 }
 
-function workloadStatus(state: ClusterState, workload: number): Status {
-  const { ready, wanted } = replicasOf(state, workload);
+function workloadStatus(state: ClusterState, workload: number, clusters: readonly number[]): Status {
+  const { ready, wanted } = replicasOf(state, workload, clusters);
   const status = replicasStatus(ready, wanted);
   return wanted === 0 ? status : { ...status, text: `${ready} of ${wanted} Ready and responding` };
 }
 
-function workloadItem(state: ClusterState, workload: number): Item {
-  const name = state.playback.workloads[workload] ?? "";
-  const { ready, wanted } = replicasOf(state, workload);
+function workloadItem(state: ClusterState, workload: number, cluster: number): Item {
+  const { playback } = state;
+  const { ready, wanted } = replicasOf(state, workload, [cluster]);
   const { health } = replicasStatus(ready, wanted);
-  return {
-    selection: { kind: "workload", name },
-    text: subjectText(name),
-    detail: `${ready} of ${wanted}`,
-    health,
-  };
+  const name = playback.workloads[workload] ?? "";
+  const selection = selectionIn({ kind: "workload", name }, clusterName(playback, cluster));
+  return { selection, text: selectionText(playback, selection), detail: `${ready} of ${wanted}`, health };
+}
+
+/** Leaves out those of several clusters that do not have the workload. */
+function itemsByCluster(state: ClusterState, workload: number): Item[] {
+  const { playback } = state;
+  const hasIt = (cluster: number): boolean =>
+    playback.clusters === undefined ||
+    isScalable(state, workload, cluster) ||
+    replicasOf(state, workload, [cluster]).wanted > 0;
+  return clusterIds(playback)
+    .filter(hasIt)
+    .map((cluster) => workloadItem(state, workload, cluster));
 }
 
 /** Lists the workloads that have fewer serving pods than `spec.replicas`, the worst first. */
 export function shortWorkloads(state: ClusterState): Item[] {
-  const fractionOf = (workload: number): number => {
-    const { ready, wanted } = replicasOf(state, workload);
-    return wanted === 0 ? 1 : ready / wanted;
-  };
-  return [...state.playback.workloads.keys()]
-    .filter((workload) => state.workloads.of(workload) !== null && fractionOf(workload) < 1)
-    .sort((a, b) => fractionOf(a) - fractionOf(b))
-    .map((workload) => workloadItem(state, workload));
+  return scalableItems(state, runningClusters(state), (fraction) => fraction < 1);
+}
+
+/** Lists the workloads that have `spec.replicas`, in ascending order of the fraction that serves. */
+export function scalableItems(
+  state: ClusterState,
+  clusters: readonly number[],
+  isListed: (fraction: number) => boolean = () => true,
+): Item[] {
+  return clusters
+    .flatMap((cluster) =>
+      [...state.playback.workloads.keys()].flatMap((workload) => {
+        const { ready, wanted } = replicasOf(state, workload, [cluster]);
+        const fraction = wanted === 0 ? 1 : ready / wanted;
+        return isScalable(state, workload, cluster) && isListed(fraction)
+          ? { workload, cluster, fraction }
+          : [];
+      }),
+    )
+    .sort((a, b) => a.fraction - b.fraction)
+    .map(({ workload, cluster }) => workloadItem(state, workload, cluster));
+}
+
+function isScalable({ playback, workloads }: ClusterState, workload: number, cluster: number): boolean {
+  return workloads.of(subjectIn(playback, workload, cluster)) !== null;
 }
 
 function replicasOf(
-  state: ClusterState,
+  { playback, workloads, placement }: ClusterState,
   workload: number,
+  clusters: readonly number[],
 ): { readonly ready: number; readonly wanted: number } {
-  const { serving, active } = state.placement;
-  return { ready: serving[workload] ?? 0, wanted: state.workloads.of(workload) ?? active[workload] ?? 0 };
+  let [ready, wanted] = [0, 0];
+  for (const cluster of clusters) {
+    const subject = subjectIn(playback, workload, cluster);
+    ready += placement.serving[subject] ?? 0;
+    wanted += workloads.of(subject) ?? placement.active[subject] ?? 0;
+  }
+  return { ready, wanted };
 }
 
 function primaryFacts({ playback, applications }: ClusterState, workload: string): Fact[] {
   const id = playback.applications.findIndex(({ workloads }) => workloads.includes(workload));
   if (id < 0) return [];
-  const name = playback.pods.name[applications.of(id)];
-  if (name === undefined) return [{ label: "Primary", value: "none" }];
-  return [{ label: "Primary", value: nameText(`pod/${name}`), selection: { kind: "pod", name } }];
+  const pod = applications.of(id);
+  if (playback.pods.name[pod] === undefined) return [{ label: "Primary", value: "none" }];
+  return [{ label: "Primary", value: podText(playback, pod), selection: podSelection(playback, pod) }];
 }
 
 export function serviceItem({ playback, services }: ClusterState, id: number): Item {
@@ -167,7 +214,7 @@ export function inspectService(state: ClusterState, id: number): Findings {
   const causes = causesNow(state, isOwn);
   const related = [...new Set([...workloads, ...causes.map(({ object }) => object)])]
     .map((of) => playback.workloads.indexOf(of))
-    .flatMap((workload) => (workload < 0 ? [] : [workloadItem(state, workload)]));
+    .flatMap((workload) => (workload < 0 ? [] : itemsByCluster(state, workload)));
   return {
     status: { text: `${detail} of requests succeed`, health },
     explanation: [...causeSentences(state, isOwn), ...conditionSentencesOf(state, (of) => of === name)],

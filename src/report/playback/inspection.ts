@@ -6,7 +6,9 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, countText, nameText } from "../../base/words.js";
+import { clusterIds, clusterName, etcdSelection, textIn } from "./clusters.js";
 import { causeSentences, conditionSentencesOf, type Findings, itemList } from "./findings.js";
+import { clusterItems, inspectCluster } from "./inspect-cluster.js";
 import { inspectControlPlane, inspectProcess } from "./inspect-control-plane.js";
 import { inspectLink, inspectNode, inspectPlace } from "./inspect-places.js";
 import {
@@ -18,18 +20,18 @@ import {
   serviceItem,
   shortWorkloads,
 } from "./inspect-workloads.js";
-import { mapUsers, missingLeaders, nodesText, quorumAlarm, trafficOf, wholePercent } from "./map-data.js";
+import {
+  mapUsers,
+  missingLeaders,
+  nodesText,
+  runningClusters,
+  trafficOf,
+  wholePercent,
+  withoutQuorum,
+} from "./map-data.js";
 import { failureText } from "./moments.js";
 
-import {
-  ETCD,
-  failuresOf,
-  indexOf,
-  nodesByCentre,
-  placesOf,
-  type Selection,
-  selectionText,
-} from "./selection.js";
+import { failuresOf, indexOf, nodesByCentre, placesOf, type Selection, selectionText } from "./selection.js";
 import { type ClusterState, isDuring, mainCause } from "./state.js";
 import { FAILING_MIN, failingHealth, unavailableNodes } from "./status.js";
 
@@ -54,6 +56,8 @@ export function inspect(state: ClusterState, selection: Selection | undefined): 
 
 function findingsOf(state: ClusterState, selection: Selection, index: number): Findings {
   switch (selection.kind) {
+    case "cluster":
+      return inspectCluster(state, selection, index);
     case "site":
     case "centre":
     case "rack":
@@ -63,9 +67,9 @@ function findingsOf(state: ClusterState, selection: Selection, index: number): F
     case "link":
       return inspectLink(state, index);
     case "pod":
-      return inspectPod(state, selection.name);
+      return inspectPod(state, selection);
     case "workload":
-      return inspectWorkload(state, index);
+      return inspectWorkload(state, selection, index);
     case "service":
       return inspectService(state, index);
     case "pending":
@@ -73,7 +77,7 @@ function findingsOf(state: ClusterState, selection: Selection, index: number): F
     case "users":
       return inspectUsers(state);
     case "etcd":
-      return inspectControlPlane(state);
+      return inspectControlPlane(state, index);
     default:
       return inspectProcess(state, index);
   }
@@ -82,7 +86,6 @@ function findingsOf(state: ClusterState, selection: Selection, index: number): F
 function overview(state: ClusterState): Findings & Pick<Inspection, "title"> {
   const { playback, seconds } = state;
   const cause = mainCause(playback, seconds);
-  const alarm = quorumAlarm(state);
   const failures = playback.failures.filter((failure) => isDuring(failure, seconds));
   const conditions = conditionSentencesOf(state, () => true).slice(0, 2);
   return {
@@ -94,8 +97,12 @@ function overview(state: ClusterState): Findings & Pick<Inspection, "title"> {
     remedy: cause?.remedy,
     lists: [
       itemList("Success rate", serviceItems(state)),
+      itemList("Clusters", clusterItems(state)),
       itemList("Without a leader", [
-        ...(alarm === undefined ? [] : [{ selection: ETCD, text: "etcd", health: "down" as const }]),
+        ...withoutQuorum(state).map((cluster) => {
+          const selection = etcdSelection(playback, cluster);
+          return { selection, text: selectionText(playback, selection), health: "down" as const };
+        }),
         ...missingLeaders(state),
       ]),
       itemList("Pending pods", pendingItems(state.pending)),
@@ -116,7 +123,13 @@ function headline(state: ClusterState, failures: readonly RecordedFailure[]): st
       ? `${name} is down`
       : `${wholePercent(worst.failing)} of requests to ${name} fail`;
   }
-  if (quorumAlarm(state) !== undefined) return "etcd has lost its quorum";
+  const lost = clusterIds(playback).find((cluster) => !runningClusters(state).includes(cluster));
+  if (lost !== undefined) {
+    const users = playback.services.length > 0 ? ", but requests succeed" : "";
+    return `Cluster ${clusterName(playback, lost)} is unavailable${users}`;
+  }
+  const [cluster] = withoutQuorum(state);
+  if (cluster !== undefined) return `${textIn("etcd", clusterName(playback, cluster))} has lost its quorum`;
   const waiting = pending.reduce((sum, { pods }) => sum + pods.length, 0);
   if (waiting > 0) return `${countText(waiting, "pod")} ${waiting === 1 ? "is" : "are"} Pending`;
   if (playback.services.length > 0)
@@ -140,7 +153,7 @@ function inspectUsers(state: ClusterState): Findings {
   for (const entry of playback.log)
     if (entry.kind === "entryPoint" && entry.seconds <= seconds) routing.set(entry.name, entry.text);
   const centres = playback.centres.flatMap(({ name }, id) => {
-    const traffic = trafficOf(state, id);
+    const traffic = trafficOf(state, [id]);
     const selection = { kind: "centre", name } as const;
     return traffic === undefined
       ? []
@@ -157,6 +170,7 @@ function inspectUsers(state: ClusterState): Findings {
     ],
     facts: [...routing].map(([label, value]) => ({ label, value })),
     lists: [
+      itemList("Clusters", clusterItems(state)),
       itemList(`Entering by ${termFor("centre", playback.terms)}`, centres),
       itemList("Success rate", serviceItems(state)),
     ],

@@ -2,6 +2,16 @@
 import type { Changes, EtcdState, LinkState, PodPhase } from "../../base/playback/recording.js";
 import { nameText } from "../../base/words.js";
 import type { Lane, Segment } from "../data/timeline-types.js";
+import {
+  clusterIds,
+  clusterName,
+  clustersIn,
+  controlPlaneOf,
+  etcdSelection,
+  podText,
+  subjectIn,
+  textIn,
+} from "./clusters.js";
 import type { Playback } from "./playback.js";
 import { indexOf, nodesIn, podsNamed, type Selection } from "./selection.js";
 import { oncePerPlayback } from "./state.js";
@@ -33,6 +43,10 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
   if (index < 0) return [];
   switch (kind) {
     case "cluster":
+      return [
+        ...lane(`Nodes of ${name}`, nodeGroupSteps(playback, nodesIn(playback, selection)), "Nodes"),
+        ...lane(`Users of ${name}`, clusterTrafficSteps(playback, index), "Users"),
+      ];
     case "site":
     case "rack":
     case "centre":
@@ -48,10 +62,17 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
         stepsOf(changes.links, index, (link) => linkStatus(link, usualLink(playback, index))),
       );
     case "pod":
-      return lane(nameText(`pod/${name}`), podSteps(playback, name));
+      return lane(textIn(nameText(`pod/${name}`), selection.cluster), podSteps(playback, selection));
     case "workload":
       return [
-        ...lane(nameText(name), workloadSteps(playback, index)),
+        ...clustersIn(playback, selection).flatMap((cluster) => {
+          const own = clusterName(playback, cluster);
+          return lane(
+            textIn(nameText(name), own),
+            workloadSteps(playback, index, cluster),
+            own && `Cluster ${own}`,
+          );
+        }),
         ...lane("Primary", primarySteps(playback, name)),
       ];
     case "service":
@@ -65,10 +86,10 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
         stepsOf(changes.traffic, 0, ({ failed }) => failingStatus(failed)),
       );
     case "etcd":
-      if (playback.controlPlane !== "own") return [];
+      if (controlPlaneOf(playback, index) !== "own") return [];
       return lane(
-        "etcd",
-        stepsOf(changes.etcd, 0, (etcd) => etcdStatus(playback, etcd)),
+        textIn("etcd", clusterName(playback, index)),
+        stepsOf(changes.etcd, index, (etcd) => etcdStatus(playback, etcd)),
       );
     case "pending":
       return [];
@@ -80,12 +101,18 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
   }
 }
 
-/** The periods in which etcd had no quorum. */
+/** Returns a lane for each cluster that has its own etcd. */
+export function etcdLanes(playback: Playback): Lane[] {
+  return clusterIds(playback).flatMap((cluster) => lanesOf(playback, etcdSelection(playback, cluster)));
+}
+
+/** The periods in which an etcd had no quorum, the earliest first. */
 export function quorumLosses(playback: Playback): Segment[] {
   const statusOf = (etcd: EtcdState) => (hasQuorum(etcd) ? undefined : etcdStatus(playback, etcd));
-  return playback.controlPlane === "own"
-    ? segmentsOf(playback, stepsOf(playback.changes.etcd, 0, statusOf))
-    : [];
+  return clusterIds(playback)
+    .filter((cluster) => controlPlaneOf(playback, cluster) === "own")
+    .flatMap((cluster) => segmentsOf(playback, stepsOf(playback.changes.etcd, cluster, statusOf)))
+    .sort((a, b) => a.from - b.from);
 }
 
 /** Returns a link's best latency and loss of the run, which are those without failures. */
@@ -156,6 +183,17 @@ function failingStatus(failing: number): Status {
   return { text: health === "ok" ? "requests succeed" : failing === 1 ? "all requests fail" : some, health };
 }
 
+function clusterTrafficSteps({ changes, centres, services }: Playback, cluster: number): Step[] {
+  if (services.length === 0) return [];
+  const sumOf = (fractions: readonly number[]): number =>
+    fractions.reduce((sum, fraction, id) => (centres[id]?.cluster === cluster ? sum + fraction : sum), 0);
+  return stepsOf(changes.traffic, 0, ({ entering, failing }) =>
+    sumOf(entering) === 0
+      ? { text: "no traffic", health: "unknown" }
+      : failingStatus(sumOf(failing) / sumOf(entering)),
+  );
+}
+
 /** Each step has the most severe look of any of the nodes. */
 function nodeGroupSteps({ changes }: Playback, nodes: readonly number[]): Step[] {
   if (nodes.length === 0) return [];
@@ -175,8 +213,8 @@ function nodeGroupSteps({ changes }: Playback, nodes: readonly number[]): Step[]
   return steps;
 }
 
-function podSteps(playback: Playback, name: string): Step[] {
-  const named = podsNamed(playback, name);
+function podSteps(playback: Playback, selection: Selection): Step[] {
+  const named = podsNamed(playback, selection);
   const steps: Step[] = [];
   let newest = -1;
   forEachChange(playback.changes.pods, (seconds, pod, { phase }) => {
@@ -190,16 +228,18 @@ function podSteps(playback: Playback, name: string): Step[] {
   return steps;
 }
 
-function workloadSteps({ changes, pods }: Playback, workload: number): Step[] {
+function workloadSteps(playback: Playback, workload: number, cluster: number): Step[] {
+  const { changes, pods } = playback;
   const deltas: { seconds: number; ready: number; existing: number; replicas?: number | null }[] = [];
   const isReady = (phase: PodPhase): number => Number(phase === "ready");
   const exists = (phase: PodPhase): number => Number(phase !== "gone" && phase !== "terminating");
   forEachChange(changes.pods, (seconds, pod, { phase }, { phase: old }) => {
-    if (pods.workload[pod] === workload)
+    if (pods.workload[pod] === workload && (pods.cluster?.[pod] ?? 0) === cluster)
       deltas.push({ seconds, ready: isReady(phase) - isReady(old), existing: exists(phase) - exists(old) });
   });
   forEachChange(changes.workloads, (seconds, id, replicas) => {
-    if (id === workload) deltas.push({ seconds, ready: 0, existing: 0, replicas });
+    if (id === subjectIn(playback, workload, cluster))
+      deltas.push({ seconds, ready: 0, existing: 0, replicas });
   });
   let [ready, existing] = [0, 0];
   let replicas: number | null = null;
@@ -221,12 +261,13 @@ export function replicasStatus(ready: number, wanted: number): Status {
     : { text: "short of pods", health: "degraded" };
 }
 
-function primarySteps({ applications, changes, pods }: Playback, workload: string): Step[] {
+function primarySteps(playback: Playback, workload: string): Step[] {
+  const { applications, changes } = playback;
   const index = applications.findIndex(({ workloads }) => workloads.includes(workload));
   if (index < 0) return [];
   return stepsOf(changes.applications, index, (pod) =>
     pod < 0
       ? { text: "no primary", health: "down" }
-      : { text: `primary ${nameText(`pod/${pods.name[pod]}`)}`, health: "ok" },
+      : { text: `primary ${podText(playback, pod)}`, health: "ok" },
   );
 }

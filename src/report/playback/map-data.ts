@@ -7,11 +7,11 @@ import type { ProcessKind, ProcessState, RecordedFailure } from "../../base/play
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import { clusterIds, clusterName, controlPlaneOf, etcdSelection, podSelection, textIn } from "./clusters.js";
 import { usualLink } from "./lanes.js";
 
 import { shownResources } from "./resources.js";
 import {
-  ETCD,
   failuresOf,
   linkNames,
   nodesByCentre,
@@ -44,6 +44,8 @@ export interface MapCentre {
   readonly id: number;
   readonly name: string;
   readonly site: string;
+  /** Undefined unless there are several. */
+  readonly cluster: number | undefined;
   readonly isStandby: boolean;
   /** A failure of the whole centre, such as `no power`. */
   readonly failure: Status | undefined;
@@ -60,6 +62,7 @@ export interface MapCentre {
 
 export interface MapProcess extends MapItem {
   readonly kind: ProcessKind;
+  readonly cluster: number;
   readonly state: ProcessState;
 }
 
@@ -68,20 +71,21 @@ export interface MapLink extends MapItem {
   readonly b: number;
 }
 
-/** Returns the centres site by site. */
+/** Returns the centres site by site, and within a site cluster by cluster. */
 export function mapCentres(state: ClusterState): MapCentre[] {
   const { playback } = state;
   const processes = mapProcesses(state);
   return playback.centres
     .map((centre, id) => ({ ...centre, id }))
-    .sort((a, b) => a.site - b.site || a.id - b.id)
-    .map(({ id, name, site, isStandby }) => {
+    .sort((a, b) => a.site - b.site || (a.cluster ?? 0) - (b.cluster ?? 0) || a.id - b.id)
+    .map(({ id, name, site, cluster, isStandby }) => {
       const nodes = nodesByCentre(playback)[id] ?? [];
       const looks = countLooks(state, nodes);
       return {
         id,
         name,
         site: playback.sites[site] ?? "",
+        cluster,
         isStandby,
         failure: placeFailure(state, { kind: "centre", name }),
         nodes,
@@ -94,12 +98,12 @@ export function mapCentres(state: ClusterState): MapCentre[] {
           })),
         processes: processes.filter((_, index) => playback.processes[index]?.centre === id),
         primaries: primariesIn(state, id),
-        traffic: trafficOf(state, id),
+        traffic: trafficOf(state, [id]),
       };
     });
 }
 
-/** Returns the most severe failure that is in effect on a whole site, centre or rack. */
+/** Returns the most severe failure that is in effect on a whole cluster, site, centre or rack. */
 export function placeFailure(
   state: ClusterState,
   place: Selection,
@@ -108,16 +112,36 @@ export function placeFailure(
   const isOvercome = ({ kind }: RecordedFailure): boolean =>
     (kind === "terminateInstance" || kind === "spotInterruption") &&
     unavailableNodes(state, nodesIn(state.playback, place)) === 0;
-  const active = failuresOf(state, place).filter((one) => isDuring(one, state.seconds) && !isOvercome(one));
+  // The centres of a failed cluster keep their power and their network.
+  const isCluster = place.kind === "cluster";
+  const isOwn = ({ targets }: RecordedFailure): boolean =>
+    isCluster || targets.some(({ kind }) => kind !== "cluster");
+  const active = failuresOf(state, place).filter(
+    (one) => isDuring(one, state.seconds) && isOwn(one) && !isOvercome(one),
+  );
   const isOutage = ({ kind }: RecordedFailure): boolean =>
     kind === "isolate" || FAILURE_KINDS[kind].traits.includes("stopsNodes");
   const failure = active.find(isOutage) ?? active[0];
   if (failure === undefined) return undefined;
   return {
-    text: FAILURE_KINDS[failure.kind].label,
+    text: isCluster && failure.kind === "power" ? "down" : FAILURE_KINDS[failure.kind].label,
     from: failure.from,
     health: isOutage(failure) ? "down" : "degraded",
   };
+}
+
+/** Returns the failure of a whole cluster, which includes the loss of all its nodes. */
+export function clusterFailure(state: ClusterState, cluster: number): Status | undefined {
+  const name = clusterName(state.playback, cluster);
+  if (name === undefined) return undefined;
+  const place = { kind: "cluster", name } as const;
+  const isDown = nodesIn(state.playback, place).every((node) => state.nodes.of(node).machine === "down");
+  return placeFailure(state, place) ?? (isDown ? { text: "down", health: "down" } : undefined);
+}
+
+/** Returns the clusters whose faults are worth listing. One that is down as a whole has them all. */
+export function runningClusters(state: ClusterState): number[] {
+  return clusterIds(state.playback).filter((cluster) => clusterFailure(state, cluster)?.health !== "down");
 }
 
 export function elapsedText({ seconds }: ClusterState, from: number): string {
@@ -142,10 +166,11 @@ export function nodesText(count: number): string {
 }
 
 export function mapProcesses({ playback, processes }: ClusterState): MapProcess[] {
-  return playback.processes.map(({ kind, name }, id) => ({
+  return playback.processes.map(({ kind, name, cluster = 0 }, id) => ({
     ...processStatus(kind, processes.of(id)),
     selection: { kind, name },
     kind,
+    cluster,
     state: processes.of(id),
   }));
 }
@@ -155,21 +180,25 @@ function primariesIn({ playback, applications }: ClusterState, centre: number): 
   return playback.applications.flatMap(({ name }, id): MapItem[] => {
     const pod = applications.of(id);
     if (nodes.centre[pods.node[pod] ?? -1] !== centre) return [];
-    const selection = { kind: "pod", name: pods.name[pod] ?? "" } as const;
-    return [{ selection, text: name.replace(/^.*\//, ""), health: "ok" }];
+    return [{ selection: podSelection(playback, pod), text: name.replace(/^.*\//, ""), health: "ok" }];
   });
 }
 
-export function trafficOf({ playback, traffic }: ClusterState, centre: number): MapCentre["traffic"] {
+export function trafficOf(
+  { playback, traffic }: ClusterState,
+  centres: readonly number[],
+): MapCentre["traffic"] {
   if (playback.services.length === 0) return undefined;
-  const fraction = traffic.of(0).entering[centre] ?? 0;
+  const sumOf = (fractions: readonly number[]): number =>
+    centres.reduce((sum, centre) => sum + (fractions[centre] ?? 0), 0);
+  const fraction = sumOf(traffic.of(0).entering);
   if (fraction === 0) return { fraction, text: "no traffic", health: "unknown" };
-  const failing = Math.min(1, (traffic.of(0).failing[centre] ?? 0) / fraction);
+  const failing = Math.min(1, sumOf(traffic.of(0).failing) / fraction);
   const failures =
     failing < FAILING_MIN ? "" : ` enter, ${failing === 1 ? "all" : wholePercent(failing)} fail`;
   return {
     fraction,
-    text: `${wholePercent(fraction)}${failures || " of traffic"}`,
+    text: `${wholePercent(Math.min(1, fraction))}${failures || " of traffic"}`,
     health: failingHealth(failing),
   };
 }
@@ -200,38 +229,44 @@ export function mapLinks({ playback, links, centres }: ClusterState): MapLink[] 
   });
 }
 
-/** The state of the control plane as a whole. */
-export function mapControlPlane({ playback, etcd }: ClusterState): MapItem {
+/** The state of a cluster's control plane as a whole. */
+export function mapControlPlane({ playback, etcd }: ClusterState, cluster: number): MapItem {
   const texts = {
     managed: "Managed control plane",
     externalEtcd: "External etcd",
     ideal: "Ideal control plane",
   } as const;
-  if (playback.controlPlane !== "own")
-    return { selection: ETCD, text: texts[playback.controlPlane], health: "unknown" };
-  const now = etcd.of(0);
+  const [selection, kind] = [etcdSelection(playback, cluster), controlPlaneOf(playback, cluster)];
+  if (kind !== "own") return { selection, text: texts[kind], health: "unknown" };
+  const now = etcd.of(cluster);
   const what = !hasQuorum(now) ? "quorum lost" : now.leader < 0 ? "has no leader" : "quorum held";
   const text = `etcd ${what} · ${now.connected} of ${now.voters}`;
-  return { selection: ETCD, text, health: etcdStatus(playback, now).health };
+  return { selection, text, health: etcdStatus(playback, now).health };
 }
 
 /** Returns a sentence about the loss of etcd's quorum, or undefined while it has one. */
-export function quorumAlarm({ playback, etcd }: ClusterState): string | undefined {
-  const now = etcd.of(0);
-  if (playback.controlPlane !== "own" || hasQuorum(now)) return undefined;
+export function quorumAlarm({ playback, etcd }: ClusterState, cluster: number): string | undefined {
+  const now = etcd.of(cluster);
+  if (controlPlaneOf(playback, cluster) !== "own" || hasQuorum(now)) return undefined;
   const members = `${now.connected} of ${now.voters} members connected, ${quorumSize(now)} needed`;
   return `${members}. The API accepts no writes, so no pod is scheduled or replaced.`;
 }
 
+export function withoutQuorum(state: ClusterState): number[] {
+  return runningClusters(state).filter((cluster) => quorumAlarm(state, cluster) !== undefined);
+}
+
 /** The components and applications that need a leader or primary and have none. */
 export function missingLeaders(state: ClusterState): MapItem[] {
-  const processes = mapProcesses(state);
-  const components = (["controllerManager", "scheduler"] as const).flatMap((kind): MapItem[] => {
-    const own = processes.filter((one) => one.kind === kind);
-    const [first] = own;
-    if (first === undefined || own.some((one) => one.state === "leader")) return [];
-    return [{ selection: first.selection, text: `${PROCESS_NAMES[kind]}: no leader`, health: "down" }];
-  });
+  const components = runningClusters(state).flatMap((cluster) =>
+    (["controllerManager", "scheduler"] as const).flatMap((kind): MapItem[] => {
+      const own = mapProcesses(state).filter((one) => one.kind === kind && one.cluster === cluster);
+      const [first] = own;
+      if (first === undefined || own.some((one) => one.state === "leader")) return [];
+      const name = textIn(PROCESS_NAMES[kind], clusterName(state.playback, cluster));
+      return [{ selection: first.selection, text: `${name}: no leader`, health: "down" }];
+    }),
+  );
   const applications = state.playback.applications.flatMap(({ name }, id): MapItem[] =>
     state.applications.of(id) >= 0
       ? []

@@ -3,9 +3,10 @@ import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { NodeState, PodState, RecordedFailure } from "../../base/playback/recording.js";
 import { capitalised, countText, listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
-import { forEachChange, lanesOf, quorumLosses } from "./lanes.js";
+import { clusterName, clusterOfPod, podText, textIn } from "./clusters.js";
+import { etcdLanes, forEachChange, quorumLosses } from "./lanes.js";
 import type { Playback } from "./playback.js";
-import { ETCD, linkNames, PROCESS_NAMES, selectionText } from "./selection.js";
+import { linkNames, PROCESS_NAMES, selectionText, targetTexts } from "./selection.js";
 import { oncePerPlayback } from "./state.js";
 import { FAILING_MIN } from "./status.js";
 
@@ -21,7 +22,7 @@ const GROUP_SECONDS = 10;
 /** By this time after a failure, the leaders have moved but Kubernetes has not noticed the failed nodes yet. */
 const OPENING_DELAY_SECONDS = 30;
 /** The scopes of failures from narrow to broad. All other scopes are narrower still. */
-const BREADTH: readonly string[] = ["node", "rack", "link", "centre", "site"];
+const BREADTH: readonly string[] = ["node", "rack", "link", "centre", "site", "cluster"];
 
 /** The events of the whole cluster after the warm-up, in order of time. */
 export const playbackEvents = oncePerPlayback((playback): readonly PlaybackEvent[] =>
@@ -43,7 +44,7 @@ export function failureEvents(playback: Playback, failure: RecordedFailure): Pla
   const { kind, targets, from, to } = failure;
   const begin: PlaybackEvent = { seconds: from, text: failureText(playback, failure), health: "down" };
   if (to === null || targets.length === 0) return [begin];
-  const names = listText(targets.map((target) => selectionText(playback, target)));
+  const names = listText(targetTexts(playback, targets));
   const text = capitalised(`${names} ${hasTrait(kind, "isMaintenance") ? "uncordoned" : "repaired"}`);
   return [begin, { seconds: to, text, health: "ok" }];
 }
@@ -51,7 +52,7 @@ export function failureEvents(playback: Playback, failure: RecordedFailure): Pla
 /** For example `Zone a lost its power`. */
 export function failureText(playback: Playback, { name, kind, targets }: RecordedFailure): string {
   if (targets.length === 0) return `Failure ${name} found nothing to affect`;
-  const names = targets.map((target) => selectionText(playback, target));
+  const names = targetTexts(playback, targets);
   // Only the summaries of failures of machines and processes depend on the kinds.
   const kinds = targets.flatMap(({ kind: of }) =>
     of === "pod" || of === "workload" || of === "users" ? [] : [of],
@@ -112,21 +113,22 @@ function routeEvents(playback: Playback): PlaybackEvent[] {
 }
 
 function leaderEvents(playback: Playback): PlaybackEvent[] {
-  const { changes, processes, applications, pods } = playback;
-  const events = lanesOf(playback, ETCD).flatMap(({ segments }) =>
+  const { changes, processes, applications } = playback;
+  const events = etcdLanes(playback).flatMap(({ label, segments }) =>
     segments.map(({ from, text, health = "unknown" }) => ({
       seconds: from,
-      text: `etcd: ${text}`,
+      text: `${label}: ${text}`,
       health,
     })),
   );
   forEachChange(changes.processes, (seconds, id, now) => {
-    const { kind = "etcdMember", name } = processes[id] ?? {};
+    const { kind = "etcdMember", name, cluster } = processes[id] ?? {};
+    const component = textIn(PROCESS_NAMES[kind], clusterName(playback, cluster));
     if (now === "leader" && kind !== "etcdMember")
-      events.push({ seconds, text: `${PROCESS_NAMES[kind]}: leader ${name}`, health: "ok" });
+      events.push({ seconds, text: `${component}: leader ${name}`, health: "ok" });
   });
   forEachChange(changes.applications, (seconds, id, pod) => {
-    const primary = pod < 0 ? "no primary" : `primary ${nameText(`pod/${pods.name[pod]}`)}`;
+    const primary = pod < 0 ? "no primary" : `primary ${podText(playback, pod)}`;
     const text = `${nameText(applications[id]?.name ?? "")}: ${primary}`;
     events.push({ seconds, text, health: pod < 0 ? "down" : "ok" });
   });
@@ -135,10 +137,12 @@ function leaderEvents(playback: Playback): PlaybackEvent[] {
 
 type Happening = readonly [text: string, health: Health];
 
-function nodeEvents({ changes, nodes, startSeconds }: Playback): PlaybackEvent[] {
+function nodeEvents(playback: Playback): PlaybackEvent[] {
+  const { changes, nodes, centres, startSeconds } = playback;
+  const clusterOf = (node: number) => clusterName(playback, centres[nodes.centre[node] ?? -1]?.cluster);
   const groups = new EventGroups("node", (node) => nodes.name[node] ?? "");
   forEachChange(changes.nodes, (seconds, node, now, before) => {
-    if (seconds > startSeconds) groups.add(seconds, node, nodeHappening(now, before));
+    if (seconds > startSeconds) groups.add(seconds, node, nodeHappening(now, before), clusterOf(node));
   });
   return groups.events();
 }
@@ -154,10 +158,12 @@ function nodeHappening(now: NodeState, before: NodeState): Happening | undefined
   return now.isCordoned ? ["cordoned", "degraded"] : ["uncordoned", "ok"];
 }
 
-function podEvents({ changes, pods, startSeconds }: Playback): PlaybackEvent[] {
+function podEvents(playback: Playback): PlaybackEvent[] {
+  const { changes, pods, startSeconds } = playback;
   const groups = new EventGroups("pod", (pod) => nameText(`pod/${pods.name[pod]}`));
   forEachChange(changes.pods, (seconds, pod, now, before) => {
-    if (seconds > startSeconds) groups.add(seconds, pod, podHappening(now, before));
+    if (seconds > startSeconds)
+      groups.add(seconds, pod, podHappening(now, before), clusterOfPod(playback, pod));
   });
   return groups.events();
 }
@@ -169,7 +175,7 @@ function podHappening(now: PodState, before: PodState): Happening | undefined {
   return now.phase === "ready" ? ["became Ready", "ok"] : undefined;
 }
 
-/** Merges what happens to several nodes or pods in a short time, as in `23 nodes marked NotReady`. */
+/** Merges what happens to several nodes or pods of a cluster in a short time, as in `23 nodes marked NotReady`. */
 class EventGroups {
   readonly #noun: string;
   readonly #nameOf: (subject: number) => string;
@@ -182,8 +188,9 @@ class EventGroups {
     this.#nameOf = nameOf;
   }
 
-  add(seconds: number, subject: number, happening: Happening | undefined): void {
-    if (happening === undefined) return;
+  add(seconds: number, subject: number, what: Happening | undefined, cluster: string | undefined): void {
+    if (what === undefined) return;
+    const happening: Happening = [textIn(what[0], cluster), what[1]];
     const group = this.#groups[this.#latest.get(happening[0]) ?? -1];
     if (group !== undefined && seconds - group.first <= GROUP_SECONDS) {
       group.seconds = seconds;

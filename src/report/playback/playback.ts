@@ -33,6 +33,8 @@ export interface PlaybackCause extends Period {
 /** A row of conditions.csv. */
 export interface PlaybackCondition extends Period {
   readonly of: string;
+  /** Set if it holds in one of several clusters. */
+  readonly cluster?: string;
   readonly sentence: string;
 }
 
@@ -80,6 +82,7 @@ function conditionsOf(run: RecordedRun): PlaybackCondition[] {
     conditionSentences({ runs: [{ ...run, conditions: [row] }] }, run.policy).map((sentence) => ({
       ...periodOf(row.fromUs, row.untilUs),
       of: row.of,
+      ...(row.cluster !== undefined && { cluster: row.cluster }),
       sentence,
     })),
   );

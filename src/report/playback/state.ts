@@ -8,6 +8,7 @@
 import type { SchedulerReason } from "../../base/metrics/pending-reasons.js";
 import type { Changes, NodeState, PodPhase, PodState, States } from "../../base/playback/recording.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { clusterIds, subjectIn } from "./clusters.js";
 import type { Period, Playback, PlaybackCause } from "./playback.js";
 
 export type ClusterState = { readonly [Table in keyof States]: TableState<States[Table]> } & {
@@ -39,6 +40,7 @@ export function stateAt(playback: Playback, seconds: number): ClusterState {
     const old = before?.[name] as TableState<States[Table]> | undefined;
     return old?.applied === applied ? old : new TableState(changes, size, applied);
   };
+  const clusterCount = clusterIds(playback).length;
   const pods = tableAt("pods", playback.pods.name.length);
   const nodes = tableAt("nodes", playback.nodes.name.length);
   const placement =
@@ -50,11 +52,11 @@ export function stateAt(playback: Playback, seconds: number): ClusterState {
     links: tableAt("links", playback.links.length),
     nodes,
     pods,
-    workloads: tableAt("workloads", playback.workloads.length),
+    workloads: tableAt("workloads", playback.workloads.length * clusterCount),
     services: tableAt("services", playback.services.length),
     applications: tableAt("applications", playback.applications.length),
     processes: tableAt("processes", playback.processes.length),
-    etcd: tableAt("etcd", 1),
+    etcd: tableAt("etcd", clusterCount),
     traffic: tableAt("traffic", 1),
     placement,
     pending: placement.pending,
@@ -115,9 +117,9 @@ export class Placement {
   readonly pending: readonly PendingGroup[];
   /** The number of pods that have a node but have not been Ready yet. */
   readonly starting: number;
-  /** For each workload, the number of pods that are Ready and respond. */
+  /** For each workload of each cluster ({@link subjectIn}), the number of pods that are Ready and respond. */
   readonly serving: Int32Array;
-  /** For each workload, the number of pods that exist and are not Terminating. */
+  /** Likewise, the number of pods that exist and are not Terminating. */
   readonly active: Int32Array;
   /** For each node, whether one of its pods has stopped serving without being deleted. */
   readonly hasFailedPod: Uint8Array;
@@ -134,14 +136,14 @@ export class Placement {
     const waiting: number[] = [];
     let starting = 0;
     this.#playback = playback;
-    this.serving = new Int32Array(playback.workloads.length);
-    this.active = new Int32Array(playback.workloads.length);
+    this.serving = new Int32Array(playback.workloads.length * clusterIds(playback).length);
+    this.active = new Int32Array(this.serving.length);
     this.hasFailedPod = new Uint8Array(nodes.name.length);
     this.#states = states;
     this.#requested = new Float64Array(nodes.name.length * width);
     for (let pod = 0; pod < pods.node.length; pod++) {
       const node = pods.node[pod] as number;
-      const workload = pods.workload[pod] as number;
+      const workload = subjectIn(playback, pods.workload[pod] as number, pods.cluster?.[pod] ?? 0);
       const phase = actualPhase(states.of(pod), nodeStates, node);
       if (phase === "gone") continue;
       if (phase !== "terminating") (this.active[workload] as number)++;

@@ -7,10 +7,12 @@ import { join } from "node:path";
 import { strFromU8, unzipSync } from "fflate";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
+import { stringify } from "yaml";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { versionLine } from "../../../src/report/terminal/version.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.mjs";
+import { MAIN, STANDBY, twoClusters, WORKLOAD } from "../../cluster/cluster-set/support.js";
 import {
   accessibilityProblems,
   NO_BROWSER,
@@ -242,6 +244,36 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
 
     await navigating(page, () => page.goBack());
     expect(await digests(page)).toEqual(failed);
+  });
+
+  it("plays two clusters, changes and fails one of them, and saves the manifests of both", async () => {
+    const clusters = [MAIN, { ...STANDBY, workload: { manifests: ["dr.yaml"] } }];
+    const workload = { manifests: ["main.yaml"], traffic: WORKLOAD.traffic };
+    workspace.write("two/scenario.yaml", stringify(twoClusters({ horizon: "4m", clusters, workload })));
+    workspace.write("two/main.yaml", `${deployment(3)}---\n${SERVICE}`);
+    workspace.write("two/dr.yaml", `${deployment(1)}---\n${SERVICE}`);
+    const page = await open(PAGE, { hash: IDLE, width: 1280 });
+    await drop(page, "two");
+
+    await goTo(page, "&select=workload/deployment/default/web@dr&t=70");
+    await page.getByLabel("replicas").fill("2");
+    await press(page, "Scale");
+    await goTo(page, "&t=120");
+    await button(page, "cluster main").click();
+    await press(page, "Power off");
+    await goTo(page, "&select=workload/deployment/default/web&t=130");
+    expect(await page.locator(".topology-cluster").allTextContents()).toEqual([
+      "Cluster mainDownetcd quorum lost · 0 of 3",
+      "Cluster dretcd quorum held · 3 of 3",
+    ]);
+    expect(await page.innerText(".inspector")).toMatch(
+      /web in main\s+0 of 3\s+Deployment web in dr\s+2 of 2/,
+    );
+    expect(await button(page, "Scale").count()).toBe(0);
+    expect(await accessibilityProblems(page)).toEqual([]);
+
+    await repeat(page, "two-saved", "--out out");
+    expect(digestsIn("two-saved/out")).toEqual(Object.values(await digests(page)));
   });
 });
 

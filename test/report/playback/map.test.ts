@@ -12,10 +12,11 @@ import {
 import { openingSeconds, playbackEvents } from "../../../src/report/playback/moments.js";
 import { cellAt, cellOrigin, gridLayout } from "../../../src/report/playback/node-layout.js";
 import type { Playback } from "../../../src/report/playback/playback.js";
-import { activeFailures, ETCD, type Selection } from "../../../src/report/playback/selection.js";
+import { activeFailures, type Selection } from "../../../src/report/playback/selection.js";
 import { stateAt } from "../../../src/report/playback/state.js";
 import { recorded, workload } from "./runs.js";
 
+const ETCD: Selection = { kind: "etcd", name: "" };
 const texts = (items: readonly { readonly text: string }[] = []): string[] => items.map(({ text }) => text);
 const centresAt = (playback: Playback, seconds: number) => mapCentres(stateAt(playback, seconds));
 const membersAt = (playback: Playback, seconds: number): string[] =>
@@ -90,13 +91,13 @@ describe("the control plane", () => {
         { name: two, kind: pause, scope: { etcdMember: etcd-b-0 }, at: 2m, for: 1m }`,
     });
     const at = (seconds: number) => stateAt(playback, seconds);
-    expect([50, 100, 170, 290].map((seconds) => mapControlPlane(at(seconds)).text)).toEqual([
+    expect([50, 100, 170, 290].map((seconds) => mapControlPlane(at(seconds), 0).text)).toEqual([
       "etcd quorum held · 3 of 3",
       "etcd quorum held · 2 of 3",
       "etcd quorum lost · 1 of 3",
       "etcd quorum held · 3 of 3",
     ]);
-    expect([119.999, 120, 180].map((seconds) => quorumAlarm(at(seconds)) !== undefined)).toEqual([
+    expect([119.999, 120, 180].map((seconds) => quorumAlarm(at(seconds), 0) !== undefined)).toEqual([
       false,
       true,
       false,
@@ -112,7 +113,7 @@ describe("the control plane", () => {
     });
     expect(mapLinks(stateAt(playback, 70)).map(({ health }) => health)).toEqual(["down", "ok", "ok"]);
     expect(membersAt(playback, 70)).toEqual(["leader", "cutOff", "running"]);
-    expect(mapControlPlane(stateAt(playback, 70)).text).toBe("etcd quorum held · 2 of 3");
+    expect(mapControlPlane(stateAt(playback, 70), 0).text).toBe("etcd quorum held · 2 of 3");
   });
 
   it("has no quorum to lose if it is managed", () => {
@@ -121,8 +122,12 @@ describe("the control plane", () => {
       failures: "{ name: outage, kind: power, scope: { region: eu }, at: 1m }",
     });
     const state = stateAt(playback, 100);
-    expect(mapControlPlane(state).text).toBe("Managed control plane");
-    expect([quorumAlarm(state), missingLeaders(state), lanesOf(playback, ETCD)]).toEqual([undefined, [], []]);
+    expect(mapControlPlane(state, 0).text).toBe("Managed control plane");
+    expect([quorumAlarm(state, 0), missingLeaders(state), lanesOf(playback, ETCD)]).toEqual([
+      undefined,
+      [],
+      [],
+    ]);
   });
 });
 

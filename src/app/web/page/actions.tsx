@@ -8,11 +8,12 @@ import {
   linkEnds,
   type Selection,
   selectionText,
+  targetTexts,
 } from "../../../report/playback/selection.js";
 import { Button, Select } from "../../../report/ui/common/controls.js";
 import type { Changeable } from "../changeable.js";
 import { secondsText } from "../changes.js";
-import { type ChangeProps, ReplicasForm } from "./fields.js";
+import { type ChangeProps, changeIn, ReplicasForm } from "./fields.js";
 
 interface ActionsProps extends ChangeProps {
   readonly playback: Playback;
@@ -41,7 +42,11 @@ export function Actions(props: ActionsProps) {
   if (atSeconds === undefined)
     return <p class="muted">Select a time before the end of the run to make this fail.</p>;
   const hasLater = playback.failures.some(({ from }) => from > atSeconds);
-  const workload = changeable.workloads.find(({ subject }) => subject === selection.name);
+  const { clusters } = changeable;
+  // A workload that stands for those of several clusters has no number of replicas to set.
+  const cluster = clusters.find(({ name }) => clusters.length === 1 || name === selection.cluster);
+  const fail = changeIn(selection.cluster, onChange);
+  const workload = cluster?.workloads.find(({ subject }) => subject === selection.name);
   const failure = {
     scope: termFor(scope, playback.terms),
     target,
@@ -54,7 +59,7 @@ export function Actions(props: ActionsProps) {
       <div class="row">
         <RestoreButtons {...props} atSeconds={atSeconds} />
         {kinds.map((name) => (
-          <Button key={name} onClick={() => onChange({ kind: "fail", failure: name, ...failure })}>
+          <Button key={name} onClick={() => fail({ kind: "fail", failure: name, ...failure })}>
             {FAILURE_KINDS[name].button}
           </Button>
         ))}
@@ -75,7 +80,13 @@ export function Actions(props: ActionsProps) {
           </label>
         )}
       </div>
-      {workload && <ReplicasForm workload={workload} atSeconds={atSeconds} onChange={onChange} />}
+      {workload && (
+        <ReplicasForm
+          workload={workload}
+          atSeconds={atSeconds}
+          onChange={changeIn(cluster?.name, onChange)}
+        />
+      )}
     </div>
   );
 }
@@ -92,7 +103,7 @@ function RestoreButtons({
       .filter(({ name }) => name === active.name)
       .map((one) => ({
         ...one,
-        target: active.targets.map((element) => selectionText(playback, element)).join(", "),
+        target: targetTexts(playback, active.targets).join(", "),
       })),
   );
   return failures.map(({ name, target, entry, field, atSeconds: from }) => {
@@ -118,6 +129,7 @@ function scopeOf(
   { kind, name }: Selection,
 ): { scope: string; target: readonly string[] } {
   if (kind === "link") return { scope: "between", target: linkEnds(playback, name) ?? [] };
+  if (kind === "etcd" && name !== "") return { scope: "controlPlane", target: [name] };
   if (kind === "pod") return { scope: "containersOf", target: [`pod/${name}`] };
   return { scope: kind === "workload" ? "containersOf" : kind, target: [name] };
 }

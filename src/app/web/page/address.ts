@@ -4,7 +4,7 @@
  */
 import { FAILURE_KIND_NAMES, recordedKind } from "../../../base/failures/failure-kinds.js";
 import type { TimeRange } from "../../../report/data/timeline-types.js";
-import { type Change, REPAIR_FIELDS, TIMERS } from "../changes.js";
+import { type Change, type ChangeBody, REPAIR_FIELDS, TIMERS } from "../changes.js";
 import type { RunChoice } from "../messages.js";
 
 export interface Address extends RunChoice {
@@ -24,7 +24,7 @@ export interface Address extends RunChoice {
   readonly seconds: number | null;
   /** The part of the run that the timeline shows, or null for the incident. */
   readonly zoom: TimeRange | null;
-  /** The selected element as `kind/name`, or "". */
+  /** The selected element as `kind/name` or `kind/name@cluster`, or "". */
   readonly select: string;
 }
 
@@ -151,8 +151,8 @@ const LIST: Codec<readonly string[]> = {
 
 type Fields<One> = { readonly [Field in Exclude<keyof One, "kind">]: Codec<One[Field]> };
 
-/** A change is written as its kind and then these fields, separated by colons. */
-const CHANGE_FIELDS: { readonly [One in Change as One["kind"]]: Fields<One> } = {
+/** A change is written as its kind and then these fields, separated by colons. Its cluster follows an `@`. */
+const CHANGE_FIELDS: { readonly [One in ChangeBody as One["kind"]]: Fields<One> } = {
   fail: {
     failure: {
       format: recordedKind,
@@ -182,17 +182,19 @@ function fieldsOf(kind: string): [string, Codec<unknown>][] {
 
 function formatChange(change: Change): string {
   const values: Readonly<Record<string, unknown>> = change;
-  return [change.kind, ...fieldsOf(change.kind).map(([field, { format }]) => format(values[field]))].join(
-    ":",
+  const fields = fieldsOf(change.kind).map(([field, { format }]) => format(values[field]));
+  return (
+    [change.kind, ...fields].join(":") + (change.cluster === undefined ? "" : `@${escaped(change.cluster)}`)
   );
 }
 
 function parseChange(text: string): Change | undefined {
-  const [kind = "", ...parts] = text.split(":");
+  const [, body = text, cluster] = /^(.*)@([a-z\d][a-z\d.-]*)$/i.exec(text) ?? [];
+  const [kind = "", ...parts] = body.split(":");
   const values = fieldsOf(kind).map(([field, { parse }], index) => [field, parse(parts[index] ?? "")]);
   const isValid = parts.length > 0 && parts.length === values.length;
   if (!isValid || values.some(([, value]) => value === undefined)) return undefined;
-  return { kind, ...Object.fromEntries(values) } as Change;
+  return { kind, ...Object.fromEntries(values), ...(cluster && { cluster }) } as Change;
 }
 
 /** Rounds a time in seconds to the precision of the address. */

@@ -67,6 +67,14 @@ export function changeAt(
   return atSeconds === undefined ? undefined : (value) => onChange(changeOf(value, atSeconds));
 }
 
+/** Returns a handler that makes its changes in this cluster. */
+export function changeIn(
+  cluster: string | undefined,
+  onChange: ChangeProps["onChange"],
+): ChangeProps["onChange"] {
+  return (change) => onChange(cluster === undefined ? change : { ...change, cluster });
+}
+
 export function ReplicasForm({ workload, ...props }: ChangeProps & { readonly workload: ScalableWorkload }) {
   const { kind, name, subject, replicas } = workload;
   const onSubmit = changeAt(props, (value, atSeconds) => ({
@@ -78,7 +86,7 @@ export function ReplicasForm({ workload, ...props }: ChangeProps & { readonly wo
   }));
   return (
     <NumberForm
-      key={subject}
+      key={`${subject} ${replicas}`}
       label={<code>replicas</code>}
       initial={replicas}
       min={0}

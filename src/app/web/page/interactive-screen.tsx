@@ -3,8 +3,9 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { parseSubject, qualifiedName } from "../../../base/metrics/subject.js";
 import type { ShownRun } from "../../../report/data/run-screen.js";
+import { selectionIn } from "../../../report/playback/clusters.js";
 import type { Playback } from "../../../report/playback/playback.js";
-import { indexOf, type Selection } from "../../../report/playback/selection.js";
+import { indexOf, type Selection, selectionKey } from "../../../report/playback/selection.js";
 import { RunScreen, type RunScreenProps, type RunView } from "../../../report/ui/pages/run-screen.js";
 import { Actions } from "./actions.js";
 import { inMilliseconds } from "./address.js";
@@ -37,7 +38,7 @@ export function InteractiveScreen({ page, ...screen }: InteractiveProps) {
   const nodeViews = useNodeViews(
     session.inspectors.nodeViews,
     run,
-    selection?.kind === "node" ? selection.name : undefined,
+    selection?.kind === "node" && playback.clusters === undefined ? selection.name : undefined,
   );
   const atSeconds = changeSecondsOf(seconds, playback.endSeconds);
   return (
@@ -83,7 +84,7 @@ function useCursor({ shown: { address }, navigation, isPaused }: ViewProps, run:
   const [view, setView] = useState(first);
   const [zoom, setZoom] = useState(address.zoom);
   const seconds = inMilliseconds(view.seconds);
-  const select = view.selection === undefined ? "" : `${view.selection.kind}/${view.selection.name}`;
+  const select = selectionKey(view.selection);
   navigation.cursor.current = { seconds, zoom, select };
   // The opening replay stops by itself at the end of the incident. That is no place to come back to after a reload.
   const hasStopped = select === "" && zoom === null && view.seconds === run.timeline.focus?.to;
@@ -101,6 +102,9 @@ function useCursor({ shown: { address }, navigation, isPaused }: ViewProps, run:
 
 /** Returns undefined if the run has no such element. */
 function selectionOf(text: string, playback: Playback): Selection | undefined {
-  const selection = { kind: parseSubject(text).kind, name: qualifiedName(text) } as Selection;
+  const cluster = playback.clusters?.find(({ name }) => text.endsWith(`@${name}`))?.name;
+  const subject = cluster === undefined ? text : text.slice(0, text.lastIndexOf("@"));
+  const named = { kind: parseSubject(subject).kind, name: qualifiedName(subject) } as Selection;
+  const selection = selectionIn(named, cluster);
   return indexOf(playback, selection) < 0 ? undefined : selection;
 }

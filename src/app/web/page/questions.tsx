@@ -44,8 +44,8 @@ export function WhyPending({ engine, run, playback, seconds, selection }: WhyPro
   const state = stateAt(playback, seconds);
   const isPending =
     selection?.kind === "pending" ||
-    (selection?.kind === "pod" && state.pods.of(currentPod(state, selection.name)).phase === "pending");
-  if (!isPending && atSeconds === undefined) return null;
+    (selection?.kind === "pod" && state.pods.of(currentPod(state, selection)).phase === "pending");
+  if ((!isPending && atSeconds === undefined) || playback.clusters !== undefined) return null;
   // `seatrial explain` has no options that select another run or duration.
   const { policies, variant, horizon } = run.choice;
   const hasCommand = run.replication === 0 && policies.length === 0 && variant === "" && horizon === "";

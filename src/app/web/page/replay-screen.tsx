@@ -57,7 +57,9 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
         aside={
           <>
             {view.result.changeable && !trial && !whatIf && (
-              <p class="replay-hint no-print">Click a zone, node or link to make it fail.</p>
+              <p class="replay-hint no-print">
+                Click a {run.playback.clusters && "cluster, "}zone, node or link to make it fail.
+              </p>
             )}
             {isHome && <DropZone isCompact onFiles={page.onFiles} />}
             {whatIf && <DifferenceSummary data={whatIf.difference} />}

@@ -1,13 +1,13 @@
 /** The settings: what to run, and the changes that are not made at an element of the topology. */
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { Button, Select } from "../../../report/ui/common/controls.js";
-import type { Changeable } from "../changeable.js";
+import type { Changeable, ChangeableCluster } from "../changeable.js";
 import { secondsText, TIMERS, type TimerName } from "../changes.js";
 import { choiceErrors } from "../choice-errors.js";
 import { ALL_POLICIES, type RunChoice } from "../messages.js";
 import { Dialog } from "./dialog.js";
-import { type ChangeProps, changeAt, NumberForm, ReplicasForm } from "./fields.js";
+import { type ChangeProps, changeAt, changeIn, NumberForm, ReplicasForm } from "./fields.js";
 
 interface SettingsProps extends ChangeProps {
   readonly choice: RunChoice;
@@ -17,16 +17,30 @@ interface SettingsProps extends ChangeProps {
   readonly onClose: () => void;
 }
 
-type SectionProps = ChangeProps & { readonly changeable: Changeable };
+type SectionProps = ChangeProps & { readonly changeable: Changeable; readonly cluster: ChangeableCluster };
 
 export function SettingsDialog(props: SettingsProps) {
   const { changeable, atSeconds, onChange } = props;
-  const section = changeable && { changeable, atSeconds, onChange };
+  const clusters = changeable?.clusters ?? [];
+  const [index, setIndex] = useState(0);
+  const cluster = clusters[index];
+  const section = changeable &&
+    cluster && { changeable, cluster, atSeconds, onChange: changeIn(cluster.name, onChange) };
   return (
     <Dialog title="Settings" onClose={props.onClose}>
       <Runs {...props} />
+      {clusters.length > 1 && (
+        <Section title="Cluster">
+          <Select
+            label="Make the changes below in"
+            value={index}
+            options={clusters.map(({ name = "" }, value) => ({ value, label: name }))}
+            onChange={setIndex}
+          />
+        </Section>
+      )}
       {section && (
-        <>
+        <Fragment key={index}>
           <Section title="Timers">
             {(Object.keys(TIMERS) as TimerName[]).map((timer) => (
               <Timer key={timer} timer={timer} {...section} />
@@ -48,7 +62,7 @@ export function SettingsDialog(props: SettingsProps) {
               again.
             </p>
           </Section>
-        </>
+        </Fragment>
       )}
     </Dialog>
   );
@@ -127,7 +141,7 @@ function Runs({ choice, changeable, onChoice }: SettingsProps) {
   );
 }
 
-function Timer({ timer, changeable, ...props }: SectionProps & { readonly timer: TimerName }) {
+function Timer({ timer, cluster, ...props }: SectionProps & { readonly timer: TimerName }) {
   const { text, description, canChangeDuringRun } = TIMERS[timer];
   const fromStart = (seconds: number): void =>
     props.onChange({ kind: "timer", timer, seconds, atSeconds: null });
@@ -140,7 +154,7 @@ function Timer({ timer, changeable, ...props }: SectionProps & { readonly timer:
     <div class="actions">
       <NumberForm
         label={<code>{text}</code>}
-        initial={changeable.timerSeconds[timer]}
+        initial={cluster.timerSeconds[timer]}
         min={1}
         unit="s"
         buttons={[{ text: "Apply from the start", onSubmit: fromStart }, ...during]}
@@ -150,7 +164,7 @@ function Timer({ timer, changeable, ...props }: SectionProps & { readonly timer:
   );
 }
 
-function Replicas({ changeable: { workloads }, ...props }: SectionProps) {
+function Replicas({ cluster: { workloads }, ...props }: SectionProps) {
   const [workload, setWorkload] = useState(workloads[0]);
   if (workload === undefined) return null;
   const options = workloads.map((value) => ({ value, label: `${value.kind} ${value.name}` }));
@@ -162,7 +176,7 @@ function Replicas({ changeable: { workloads }, ...props }: SectionProps) {
   );
 }
 
-function Nodes({ changeable: { templateNodes }, ...props }: SectionProps) {
+function Nodes({ cluster: { templateNodes }, ...props }: SectionProps) {
   const [like, setLike] = useState(templateNodes[0]);
   if (like === undefined) return null;
   const onSubmit = changeAt(props, (count, atSeconds) => ({ kind: "nodes", like, count, atSeconds }));

@@ -8,7 +8,7 @@ import type { Fact, ItemList } from "../../playback/findings.js";
 import { inspect } from "../../playback/inspection.js";
 import { lanesOf } from "../../playback/lanes.js";
 import type { Playback } from "../../playback/playback.js";
-import type { Selection } from "../../playback/selection.js";
+import { type Selection, selectionKey } from "../../playback/selection.js";
 import { stateAt } from "../../playback/state.js";
 import { Badge, HealthIcon } from "../common/badge.js";
 import { LaneStrips, RecentEvents } from "./history.js";
@@ -35,7 +35,7 @@ type OnSelect = Pick<InspectorProps, "onSelect">;
 
 export function Inspector(props: InspectorProps) {
   const { playback, seconds, selection, onSelect, onTime, actions, why, fix, views = [] } = props;
-  const key = `${selection?.kind} ${selection?.name}`;
+  const key = selectionKey(selection);
   const lanes = useMemo(() => (selection === undefined ? [] : lanesOf(playback, selection)), [playback, key]);
   const { heading, navigate } = useNavigation(key, onSelect);
   if (seconds >= (playback.truncatedSeconds ?? Number.POSITIVE_INFINITY))
@@ -165,7 +165,7 @@ function List({ list, onSelect }: OnSelect & { readonly list: ItemList }) {
       <h3>{list.title}</h3>
       <ul class="inspector-list">
         {list.items(limit).map(({ selection, text, detail, health }) => (
-          <li key={`${selection.kind} ${selection.name}`}>
+          <li key={selectionKey(selection)}>
             <button type="button" onClick={() => onSelect(selection)}>
               <HealthIcon health={health} />
               <span class="inspector-name">{text}</span>

@@ -2,7 +2,7 @@ import { useMemo } from "preact/hooks";
 import { withReplay } from "../../data/timeline-replay.js";
 import { lanesOf } from "../../playback/lanes.js";
 import type { Playback } from "../../playback/playback.js";
-import type { Selection } from "../../playback/selection.js";
+import { type Selection, selectionKey } from "../../playback/selection.js";
 import { Timeline, type TimelineProps } from "./timeline.js";
 
 interface ReplayTimelineProps extends TimelineProps {
@@ -21,7 +21,7 @@ export function ReplayTimeline({ playback, selection, run, lanes, ...props }: Re
   );
   const allLanes = useMemo(
     () => [...(selection ? lanesOf(playback, selection) : []), ...(lanes ?? [])],
-    [playback, selection?.kind, selection?.name, lanes],
+    [playback, selectionKey(selection), lanes],
   );
   return <Timeline shown={playback} {...props} run={replayed} lanes={allLanes} />;
 }

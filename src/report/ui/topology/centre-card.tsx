@@ -17,7 +17,9 @@ interface CentreCardProps {
 export function CentreCard({ map, centre, children }: CentreCardProps) {
   const { name, failure, summary, problems, processes, primaries, nodes, isStandby } = centre;
   const selection = { kind: "centre", name } as const;
-  const hasControlPlane = map.state.playback.processes.some((instance) => instance.centre >= 0);
+  const hasControlPlane = map.state.playback.processes.some(
+    (one) => one.centre >= 0 && one.cluster === centre.cluster,
+  );
   const onClick = ({ target }: MouseEvent): void => {
     if (!(target as Element).closest("button, canvas")) map.onSelect(selection);
   };
@@ -44,7 +46,7 @@ export function CentreCard({ map, centre, children }: CentreCardProps) {
         children
       ) : (
         <p class="topology-empty muted">
-          {isStandby ? "Standby cluster. Its nodes are not simulated." : "No nodes"}
+          {isStandby ? "Standby cluster. Its capacity and cost are unknown." : "No nodes"}
         </p>
       )}
       <footer>

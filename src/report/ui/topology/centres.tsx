@@ -5,6 +5,7 @@ import { type MapCentre, type MapLink, mapLinks } from "../../playback/map-data.
 import { linkEnds, USERS } from "../../playback/selection.js";
 import { HealthIcon } from "../common/badge.js";
 import { Chip, type MapContext } from "./chip.js";
+import { ClusterHeader } from "./cluster-header.js";
 
 interface ArrangementProps {
   readonly map: MapContext;
@@ -27,7 +28,7 @@ export function SideBySide({ map, centres, card }: ArrangementProps) {
   const positionOf = (id: number): number => centres.findIndex((centre) => centre.id === id);
   const covering = (first: number, last = first) => ({ "--from": 3 * first + 1, "--to": 3 * last + 3 });
   const tracks = centres.map(() => "minmax(0, 1fr) minmax(0, 1fr)").join(areLinksDrawn ? " 64px " : " 20px ");
-  let row = 3;
+  let row = 4;
   return (
     <>
       <div
@@ -49,6 +50,11 @@ export function SideBySide({ map, centres, card }: ArrangementProps) {
             style={covering(positionOf(own[0]?.id ?? 0), positionOf(own.at(-1)?.id ?? 0))}
           >
             <SiteName map={map} site={site} />
+          </div>
+        ))}
+        {clusterSpans(centres).map(({ cluster, first, last }) => (
+          <div key={first} class="topology-cluster-slot" style={covering(first, last)}>
+            <ClusterHeader map={map} cluster={cluster} />
           </div>
         ))}
         {centres.map((centre, position) => (
@@ -94,6 +100,7 @@ export function Stacked({ map, centres, card }: ArrangementProps) {
           {own.map((centre) => (
             <div key={centre.id}>
               <Traffic map={map} centre={centre} />
+              {centre.cluster !== undefined && <ClusterHeader map={map} cluster={centre.cluster} />}
               {card(centre)}
             </div>
           ))}
@@ -102,6 +109,17 @@ export function Stacked({ map, centres, card }: ArrangementProps) {
       <LinkList map={map} links={mapLinks(map.state)} />
     </>
   );
+}
+
+/** Returns the positions of the neighbouring centres that belong to the same one of several clusters. */
+function clusterSpans(centres: readonly MapCentre[]): { cluster: number; first: number; last: number }[] {
+  const spans: ReturnType<typeof clusterSpans> = [];
+  for (const [position, { cluster }] of centres.entries()) {
+    const span = spans.at(-1);
+    if (span !== undefined && span.cluster === cluster) span.last = position;
+    else if (cluster !== undefined) spans.push({ cluster, first: position, last: position });
+  }
+  return spans;
 }
 
 function SiteName({ map, site }: { readonly map: MapContext; readonly site: string }) {

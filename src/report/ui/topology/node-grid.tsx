@@ -2,6 +2,7 @@
 
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { countText } from "../../../base/words.js";
+import { podSelection } from "../../playback/clusters.js";
 import {
   cellAt,
   cellOrigin,
@@ -156,7 +157,7 @@ function hitAt(scene: Scene, point: Point): Hit | undefined {
   };
   const pod = pods[cellAt(interior.pods, inside)];
   if (pod === undefined) return nodeHit(scene, node);
-  const selection = { kind: "pod", name: state.playback.pods.name[pod] ?? "" } as const;
+  const selection = podSelection(state.playback, pod);
   return {
     selection,
     text: `${selectionText(state.playback, selection)}: ${POD_STATUS[podPhase(state, pod)].text}`,

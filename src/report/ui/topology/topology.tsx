@@ -6,26 +6,27 @@ import { useMemo, useState } from "preact/hooks";
 import { CHANGES_MAX } from "../../../base/playback/recording.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
+import { clusterName, etcdSelection, isPodIn, textIn } from "../../playback/clusters.js";
 import {
   type MapCentre,
   mapCentres,
-  mapControlPlane,
-  mapProcesses,
   mapUsers,
   missingLeaders,
   quorumAlarm,
   shortReason,
+  withoutQuorum,
 } from "../../playback/map-data.js";
 import type { Playback } from "../../playback/playback.js";
 import { shownResources } from "../../playback/resources.js";
-import { ETCD, indexOf, nodesIn, type Selection } from "../../playback/selection.js";
+import { indexOf, nodesIn, type Selection, selectionKey } from "../../playback/selection.js";
 import { stateAt } from "../../playback/state.js";
 import { HealthIcon } from "../common/badge.js";
 import { Select } from "../common/controls.js";
 import { useSize } from "../common/use-size.js";
-import { CentreCard, ControlPlaneRow } from "./centre-card.js";
+import { CentreCard } from "./centre-card.js";
 import { SideBySide, Stacked } from "./centres.js";
 import { Chip, type MapContext } from "./chip.js";
+import { ControlPlane } from "./cluster-header.js";
 import type { Colouring, Scene } from "./draw-nodes.js";
 import { Legend } from "./legend.js";
 import { NodeGrid } from "./node-grid.js";
@@ -47,10 +48,7 @@ export function Topology({ playback, seconds, selection, onSelect }: TopologyPro
   const [showsPods, setShowsPods] = useState(true);
   const options = colourings(playback);
   const colouring = options.find(({ value }) => value === chosen)?.value ?? defaultColouring(playback);
-  const highlight = useMemo(
-    () => highlightOf(playback, selection),
-    [playback, selection?.kind, selection?.name],
-  );
+  const highlight = useMemo(() => highlightOf(playback, selection), [playback, selectionKey(selection)]);
   const map = { state: stateAt(playback, seconds), selection, onSelect };
   const centres = mapCentres(map.state);
   const isStacked = width > 0 && width < CENTRE_WIDTH_MIN * centres.length;
@@ -85,9 +83,11 @@ export function Topology({ playback, seconds, selection, onSelect }: TopologyPro
         </p>
       ) : (
         <>
-          <QuorumAlarm map={map} />
+          {withoutQuorum(map.state).map((cluster) => (
+            <QuorumAlarm key={cluster} map={map} cluster={cluster} />
+          ))}
           <div class="topology-toolbar">
-            <ControlPlane map={map} />
+            {playback.clusters === undefined ? <ControlPlane map={map} cluster={0} /> : <div />}
             <div>
               {users && (
                 <Chip
@@ -134,39 +134,37 @@ function highlightOf(
   const { kind, name } = selection;
   if (kind === "node" || kind === "rack")
     return { ...none, selectedNodes: new Set(nodesIn(playback, selection)) };
-  if (kind === "pod") return { ...none, isPodSelected: (pod) => playback.pods.name[pod] === name };
+  if (kind === "pod")
+    return {
+      ...none,
+      isPodSelected: (pod) => playback.pods.name[pod] === name && isPodIn(playback, pod, selection),
+    };
   if (kind !== "workload" && kind !== "service") return none;
   const names =
     kind === "workload" ? [name] : (playback.services[indexOf(playback, selection)]?.workloads ?? []);
   const workloads = new Set(names.map((one) => playback.workloads.indexOf(one)));
-  return { ...none, isPodSelected: (pod) => workloads.has(playback.pods.workload[pod] ?? -1) };
+  return {
+    ...none,
+    isPodSelected: (pod) =>
+      workloads.has(playback.pods.workload[pod] ?? -1) && isPodIn(playback, pod, selection),
+  };
 }
 
-function QuorumAlarm({ map }: { readonly map: MapContext }) {
-  const alarm = quorumAlarm(map.state);
-  if (alarm === undefined) return null;
+function QuorumAlarm({ map, cluster }: { readonly map: MapContext; readonly cluster: number }) {
+  const { playback } = map.state;
+  const alarm = quorumAlarm(map.state, cluster);
+  const lost = textIn("quorum lost", clusterName(playback, cluster));
   return (
     <Chip
       map={map}
       class="topology-alarm"
-      item={{ selection: ETCD, text: `quorum lost. ${alarm}`, health: "down" }}
+      item={{ selection: etcdSelection(playback, cluster), text: `${lost}. ${alarm}`, health: "down" }}
     >
       <HealthIcon health="down" />
       <span>
-        <strong>etcd quorum lost.</strong> {alarm}
+        <strong>etcd {lost}.</strong> {alarm}
       </span>
     </Chip>
-  );
-}
-
-function ControlPlane({ map }: { readonly map: MapContext }) {
-  const { state } = map;
-  const outside = mapProcesses(state).filter((_, id) => state.playback.processes[id]?.centre === -1);
-  return (
-    <div>
-      <Chip map={map} item={mapControlPlane(state)} />
-      {outside.length > 0 && <ControlPlaneRow map={map} processes={outside} />}
-    </div>
   );
 }
 

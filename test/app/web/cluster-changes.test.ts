@@ -1,0 +1,74 @@
+/** The changes that the page makes in one of several clusters. */
+import { describe, expect, it } from "vitest";
+import { stringify } from "yaml";
+import { changeableOf } from "../../../src/app/web/changeable.js";
+import { changedScenario, type ScenarioChange } from "../../../src/app/web/changed-scenario.js";
+import { formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.js";
+import { present } from "../../../src/base/assert.js";
+import { parseScenario } from "../../../src/scenario/scenario.js";
+import { MAIN, STANDBY, twoClusters, WEB } from "../../cluster/cluster-set/support.js";
+import { compiledOf } from "../../cluster/scenarios.js";
+
+const CHANGES: readonly ScenarioChange[] = [
+  { kind: "scale", workload: "Deployment", name: "default/web", replicas: 3, atSeconds: 100, cluster: "dr" },
+  { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 20, atSeconds: null, cluster: "dr" },
+  {
+    kind: "timer",
+    timer: "defaultUnreachableTolerationSeconds",
+    seconds: 30,
+    atSeconds: null,
+    cluster: "dr",
+  },
+  { kind: "timer", timer: "nodeMonitorGracePeriod", seconds: 60, atSeconds: 110, cluster: "dr" },
+  { kind: "policy", policy: "BestFit", atSeconds: 120, cluster: "dr" },
+  { kind: "nodes", like: "far-app-0", count: 2, atSeconds: 130, cluster: "dr" },
+  {
+    kind: "fail",
+    failure: "crash",
+    scope: "containersOf",
+    target: [WEB],
+    atSeconds: 90,
+    forSeconds: 60,
+    skipsLaterFailures: false,
+    cluster: "dr",
+  },
+];
+
+describe("changes in one of several clusters", () => {
+  const original = stringify(twoClusters({ clusters: [MAIN, { ...STANDBY, replicas: 1 }] }));
+
+  it("leave the other cluster as it was", () => {
+    const text = CHANGES.reduce(changedScenario, original);
+    const { model } = compiledOf(text);
+    const { scenario } = parseScenario("scenario.yaml", { readFile: () => text, list: () => undefined });
+    const { clusters } = changeableOf(present(scenario, "the file is valid"), model);
+    expect(clusters.map(({ timerSeconds }) => Object.values(timerSeconds))).toEqual([
+      [50, 300],
+      [20, 30],
+    ]);
+    expect(clusters.map(({ workloads }) => workloads[0]?.replicas)).toEqual([4, 1]);
+    expect(clusters.map(({ templateNodes }) => templateNodes)).toEqual([
+      ["a-app-0", "b-app-0"],
+      ["far-app-0"],
+    ]);
+    expect(
+      model.clusters?.map((one) => [one.model.rollouts.length, one.model.topology.nodes.length]),
+    ).toEqual([
+      [0, 4],
+      [1, 5],
+    ]);
+    expect(model.actors.flatMap(({ steps }) => steps.map(({ cluster }) => cluster))).toEqual([1, 1]);
+    expect(model.failures[0]?.targets).toMatchObject([{ cluster: 1 }]);
+  });
+
+  it("keep their cluster in the address", () => {
+    expect(parseAddress(formatAddress({ ...HOME, changes: CHANGES })).address.changes).toEqual(CHANGES);
+  });
+
+  it("are rejected if the scenario has no such cluster", () => {
+    const change = { kind: "policy", policy: "BestFit", atSeconds: 1, cluster: "old" } as const;
+    expect(() => changedScenario(original, change)).toThrow(
+      'expected a cluster of spec.clusters to change, got "old"',
+    );
+  });
+});

@@ -1,0 +1,120 @@
+/** The recording and the map of a run with two clusters: `main` in centres a and b, and `dr` in centre far. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { inspect } from "../../../src/report/playback/inspection.js";
+import { etcdLanes, lanesOf } from "../../../src/report/playback/lanes.js";
+import {
+  clusterFailure,
+  mapCentres,
+  mapControlPlane,
+  missingLeaders,
+  withoutQuorum,
+} from "../../../src/report/playback/map-data.js";
+import { playbackEvents } from "../../../src/report/playback/moments.js";
+import { type Playback, playbackOf } from "../../../src/report/playback/playback.js";
+import { activeFailures, type Selection } from "../../../src/report/playback/selection.js";
+import { stateAt } from "../../../src/report/playback/state.js";
+import { MAIN, runOf, STANDBY, WEB, WORKLOAD } from "../../cluster/cluster-set/support.js";
+import { workloadOf } from "../../small-scenario.js";
+
+const texts = (items: readonly { readonly text: string }[] = []): string[] => items.map(({ text }) => text);
+
+function listed(
+  playback: Playback,
+  seconds: number,
+  selection: Selection | undefined,
+  title: string,
+): string[] {
+  const list = inspect(stateAt(playback, seconds), selection).lists?.find((one) => one.title === title);
+  return (list?.items(10) ?? []).map(({ text, detail }) => `${text}: ${detail}`);
+}
+
+describe("the playback of two clusters", () => {
+  const spec = {
+    horizon: "7m",
+    clusters: [MAIN, { ...STANDBY, replicas: "25%" }],
+    network: {
+      entryPoints: [
+        {
+          name: "gslb",
+          kind: "dns",
+          ttl: "10s",
+          check: { every: "5s", failures: 2, service: "default/web" },
+          prefer: ["city"],
+        },
+      ],
+    },
+    workload: {
+      ...WORKLOAD,
+      objects: [...WORKLOAD.objects, { ...workloadOf("db", 1), kind: "StatefulSet" }],
+    },
+    failures: [
+      { kind: "crash", scope: { containersOf: "pod/default/db-0" }, cluster: "dr", at: "70s", for: "20s" },
+      { kind: "crash", scope: { controlPlane: "dr" }, at: "2m", for: "30s" },
+      { kind: "power", scope: { cluster: "main" }, at: "4m" },
+    ],
+    actors: [{ name: "disaster", at: "5m", do: [{ scaleUp: "dr" }] }],
+  };
+  const run = runOf(spec, { playback: true });
+  const playback = present(playbackOf(run), "the run was recorded");
+  const at = (seconds: number) => stateAt(playback, seconds);
+
+  it("does not change the results", () => {
+    expect({ ...run, recording: undefined }).toEqual(runOf(spec));
+  });
+
+  it("has an etcd with its own quorum and leaders in each cluster", () => {
+    expect([0, 1].map((cluster) => mapControlPlane(at(140), cluster).text)).toEqual([
+      "etcd quorum held · 3 of 3",
+      "etcd quorum lost · 0 of 3",
+    ]);
+    expect(withoutQuorum(at(140))).toEqual([1]);
+    expect(texts(missingLeaders(at(140)))).toEqual([
+      "kube-controller-manager in dr: no leader",
+      "kube-scheduler in dr: no leader",
+    ]);
+    expect(etcdLanes(playback).map(({ label, segments }) => `${label}: ${segments[0]?.text}`)).toEqual([
+      expect.stringMatching(/^etcd in main: leader etcd-[ab]-\d, 3 of 3/),
+      expect.stringMatching(/^etcd in dr: leader etcd-far-\d, 3 of 3/),
+    ]);
+  });
+
+  it("tells pods of the same name apart", () => {
+    const pods = ["main", "dr"].map((cluster): Selection => ({ kind: "pod", name: "default/db-0", cluster }));
+    expect(pods.map((pod) => activeFailures(playback, 80, pod).length)).toEqual([0, 1]);
+    expect(pods.map((pod) => inspect(at(80), pod).status?.health)).toEqual(["ok", "down"]);
+    expect(pods.map((pod) => lanesOf(playback, pod)[0]?.label)).toEqual(["db-0 in main", "db-0 in dr"]);
+  });
+
+  it("counts the replicas of each cluster", () => {
+    const web: Selection = { kind: "workload", name: WEB };
+    expect([65, 410].map((seconds) => listed(playback, seconds, web, "By cluster"))).toEqual([
+      ["Deployment web in main: 4 of 4", "Deployment web in dr: 1 of 1"],
+      ["Deployment web in main: 0 of 4", "Deployment web in dr: 4 of 4"],
+    ]);
+    expect(inspect(at(410), web).status?.text).toBe("4 of 8 Ready and responding");
+  });
+
+  it("shows a lost cluster in centres that have power, and where the users go", () => {
+    expect([0, 1].map((cluster) => clusterFailure(at(410), cluster)?.text)).toEqual(["down", undefined]);
+    expect(mapCentres(at(410)).map(({ failure }) => failure)).toEqual([undefined, undefined, undefined]);
+    expect(inspect(at(410), { kind: "cluster", name: "main" }).explanation).toEqual([
+      "Cluster main lost its power at 4m.",
+      "Only the cluster has failed: its centres still have power.",
+    ]);
+    expect([65, 410].map((seconds) => listed(playback, seconds, undefined, "Clusters"))).toEqual([
+      ["main: healthy; 100 % of traffic", "dr: healthy; no traffic"],
+      ["main: down; no traffic", "dr: healthy; 100 % of traffic"],
+    ]);
+  });
+
+  it("names the cluster in its events", () => {
+    expect(texts(playbackEvents(playback))).toEqual(
+      expect.arrayContaining([
+        "The control plane of cluster dr was killed",
+        "etcd in dr: quorum lost: 0 of 3 members, 2 needed",
+        "3 pods became Ready in dr",
+      ]),
+    );
+  });
+});
