@@ -1,7 +1,7 @@
 /** Formats numbers and names for use in sentences. */
 
 import type { BudgetLimit } from "./metrics/cause-facts.js";
-import { parseSubject, qualifiedName } from "./metrics/subject.js";
+import { isOneCluster, parseSubject, qualifiedName } from "./metrics/subject.js";
 
 /** The number of nines of an availability: 0.999 has 3, and 0.9995 has 3.3. */
 export function ninesText(availability: number): string {
@@ -54,8 +54,13 @@ const KINDS: Readonly<Record<string, string>> = {
 export function nameText(of: string): string {
   const { kind, namespace, name } = parseSubject(of);
   if (of === "etcd/objects") return "etcd objects";
-  if (kind === "priority" || kind === "queue") return `${kind} ${name}`;
+  if (kind === "priority" || kind === "queue" || isOneCluster(of)) return `${kind} ${name}`;
   return (namespace === "default" ? name : qualifiedName(of)) || of;
+}
+
+/** Returns ` in cluster dr`, or "" if there are no names. */
+export function inClustersText(names: readonly string[] = []): string {
+  return names.length === 0 ? "" : ` in ${names.length === 1 ? "cluster" : "clusters"} ${listText(names)}`;
 }
 
 /** Returns `StatefulSet db` for `statefulset/default/db`. */

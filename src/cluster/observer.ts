@@ -47,9 +47,10 @@ export interface Observer {
   evicting(pod: PodRecord, eviction: Eviction): void;
   /**
    * Reports a change of leader. `holder` is the member id for etcd and the centre for other components, or -1
-   * if there is no leader. `term` is the Raft term for etcd, and otherwise the number of leaders so far.
+   * if there is no leader. `term` is the Raft term for etcd, and otherwise the number of leaders so far. Only a set
+   * is told the `cluster`.
    */
-  leader(of: LeaderOf, holder: number, term: number): void;
+  leader(of: LeaderOf, holder: number, term: number, cluster?: number): void;
   /** An application has a new primary or leader, or has none if `pod` is undefined. */
   primary(application: string, pod: PodRecord | undefined): void;
   /** The application behind these Services has completed a failover. */

@@ -1,7 +1,7 @@
 /** Finds what a failure did besides failing requests: the quorums that it broke, and the pods that stay missing. */
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import { groupedBy } from "../base/units/lists.js";
-import { SECOND } from "../base/units/time.js";
+import { type Micros, SECOND } from "../base/units/time.js";
 import {
   courseAtEnd,
   firstFailureUs,
@@ -34,24 +34,23 @@ function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome 
   const isOutage = (row: ConditionRow): boolean =>
     isWithoutQuorum(row) || row.condition === "noQuorum" || row.condition === "noPrimary";
   const rows = conditions.filter((row) => row.of === of && isOutage(row) && (row.untilUs ?? endUs) > atUs);
-  // Each cluster has an etcd of its own, so their times do not add up.
-  const byCluster = groupedBy(rows, ({ cluster }) => cluster);
-  const secondsIn = (own: readonly ConditionRow[] = []): number =>
-    own.reduce((sum, row) => sum + (row.untilUs ?? endUs) - Math.max(row.fromUs, atUs), 0) / SECOND;
+  const value = longestInOneCluster(rows, atUs, endUs) / SECOND;
   const times = rows.map((row): RecoveryTime => {
     const end = quorumEnd(run, row);
     const course = courseOfEnd(end) ?? courseAtEnd(run, facts, isLasting(row));
-    return {
-      replication,
-      value: secondsIn(byCluster.get(row.cluster)),
-      censored: end === "none",
-      end,
-      course,
-    };
+    return { replication, value, censored: end === "none", end, course };
   });
-  const [lostFor = { replication, value: 0, censored: false, end: "automatic", course: "recovers" }] =
+  const [lostFor = { replication, value, censored: false, end: "automatic", course: "recovers" }] =
     times.sort(slowerFirst);
   return { of, lostFor, cause: rows.at(-1)?.cause ?? null };
+}
+
+/** Adds up the periods of each cluster between the two times, and returns the highest total. */
+export function longestInOneCluster(rows: readonly ConditionRow[], fromUs: Micros, endUs: Micros): Micros {
+  const totals = Array.from(groupedBy(rows, ({ cluster }) => cluster).values(), (own) =>
+    own.reduce((sum, row) => sum + (row.untilUs ?? endUs) - Math.max(row.fromUs, fromUs), 0),
+  );
+  return Math.max(0, ...totals);
 }
 
 /** Returns the capacity at the end of the run that lacks the most pods. */

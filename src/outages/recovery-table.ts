@@ -7,7 +7,7 @@ import { type Micros, SECOND } from "../base/units/time.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
-import { capacityLeft, quorumOutcomes } from "./aftermath.js";
+import { capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
 import {
   endsWithoutQuorum,
   failingFractionOf,
@@ -20,7 +20,6 @@ import {
   settledAtUs,
   slowerFirst,
   wasDownBefore,
-  withoutEtcdOfLostClusters,
 } from "./recovery-time.js";
 import { disasterResults } from "./timeline.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
@@ -60,19 +59,17 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
   );
   const everywhere = [...general.values()].flatMap((alike) => alike.slice(0, 1));
   const yearly = yearlyAvailability(runs, separateFailures);
-  const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) => {
-    const judgedRuns = own.map((run) => withoutEtcdOfLostClusters(run, sources));
-    return outcomeOf(failure, yearly?.services[0]?.of, {
+  const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) =>
+    outcomeOf(failure, yearly?.services[0]?.of, {
       ...sources,
-      runs: judgedRuns,
-      noQuorum: worst(own.flatMap((run) => timesWithoutQuorum(run, sources.horizonUs))),
+      runs: own,
       verdicts: under(failure).filter(isTested),
       bounded: [...everywhere, ...under(failure).filter(({ objective }) => objective.under)],
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
-      needsQuorum: judgedRuns.some(needsHelpForQuorum),
+      needsQuorum: own.some(needsHelpForQuorum),
       facts: sources.failures?.find(({ name }) => name === failure),
-    });
-  });
+    }),
+  );
   if (failures.length === 0) return null;
   const shared =
     separateFailures.length < 2 ? [] : injectedIn(runs).filter((name) => !separateFailures.includes(name));
@@ -130,7 +127,6 @@ interface FailureSources extends RecoverySources {
   readonly didOccur: boolean;
   /** Whether etcd lost its quorum and did not get it back by itself. */
   readonly needsQuorum: boolean;
-  readonly noQuorum: Measured | null;
   readonly facts: FailureFacts | undefined;
 }
 
@@ -175,7 +171,7 @@ function outcomeOf(
     ...(stores[0]?.isCache && { isCache: true }),
     rpo: data.rpo,
     lostWrites: data.lostWrites,
-    noQuorum: hasEtcd && didOccur ? sources.noQuorum : null,
+    noQuorum: hasEtcd && didOccur ? worst(runs.map((run) => timeWithoutQuorum(run, horizonUs))) : null,
     manualAction: worstAction([needsQuorum ? "yes" : "no", ...rows.map(({ manualAction }) => manualAction)]),
     ...result,
     ...(downtime && { downtimePerYear: downtime }),
@@ -298,9 +294,14 @@ function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
       const [singleCopy, strandedWrites] = [worstOf("singleCopy"), worstOf("writesStranded")];
       const bounded = (loss: Measured | null): Measured | null =>
         loss && strandedWrites?.value ? { ...loss, isUpperBound: true } : loss;
+      const rpo = bounded(worstOf("rpo"));
+      const clusters = clustersWithLoss(
+        runs.find(({ replication }) => replication === rpo?.replication),
+        store,
+      );
       return {
         store,
-        rpo: bounded(worstOf("rpo")),
+        rpo: rpo && clusters.length > 0 ? { ...rpo, clusters } : rpo,
         lostWrites: bounded(worstOf("writesLost")),
         ...(singleCopy !== null && singleCopy.value > 0 && { singleCopy }),
         ...(strandedWrites !== null && strandedWrites.value > 0 && { strandedWrites }),
@@ -309,16 +310,25 @@ function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
   );
 }
 
-/** Returns a time for each cluster whose etcd lost its quorum, or else one of 0. */
-function timesWithoutQuorum(
-  { conditions = [], replication, endUs }: OutageRun,
-  horizonUs: Micros,
-): Measured[] {
-  const byCluster = groupedBy(conditions.filter(isWithoutQuorum), ({ cluster }) => cluster);
-  return (byCluster.size === 0 ? [[]] : [...byCluster.values()]).map((rows) => {
-    const us = rows.reduce((sum, { fromUs, untilUs }) => sum + (untilUs ?? endUs ?? horizonUs) - fromUs, 0);
-    return { value: us / SECOND, censored: rows.some(({ untilUs }) => untilUs === null), replication };
-  });
+/** Each cluster has an etcd of its own. Returns those in which the store lost data. */
+export function clustersWithLoss(run: Pick<OutageRun, "conditions"> | undefined, store: string): string[] {
+  const rows = run?.conditions?.filter(({ of, condition }) => condition === "dataLost" && of === store) ?? [];
+  return [...new Set(rows.flatMap(({ cluster }) => cluster ?? []))];
+}
+
+/** It names the clusters that lost their quorum. If none did, it names those that outlived another. */
+function timeWithoutQuorum(run: OutageRun, horizonUs: Micros): Measured {
+  const { conditions = [], replication, endUs = horizonUs, failures, unfelt = [] } = run;
+  const rows = conditions.filter(isWithoutQuorum);
+  const censored = rows.some(({ untilUs }) => untilUs === null);
+  const lost = [...failures, ...unfelt].flatMap(({ lostClusters = [] }) => lostClusters);
+  const clusters = run.clusters?.filter((name) =>
+    rows.length > 0
+      ? rows.some(({ cluster, untilUs }) => cluster === name && (untilUs === null) === censored)
+      : lost.length > 0 && !lost.includes(name),
+  );
+  const value = longestInOneCluster(rows, 0, endUs) / SECOND;
+  return { value, censored, replication, ...(clusters?.length && { clusters }) };
 }
 
 /** Adds the result of the objectives on the row's subject and on the workloads behind it. */

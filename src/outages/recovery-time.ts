@@ -27,6 +27,7 @@ export type OutageRun = Pick<
   Replication,
   | "policy"
   | "replication"
+  | "clusters"
   | "endUs"
   | "isSettled"
   | "metrics"
@@ -208,13 +209,16 @@ function isStuckWithoutHelp(
 ): boolean {
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set(causes.map(({ object }) => object));
+  // The state of one cluster does not prolong an outage in another.
+  const isInvolved = ({ cluster }: ConditionRow): boolean =>
+    cluster === undefined || causes.some((cause) => cause.cluster === cluster);
   return (
-    endsWithoutQuorum(run) ||
+    (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null && isInvolved(row)) ||
     causes.some(({ kind }) => kind === "noCentreLeft") ||
     causes.some(
       (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + REACTION_US,
     ) ||
-    (run.conditions ?? []).some((row) => objects.has(row.of) && isLasting(row))
+    (run.conditions ?? []).some((row) => objects.has(row.of) && isLasting(row) && isInvolved(row))
   );
 }
 
@@ -223,31 +227,13 @@ export function needsHelpForQuorum(run: OutageRun): boolean {
   return (run.conditions ?? []).some((row) => isWithoutQuorum(row) && quorumEnd(run, row) !== "automatic");
 }
 
-/**
- * The etcd of a cluster that is lost as a whole is a part of the failure, and no harm of its own. Whether the failure
- * needs anyone's help depends on what the other clusters serve.
- */
-export function withoutEtcdOfLostClusters(run: OutageRun, facts: TrialFacts): OutageRun {
-  const isPartOf = (
-    { cluster = "", fromUs, untilUs }: ConditionRow,
-    { failure, atUs, endedUs }: InjectedFailure,
-  ) =>
-    facts.failures?.find(({ name }) => name === failureNameOf(failure))?.lostClusters?.includes(cluster) &&
-    fromUs >= atUs &&
-    (endedUs === null || (fromUs <= endedUs && untilUs !== null));
-  const injected = [...run.failures, ...(run.unfelt ?? [])];
-  const conditions = run.conditions?.filter(
-    (row) => !isWithoutQuorum(row) || !injected.some((failure) => isPartOf(row, failure)),
-  );
-  return conditions === undefined ? run : { ...run, conditions };
-}
-
 export function endsWithoutQuorum({ conditions = [] }: OutageRun): boolean {
   return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
 }
 
-export function isWithoutQuorum({ of, condition }: ConditionRow): boolean {
-  return of === "etcd" && condition === "noLeader";
+/** A cluster that is down as a whole needs no quorum while another remains. */
+export function isWithoutQuorum({ of, condition, facts }: ConditionRow): boolean {
+  return of === "etcd" && condition === "noLeader" && facts?.isClusterLost !== true;
 }
 
 export function rowsOf({ failures, backends }: OutageRun, service: string): FailureRow[] {
@@ -322,9 +308,9 @@ function isProviderRepair({ conditions = [] }: OutageRun, atUs: Micros | null): 
   return conditions.some(({ condition, fromUs }) => condition === "nodeRepair" && fromUs === atUs);
 }
 
-export function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): OutageEnd {
+export function quorumEnd(run: OutageRun, { fromUs, untilUs, cluster }: ConditionRow): OutageEnd {
   if (untilUs === null) return "none";
-  if (hasIntervention(run, fromUs, untilUs)) return "operator";
+  if (hasIntervention(run, fromUs, untilUs, cluster)) return "operator";
   const isRepaired = [...run.failures, ...(run.unfelt ?? [])].some(
     ({ endedUs }) =>
       endedUs !== null && endedUs > fromUs && endedUs <= untilUs && !isProviderRepair(run, endedUs),
@@ -332,6 +318,16 @@ export function quorumEnd(run: OutageRun, { fromUs, untilUs }: ConditionRow): Ou
   return isRepaired ? "repair" : "automatic";
 }
 
-function hasIntervention({ facts }: OutageRun, fromUs: Micros, untilUs: Micros): boolean {
-  return facts?.interventionsUs?.some((atUs) => atUs >= fromUs && atUs <= untilUs) ?? false;
+function hasIntervention(
+  { facts, runbooks = [] }: OutageRun,
+  fromUs: Micros,
+  untilUs: Micros,
+  cluster?: string,
+): boolean {
+  const isInCluster = (atUs: Micros): boolean =>
+    cluster === undefined ||
+    runbooks.some(({ steps }) => steps.some((step) => step.actedUs === atUs && step.cluster === cluster));
+  return (
+    facts?.interventionsUs?.some((atUs) => atUs >= fromUs && atUs <= untilUs && isInCluster(atUs)) ?? false
+  );
 }

@@ -185,7 +185,7 @@ function carriedLoadOf(
   const { fits = [], unlimited = [] } = facts?.remainingCapacity?.findLast((one) => one.atUs === atUs) ?? {};
   const [fit, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
   if (fit === undefined || last === undefined) return undefined;
-  const { bottleneck, withoutNodes } = fit;
+  const { bottleneck, withoutNodes, clusters } = fit;
   const [fraction, lastFraction] = [fittingFraction(bottleneck), fittingFraction(last.bottleneck)];
   const grown = fits.find((one) => fittingFraction(one.bottleneck) === lastFraction) ?? last;
   const isOverloaded = causes.some((one) => one.of === of && one.ongoing && one.effect === "overload");
@@ -194,6 +194,7 @@ function carriedLoadOf(
     fraction,
     bottleneck,
     withoutNodes,
+    ...(clusters && { clusters }),
     isAssumed:
       recoveredUs !== undefined &&
       fraction < 1 &&

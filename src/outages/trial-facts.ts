@@ -3,7 +3,6 @@
 import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { Micros } from "../base/units/time.js";
-import { nodesOf } from "../cluster/failures/failure-targets.js";
 import { repairOf } from "../cluster/failures/node-repairs.js";
 import { clusterOfNode } from "../cluster/model/clusters.js";
 import { cachesOf } from "../cluster/model/data.js";
@@ -45,8 +44,6 @@ export interface FailureFacts {
   readonly unaided?: Pick<FailureFacts, "settlingUs" | "getsHelp">;
   /** The data stores whose loss the simulation cannot tell under this failure. */
   readonly untestedStores: readonly string[];
-  /** With several clusters: those of which it stops every node. */
-  readonly lostClusters?: readonly string[];
 }
 
 export function trialFactsOf(model: Model): TrialFacts {
@@ -115,23 +112,8 @@ function failureFactsOf(model: Model): FailureFacts[] {
       standsFor: failure.standsFor,
       ...times,
       untestedStores: storesOfLostMachines(model, failure),
-      ...(model.clusters && { lostClusters: lostClustersOf(model, failure) }),
     };
   });
-}
-
-/** Returns the names of the clusters of which the failure stops every node. It is empty if there is only one cluster. */
-export function lostClustersOf(
-  { clusters = [], topology }: Model,
-  { kind, targets }: FailureModel,
-): string[] {
-  if (!hasTrait(kind, "stopsNodes")) return [];
-  // The control plane can outlive the only node or rack of a cluster.
-  const places = targets.filter((target) => target.kind !== "node" && target.kind !== "rack");
-  const lost = new Set(places.flatMap((target) => nodesOf(topology, target)));
-  return clusters.flatMap(({ name, model, offsets }) =>
-    model.topology.nodes.every(({ id }) => lost.has(offsets.node + id)) ? name : [],
-  );
 }
 
 /** A primary in `spec.data` is tied to a centre, so the simulation cannot tell whether a node or rack there held it. */

@@ -13,6 +13,8 @@ export interface Measured {
   readonly replication: number;
   /** Set for a loss that includes stranded writes, which are counted at the full rate. */
   readonly isUpperBound?: true;
+  /** For a value of etcd, if there are several clusters: those that it is about. */
+  readonly clusters?: readonly string[];
 }
 
 /**
@@ -178,7 +180,7 @@ export interface FailureOutcome extends RecoveryRow {
   /** The number of equivalent nodes or racks for which the failure stands, if there are several. */
   readonly standsFor?: number;
   readonly runs: number;
-  /** The time without an etcd quorum. It is null if etcd is not simulated. */
+  /** The time without an etcd quorum, in the worst cluster that is not lost as a whole. It is null if etcd is not simulated. */
   readonly noQuorum: Measured | null;
   /** The worst course of the Services and the quorums. */
   readonly course: Course;

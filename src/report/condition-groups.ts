@@ -37,7 +37,7 @@ export function conditionGroups(runs: ReportInput["runs"]): ConditionGroup[] {
 
 function groupsOf(runs: ReportInput["runs"]): ConditionGroup[] {
   const entries = runs.flatMap((run) => {
-    const { conditions = [] } = run;
+    const conditions = run.conditions?.filter(({ facts }) => facts?.isClusterLost !== true) ?? [];
     return largestPendingFirst(conditions.flatMap(splitByOutcome)).map((row) => ({
       row,
       run,
@@ -104,6 +104,7 @@ function keyOf(row: ConditionRow, rowsOfRun: readonly ConditionRow[]): string {
   const parts: unknown[] = [
     condition,
     cause,
+    row.cluster,
     untilUs === null,
     launchOutcomeOf(row),
     MERGED_ACROSS_SUBJECTS.has(condition) ? "" : of,

@@ -42,12 +42,12 @@ export function describedConditions(runs: ReportInput["runs"]): DescribedConditi
   const isDrainStuck = groups.some(({ row }) => row.condition === "drain" && row.untilUs === null);
   const hasUpgrade = groups.some(({ row }) => row.condition === "upgrade");
   const timedOut = new Set(groups.flatMap(({ row }) => (row.condition === "drainTimeout" ? row.of : [])));
-  const hasNoLeader = groups.some(({ row }) => row.of === "etcd" && row.untilUs === null);
+  const leaderless = groups.filter(({ row }) => row.of === "etcd" && row.untilUs === null);
   return groups.flatMap((group) => {
-    const { condition, cause, untilUs } = group.row;
+    const { condition, cause, untilUs, cluster } = group.row;
     // If etcd never regained a leader, the summary already says that no controller could act. Omit the
     // conditions whose cause is `noControllers`.
-    if (hasNoLeader && cause === "noControllers") return [];
+    if (cause === "noControllers" && leaderless.some(({ row }) => row.cluster === cluster)) return [];
     // If one drain never finished, the drains that had nothing to evict add no information.
     if (isDrainStuck && wasEmptyDrain(group)) return [];
     // A drain that was given up did not finish, and the sentence about its timeout covers it.
@@ -62,8 +62,13 @@ export function describedConditions(runs: ReportInput["runs"]): DescribedConditi
         : []),
     ];
     const note = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
-    return text === "" ? [] : { ...group, sentence: `${capitalised(text)}${note}.` };
+    return text === "" ? [] : { ...group, sentence: `${inCluster(cluster, text)}${note}.` };
   });
+}
+
+/** Makes the start of a sentence from a clause about one of several clusters, or about the only one. */
+function inCluster(cluster: string | undefined, clause: string): string {
+  return cluster === undefined ? capitalised(clause) : `In cluster ${cluster}, ${clause}`;
 }
 
 /** Whether the sentence names something, such as a node, that is another one in another run. */
@@ -79,20 +84,20 @@ function detailsDiffer(group: ConditionGroup): boolean {
  * The scheduler's message names only the first filter that rejects each node, which need not be the one to act on.
  * If the pods are a cause of failed requests, that cause gives the reason.
  */
-export function pendingRootSentence({ row: { of, facts }, run }: ConditionGroup): string {
+export function pendingRootSentence({ row: { of, facts, cluster }, run }: ConditionGroup): string {
   const { causes = [], conditions = [] } = run;
   const isCause = causes.some(
     ({ kind, object, ongoing }) => kind === "unschedulable" && object === of && ongoing,
   );
   if (facts?.pending?.obstacles === undefined || isCause) return "";
-  const atEnd = conditions.filter(({ untilUs }) => untilUs === null);
+  const atEnd = conditions.filter((row) => row.untilUs === null && row.cluster === cluster);
   const diagnosis = diagnosePending(atEnd, of, facts.pending);
   const { chain, field } = diagnosis;
   // Any other reason names a field of the pod, from which the remedy is plain.
   const fix = field?.setting === "volumeBindingMode" ? ` Fix: ${capitalised(adviceFor(diagnosis))}.` : "";
   return chain.length === 0
     ? ""
-    : `${capitalised(subjectText(of))} has Pending pods because ${chainText(chain)}.${fix}`;
+    : `${inCluster(cluster, subjectText(of))} has Pending pods because ${chainText(chain)}.${fix}`;
 }
 
 function textOf(group: ConditionGroup): string {

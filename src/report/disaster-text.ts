@@ -3,7 +3,7 @@ import { CAUSES } from "../base/metrics/conditions.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import type { Bottleneck } from "../base/metrics/remaining-capacity.js";
 import { secondsText } from "../base/units/duration-text.js";
-import { capitalised, listText, nameText } from "../base/words.js";
+import { capitalised, inClustersText, listText, nameText } from "../base/words.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
 import type { Summary } from "./summary/types.js";
@@ -27,7 +27,7 @@ export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Sum
   const short = leastCarried(failures);
   const assumed =
     short?.carriedLoad &&
-    `The RTO${under(short)} assumes that the remaining pods can carry the load, but their nodes ${fitText(short.carriedLoad)}.`;
+    `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`;
   return [refused, assumed].filter((text) => text !== undefined);
 }
 
@@ -54,34 +54,37 @@ export function aftermathSentences(outcome: FailureOutcome, failures: readonly F
 export function capacitySentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
   const { carriedLoad } = outcome;
   if (carriedLoad === undefined) return [];
-  const { bottleneck, withoutNodes, later, served } = carriedLoad;
+  const { bottleneck, withoutNodes, later, served, clusters } = carriedLoad;
   return [
     bottleneck !== null &&
       outcome !== leastCarried(failures) &&
-      `The remaining nodes ${fitText(carriedLoad)}.`,
+      `${capitalised(fitText(carriedLoad, "the remaining nodes"))}.`,
     later !== undefined &&
-      `After ${secondsText(later.seconds)}, the nodes can hold ${fractionText(later.fraction)} of the load.`,
+      `After ${secondsText(later.seconds)}, the nodes${inClustersText(clusters)} can hold ${fractionText(later.fraction)} of the load.`,
     served !== undefined && `At the end, the overloaded pods served ${percentText(served)} of the requests.`,
     withoutNodes.length > 0 &&
       `${listText(withoutNodes.map(nameText), 2)} can run on none of the remaining nodes.`,
   ].filter((text) => text !== false);
 }
 
-/** For example `have 90 of the 258 cores that the workloads request (35 %)`. */
-function fitText({ bottleneck, fraction }: CarriedLoad): string {
-  if (bottleneck === null || fraction >= 1) return "can hold all the workloads";
+/** For example `their nodes have only 90 of the 258 cores that the workloads request (35 %)`. */
+function fitText({ bottleneck, fraction, clusters = [] }: CarriedLoad, nodesText: string): string {
+  const nodes = nodesText + inClustersText(clusters);
+  if (bottleneck === null || fraction >= 1) return `${nodes} can hold all the workloads`;
   const { requested, available, resource, workloads } = bottleneck;
   const who = workloads.length > 2 ? `${workloads.length} workloads` : listText(workloads.map(nameText));
+  if (resource === "pods")
+    return `only ${available} of the ${requested} replicas of ${who} run${inClustersText(clusters)} (${fractionText(fraction)})`;
   const amounts = `${amountOf(available, resource)} of the ${amountOf(requested, resource)}`;
   const unit = resource === "cpu" ? "cores" : "GiB of memory";
-  return `have only ${amounts} ${unit} that ${who} ${workloads.length > 1 ? "request" : "requests"} (${fractionText(fraction)})`;
+  return `${nodes} have only ${amounts} ${unit} that ${who} ${workloads.length > 1 ? "request" : "requests"} (${fractionText(fraction)})`;
 }
 
 function amountOf(amount: number, resource: Bottleneck["resource"]): string {
   return amountText(resource === "cpu" ? amount : amount / 2 ** 30, "");
 }
 
-function fractionText(fraction: number): string {
+export function fractionText(fraction: number): string {
   return `${fraction < 1 ? Math.min(99, Math.round(100 * fraction)) : 100} %`;
 }
 

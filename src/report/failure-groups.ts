@@ -91,6 +91,7 @@ function endingOf(outcome: FailureOutcome): string {
     isDown(1 - (failing ?? 0)),
     stores.flatMap((one) => (one.isCache && !one.objective ? [] : `${one.store} ${rpoCell(one)}`)).sort(),
     noQuorum?.censored,
+    noQuorum?.value ? noQuorum.clusters : undefined,
     manualAction,
   ]);
 }

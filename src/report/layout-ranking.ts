@@ -14,8 +14,10 @@ import { isUndecided } from "../outages/recovery-table.js";
 import type { FailureOutcome, ServiceYear } from "../outages/types.js";
 import { yearlyAvailability } from "../outages/yearly.js";
 import {
+  carriedFraction,
   cellOf,
   failuresOf,
+  hasClusters,
   isReplicatedDifferently,
   lossesOf,
   OUTAGES,
@@ -192,16 +194,27 @@ function pendingAnyway({ cells }: LayoutView): number {
 
 /** Compares the fraction of the pods that have a node, after the worst of the failures that no layout is down under. */
 function capacity(layouts: readonly RatedLayout[]): LayoutCriterion {
+  // The capacity of `network.standby` is unknown, so it can neither win nor lose by it.
   const isServed = ({ failure }: LayoutCell): boolean =>
     layouts.every((layout) => {
       const cell = cellOf(layout, failure);
-      return cell !== undefined && !OUTAGES.some((one) => one === shortfallOf(outcomeOf(cell)));
+      return (
+        cell !== undefined && !cell.hasStandby && !OUTAGES.some((one) => one === shortfallOf(outcomeOf(cell)))
+      );
     });
+  // A standby that stays scaled down has no Pending pods, and still cannot carry the load.
+  const lacking = hasClusters(layouts) ? uncarriedFraction : pendingFraction;
   const costs = new Map(
-    layouts.map((layout) => [layout, Math.max(0, ...layout.cells.filter(isServed).map(pendingFraction))]),
+    layouts.map((layout) => [layout, Math.max(0, ...layout.cells.filter(isServed).map(lacking))]),
   );
   const cost = (layout: RatedLayout): number => costs.get(layout) ?? 0;
   return { merit: "capacity", cost, isBehind: (one, best) => isClearlyLower(1 - cost(one), 1 - cost(best)) };
+}
+
+function uncarriedFraction(cell: LayoutCell): number {
+  const outcome = outcomeOf(cell);
+  const carried = outcome && carriedFraction(outcome);
+  return carried === undefined ? pendingFraction(cell) : 1 - carried;
 }
 
 function pendingFraction(cell: LayoutCell): number {
@@ -211,7 +224,7 @@ function pendingFraction(cell: LayoutCell): number {
   return pods === 0 ? 0 : Math.min(1, (outcomeOf(cell)?.capacity.pendingPods ?? 0) / pods);
 }
 
-/** Prices compare only in one currency. That of a layout with a standby cluster lacks the standby's nodes. */
+/** Prices compare only in one currency. That of a layout with `network.standby` lacks the standby's nodes. */
 function priceCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
   const isComparable = ({ sketch, cells }: RatedLayout): boolean =>
     sketch?.pricePerHour !== undefined &&

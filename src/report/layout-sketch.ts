@@ -3,16 +3,20 @@ import { durationText } from "../base/units/duration-text.js";
 import { countText, nameText } from "../base/words.js";
 import type { ReplicationModel } from "../cluster/applications/rules/model.js";
 import type { Model } from "../cluster/model/model.js";
+import { hasUnpricedControlPlane, pricePerHour } from "../cluster/model/prices.js";
 import { centreAt } from "../cluster/network/rules/locations.js";
 import type { Centre } from "../topology/topology.js";
 import type { LayoutSketch, SketchCentre } from "./layouts-view.js";
 
 export function sketchOf(model: Model): LayoutSketch {
   const { sites, centres } = model.topology;
-  const pools = model.autoscaling?.nodes?.groups.filter(({ count }) => count > 0) ?? [];
-  const isPriced = pools.length > 0 && pools.every(({ price }) => price > 0);
+  const price = pricePerHour(model);
   return {
-    ...(isPriced && { pricePerHour: pools.reduce((sum, { count, price }) => sum + count * price, 0) }),
+    ...(price !== undefined && { pricePerHour: price }),
+    ...(price !== undefined && hasUnpricedControlPlane(model) && { omitsControlPlane: true }),
+    ...(model.clusters && {
+      clusterCentres: model.clusters.map((one) => one.centres.map((id) => centres[id]?.name ?? "")),
+    }),
     sites: sites.map(({ id, name }) => ({
       name,
       centres: centres.filter(({ site }) => site === id).map((centre) => centreSketch(model, centre)),

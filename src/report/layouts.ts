@@ -7,12 +7,12 @@ import { amountText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
-import { boundsText, countText } from "../base/words.js";
+import { boundsText, countText, listText } from "../base/words.js";
 import { currencyPrefix } from "../kube/machines/currencies.js";
 import { hasLostData } from "../outages/recovery-table.js";
 import { type FailureOutcome, type StoreOutcome, worstCourse } from "../outages/types.js";
 import type { RatedLayout } from "./layout-ranking.js";
-import type { CommitLatency, LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
+import type { CommitLatency, LayoutCell, LayoutsView, LayoutView, SketchCentre } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import { rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
 import type { ReportInput } from "./report-input.js";
@@ -29,6 +29,7 @@ export const SHORTFALLS = [
   "manual",
   "dataLoss",
   "pending",
+  "scaledDown",
   "noTraffic",
 ] as const;
 export type Shortfall = (typeof SHORTFALLS)[number];
@@ -57,7 +58,18 @@ export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | nu
   if (rto?.end === "operator") return "manual";
   if (lossesOf(outcome).length > 0) return "dataLoss";
   if (capacity.pendingPods > 0) return "pending";
+  if (isScaledDown(outcome)) return "scaledDown";
   return rto === null ? "noTraffic" : null;
+}
+
+/** Whether the clusters that took over from a lost one kept fewer replicas than the load needs. */
+export function isScaledDown(outcome: FailureOutcome): boolean {
+  return outcome.carriedLoad?.bottleneck?.resource === "pods" && (carriedFraction(outcome) ?? 1) < 1;
+}
+
+/** The fraction of the load that the remaining nodes and replicas can hold in the end, if that was measured. */
+export function carriedFraction({ carriedLoad }: FailureOutcome): number | undefined {
+  return carriedLoad?.later?.fraction ?? carriedLoad?.fraction;
 }
 
 export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {
@@ -76,7 +88,8 @@ export function timeText(outcome: FailureOutcome | undefined): string {
   if (shortfall === "untilRepair") return "until repair";
   const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
   if (outcome.rto?.course === "unknown") return time;
-  if (shortfall === "noQuorum" || shortfall === "unknown") return `${time} (no quorum)`;
+  if (shortfall === "noQuorum" || shortfall === "unknown")
+    return `${time} (no quorum${outcome.noQuorum?.value && outcome.noQuorum.clusters ? ` in ${listText(outcome.noQuorum.clusters)}` : ""})`;
   return shortfall === "manual" ? `${time} (manual)` : time;
 }
 
@@ -91,9 +104,20 @@ export function lossTexts(outcome: FailureOutcome | undefined): string[] {
   });
 }
 
-/** The price of a month, such as `€22,302`, or "". */
-export function priceText({ sketch }: LayoutView): string {
-  if (sketch?.pricePerHour === undefined) return "";
+/** Whether any of the layouts has several clusters. */
+export function hasClusters(layouts: readonly LayoutView[]): boolean {
+  return layouts.some(({ sketch }) => sketch?.clusterCentres !== undefined);
+}
+
+/** Whether the layout has `network.standby`, whose nodes, capacity and cost are unknown. */
+export function hasStandIn({ cells }: LayoutView): boolean {
+  return cells.some(({ hasStandby }) => hasStandby);
+}
+
+/** The price of a month, such as `€22,302`, or "" if it is unknown. */
+export function priceText(layout: LayoutView): string {
+  const { sketch } = layout;
+  if (sketch?.pricePerHour === undefined || hasStandIn(layout)) return "";
   const amount = amountText(Math.round(sketch.pricePerHour * HOURS_PER_MONTH), "times");
   return currencyPrefix(sketch.currency ?? "") + amount;
 }
@@ -165,9 +189,13 @@ export function isReplicatedDifferently(application: string, layouts: readonly L
 export function valueColumns(layouts: readonly RatedLayout[]): { header: string; texts: string[] }[] {
   const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
     "downtime per year": ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
-    nodes: ({ sketch }) =>
-      sketch?.sites.flatMap(({ centres }) => centres).reduce((sum, { nodes }) => sum + nodes, 0),
-    "price a month": (layout) => priceText(layout) || undefined,
+    clusters: (layout) => (hasClusters(layouts) ? clustersText(layout) : undefined),
+    nodes: (layout) => {
+      const count = centresOf(layout).reduce((sum, { nodes }) => sum + nodes, 0);
+      return layout.sketch && (hasStandIn(layout) ? `${count} + standby` : count);
+    },
+    "price a month": (layout) =>
+      layout.sketch?.pricePerHour === undefined ? undefined : priceText(layout) || "unknown",
   };
   return Object.entries(columns)
     .map(([header, valueFor]) => ({
@@ -175,6 +203,23 @@ export function valueColumns(layouts: readonly RatedLayout[]): { header: string;
       texts: layouts.map((layout) => String(valueFor(layout) ?? "–")),
     }))
     .filter(({ texts }) => texts.some((text) => text !== "–"));
+}
+
+/** The number of clusters and their centres, such as `2 (a+b, far)`. Long names would crowd out the results. */
+function clustersText(layout: LayoutView): string {
+  const [standby, own] = [true, false].map((wanted) =>
+    centresOf(layout).flatMap(({ name, isStandby }) => (isStandby === wanted ? name : [])),
+  );
+  const clusters =
+    layout.sketch?.clusterCentres ?? [own, standby].flatMap((one) => (one?.length ? [one] : []));
+  const text = `${clusters.length} (${clusters.map((centres) => centres.join("+")).join(", ")})`;
+  return text.length <= CLUSTERS_LENGTH_MAX ? text : String(clusters.length);
+}
+
+const CLUSTERS_LENGTH_MAX = 24;
+
+function centresOf({ sketch }: LayoutView): SketchCentre[] {
+  return sketch?.sites.flatMap(({ centres }) => centres) ?? [];
 }
 
 /**

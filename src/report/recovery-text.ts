@@ -7,6 +7,7 @@ import { secondsText } from "../base/units/duration-text.js";
 import { listText, nameText } from "../base/words.js";
 import type {
   FailureOutcome,
+  Measured,
   RecoveryResult,
   RecoveryRow,
   RecoveryTable,
@@ -75,7 +76,12 @@ export function storeNames(stores: readonly StoreOutcome[]): Map<string, string>
 
 export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): string {
   if (rpo === null) return store === null ? NOT_MEASURED : "not tested";
-  return rpo.censored ? "no copy" : `${rpo.isUpperBound ? "up to " : ""}${amountText(rpo.value, "s")}`;
+  const text = rpo.censored ? "no copy" : `${rpo.isUpperBound ? "up to " : ""}${amountText(rpo.value, "s")}`;
+  return withClusters(text, rpo);
+}
+
+function withClusters(text: string, { clusters }: Measured): string {
+  return clusters === undefined ? text : `${text} in ${listText(clusters)}`;
 }
 
 export function lostWritesCell({ lostWrites }: Pick<RecoveryRow, "lostWrites">): string {
@@ -86,8 +92,8 @@ export function lostWritesCell({ lostWrites }: Pick<RecoveryRow, "lostWrites">):
 
 export function quorumCell({ noQuorum }: FailureOutcome): string {
   if (noQuorum === null) return NOT_MEASURED;
-  if (noQuorum.censored) return "lost";
-  return noQuorum.value === 0 ? "kept" : `${amountText(noQuorum.value, "s")} out`;
+  if (noQuorum.censored) return withClusters("lost", noQuorum);
+  return withClusters(noQuorum.value === 0 ? "kept" : `${amountText(noQuorum.value, "s")} out`, noQuorum);
 }
 
 export function manualActionCell({ rto, manualAction }: RecoveryRow): string {

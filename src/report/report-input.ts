@@ -50,6 +50,7 @@ export interface ReportInput {
     Replication,
     | "policy"
     | "replication"
+    | "clusters"
     | "facts"
     | "failures"
     | "unfelt"

@@ -1,6 +1,7 @@
 /** Selects the metrics for the `--details` tables or for a page, by the `show` field of their definitions. */
 import type { MetricView, ShowCondition } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-table.js";
+import { isOneCluster } from "../base/metrics/subject.js";
 import { isWaitOfGroup } from "../base/metrics/waits.js";
 import { nameText } from "../base/words.js";
 import type { MetricSummary } from "./report-input.js";
@@ -28,8 +29,10 @@ export function shownMetrics(view: MetricView, summary: readonly MetricSummary[]
   return METRICS.Scenario.all.flatMap((metric) => {
     const condition = metric.show?.[view];
     if (condition === undefined) return [];
-    // The waits of every workload, priority and queue would crowd out the other metrics.
-    const rows = summary.filter((row) => row.metric === metric.name && !isWaitOfGroup(row));
+    // The waits of every workload, priority and queue would crowd out the other metrics, and so would each cluster.
+    const rows = summary.filter(
+      (row) => row.metric === metric.name && !isWaitOfGroup(row) && !isOneCluster(row.of),
+    );
     const holds: Record<ShowCondition, boolean> = {
       always: true,
       withoutTraffic: !hasTraffic,

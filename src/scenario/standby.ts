@@ -2,6 +2,7 @@
 import type { ControlPlaneModel } from "../cluster/model/control-plane.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { Topology } from "../topology/topology.js";
+import { addDecidingAssumption } from "./assumptions.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 /**
@@ -26,6 +27,11 @@ export function compileStandby(
   });
   if (ids.length === centres.length)
     addProblem(place, [], { message: "expected at least one centre that is not a standby centre" }, problems);
+  if (ids.length > 0) {
+    const text =
+      "the standby cluster carries any load; its capacity and cost are unknown until spec.clusters describes it";
+    addDecidingAssumption(place, [], text, problems);
+  }
   return ids;
 }
 

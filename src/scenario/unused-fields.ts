@@ -90,6 +90,24 @@ const RULES: readonly Rule[] = [
     reason: "with `at`",
   },
   needs("failures", ["start"], "every"),
+  ...["controlPlane", "clusters.controlPlane"].flatMap((at): Rule[] => [
+    {
+      at,
+      fields: ["price"],
+      when: (_, { topology }) =>
+        topology?.prices === undefined &&
+        !topology?.sites?.some(({ centres }) =>
+          centres.some(({ nodePools }) => nodePools?.some(({ price }) => price)),
+        ),
+      reason: "without the prices of the nodes",
+    },
+    {
+      at,
+      fields: ["price"],
+      when: ({ nodes, etcd }) => nodes !== undefined && etcd === undefined,
+      reason: "with `nodes`, which have the price of their pool",
+    },
+  ]),
   {
     at: "failures",
     fields: ["carrier"],

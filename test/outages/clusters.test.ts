@@ -88,7 +88,7 @@ describe("the loss of a cluster", () => {
       outcomes.map(({ failure, manualAction, noQuorum }) => [failure, manualAction, noQuorum?.censored]),
     ).toEqual([
       ["power-centre-a", "yes", true],
-      ["power-cluster-dr", "no", true],
+      ["power-cluster-dr", "no", false],
     ]);
   });
 });

@@ -197,6 +197,8 @@ export interface DrainLimit {
 }
 
 export interface ConditionFacts {
+  /** Set if the row's whole cluster was down while another remained. The condition is then no finding of its own. */
+  readonly isClusterLost?: true;
   /** For the condition `drainTimeout`: the limit, and the workloads of the pods that a budget held or that were stopping. */
   readonly timeout?: {
     readonly limit: DrainLimit;

@@ -35,6 +35,8 @@ export interface IsolationRow {
    * and enough pods were running throughout. It is not written to isolation.csv.
    */
   readonly facts?: { readonly keptMinimum: true };
+  /** Set if the scenario has several clusters. */
+  readonly cluster?: string;
 }
 
 /**
@@ -60,6 +62,8 @@ export interface BlastRadiusRow {
   readonly worstUs: Micros;
   /** The number of pods that would have survived if the domain `worstPlace` had failed at that time. */
   readonly leftPods: number;
+  /** Set if the scenario has several clusters. */
+  readonly cluster?: string;
 }
 
 export interface IsolationTables {

@@ -7,6 +7,8 @@ import type { Micros } from "../units/time.js";
 export interface QueueRow {
   readonly clusterQueue: string;
   readonly cohort: string;
+  /** Set if the scenario has several clusters. */
+  readonly cluster?: string;
   readonly submitted: number;
   /** The Workloads that were admitted at least once. */
   readonly admitted: number;

@@ -48,6 +48,7 @@ export const CAPACITY_STAGES = {
   started: "the replacement's containers have started",
   ready: "the replacement is Ready",
   endpointsIn: "the proxies send requests to the replacement",
+  takenOver: "the other clusters had enough Ready pods",
   notNeeded:
     "the workload has all the pods that it wants without a replacement, for example after a scale-down",
 } as const;

@@ -3,8 +3,9 @@ import type { Micros } from "../units/time.js";
 
 /** The resource and the nodes that hold the smallest fraction of what is requested of them. */
 export interface Bottleneck {
-  readonly resource: "cpu" | "memory";
-  /** In cores or bytes. */
+  /** It is `pods` if a cluster is lost, and the replicas of the others are a tighter limit than their nodes. */
+  readonly resource: "cpu" | "memory" | "pods";
+  /** In cores, bytes or pods. */
   readonly requested: number;
   readonly available: number;
   /** The workloads that can use only these nodes. */
@@ -16,6 +17,8 @@ export interface CapacityFit {
   readonly bottleneck: Bottleneck | null;
   /** The workloads that lost pods and can use no remaining node. They are not part of the bottleneck. */
   readonly withoutNodes: readonly string[];
+  /** With several clusters: those that must carry the load. */
+  readonly clusters?: readonly string[];
 }
 
 export interface RemainingCapacity {

@@ -81,6 +81,8 @@ export interface InjectedFailure {
    * permanent failure.
    */
   readonly repairDueUs?: Micros;
+  /** The clusters whose nodes it all stopped. It is set only if there are such, and another cluster remained. */
+  readonly lostClusters?: readonly string[];
 }
 
 /** The effect of one failure on one workload. */
@@ -254,6 +256,8 @@ export interface Replication {
   /** The number of this run among the repetitions with different random numbers, counted from 0. */
   readonly replication: number;
   readonly seed: string;
+  /** The names of the clusters, if there are several. */
+  readonly clusters?: readonly string[];
   /** With `finishJobs` or an early end: the time at which the run ended. Any other run ends at the horizon. */
   readonly endUs?: Micros;
   /** Set if the run ended early, because the cluster had settled after its failure and its runbooks. */

@@ -22,6 +22,8 @@ export interface RunbookStep {
   readonly text: string;
   /** The workload on which the step acts, as `NAMESPACE/NAME`, if it names one. */
   readonly of?: string;
+  /** With several clusters: the one whose API or etcd the step uses. */
+  readonly cluster?: string;
   /** The step's `duration` begins here. */
   readonly startUs: Micros;
   /** When the step acted, after its `duration`. It is undefined if the run ended first. */

@@ -38,6 +38,11 @@ export function formatSubject({ kind, namespace, name }: Subject): string {
   return name === "" ? kind : `${kind}/${name}`;
 }
 
+/** Whether the subject is `cluster/NAME`. The subject `cluster` stands for all clusters together. */
+export function isOneCluster(text: string): boolean {
+  return text.startsWith("cluster/");
+}
+
 /** Returns all of a subject but its kind: `shop/web` for `deployment/shop/web`, and `cpu` for `resource/cpu`. */
 export function qualifiedName(text: string): string {
   const { namespace, name } = parseSubject(text);

@@ -6,6 +6,7 @@ import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import { HOUR, type Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
+import { controlPlanePricePerHour } from "../model/prices.js";
 import type { NodeGroups } from "./node-groups.js";
 
 export class NodeResults {
@@ -32,8 +33,8 @@ export class NodeResults {
   }
 
   metrics(): Measurement[] {
-    const { horizonUs } = this.#model;
-    let cost = 0;
+    const { horizonUs, warmUpUs } = this.#model;
+    let cost = (controlPlanePricePerHour(this.#model) * Math.max(0, horizonUs - warmUpUs)) / HOUR;
     const values = this.#groups.groups.flatMap(({ model }, i): Measurement[] => {
       const size = this.#sizes[i];
       if (size === undefined) return [];
@@ -44,10 +45,25 @@ export class NodeResults {
     });
     return [
       ...values,
-      measurement("cost", "cluster", cost),
+      measurement("cost", "cluster", cost, this.#omitsStandby),
       measurement("nodeScalings", "cluster", this.#scalings),
       measurement("nodeScalingReversals", "cluster", this.#reversals),
     ];
+  }
+
+  get warnings(): string[] {
+    return this.#omitsStandby
+      ? [
+          "the cost is only a lower bound, because that of network.standby is unknown; spec.clusters prices a standby cluster",
+        ]
+      : [];
+  }
+
+  get #omitsStandby(): boolean {
+    return (
+      (this.#model.network.standby ?? []).length > 0 &&
+      this.#groups.groups.some(({ model }) => model.price > 0)
+    );
   }
 
   series(horizonUs: Micros): SeriesTable {

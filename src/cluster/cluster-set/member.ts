@@ -131,7 +131,7 @@ export class Member {
       },
       leader: (of, holder, term) => {
         const shared = of === "etcd" ? holder + offsets.etcdMember : sharedLocation(this.model, holder);
-        set.recorder.leader(of, holder < 0 ? holder : shared, term);
+        set.recorder.leader(of, holder < 0 ? holder : shared, term, this.index);
       },
       restoring: (isUnderWay) => set.recorder.restoring(isUnderWay),
       actor: (name, step) => set.recorder.actor(name, step),

@@ -1,5 +1,7 @@
 /** Adds the results of each cluster to those of the set, which has the users' outcome and the totals of pods and nodes. */
+import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { EventKind } from "../../base/metrics/event-kinds.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricValue, Replication, SeriesTable } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { RunDigest } from "../../engine/digest.js";
@@ -20,8 +22,8 @@ const SHARED_EVENTS: readonly string[] = [
   "Actor",
 ] satisfies EventKind[];
 
-/** Times and fractions do not add up, so the highest of the clusters stands for all. */
-const HIGHEST_UNITS: readonly string[] = ["s", "ms", "share"];
+/** The metrics with these units count things, and add up. */
+const ADDITIVE_UNITS: readonly string[] = ["pods", "nodes", "times", "changes", "writes", "hours", "money"];
 
 export function withClusterResults(set: Replication, clusters: readonly ClusterRun[]): Replication {
   const rowsOf = <Row>(read: (run: Replication) => readonly Row[] | undefined) =>
@@ -29,13 +31,28 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
   const digest = new RunDigest();
   for (const run of [set, ...clusters.map((one) => one.run)]) digest.addText(run.digest);
   const queues = rowsOf((run) => run.queues);
+  const audits = clusters.flatMap(({ run }) => run.isolation ?? []);
+  const isolation = audits[0] && {
+    ...audits[0],
+    rules: rowsOf((run) => run.isolation?.rules),
+    blastRadius: rowsOf((run) => run.isolation?.blastRadius),
+    nodesUsed: audits.reduce((sum, { nodesUsed }) => sum + nodesUsed, 0),
+  };
   return {
     ...set,
+    clusters: clusters.map(({ name }) => name),
     metrics: metricsOf(set, clusters),
-    conditions: [...(set.conditions ?? []), ...rowsOf(({ conditions }) => conditions)],
+    conditions: [
+      ...(set.conditions ?? []),
+      ...markLostClusters(
+        rowsOf(({ conditions }) => conditions),
+        set,
+      ),
+    ],
     pods: rowsOf(({ pods }) => pods),
     nodes: rowsOf(({ nodes }) => nodes),
     ...(queues.length > 0 && { queues }),
+    ...(isolation && { isolation }),
     series: withColumns(set.series, clusters),
     events: [
       ...set.events.filter(({ kind }) => SHARED_EVENTS.includes(kind)),
@@ -47,11 +64,35 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
   };
 }
 
-/** The subject `cluster` stands for all clusters together, and `cluster/NAME` for one. */
+/** A condition that outlasts the repair until the end of the run is a problem of its own, and is not marked. */
+function markLostClusters(
+  rows: readonly ConditionRow[],
+  { failures, unfelt = [] }: Replication,
+): ConditionRow[] {
+  const losses = [...failures, ...unfelt].filter(({ lostClusters }) => lostClusters !== undefined);
+  return rows.map((row) => {
+    const { cluster = "", fromUs, untilUs } = row;
+    const isClusterLost = losses.some(
+      ({ lostClusters, atUs, endedUs }) =>
+        lostClusters?.includes(cluster) &&
+        fromUs >= atUs &&
+        (endedUs === null || (fromUs < endedUs && untilUs !== null)),
+    );
+    return isClusterLost ? { ...row, facts: { ...row.facts, isClusterLost } } : row;
+  });
+}
+
+/**
+ * The subject `cluster` stands for all clusters together, and `cluster/NAME` for one. The set measures the users, pods
+ * and nodes of all clusters itself, so their means, peaks and percentiles are exact. The rest is combined here.
+ */
 function metricsOf(set: Replication, clusters: readonly ClusterRun[]): MetricValue[] {
   const keyOf = ({ metric, of }: MetricValue): string => `${metric} ${of}`;
   const known = new Set(set.metrics.map(keyOf));
-  const others = clusters.flatMap(({ run }) => run.metrics).filter((one) => !known.has(keyOf(one)));
+  const others = clusters
+    .flatMap(({ run }) => run.metrics)
+    // A stage that the set lacks was not part of the users' recovery.
+    .filter((one) => !known.has(keyOf(one)) && !one.metric.startsWith("rto"));
   return [
     ...Array.from(groupedBy([...set.metrics, ...others], keyOf).values(), (values) =>
       values.reduce(combined),
@@ -62,12 +103,19 @@ function metricsOf(set: Replication, clusters: readonly ClusterRun[]): MetricVal
   ];
 }
 
+/**
+ * Times, fractions and the sizes of pods are those of the worst cluster. The clusters' peaks of replicas need not
+ * coincide, so their sum is an upper bound, as that of their minima is a lower one.
+ */
 function combined(a: MetricValue, b: MetricValue): MetricValue {
-  const value = HIGHEST_UNITS.includes(a.unit) ? Math.max(a.value, b.value) : a.value + b.value;
+  if (a.untouched || b.untouched) return a.untouched ? b : a;
+  const worst = METRICS.Scenario.find(a.metric)?.better === "higher" ? Math.min : Math.max;
+  const addsUp = ADDITIVE_UNITS.includes(a.unit) && a.metric !== "violationWorst";
+  const value = addsUp ? a.value + b.value : worst(a.value, b.value);
   return { ...a, value, ...(b.censored && { censored: true }) };
 }
 
-/** Adds the columns that only the clusters have, such as the replicas of a workload, as their sums. */
+/** Adds the columns that only the clusters have, the replicas of workloads and the sizes of pools, as their sums. */
 function withColumns(series: SeriesTable, clusters: readonly ClusterRun[]): SeriesTable {
   const tables = clusters.map(({ run }) => run.series);
   const added = [...new Set(tables.flatMap(({ columns }) => columns))].filter(

@@ -15,6 +15,7 @@ import { ETCD_MODEL_DEFAULTS, type EtcdModel, type PathModel } from "../../etcd/
 import { EtcdSimulation } from "../../etcd/simulation.js";
 import { inSeries, type Route } from "../../topology/routing.js";
 import { linkBetween } from "../../topology/topology.js";
+import { clustersOf } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
 import { centreAt } from "../network/rules/locations.js";
 
@@ -50,11 +51,15 @@ export function withEtcdWriteLatency(run: Replication, model: Model): Replicatio
 
 /**
  * Returns the median write latency for each centre that has a voting etcd member, in the order of the
- * members. Leadership is moved to the first member before the measurement.
+ * clusters and their members. Leadership is moved to the first member before the measurement.
  */
-export function commitLatencies(
+export function commitLatencies(model: Model, options: LatencyOptions = {}): CommitLatency[] {
+  return clustersOf(model).flatMap((cluster) => latenciesIn({ ...cluster.model, seed: model.seed }, options));
+}
+
+function latenciesIn(
   { topology, controlPlane, seed }: Model,
-  { routeOf, onlyLeader }: LatencyOptions = {},
+  { routeOf, onlyLeader }: LatencyOptions,
 ): CommitLatency[] {
   const { heartbeatIntervalUs, electionTimeoutUs, preVote } = controlPlane.etcd;
   const members = controlPlane.etcd.members.map((member) => ({

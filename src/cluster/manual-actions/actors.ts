@@ -138,7 +138,7 @@ export class Actors {
       return;
     }
     const text = stepText(step, model);
-    log.beginStep(step.kind, text, sim.now);
+    log.beginStep(step.kind, text, sim.now, model.clusters?.[step.cluster ?? -1]?.name);
     const perform = (): void => {
       observer.actor(actor.name, step.kind);
       log.act(sim.now, stepWorkload(step));

@@ -16,8 +16,8 @@ export class RunbookLog implements RunbookRun {
     readonly triggeredUs: Micros,
   ) {}
 
-  beginStep(kind: string, text: string, startUs: Micros): void {
-    this.steps.push({ kind, text, startUs, endUs: null });
+  beginStep(kind: string, text: string, startUs: Micros, cluster?: string): void {
+    this.steps.push({ kind, text, ...(cluster !== undefined && { cluster }), startUs, endUs: null });
   }
 
   act(actedUs: Micros, of: string | undefined): void {

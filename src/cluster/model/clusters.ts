@@ -17,6 +17,8 @@ export interface ClusterModel {
   readonly offsets: Readonly<Record<"node" | "etcdMember" | "apiServer" | "host", number>>;
   /** The set's seed, times, failures and actors take the place of those in this model. */
   readonly model: Model;
+  /** With several clusters: the replicas of each workload at the start, and before `replicas` reduced them. */
+  readonly sizes?: ReadonlyMap<string, { readonly initial: number; readonly full: number }>;
 }
 
 /** Returns the clusters of any model, even if it has only one. */

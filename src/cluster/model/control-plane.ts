@@ -12,6 +12,8 @@ export interface ControlPlaneModel {
   readonly mode: "full" | "ideal";
   /** Set if a provider runs the control plane. This affects only the remedies in the output. */
   readonly isManaged?: true;
+  /** The hourly price of one machine that is not a node (prices.ts). */
+  readonly price?: number;
   /**
    * The control plane nodes and the provider's network, if processes run there; undefined if all processes
    * run directly in centres. The `centre` of a process is a location id (network/rules/locations.ts).

@@ -13,7 +13,7 @@ import { compileRequiredNodeAffinity } from "../../policies/framework/node-selec
 import type { TopologyNode } from "../../topology/topology.js";
 
 /** In millicores and bytes. */
-export type Amounts = Readonly<Record<Bottleneck["resource"], number>>;
+export type Amounts = Readonly<Record<"cpu" | "memory", number>>;
 
 type Placement = Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
 
@@ -22,18 +22,22 @@ export interface Demand {
   readonly spec: Placement;
   /** The other workloads behind the same Service, such as a standby, can carry the load on their own nodes. */
   readonly peers?: readonly Placement[];
+  /** With several clusters: those whose nodes can carry it. */
+  readonly clusters?: readonly number[];
   /** The total of its pods. */
   readonly requests: Amounts;
 }
 
 export interface FreeNode extends Pick<TopologyNode, "name" | "labels" | "taints"> {
   readonly free: Amounts;
+  readonly cluster?: number;
 }
 
 export function capacityFit(demands: readonly Demand[], nodes: readonly FreeNode[]): CapacityFit {
-  const alike = groupedBy(demands, ({ spec, peers = [] }) =>
+  const alike = groupedBy(demands, ({ spec, peers = [], clusters }) =>
     JSON.stringify(
       [spec, ...peers].map((one) => [
+        clusters,
         one.nodeSelector,
         one.affinity?.nodeAffinity?.required,
         one.tolerations,
@@ -68,7 +72,9 @@ function usableNodes([first]: readonly Demand[], nodes: readonly FreeNode[]): Fr
     return (node: FreeNode) =>
       (matches?.(node) ?? true) && untoleratedTaints(tolerations, node.taints).length === 0;
   });
-  return nodes.filter((node) => tests.some((canUse) => canUse(node)));
+  return nodes.filter(
+    (node) => (first.clusters?.includes(node.cluster ?? 0) ?? true) && tests.some((canUse) => canUse(node)),
+  );
 }
 
 function bottlenecksOf(demands: readonly Demand[], nodes: readonly FreeNode[]): Bottleneck[] {

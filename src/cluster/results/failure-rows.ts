@@ -140,6 +140,7 @@ export function failureRows(
 
 export function describeFailure(model: Model, open: Occurrence): InjectedFailure {
   const { name, kind } = model.failures[open.failure] as FailureModel;
+  const lostClusters = open.lostClusters.flatMap((cluster) => model.clusters?.[cluster]?.name ?? []);
   return {
     failure: open.occurrence === 0 ? name : `${name}#${open.occurrence + 1}`,
     kind: recordedKind(kind),
@@ -147,6 +148,7 @@ export function describeFailure(model: Model, open: Occurrence): InjectedFailure
     atUs: open.atUs,
     endedUs: open.endedUs,
     ...(open.repairDueUs === undefined ? {} : { repairDueUs: open.repairDueUs }),
+    ...(lostClusters.length > 0 && hasTraitOf(model, open, "stopsNodes") && { lostClusters }),
   };
 }
 

@@ -7,7 +7,9 @@ import { MINUTE, type Micros } from "../../base/units/time.js";
 import { controlCentresOf, nodesOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
+import { clusterAt } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
+import { lostClustersOf } from "./lost-clusters.js";
 import type { WorkloadLoss } from "./workload-loss.js";
 
 /**
@@ -42,8 +44,12 @@ export interface Occurrence {
    * matter because a new controller manager restarts the grace period of every node.
    */
   readonly resumptionsUs: Micros[];
-  /** The components whose leader was in an affected centre, and may therefore have been lost. */
-  readonly lostLeaders: Set<StageName>;
+  /** For each component, the clusters in which its leader was in an affected centre, and may therefore have been lost. */
+  readonly lostLeaders: Map<StageName, readonly number[]>;
+  /** The clusters that the fault leaves alone while it affects another. What happens in them is no part of its repair. */
+  readonly otherClusters: readonly number[];
+  /** The clusters that lose all their pods, while another remains. */
+  readonly lostClusters: readonly number[];
   /**
    * Whether so much time has passed since the repair that new effects are no longer attributed to this
    * failure.
@@ -68,11 +74,14 @@ export function createOccurrence(
   now: Micros,
   leaderCentres: LeaderCentres,
 ): Occurrence {
-  const lost = targetsAtRisk((model.failures[failure] as FailureModel).kind, targets);
+  const { kind } = model.failures[failure] as FailureModel;
+  const lost = targetsAtRisk(kind, targets);
   const affectedCentres = new Set(lost.flatMap((target) => controlCentresOf(model, target)));
-  const lostLeaders = Object.values(LEADER_STAGES).filter((stage) =>
-    leaderCentres[stage]?.some((centre) => affectedCentres.has(centre)),
-  );
+  const affectedNodes = new Set(lost.flatMap((target) => nodesOf(model.topology, target)));
+  const lostLeaders = Object.values(LEADER_STAGES).map((stage): [StageName, number[]] => [
+    stage,
+    leaderCentres[stage]?.flatMap((centre, cluster) => (affectedCentres.has(centre) ? cluster : [])) ?? [],
+  ]);
   return {
     failure,
     occurrence,
@@ -80,15 +89,30 @@ export function createOccurrence(
     atUs: now,
     endedUs: null,
     repairDueUs,
-    affectedNodes: new Set(lost.flatMap((target) => nodesOf(model.topology, target))),
+    affectedNodes,
     leaders: {},
     resumptionsUs: [],
-    lostLeaders: new Set(lostLeaders),
+    lostLeaders: new Map(lostLeaders),
+    otherClusters: unaffectedClusters(model, affectedCentres, affectedNodes),
+    lostClusters: hasTrait(kind, "disruptsPods")
+      ? lostClustersOf(model, (node) => affectedNodes.has(node))
+      : [],
     settled: false,
     workloads: new Map(),
     byNode: new Map(),
     byService: new Map(),
   };
+}
+
+function unaffectedClusters(
+  model: Model,
+  locations: ReadonlySet<number>,
+  nodes: ReadonlySet<number>,
+): number[] {
+  if (model.clusters === undefined || locations.size + nodes.size === 0) return [];
+  const centres = model.topology.nodes.flatMap(({ id, centre }) => (nodes.has(id) ? centre : []));
+  const affected = new Set([...locations, ...centres].map((location) => clusterAt(model, location)));
+  return [...model.clusters.keys()].filter((cluster) => !affected.has(cluster));
 }
 
 export function hasTraitOf({ failures }: Model, { failure }: Occurrence, trait: FailureTrait): boolean {

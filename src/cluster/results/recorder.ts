@@ -17,7 +17,6 @@ import { isTerminal } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import type { PathChange } from "../entry-points/path-change.js";
 import type { Model } from "../model/model.js";
-import { clusterAt } from "../network/rules/locations.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.js";
 import type { ControlPlaneChanges } from "../playback/control-plane-changes.js";
 import type { PlaybackRecorder } from "../playback/playback-recorder.js";
@@ -486,16 +485,16 @@ export class ClusterRecorder implements Observer {
     this.#log.successRate(service, successRate, now);
   }
 
-  leader(of: LeaderOf, holder: number, term: number): void {
+  leader(of: LeaderOf, holder: number, term: number, cluster = this.#model.cluster ?? 0): void {
     const now = this.#now();
     this.#conditions.leader(of, holder, now);
-    if (of === "etcd" && holder < 0) this.#recovery.etcdLeaderless(now);
+    if (of === "etcd" && holder < 0) this.#recovery.etcdLeaderless(now, cluster);
     if (holder >= 0) {
       const stage = LEADER_STAGES[of];
-      this.#recovery.leader(stage, now);
+      this.#recovery.leader(stage, now, cluster);
       const centre = of === "etcd" ? this.#model.controlPlane.etcd.members[holder]?.centre : holder;
       this.#leaders[stage] ??= [];
-      if (centre !== undefined) this.#leaders[stage][clusterAt(this.#model, centre)] = centre;
+      if (centre !== undefined) this.#leaders[stage][cluster] = centre;
       this.#count("leaderChanges");
     }
     this.#log.leader(of, holder, term, now);

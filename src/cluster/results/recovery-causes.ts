@@ -25,6 +25,8 @@ interface CauseChain {
   readonly cause: SuccessRateCause;
   /** When the proxies synced. */
   readonly syncedUs?: Micros;
+  /** With several clusters: the one whose proxies synced. */
+  readonly cluster?: number | undefined;
   /** When the EndpointSlices got the endpoints that the proxies synced. */
   readonly sliceUs?: Micros;
   /** When the last of the pods that the proxy sync removed was marked not Ready or deleted. */
@@ -56,6 +58,8 @@ export interface FaultTimes {
   readonly atUs: Micros;
   /** The absolute time of the repair; null if there was none. */
   readonly endedUs: Micros | null;
+  /** The clusters that the fault did not affect. */
+  readonly otherClusters?: readonly number[];
   /**
    * The stages that the control plane went through until it worked again, with times in µs after the fault.
    */
@@ -179,7 +183,9 @@ export class RecoveryCauses {
       if (added === undefined || readyChangedUs > added.readyUs) added = { readyUs: readyChangedUs, pod: id };
     }
     const sliceUs = this.#published.get(after);
-    const head = { syncedUs: atUs, ...(sliceUs === undefined ? {} : { sliceUs }) };
+    const pod = after[0] ?? before[0];
+    const cluster = pod === undefined ? undefined : this.#store.pod(pod).cluster;
+    const head = { syncedUs: atUs, cluster, ...(sliceUs === undefined ? {} : { sliceUs }) };
     // If the sync removed some endpoints and kept others, the removal of the lost pods is what raised the
     // success rate, even if the same sync also added pods.
     const hasSurvivors = noticedUs !== undefined && before.some((id) => has.has(id));
@@ -227,14 +233,16 @@ const LAST_STAGE = {
 } as const satisfies Record<SuccessRateCause, UserStage>;
 
 function milestonesOf(
-  { cause, syncedUs, sliceUs, noticedUs, added, path, failedOverUs = -1 }: CauseChain,
-  { atUs, endedUs, leaders, milestonesOfPod }: FaultTimes,
+  { cause, syncedUs, cluster = -1, sliceUs, noticedUs, added, path, failedOverUs = -1 }: CauseChain,
+  { atUs, endedUs, leaders, otherClusters, milestonesOfPod }: FaultTimes,
   rtoUs: Micros,
 ): Milestone<UserStage>[] {
   const milestones: Milestone<UserStage>[] = [];
   const add = (stage: UserStage, at: Micros | undefined | null): void => {
     if (at !== undefined && at !== null && at - atUs <= rtoUs) milestones.push({ stage, atUs: at - atUs });
   };
+  // Another cluster's endpoints wait neither for the repair nor for the elections.
+  const isElsewhere = otherClusters?.includes(cluster) === true;
   if (failedOverUs > atUs) add("failover", failedOverUs);
   if (path !== undefined) {
     // If the change that the entry point reacted to happened after the fault, the recovery had to wait for
@@ -253,9 +261,9 @@ function milestonesOf(
     // stages are reported in the `capacity` breakdown.
     for (const { stage, atUs: at } of replaced)
       if (stage === "noticed" || stage === "repaired") add(stage, atUs + at);
-  } else if (noticedUs === undefined) add("repaired", endedUs); // the original endpoints are back
+  } else if (noticedUs === undefined && !isElsewhere) add("repaired", endedUs); // the original endpoints are back
   if (syncedUs !== undefined) {
-    milestones.push(...leaders);
+    if (!isElsewhere) milestones.push(...leaders);
     add("noticed", noticedUs);
     add("podsReady", added?.readyUs);
     add(added === undefined && failedOverUs < (noticedUs ?? 0) ? "endpointsOut" : "endpointsIn", sliceUs);

@@ -20,6 +20,7 @@
 
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { FailureRow, InjectedFailure, StageName } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isActive } from "../controllers/pods.js";
@@ -29,6 +30,7 @@ import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { describeFailure, failureRows, type RowContext } from "./failure-rows.js";
 import { gracePeriodsOf } from "./grace-periods.js";
+import { neededPods } from "./lost-clusters.js";
 import {
   createOccurrence,
   hasTaken,
@@ -75,7 +77,8 @@ export class RecoveryTracker {
   /** The pods whose containers have stopped and not started again, whatever their status in the API. */
   readonly #stopped = new IdSet();
   readonly #becomesEndpoint: (pod: PodRecord) => boolean;
-  #etcdLeaderlessUs: Micros | undefined;
+  /** By cluster. */
+  readonly #etcdLeaderlessUs = new Map<number, Micros>();
 
   /**
    * `trafficWorkloads` are the workloads that receive traffic. They get a row for every failure, even if they
@@ -123,6 +126,18 @@ export class RecoveryTracker {
     }
     this.#occurrences.push(record);
     this.#open.push(record);
+    if (record.lostClusters.length > 0) this.#awaitTakeover(record, now);
+  }
+
+  /** The pods of a lost cluster need no successors once the other clusters have as many as the load needs. */
+  #awaitTakeover(open: Occurrence, now: Micros): void {
+    const podsOf = groupedBy([...this.#store.livePods].filter(isActive), ({ workload }) => workload);
+    for (const [workload, loss] of open.workloads) {
+      const hasReplicas = loss.owner.kind === "ReplicaSet" || loss.owner.kind === "StatefulSet";
+      if (!hasReplicas || !open.lostClusters.some((cluster) => loss.clusters.has(cluster))) continue;
+      loss.takeoverPods = neededPods(this.#model, workload, podsOf.get(workload) ?? []);
+      this.#checkShortfall(open, loss, now);
+    }
   }
 
   end(failure: number, occurrence: number, now: Micros): void {
@@ -133,20 +148,19 @@ export class RecoveryTracker {
   }
 
   /** Records that etcd has lost its leader. */
-  etcdLeaderless(now: Micros): void {
-    this.#etcdLeaderlessUs ??= now;
+  etcdLeaderless(now: Micros, cluster = 0): void {
+    if (!this.#etcdLeaderlessUs.has(cluster)) this.#etcdLeaderlessUs.set(cluster, now);
   }
 
-  leader(stage: StageName, now: Micros): void {
+  leader(stage: StageName, now: Micros, cluster = 0): void {
     this.#settle(now);
     const leaderlessUs =
-      stage === "etcdLeader" ? now - (this.#etcdLeaderlessUs ?? now) : Number.POSITIVE_INFINITY;
-    if (stage === "etcdLeader") this.#etcdLeaderlessUs = undefined;
-    if (stage !== "schedulerLeader" && leaderlessUs > CONTROL_PLANE_OUTAGE_MIN_US) {
-      for (const open of this.#open) open.resumptionsUs.push(now - open.atUs);
-    }
+      stage === "etcdLeader" ? now - (this.#etcdLeaderlessUs.get(cluster) ?? now) : Number.POSITIVE_INFINITY;
+    if (stage === "etcdLeader") this.#etcdLeaderlessUs.delete(cluster);
+    const isResumption = stage !== "schedulerLeader" && leaderlessUs > CONTROL_PLANE_OUTAGE_MIN_US;
     for (const open of this.#open) {
-      if (open.lostLeaders.has(stage)) open.leaders[stage] ??= now - open.atUs;
+      if (isResumption && !open.otherClusters.includes(cluster)) open.resumptionsUs.push(now - open.atUs);
+      if (open.lostLeaders.get(stage)?.includes(cluster)) open.leaders[stage] ??= now - open.atUs;
     }
   }
 
@@ -208,7 +222,12 @@ export class RecoveryTracker {
   podRemovedByRestore(pod: PodRecord, now: Micros): void {
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
-      if (loss === undefined || open.affectedNodes.has(pod.node)) continue;
+      if (
+        loss === undefined ||
+        open.affectedNodes.has(pod.node) ||
+        open.otherClusters.includes(pod.cluster ?? -1)
+      )
+        continue;
       loss.markLost(pod);
       loss.end(pod, now - open.atUs, undefined);
       indexByService(open.byService, pod, loss);
@@ -281,7 +300,7 @@ export class RecoveryTracker {
     );
     const isHealthy = (pod: PodRecord): boolean =>
       pod.ready && isActive(pod) && !loss.lost.has(pod.id) && !disruptive.some((open) => hasTaken(open, pod));
-    return shortfallOf(this.#store, loss.owner, loss.lostNodes, isHealthy);
+    return shortfallOf(this.#store, loss.owner, loss.lostNodes, isHealthy, loss.takeoverPods);
   }
 
   containersStopped(pod: PodRecord, now: Micros): void {

@@ -5,22 +5,32 @@
  * failure. The pods of other workloads, and those of DaemonSets, keep their share of the remaining nodes. So do the
  * members of a replicated application, whose lost members were copies and need no place to carry the load. A pod with a
  * lower priority than all that serve requests can be preempted, and counts for nothing.
+ *
+ * Pods cannot move between clusters. A cluster that keeps some nodes must hold its own pods. The load of a lost cluster
+ * goes to the others that have the workload, where their replicas limit it as well as their nodes.
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
+import {
+  type Bottleneck,
+  fittingFraction,
+  type RemainingCapacity,
+} from "../../base/metrics/remaining-capacity.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import { isActive } from "../controllers/pods.js";
 import { nodesOf } from "../failures/failure-targets.js";
+import { clustersOf } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
 import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { type Amounts, capacityFit, type Demand, type FreeNode } from "./capacity-fit.js";
 import { backendsInUse, withCallees } from "./dependencies.js";
+import { lostClustersOf, neededPods } from "./lost-clusters.js";
 
 interface Loss extends RemainingCapacity {
   readonly fits: RemainingCapacity["fits"][number][];
@@ -30,6 +40,20 @@ interface Loss extends RemainingCapacity {
   readonly carriers: ReadonlySet<string>;
   readonly needed: ReadonlySet<string>;
   readonly priorityMin: number;
+  readonly takeovers: readonly Takeover[];
+}
+
+/** A workload that had pods in a lost cluster. */
+interface Takeover {
+  readonly workload: string;
+  readonly neededPods: number;
+  /** The replicas of the lost clusters, which are still part of the workload's total. */
+  readonly lostPods: number;
+}
+
+/** Pods, and the clusters whose nodes must hold them if there are several. */
+interface Share extends Pick<Demand, "clusters"> {
+  readonly pods: readonly PodRecord[];
 }
 
 export class RemainingCapacities {
@@ -79,30 +103,82 @@ export class RemainingCapacities {
     const carriers = new Set(
       [...new Set(affected)].flatMap((name) => [name, ...peersOf(name).map(({ workload }) => workload)]),
     );
-    const demands = [...groupedBy(replicas, ({ workload }) => workload)]
-      .filter(([workload]) => carriers.has(workload))
-      .flatMap(([workload, own]) => {
-        const peers = peersOf(workload).map(({ template }) => template.spec);
-        return Array.from(
-          groupedBy(own, ({ template }) => template.spec),
-          ([spec, alike]) => ({ workload, spec, peers, requests: this.#totalOf(alike) }),
-        );
-      });
+    const lostClusters = lostClustersOf(this.#model, (node) => lostNodes.has(node) || this.#isDown(node));
+    const carried = [...groupedBy(replicas, ({ workload }) => workload)].filter(([name]) =>
+      carriers.has(name),
+    );
+    const takeovers = carried.flatMap(([workload, own]) => {
+      const lostPods = own.filter(({ cluster = -1 }) => lostClusters.includes(cluster)).length;
+      return lostPods === 0 ? [] : { workload, lostPods, neededPods: neededPods(this.#model, workload, own) };
+    });
+    const demands = carried.flatMap(([workload, own]) => {
+      const peers = peersOf(workload);
+      const takeover = takeovers.find((one) => one.workload === workload);
+      const shares =
+        takeover === undefined
+          ? this.#sharesOf(own, lostNodes)
+          : [
+              {
+                pods: own.slice(0, takeover.neededPods),
+                clusters: this.#clustersWith([{ workload }, ...peers], lostClusters),
+              },
+            ];
+      return shares.flatMap(({ pods, ...where }) =>
+        Array.from(
+          groupedBy(pods, ({ template }) => template.spec),
+          ([spec, alike]) => ({
+            workload,
+            spec,
+            peers: peers.map(({ template }) => template.spec),
+            ...where,
+            requests: this.#totalOf(alike),
+          }),
+        ),
+      );
+    });
     if (demands.length === 0) return;
     const unlimited = [...needed].filter((workload) => load?.costs.has(workload) !== true);
-    const loss = { atUs: now, fits: [], unlimited, lostNodes, demands, carriers, needed, priorityMin };
+    const loss = {
+      atUs: now,
+      fits: [],
+      unlimited,
+      lostNodes,
+      demands,
+      carriers,
+      needed,
+      priorityMin,
+      takeovers: takeovers.filter(({ workload }) => peersOf(workload).length === 0),
+    };
     this.#losses.push(loss);
     this.#open.set(`${failure}/${occurrence}`, loss);
     this.#measure(loss, now);
+  }
+
+  /** Divides the pods by cluster, and leaves out the clusters that lost none of them. */
+  #sharesOf(pods: readonly PodRecord[], lostNodes: ReadonlySet<number>): Share[] {
+    if (this.#model.clusters === undefined) return [{ pods }];
+    return [...groupedBy(pods, ({ cluster = 0 }) => cluster)]
+      .filter(([, own]) => own.some(({ node }) => lostNodes.has(node) || this.#isDown(node)))
+      .map(([cluster, own]) => ({ pods: own, clusters: [cluster] }));
+  }
+
+  #clustersWith(workloads: readonly { readonly workload: string }[], lost: readonly number[]): number[] {
+    return clustersOf(this.#model).flatMap(({ sizes }, cluster) =>
+      !lost.includes(cluster) && workloads.some(({ workload }) => sizes?.has(workload)) ? cluster : [],
+    );
   }
 
   end(failure: number, occurrence: number): void {
     this.#open.delete(`${failure}/${occurrence}`);
   }
 
-  /** A workload that is scaled to zero leaves its capacity to the others. */
+  /** A workload that is scaled to zero leaves its capacity to the others, and one that takes over can be scaled up. */
   workloadChanged(name: string, now: Micros): void {
-    if (this.#open.size > 0 && this.#stoppedWorkloads().includes(name)) this.mayHaveGrown(now);
+    if (this.#open.size === 0) return;
+    const takesOver = [...this.#open.values()].some(({ takeovers }) =>
+      takeovers.some(({ workload }) => workload === name),
+    );
+    if (takesOver || this.#stoppedWorkloads().includes(name)) this.mayHaveGrown(now);
   }
 
   mayHaveGrown(now: Micros): void {
@@ -121,21 +197,53 @@ export class RemainingCapacities {
     const stopped = new Set(this.#stoppedWorkloads().filter((workload) => !loss.needed.has(workload)));
     const demands = loss.demands.filter(({ workload }) => !stopped.has(workload));
     const ignored = new Set([...stopped, ...loss.carriers]);
-    const nodes = this.#model.topology.nodes.flatMap(({ id, name, labels, allocatable }): FreeNode[] => {
-      const { exists, unschedulable, ownTaints, pods } = this.#store.node(id);
-      if (!exists || unschedulable || loss.lostNodes.has(id) || this.#isDown(id)) return [];
-      const taken = this.#totalOf(
-        [...pods].filter(
-          (pod) => isActive(pod) && !ignored.has(pod.workload) && priorityOf(pod) >= loss.priorityMin,
-        ),
-      );
-      const left = (resource: keyof Amounts): number =>
-        amountOf(resource, allocatable[resource] ?? 0n) - taken[resource];
-      return [{ name, labels, taints: ownTaints, free: { cpu: left("cpu"), memory: left("memory") } }];
-    });
-    const fit = { ...capacityFit(demands, nodes), fromUs: now };
+    const nodes = this.#model.topology.nodes.flatMap(
+      ({ id, name, centre, labels, allocatable }): FreeNode[] => {
+        const { exists, unschedulable, ownTaints, pods } = this.#store.node(id);
+        if (!exists || unschedulable || loss.lostNodes.has(id) || this.#isDown(id)) return [];
+        const taken = this.#totalOf(
+          [...pods].filter(
+            (pod) => isActive(pod) && !ignored.has(pod.workload) && priorityOf(pod) >= loss.priorityMin,
+          ),
+        );
+        const left = (resource: keyof Amounts): number =>
+          amountOf(resource, allocatable[resource] ?? 0n) - taken[resource];
+        const cluster = clusterOfCentre(this.#model.topology, centre);
+        return [
+          { name, labels, cluster, taints: ownTaints, free: { cpu: left("cpu"), memory: left("memory") } },
+        ];
+      },
+    );
+    const { bottleneck, withoutNodes } = capacityFit(demands, nodes);
+    const replicas = this.#replicaBottleneck(
+      loss.takeovers.filter(({ workload }) => !stopped.has(workload) && !withoutNodes.includes(workload)),
+    );
+    const clusters = this.#model.clusters?.flatMap(({ name }, index) =>
+      demands.some((one) => one.clusters?.includes(index)) ? name : [],
+    );
+    const fit = {
+      bottleneck: fittingFraction(replicas) < fittingFraction(bottleneck) ? replicas : bottleneck,
+      withoutNodes,
+      ...(clusters && { clusters }),
+      fromUs: now,
+    };
     const last = loss.fits.at(-1);
     if (JSON.stringify({ ...last, fromUs: now }) !== JSON.stringify(fit)) loss.fits.push(fit);
+  }
+
+  /** Compares the pods that the load needs with the replicas of the remaining clusters, for the workloads with too few. */
+  #replicaBottleneck(takeovers: readonly Takeover[]): Bottleneck | null {
+    const replicas = new Map(scalableWorkloads(this.#store).map((one) => [one.workload, one.replicas]));
+    const short = takeovers
+      .map((one) => ({ ...one, kept: Math.max(0, (replicas.get(one.workload) ?? 0) - one.lostPods) }))
+      .filter(({ kept, neededPods }) => kept < neededPods);
+    if (short.length === 0) return null;
+    return {
+      resource: "pods",
+      requested: short.reduce((sum, { neededPods }) => sum + neededPods, 0),
+      available: short.reduce((sum, { kept }) => sum + kept, 0),
+      workloads: short.map(({ workload }) => workload),
+    };
   }
 
   /** Returns a lookup of the other workloads behind a workload's Services, apart from the `members` of applications. */

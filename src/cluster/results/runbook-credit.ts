@@ -33,6 +33,7 @@ const EVICTION_US = 30 * SECOND;
 const REACTION_US = 90 * SECOND;
 
 type Step = RunbookStep & { readonly actedUs: Micros };
+type InCluster = { readonly cluster?: string | undefined };
 type Test = (step: Step, outage: OutageEvidence) => boolean;
 
 /** The other kinds of step, such as `wait`, `backup` and `fence`, end no outage. */
@@ -64,9 +65,12 @@ const TESTS: Readonly<Record<string, readonly Test[]>> = {
   upgrade: [createdPod, releasedPod],
 };
 
-export function hasHelped(step: RunbookStep, outage: OutageEvidence): boolean {
+export function hasHelped(step: RunbookStep, all: OutageEvidence): boolean {
   const { kind, actedUs, refusal } = step;
   if (actedUs === undefined || refusal !== undefined) return false;
+  const inReach = <Row extends InCluster>(rows: readonly Row[]) =>
+    rows.filter((row) => isSameCluster(step, row));
+  const outage = { ...all, conditions: inReach(all.conditions), pods: inReach(all.pods) };
   return (TESTS[kind] ?? []).some((test) => test({ ...step, actedUs }, outage));
 }
 
@@ -74,9 +78,10 @@ export function hasHelped(step: RunbookStep, outage: OutageEvidence): boolean {
  * Whether a step could not end before that of another runbook. A `waitUntil` can wait for whatever steps provide, and
  * other steps only for the API.
  */
-export function hasAwaited({ kind, actedUs, endUs }: RunbookStep, other: RunbookStep): boolean {
+export function hasAwaited(step: RunbookStep, other: RunbookStep): boolean {
+  const { kind, actedUs, endUs } = step;
   if (kind === "wait" || actedUs === undefined || endUs === null) return false;
-  if (other.endUs === null || other.refusal !== undefined) return false;
+  if (other.endUs === null || other.refusal !== undefined || !isSameCluster(step, other)) return false;
   const tests = TESTS[other.kind] ?? [];
   const canProvide = kind === "waitUntil" ? tests.length > 0 : tests.includes(restoredEtcd);
   return canProvide && other.endUs > actedUs && other.endUs < endUs && endUs - other.endUs <= REACTION_US;
@@ -141,8 +146,8 @@ function placedPod(step: Step, outage: OutageEvidence): boolean {
 
 /** Whether a lost pod gave up its place among the endpoints, or its volume. */
 function releasedPod(step: Step, { causes }: OutageEvidence): boolean {
-  return causes.some(({ kind, effect, object, untilUs }) => {
-    if (!concerns(step, object)) return false;
+  return causes.some(({ kind, effect, object, untilUs, cluster }) => {
+    if (!concerns(step, object) || !isSameCluster(step, { cluster })) return false;
     if (kind === "volume" || kind === "multiAttach") return follows(untilUs, step, REACTION_US);
     return effect === "deadEndpoint" && follows(untilUs, step, EVICTION_US);
   });
@@ -152,6 +157,11 @@ function releasedPod(step: Step, { causes }: OutageEvidence): boolean {
 function awaitedPods({ pods, causes }: OutageEvidence): PodRow[] {
   const waits = causes.filter(({ kind, effect }) => effect !== "deadEndpoint" && kind !== "entryFailover");
   return pods.filter(({ readyUs }) => waits.some(({ untilUs }) => untilUs >= (readyUs ?? Infinity)));
+}
+
+/** What belongs to no cluster, such as a step on data or the state of an application, concerns all of them. */
+function isSameCluster(a: InCluster, b: InCluster): boolean {
+  return a.cluster === undefined || b.cluster === undefined || a.cluster === b.cluster;
 }
 
 function concerns({ of }: Step, workload: string): boolean {

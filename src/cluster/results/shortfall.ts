@@ -9,16 +9,17 @@ import type { ApiChange } from "../store/writes.js";
 
 /**
  * Returns how many more healthy pods the workload of `owner` wants, or Infinity if its size does not tell.
- * `lostNodes` are the nodes on which it lost pods.
+ * `lostNodes` are the nodes on which it lost pods. It wants no more than `wantedMax`.
  */
 export function shortfallOf(
   store: ClusterStore,
   owner: PodOwner,
   lostNodes: ReadonlySet<number>,
   isHealthy: (pod: PodRecord) => boolean,
+  wantedMax = Number.POSITIVE_INFINITY,
 ): number {
   const lacking = (wanted: number, pods: readonly PodRecord[]): number =>
-    Math.max(0, wanted - pods.filter(isHealthy).length);
+    Math.max(0, Math.min(wanted, wantedMax) - pods.filter(isHealthy).length);
   switch (owner.kind) {
     case "ReplicaSet": {
       const replicaSet = store.replicaSet(owner.id);

@@ -54,6 +54,10 @@ export class WorkloadLoss {
   /** The controller of a lost pod, and the nodes of all of them. */
   owner: PodOwner = { kind: "None" };
   readonly lostNodes = new Set<number>();
+  /** The clusters of the lost pods. A pod in another cluster replaces none of them. */
+  readonly clusters = new Set<number | undefined>();
+  /** Set if a whole cluster was lost: the Ready pods with which the others have taken over. */
+  takeoverPods: number | undefined;
   /** At least this many more pods must become Ready before the workload can have all that it wants. */
   shortfallMin = 0;
   /** The latest time at which the shortfall can have fallen. */
@@ -70,6 +74,7 @@ export class WorkloadLoss {
   markLost(pod: PodRecord): void {
     this.owner = pod.owner;
     this.lostNodes.add(pod.node);
+    this.clusters.add(pod.cluster);
     this.#notNeededUs = undefined;
     this.#lostPods++;
     this.lost.set(pod.id, pod);
@@ -132,7 +137,7 @@ export class WorkloadLoss {
    * is the time of the repair, if it has happened.
    */
   create(pod: PodRecord, atUs: Micros, repairedUs: Micros | undefined): void {
-    const inherited = this.#vacancies.shift();
+    const inherited = this.clusters.has(pod.cluster) ? this.#vacancies.shift() : undefined;
     if (inherited === undefined) return;
     const milestones = [...inherited];
     // If the repair came between the eviction and the new pod, the replacement had to wait for the old pod's
@@ -223,7 +228,12 @@ export class WorkloadLoss {
   capacity(leaders: readonly Milestone<CapacityStage>[], shortfall: number): CapacityLoss {
     const atUs = this.#notNeededUs;
     if (atUs !== undefined && this.#lostPods > 0) {
-      const spans = spansUpTo([...leaders, { stage: "notNeeded", atUs }], atUs);
+      const spans = spansUpTo(
+        this.takeoverPods === undefined
+          ? [...leaders, { stage: "notNeeded", atUs }]
+          : [{ stage: "takenOver", atUs }],
+        atUs,
+      );
       return { lostPods: this.#lostPods, missingPods: 0, fullUs: atUs, spans };
     }
     // Without a shortfall, a successor that is Ready but not yet an endpoint still counts as missing.

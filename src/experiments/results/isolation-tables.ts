@@ -24,6 +24,7 @@ export function isolationTables(replications: readonly WritableRun[]): Table[] {
       "worstPods",
       "fromSeconds",
       "untilSeconds",
+      "cluster",
     ],
     rowsOf: ({ isolation }) =>
       (isolation?.rules ?? []).map((row) => [
@@ -38,6 +39,7 @@ export function isolationTables(replications: readonly WritableRun[]): Table[] {
         row.worstPods,
         seconds(row.fromUs),
         seconds(row.untilUs),
+        row.cluster ?? null,
       ]),
   });
   const blastRadius = byRuns(replications, {
@@ -53,6 +55,7 @@ export function isolationTables(replications: readonly WritableRun[]): Table[] {
       "worstPlace",
       "worstSeconds",
       "leftPods",
+      "cluster",
     ],
     rowsOf: ({ isolation }) =>
       (isolation?.blastRadius ?? []).map((row) => [
@@ -64,6 +67,7 @@ export function isolationTables(replications: readonly WritableRun[]): Table[] {
         row.worstPlace,
         seconds(row.worstUs),
         row.leftPods,
+        row.cluster ?? null,
       ]),
   });
   return [rules, blastRadius];

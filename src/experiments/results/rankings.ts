@@ -2,7 +2,7 @@
 
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
-import { parseSubject } from "../../base/metrics/subject.js";
+import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { VariantVerdict } from "../execution/kind.js";
 import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
@@ -102,7 +102,7 @@ function waitMetrics(
 ): MetricRef[] {
   const jobs = summary.find((row) => isOf({ metric: "jobWaitMean", of: "cluster" }, row) && isWaiting(row));
   if (jobs !== undefined) return [jobs];
-  const rows = summary.filter(({ metric }) => metric === "schedulingWaitMean");
+  const rows = summary.filter(({ metric, of }) => metric === "schedulingWaitMean" && !isOneCluster(of));
   const workloads = rows.filter(
     ({ of }) => !["cluster", "priority", "queue"].includes(parseSubject(of).kind),
   );
@@ -117,7 +117,8 @@ function waitMetrics(
 
 /** In order of importance. */
 function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricRef[]): MetricRef[] {
-  const rowsOf = (metric: string): SummaryRow[] => summary.filter((row) => row.metric === metric);
+  const rowsOf = (metric: string): SummaryRow[] =>
+    summary.filter((row) => row.metric === metric && !isOneCluster(row.of));
   const length = ({ mean }: SummaryRow): number => mean ?? Number.MAX_VALUE;
   const [slowest] = rowsOf("rto")
     .filter(isNonZero)

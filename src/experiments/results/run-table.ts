@@ -14,13 +14,19 @@ interface RunTable extends Omit<Table, "rows"> {
   rowsOf(run: Replication): readonly (readonly TableCell[])[];
 }
 
-/** Yields the rows of one run at a time, each prefixed with its policy and replication. */
+/**
+ * Yields the rows of one run at a time, each prefixed with its policy and replication. A last column `cluster` is left
+ * out unless the scenario has several clusters.
+ */
 export function byRuns(replications: readonly WritableRun[], { file, header, rowsOf }: RunTable): Table {
+  const isCut = header.at(-1) === "cluster" && replications[0]?.clusters === undefined;
   function* rows(): Table["rows"] {
     for (const run of replications) {
       if ("csv" in run) yield* run.csv.get(file) ?? [];
-      else for (const row of rowsOf(run)) yield [run.policy, run.replication, ...row];
+      else
+        for (const row of rowsOf(run))
+          yield [run.policy, run.replication, ...(isCut ? row.slice(0, -1) : row)];
     }
   }
-  return { file, header, rows: rows() };
+  return { file, header: isCut ? header.slice(0, -1) : header, rows: rows() };
 }

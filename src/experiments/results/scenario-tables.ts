@@ -2,6 +2,7 @@
 import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import { isAudited } from "../../cluster/isolation/is-audited.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { hasKueue } from "../../kube/api/kueue.js";
 import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
@@ -26,11 +27,15 @@ export const EVENTS_FILE = "events.csv";
 
 /** The files of {@link tablesOf}, as far as they can be known before the runs. */
 export function scenarioTableNames({ model, policies, eventsOf }: ScenarioModel): string[] {
-  const hasQueues = [model.objects, ...policies.map(({ kueue = [] }) => kueue)].some(hasKueue);
+  const clusters = clustersOf(model).map((cluster) => cluster.model);
+  const hasQueues = [
+    ...clusters.map(({ objects }) => objects),
+    ...policies.map(({ kueue = [] }) => kueue),
+  ].some(hasKueue);
   return [
     ...["replications.csv", "summary.csv", "comparison.csv", "failures.csv", "ledgers.csv"],
     ...["conditions.csv", "causes.csv", "pods.csv", "nodes.csv", "timeseries.csv"],
-    ...(isAudited(model) ? ISOLATION_FILES : []),
+    ...(clusters.some(isAudited) ? ISOLATION_FILES : []),
     ...(model.actors.length > 0 ? [RUNBOOKS_FILE] : []),
     ...(hasQueues ? [QUEUES_FILE] : []),
     ...(eventsOf === undefined ? [] : [EVENTS_FILE]),
@@ -190,12 +195,22 @@ function runbookTables(replications: readonly WritableRun[]): Table[] {
         "fromSeconds",
         "untilSeconds",
         "refusal",
+        "cluster",
       ],
       rowsOf: ({ runbooks = [] }) =>
         runbooks.flatMap(({ actor, sinceUs, triggeredUs, steps, endUs }, execution) => [
-          [actor, execution, "when", null, seconds(sinceUs), seconds(triggeredUs), null],
-          [actor, execution, "after", null, seconds(triggeredUs), seconds(steps[0]?.startUs ?? endUs), null],
-          ...steps.map(({ kind, text, startUs, endUs: untilUs, refusal = null }) => [
+          [actor, execution, "when", null, seconds(sinceUs), seconds(triggeredUs), null, null],
+          [
+            actor,
+            execution,
+            "after",
+            null,
+            seconds(triggeredUs),
+            seconds(steps[0]?.startUs ?? endUs),
+            null,
+            null,
+          ],
+          ...steps.map(({ kind, text, startUs, endUs: untilUs, refusal = null, cluster = null }) => [
             actor,
             execution,
             kind,
@@ -203,6 +218,7 @@ function runbookTables(replications: readonly WritableRun[]): Table[] {
             seconds(startUs),
             seconds(untilUs),
             refusal,
+            cluster,
           ]),
         ]),
     }),
@@ -223,6 +239,7 @@ function conditionsTable(replications: readonly WritableRun[]): Table {
       "fromSeconds",
       "untilSeconds",
       "detail",
+      "cluster",
     ],
     rowsOf: (run) =>
       (run.conditions ?? []).map((row) => [
@@ -234,6 +251,7 @@ function conditionsTable(replications: readonly WritableRun[]): Table {
         seconds(row.fromUs),
         seconds(row.untilUs),
         row.detail,
+        row.cluster ?? null,
       ]),
   });
 }
@@ -255,6 +273,7 @@ function causesTable(replications: readonly WritableRun[]): Table {
       "via",
       "detail",
       "note",
+      "cluster",
     ],
     rowsOf: (run) =>
       (run.causes ?? []).map((row) => [
@@ -269,6 +288,7 @@ function causesTable(replications: readonly WritableRun[]): Table {
         row.via ?? null,
         row.detail ?? null,
         row.note ?? null,
+        row.cluster ?? null,
       ]),
   });
 }
@@ -295,6 +315,7 @@ function podsTable(replications: readonly WritableRun[]): Table {
       "cpuCores",
       "memoryBytes",
       "otherRequests",
+      "cluster",
     ],
     rowsOf: (run) =>
       run.pods.map((row) => [
@@ -313,6 +334,7 @@ function podsTable(replications: readonly WritableRun[]): Table {
         row.demand?.cpuCores ?? null,
         row.demand?.memoryBytes ?? null,
         row.demand?.otherRequests ?? null,
+        row.cluster ?? null,
       ]),
   });
 }
@@ -335,6 +357,7 @@ function queueTables(replications: readonly WritableRun[]): Table[] {
         "flavor",
         "resource",
         ...amounts,
+        "cluster",
       ],
       rowsOf: ({ queues = [] }) =>
         queues.map((row) => [
@@ -346,6 +369,7 @@ function queueTables(replications: readonly WritableRun[]): Table[] {
           row.flavor,
           row.resource,
           ...amounts.map((amount) => derived(row[amount])),
+          row.cluster ?? null,
         ]),
     }),
   ];
@@ -367,6 +391,7 @@ function nodesTable(replications: readonly WritableRun[]): Table {
       "requestedMean",
       "requestedMax",
       "requestedAtEnd",
+      "cluster",
     ],
     rowsOf: (run) =>
       (run.nodes ?? []).map((row) => [
@@ -380,6 +405,7 @@ function nodesTable(replications: readonly WritableRun[]): Table {
         derived(row.requestedMean),
         row.requestedMax,
         row.requestedAtEnd,
+        row.cluster ?? null,
       ]),
   });
 }
@@ -415,8 +441,14 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
 function eventsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: EVENTS_FILE,
-    header: ["policy", "replication", "timeSeconds", "kind", "subject", "detail"],
+    header: ["policy", "replication", "timeSeconds", "kind", "subject", "detail", "cluster"],
     rowsOf: (run) =>
-      run.events.map((event) => [seconds(event.atUs), event.kind, event.subject, event.detail]),
+      run.events.map((event) => [
+        seconds(event.atUs),
+        event.kind,
+        event.subject,
+        event.detail,
+        event.cluster ?? null,
+      ]),
   });
 }

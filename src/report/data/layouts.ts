@@ -4,6 +4,7 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText, nameText } from "../../base/words.js";
+import { fractionText } from "../disaster-text.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import {
   failuresByInterest,
@@ -14,7 +15,9 @@ import {
 } from "../layout-ranking.js";
 import {
   applicationLatencies,
+  carriedFraction,
   cellOf,
+  isScaledDown,
   LATENCY_HEADER,
   latencyText,
   layoutsTable,
@@ -151,6 +154,7 @@ const HEALTH: Readonly<Record<Shortfall, Health>> = {
   untilRepair: "down",
   unknown: "unknown",
   pending: "degraded",
+  scaledDown: "degraded",
   manual: "degraded",
   noQuorum: "degraded",
   dataLoss: "degraded",
@@ -169,6 +173,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
     ...(isUnknown ? [`after ${amountText(outcome.rto.value, "s")}`] : []),
     ...(isMissed && health !== "down" ? ["misses an objective"] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
+    ...(outcome && isScaledDown(outcome) ? [`capacity ${fractionText(carriedFraction(outcome) ?? 0)}`] : []),
   ];
   const losses = (outcome ? lossesOf(outcome) : []).map((one) => `${storeName(one)} RPO ${rpoCell(one)}`);
   return {

@@ -2,7 +2,7 @@
 
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
+import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
@@ -43,6 +43,12 @@ export function resultTables(input: ReportInput, summary: Summary, results: Poli
     isolationTable(input),
     queueTable(results),
     pendingTable(results),
+    subjectTable(results, "Clusters", "Cluster", results.subjects("podsCreated").filter(isOneCluster), [
+      "nodesUsedMax",
+      "podsCreated",
+      "podsPendingAtEnd",
+      "cost",
+    ]),
     subjectTable(results, "Allocation", "Resource", requestedResources(results), [
       "utilisation",
       "utilisationMax",

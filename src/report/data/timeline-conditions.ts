@@ -53,8 +53,15 @@ export function conditionLanes(conditions: readonly ConditionRow[], endSeconds: 
       const description = describe(row);
       if (description === undefined) return [];
       const to = row.untilUs === null ? endSeconds : row.untilUs / SECOND;
+      const text = row.cluster === undefined ? description.text : `${row.cluster}: ${description.text}`;
       return [
-        { from: row.fromUs / SECOND, to, ...description, ...(row.cause && { detail: CAUSES[row.cause] }) },
+        {
+          from: row.fromUs / SECOND,
+          to,
+          ...description,
+          text,
+          ...(row.cause && { detail: CAUSES[row.cause] }),
+        },
       ];
     });
     const longestFirst = segments.sort((a, b) => b.to - b.from - (a.to - a.from)).slice(0, SEGMENTS_MAX);

@@ -11,7 +11,7 @@ const TEXTS_MAX = 3;
 
 export function withReplay({ focus, ownExtent, lanes }: RunTimeline, playback: Playback): RunTimeline {
   const etcd = etcdLanes(playback);
-  const others = etcd.length === 0 ? lanes : lanes.filter(({ label }) => label !== ETCD_LANE);
+  const others = etcd.length === 0 ? lanes : lanes.filter(({ label }) => !label.startsWith(ETCD_LANE));
   return { focus, ownExtent, lanes: [...etcd, ...others], marks: marksOf(playback) };
 }
 

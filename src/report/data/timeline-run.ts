@@ -14,7 +14,7 @@ export type TimelineRun = Pick<Replication, "policy" | "replication" | "failures
     Pick<Replication, "series" | "unfelt" | "conditions" | "backends" | "causes" | "endUs" | "isSettled">
   >;
 
-/** A lane with this label that is made from a replay replaces the one made here, which knows less. */
+/** The lanes of a replay replace those whose labels start with this, which know less. */
 export const ETCD_LANE = "etcd";
 
 /** A shorter opening range would not show the state before and after the incident. */
@@ -58,19 +58,24 @@ function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
 
 /** The periods in which etcd had no leader. They are known even for a run without an event log. */
 function leaderlessLane({ conditions = [] }: TimelineRun, endSeconds: number): Lane[] {
-  const segments = conditions
-    .filter(({ of, condition }) => of === "etcd" && condition === "noLeader")
-    .map(
-      ({ fromUs, untilUs, amount, cause }): Segment => ({
-        from: fromUs / SECOND,
-        to: untilUs === null ? endSeconds : untilUs / SECOND,
-        text: amount > 1 ? `leader lost ${amount} times` : "no leader",
-        health: amount > 1 ? "degraded" : "down",
-        ...(cause !== null && { detail: CAUSES[cause] }),
-      }),
-    )
-    .sort((a, b) => a.from - b.from);
-  return segments.length === 0 ? [] : [{ label: ETCD_LANE, segments }];
+  const rows = conditions.filter(({ of, condition }) => of === "etcd" && condition === "noLeader");
+  return Array.from(
+    groupedBy(rows, ({ cluster }) => cluster),
+    ([cluster, own]) => ({
+      label: cluster === undefined ? ETCD_LANE : `${ETCD_LANE} in ${cluster}`,
+      segments: own
+        .map(
+          ({ fromUs, untilUs, amount, cause }): Segment => ({
+            from: fromUs / SECOND,
+            to: untilUs === null ? endSeconds : untilUs / SECOND,
+            text: amount > 1 ? `leader lost ${amount} times` : "no leader",
+            health: amount > 1 ? "degraded" : "down",
+            ...(cause !== null && { detail: CAUSES[cause] }),
+          }),
+        )
+        .sort((a, b) => a.from - b.from),
+    }),
+  );
 }
 
 /**
@@ -87,7 +92,9 @@ function focusOf(
   const start = injected.reduce((first, { atUs }) => Math.min(first, atUs), Infinity) / SECOND;
   const recovered = latest([
     ...failures.map((row) => (row.censored ? Infinity : row.rtoUs ? outageStartUs(row) + row.rtoUs : 0)),
-    ...conditions.map(({ condition, untilUs }) => (condition === "noLeader" ? (untilUs ?? Infinity) : 0)),
+    ...conditions.map(({ condition, untilUs, facts }) =>
+      condition === "noLeader" && !facts?.isClusterLost ? (untilUs ?? Infinity) : 0,
+    ),
   ]);
   const settled = latest([
     ...failures.map(({ atUs, capacity }) => (capacity?.fullUs ? atUs + capacity.fullUs : 0)),

@@ -14,6 +14,7 @@ import {
 import {
   applicationLatencies,
   cellOf,
+  hasStandIn,
   isReplicatedDifferently,
   LATENCY_HEADER,
   latencyText,
@@ -36,6 +37,7 @@ const CLAUSES: Readonly<Record<Shortfall, string>> = {
   manual: "the recovery needs manual action",
   dataLoss: "data is lost",
   pending: "pods stay Pending",
+  scaledDown: "too few replicas are left",
   noTraffic: "workload.traffic is needed to measure the recovery",
 };
 
@@ -59,6 +61,7 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     choiceSentence(ranking),
     ...lessTestedSentences(ranking),
     ...avoidSentences(ranking),
+    ...unknownCostSentences(ranking),
     ...[horizonText(outcomes)].filter(Boolean),
     ...shortfallSentences(chosen),
     ...yearSentences(ranking),
@@ -72,6 +75,19 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
       ranked.filter(({ isFinished }) => !isFinished).map(({ name }) => name),
     ),
   ];
+}
+
+function unknownCostSentences({ ranked }: LayoutRanking): string[] {
+  const standIns = ranked.filter(hasStandIn).map(({ name }) => name);
+  const priced = ranked.filter((layout) => priceText(layout) !== "");
+  const partial = priced.filter(({ sketch }) => sketch?.omitsControlPlane).map(({ name }) => name);
+  const prices =
+    partial.length === priced.length ? "The prices leave" : `The price of ${listText(partial)} leaves`;
+  return [
+    standIns.length > 0 &&
+      `The capacity and cost of the standby in ${listText(standIns)} are unknown, so neither is compared; describe it in spec.clusters.`,
+    partial.length > 0 && `${prices} out the control plane; set controlPlane.price.`,
+  ].filter((text) => text !== false);
 }
 
 function lessTestedSentences({ ranked }: LayoutRanking): string[] {

@@ -201,6 +201,7 @@ export function unfinishedText({ rows, metric }: Ranking): string {
   const sum = (count: (row: RankedRow) => number): number =>
     unfinished.reduce((all, row) => all + count(row), 0);
   const [censored, runs] = [sum((row) => row.censored), sum((row) => row.runs)];
+  if (metric === "cost") return `with ${namesText(unfinished)}, it is unknown`;
   const count = censored < runs ? `${censored} of ${runs} runs` : "any run";
   return `with ${namesText(unfinished)}, ${UNFINISHED_CLAUSES[metric] ?? "it was not reached"} in ${count}`;
 }

@@ -2,10 +2,13 @@
 
 import { counted, tableLines } from "../../base/text-table.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { fractionText } from "../disaster-text.js";
 import { failuresByInterest, missedIn, type RatedLayout, rankLayouts } from "../layout-ranking.js";
 import {
   applicationLatencies,
+  carriedFraction,
   cellOf,
+  hasClusters,
   isReplicatedDifferently,
   LATENCY_HEADER,
   latencyText,
@@ -25,7 +28,7 @@ import { headedBlocks, wrapped } from "./wrap.js";
 interface Figure {
   readonly header: string;
   readonly texts: readonly string[];
-  /** For a failure: the lost data and the Pending pods. */
+  /** For a failure: the lost data, the Pending pods and the capacity left. */
   readonly details?: readonly Detail[];
 }
 
@@ -115,6 +118,15 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
     return isMissed ? `${MISSED} ${text}` : text;
   };
   const pending = outcomes.map((outcome) => outcome?.capacity.pendingPods);
+  // Without requests that succeed, nothing is carried.
+  const carried = outcomes.map((one) => (one?.rto?.course === "recovers" ? carriedFraction(one) : undefined));
+  const capacity = {
+    header: "capacity",
+    texts: carried.map((one, index) =>
+      cells[index]?.hasStandby ? "unknown" : one === undefined ? NONE : fractionText(one),
+    ),
+    isHarm: carried.map((one = 1, index) => one < 1 && !cells[index]?.hasStandby),
+  };
   const details = [
     ...stores.map((store) => ({
       header: `${storeName({ store })} RPO`,
@@ -124,7 +136,12 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
       }),
       isHarm: losses.map((own) => own.includes(store)),
     })),
-    { header: "Pending", texts: pending.map((count) => String(count ?? NONE)), isHarm: pending.map(Boolean) },
+    {
+      header: "Pending",
+      texts: pending.map((count, index) => (cells[index]?.hasStandby ? "unknown" : String(count ?? NONE))),
+      isHarm: pending.map(Boolean),
+    },
+    ...(hasClusters(layouts) ? [capacity] : []),
   ];
   return {
     header: failure,

@@ -1,7 +1,7 @@
 /** Prints the recovery table. */
 
 import { tableBlocks } from "../../base/text-table.js";
-import { listText, nameText } from "../../base/words.js";
+import { inClustersText, listText, nameText } from "../../base/words.js";
 import { moreLossFirst } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import { type FailureGroup, failureGroups, worstStores } from "../failure-groups.js";
@@ -188,7 +188,9 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
 /** These columns are shown only if they tell of trouble. */
 function troubleColumns(failures: readonly FailureOutcome[]): Column[] {
   const lost = failures.flatMap(({ failure, noQuorum }) => (noQuorum?.value ? failure : []));
-  const quorum = { ...QUORUM, dispensable: 2, note: `etcd loses its quorum under ${listText(lost, 2)}.` };
+  const clusters = new Set(failures.flatMap(({ noQuorum }) => (noQuorum?.value && noQuorum.clusters) || []));
+  const note = `etcd loses its quorum${inClustersText([...clusters])} under ${listText(lost, 2)}.`;
+  const quorum = { ...QUORUM, dispensable: 2, note };
   return [
     ...(lost.length > 0 ? [quorum] : []),
     ...(failures.some(({ rto }) => rto?.end === "operator") ? [MANUAL] : []),

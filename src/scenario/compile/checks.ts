@@ -4,13 +4,15 @@
  */
 
 import { SUBJECT_FORMS, type SubjectKind } from "../../base/metrics/metric-definition.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
+import { METRICS, type MetricName } from "../../base/metrics/metric-table.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import { parseSubject, withNamespace } from "../../base/metrics/subject.js";
+import { isOneCluster, parseSubject, withNamespace } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
+import type { NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
 import { AUTOSCALERS } from "../../cluster/autoscaling/rules/model.js";
 import { DOMAINS } from "../../cluster/isolation/rules/dimensions.js";
 import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { VOLCANO_SCHEDULER } from "../../kube/api/gangs.js";
 import type { Problems } from "../../kube/read/problems.js";
@@ -146,8 +148,7 @@ export function checkObjectives(
 ): void {
   if (model === undefined) return;
   for (const [index, { metric, of = "cluster" }] of (scenario.spec.objectives ?? []).entries()) {
-    const isPriced = model.autoscaling?.nodes?.groups.some(({ price }) => price > 0) === true;
-    if (metric === "cost" && !isPriced) {
+    if (metric === "cost" && !poolsIn(model).some(({ price }) => price > 0)) {
       const message = "expected a node pool with a price, because the cost is otherwise always 0";
       addProblem(place, ["objectives", index, "metric"], { message }, problems);
     }
@@ -169,7 +170,9 @@ export function unknownSubject(
   if (of === "cluster" || of === "*" || subjects === undefined) return undefined;
   const [known, what] = subjects.includes("data")
     ? dataSubjects(subjects, model)
-    : subjectsOf(of, scenario, model, policies);
+    : isOneCluster(of)
+      ? clusterSubjects(metric, model)
+      : subjectsOf(of, scenario, model, policies);
   const pattern = namePattern(of);
   return known.some((name) => pattern.test(name)) ? undefined : { what, value: of, known };
 }
@@ -210,8 +213,7 @@ function subjectsOf(
     return [[...new Set(drivers)], "a driver of the cluster's devices"];
   }
   if (kind === "pool") {
-    const pools = model.autoscaling?.nodes?.groups ?? [];
-    return [pools.map(({ name }) => `pool/${name}`), "a node pool with a price or with autoscaling"];
+    return [poolsIn(model).map(({ name }) => `pool/${name}`), "a node pool with a price or with autoscaling"];
   }
   if (kind === "namespace") {
     const classes = model.arrivals.flatMap((stream) => stream.classes);
@@ -222,7 +224,7 @@ function subjectsOf(
   if (kind === "queue") return [waitSubjectsOf(model, policies).queue, "a ClusterQueue"];
   if (kind === "arrival") return [model.arrivals.map(({ name }) => `arrival/${name}`), "an arrival stream"];
   if (kind === "isolation") {
-    const rules = model.isolation?.rules ?? [];
+    const rules = clustersOf(model).flatMap((cluster) => cluster.model.isolation?.rules ?? []);
     return [rules.map(({ name }) => `isolation/${name}`), "a rule in spec.isolation"];
   }
   if (DOMAINS.some((domain) => domain === kind)) {
@@ -231,6 +233,24 @@ function subjectsOf(
   }
   const names = model.objects.map(subjectOf);
   return [names.filter((name) => parseSubject(name).kind === kind), `a ${kind} in the manifests`];
+}
+
+/** The clusters share their users, so these are measured only for all of them together. */
+const SHARED_METRICS: readonly string[] = ["availability", "restartsByOverload"] satisfies MetricName[];
+
+function clusterSubjects(
+  metric: string,
+  { clusters = [] }: Model,
+): readonly [names: readonly string[], what: string] {
+  if (SHARED_METRICS.includes(metric)) return [["cluster"], "the subject that stands for all clusters"];
+  return [
+    ["cluster", ...clusters.map(({ name }) => `cluster/${name}`)],
+    "one of several clusters, or all of them",
+  ];
+}
+
+function poolsIn(model: Model): NodeGroupModel[] {
+  return clustersOf(model).flatMap((cluster) => cluster.model.autoscaling?.nodes?.groups ?? []);
 }
 
 function dataSubjects(

@@ -1,5 +1,6 @@
 /** Applies the `replicas` of an entry of `spec.clusters` to the workloads that the cluster has. */
 import { namePattern } from "../../base/name-pattern.js";
+import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -66,6 +67,25 @@ export function withClusterReplicas(
       replicas,
     }));
   return { objects, fullSizes };
+}
+
+/** `objects` and `fullSizes` come from {@link withClusterReplicas}. */
+export function sizesOf(
+  objects: readonly KubernetesObject[],
+  fullSizes: readonly WorkloadSize[],
+): NonNullable<ClusterModel["sizes"]> {
+  const full = new Map(
+    fullSizes.map((one) => [`${one.workload}/${one.namespace}/${one.name}`, one.replicas]),
+  );
+  return new Map(
+    objects.filter(isScalable).map((one) => [
+      subjectOf(one),
+      {
+        initial: one.replicas,
+        full: full.get(`${one.kind}/${one.metadata.namespace}/${one.metadata.name}`) ?? one.replicas,
+      },
+    ]),
+  );
 }
 
 function resizeTo(size: number | string): Resize {

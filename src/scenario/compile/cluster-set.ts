@@ -17,7 +17,7 @@ import { placeBelow } from "../shape.js";
 import { compileActors } from "./actors.js";
 import { type CompiledCluster, compileCluster, compileServices, type ModelInput } from "./cluster.js";
 import { addClusterProblems, checkCluster, checkSharedFields } from "./cluster-checks.js";
-import { withClusterReplicas } from "./cluster-replicas.js";
+import { sizesOf, withClusterReplicas } from "./cluster-replicas.js";
 import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
 import { compileNetwork } from "./control-plane.js";
 import { compileData } from "./data.js";
@@ -91,7 +91,10 @@ function compileShared(
 ): Model {
   const { place, problems } = context;
   const { workload = {} } = spec;
-  const clusters = clusterModels(compiled.map(({ model }) => model));
+  const clusters = clusterModels(compiled.map(({ model }) => model)).map((one, index) => ({
+    ...one,
+    sizes: sizesOf(one.model.objects, compiled[index]?.operated.fullSizes ?? []),
+  }));
   const [topology, controlPlane] = [mergedTopology(clusters), mergedControlPlane(clusters)];
   const written = {
     ...present(compiled[0], "a set has a cluster").written,

@@ -58,6 +58,7 @@ export function compileControlPlane(
   return {
     mode: input.mode ?? "full",
     ...(input.managed === true && { isManaged: true }),
+    ...(input.price !== undefined && { price: input.price }),
     ...(hosts.length === 0 ? {} : { hosts }),
     etcd: compileEtcd(input.etcd ?? {}, members),
     apiServers: compileApiServers(

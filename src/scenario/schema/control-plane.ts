@@ -324,6 +324,10 @@ export const controlPlane = z.strictObject({
     nodeNames,
     "The control plane nodes of a stacked control plane, as with kubeadm and k3s. Each runs an etcd member, an API server (`kube-apiserver-<node>`), a controller manager and a scheduler, which fail with the node. The first node has the leaders at the start.",
   ),
+  price: optional(
+    z.number().min(0),
+    "The hourly price of one control plane machine, which runs an etcd member and an API server, or of a whole managed control plane. A control plane node that is in a node pool has the pool's price instead. It is part of the price of a layout and of the metric `cost`.",
+  ),
   etcd: optional(etcd, "The cluster's etcd members and their settings."),
   apiServers: optional(
     countByCentre,

@@ -2,6 +2,7 @@
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../../../base/metrics/pending-reasons.js";
+import type { QueueRow } from "../../../base/metrics/queues.js";
 import { reasonsOfCondition } from "../../../base/metrics/reasons-from-messages.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
@@ -122,15 +123,22 @@ export function pendingGroups(runs: ReportInput["runs"]): { replication: number;
     .sort((a, b) => total(b.rows) - total(a.rows));
   const byReason = groupedBy(
     rows.toSorted((a, b) => b.amount - a.amount),
-    (row) => pendingReasonSet(reasonsOfCondition(row)),
+    (row) => `${row.cluster} ${pendingReasonSet(reasonsOfCondition(row))}`,
   );
   const groups = [...byReason.values()].map((same) => ({
-    reason: shortReason(same.slice(0, 1).flatMap(reasonsOfCondition)) || "no scheduling attempt was made",
+    reason: withCluster(
+      shortReason(same.slice(0, 1).flatMap(reasonsOfCondition)) || "no scheduling attempt was made",
+      same[0]?.cluster,
+    ),
     pods: total(same),
     workloads: [...new Set(same.map(({ of }) => nameText(of)))],
     message: same[0]?.facts?.filterMessage ?? same[0]?.detail ?? "",
   }));
   return { replication, groups: groups.sort((a, b) => b.pods - a.pods) };
+}
+
+function withCluster(label: string, cluster: string | undefined): string {
+  return cluster === undefined ? label : `${label} (cluster ${cluster})`;
 }
 
 export interface QueueResult {
@@ -143,14 +151,15 @@ export interface QueueResult {
 }
 
 export function queueResults(results: PolicyResults): QueueResult[] {
+  const nameOf = ({ clusterQueue, cluster }: QueueRow): string => withCluster(clusterQueue, cluster);
   // A run has one row for each flavor and resource of a queue, and they all have the same counts and waits.
   const rows = results.runs.flatMap(({ replication, queues = [] }) =>
-    [...new Map(queues.map((row) => [row.clusterQueue, row])).values()].map((row) => ({
+    [...new Map(queues.map((row) => [nameOf(row), row])).values()].map((row) => ({
       ...row,
       replication,
     })),
   );
-  return [...groupedBy(rows, ({ clusterQueue }) => clusterQueue)].map(([queue, own]) => {
+  return [...groupedBy(rows, nameOf)].map(([queue, own]) => {
     const spread = (field: "waitMeanUs" | "waitMaxUs" | "waitingAtEnd" | "preemptions", scale = 1) =>
       results.spreadOf(
         own.flatMap(({ replication, [field]: value }) =>

@@ -2,7 +2,8 @@
 import type { ConditionName, ConditionRow } from "../../../base/metrics/conditions.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
-import { capitalised, listText, nameText } from "../../../base/words.js";
+import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
+import { isWithoutQuorum } from "../../../outages/recovery-time.js";
 import {
   type DescribedCondition,
   describedConditions,
@@ -34,7 +35,7 @@ const TOPICS: readonly Topic[] = [
     fact: (sources) => ({ severity: "problem", number: stuckPodsNumber(sources) }),
   },
   { matches: isRollout, fact: rolloutFact },
-  { matches: isLeaderless, fact: leaderlessFact },
+  { matches: isWithoutQuorum, fact: leaderlessFact },
 ];
 
 export function conditionFacts(sources: FactSources): Fact[] {
@@ -84,7 +85,8 @@ export function controlPlaneFacts({ results: { runs } }: FactSources): Fact[] {
     conditions?.some(({ condition }) => CONTROL_PLANE_CONDITIONS.includes(condition)),
   );
   if (!hasCut || isDisturbed) return [];
-  return [{ severity: "result", sentences: ["The control plane kept working."], isEssential: true }];
+  const sentence = `${runs[0]?.clusters === undefined ? "The" : "Every cluster's"} control plane kept working.`;
+  return [{ severity: "result", sentences: [sentence], isEssential: true }];
 }
 
 /** A kind of condition with more sentences than this is reduced to its first one. */
@@ -93,10 +95,11 @@ const SIMILAR_MAX = 3;
 /** Merges the sentences about one condition and cause, so that their number does not grow with the cluster. */
 function merged(described: readonly DescribedCondition[]): (DescribedCondition & { sentences: string[] })[] {
   const distinct = [...new Map(described.map((one) => [one.sentence, one])).values()];
-  const kindOf = ({ row: { condition, cause, untilUs, facts } }: DescribedCondition): string =>
+  const kindOf = ({ row: { condition, cause, cluster, untilUs, facts } }: DescribedCondition): string =>
     [
       condition,
       cause,
+      cluster,
       untilUs === null,
       condition === "nodesKept" && facts?.reason,
       facts?.launches?.[0]?.outcome,
@@ -159,19 +162,17 @@ function rolloutFact(sources: FactSources): Fact {
   return { severity: "problem", isEssential: true, number: { ...number, health: "degraded" } };
 }
 
-function isLeaderless({ condition, of }: ConditionRow): boolean {
-  return condition === "noLeader" && of === "etcd";
-}
-
 /** An ordinary election after the loss of a leader is shorter than this. */
 const LONG_LEADERLESS_SECONDS = 10;
 
 function leaderlessFact(sources: FactSources): Fact {
-  const periods = longestPeriods(sources, isLeaderless);
+  const periods = longestPeriods(sources, isWithoutQuorum);
   if (periods === null || periods.worst.value < LONG_LEADERLESS_SECONDS) return { severity: "result" };
-  const course = outcomeIn(sources)?.quorums.find(({ of }) => of === "etcd")?.lostFor.course;
+  const outcome = outcomeIn(sources);
+  const course = outcome?.quorums.find(({ of }) => of === "etcd")?.lostFor.course;
+  const label = `etcd without a leader${inClustersText(outcome?.noQuorum?.clusters)}`;
   const number = {
-    ...durationNumber("etcd without a leader", periods, periods.worst.censored ? course : undefined),
+    ...durationNumber(label, periods, periods.worst.censored ? course : undefined),
     health: "down",
   } as const;
   return { severity: "result", isEssential: true, number };

@@ -4,9 +4,9 @@ import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
-import { nameText } from "../../../base/words.js";
+import { inClustersText, nameText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import { hasLostData } from "../../../outages/recovery-table.js";
+import { clustersWithLoss, hasLostData } from "../../../outages/recovery-table.js";
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
@@ -103,8 +103,10 @@ function lossClauses(results: PolicyResults, of: string): string[] {
   const behind = values.filter(({ censored }) => !censored);
   const isUpperBound = results.values({ metric: "writesStranded", of }).some(({ value }) => value > 0);
   const bound = isUpperBound ? ", if clients keep writing to its old primary" : "";
-  const name = nameText(of);
-  const recovery = parseSubject(of).kind === "etcd" ? "Recovering etcd from a copy" : `A failover of ${name}`;
+  const where = inClustersText([...new Set(results.runs.flatMap((run) => clustersWithLoss(run, of)))]);
+  const name = nameText(of) + where;
+  const recovery =
+    parseSubject(of).kind === "etcd" ? `Recovering etcd${where} from a copy` : `A failover of ${name}`;
   return [
     ...(destroyed.length > 0 ? [`No copy of ${name} was left${results.inRuns(destroyed.length)}`] : []),
     ...(behind.length > 0

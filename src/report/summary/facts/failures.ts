@@ -1,6 +1,6 @@
 /** What the recovery table says about the failures as a whole. */
 
-import { listText, nameText } from "../../../base/words.js";
+import { inClustersText, listText, nameText } from "../../../base/words.js";
 import type { FailureOutcome } from "../../../outages/types.js";
 import { failureCount } from "../../failure-groups.js";
 import { incidentsOf } from "../../incidents.js";
@@ -34,11 +34,11 @@ export function manualActionFacts({ recovery, underFailures }: FactSources): Fac
   const [repaired] = failures.filter(({ rto }) => rto?.end === "repair");
   if (underFailures === undefined) {
     if (repaired === undefined) {
-      const hasNoQuorum = failures.some(({ noQuorum }) => noQuorum?.censored);
-      const sentences = ["etcd did not get its quorum back, so the cluster needs manual action."];
-      return hasNoQuorum
-        ? [{ severity: "problem", of: "etcd", sentences, warns: true, isEssential: true }]
-        : [];
+      const noQuorum = failures.find((one) => one.noQuorum?.censored)?.noQuorum;
+      const sentences = [
+        `etcd did not get its quorum back${inClustersText(noQuorum?.clusters)}, so the cluster needs manual action.`,
+      ];
+      return noQuorum ? [{ severity: "problem", of: "etcd", sentences, warns: true, isEssential: true }] : [];
     }
     const sentence = `${nameText(repaired.of)} did not recover until the failure was repaired.`;
     return [{ severity: "problem", of: repaired.of, sentences: [sentence], warns: true, isEssential: true }];
