@@ -36,7 +36,8 @@ function runbook(
 }
 
 /** The failure comes at 100s. etcd has a leader again at 702s, and a pod that is created at 900s is Ready at 920s. */
-function spansWith(runbooks: readonly RunbookRun[], row: Partial<FailureRow> = {}) {
+function spansWith(runbooks: readonly RunbookRun[], row: Partial<FailureRow> = {}, cluster?: string) {
+  const where = cluster === undefined ? {} : { cluster };
   const users = spansEndingAt(["controlPlane", 602], ["podsReady", 820], ["proxies", 821]);
   const times = { createdUs: seconds(900), scheduledUs: seconds(900), readyUs: seconds(920) };
   const run = {
@@ -44,8 +45,8 @@ function spansWith(runbooks: readonly RunbookRun[], row: Partial<FailureRow> = {
     runbooks,
     backends: { [SERVICE]: [WEB] },
     causes: [causeRow("allReplicasLost", 100, 921)],
-    conditions: [conditionRow("etcd", "noLeader", 100, 702)],
-    pods: [partly<PodRow>({ workload: WEB, ...times })],
+    conditions: [{ ...conditionRow("etcd", "noLeader", 100, 702), ...where }],
+    pods: [partly<PodRow>({ workload: WEB, ...times, ...where })],
   };
   return withRunbookStages(run, () => new Set([WEB]))[0]?.users ?? [];
 }
@@ -163,5 +164,18 @@ describe("the stages of a recovery by runbook", () => {
       { numRuns: 1000, seed: 67 },
     );
     expect(credited).toBeGreaterThan(50);
+  });
+});
+
+describe("with several clusters", () => {
+  it.each([
+    ["forceNewCluster", 200],
+    ["scaleUp", 400],
+  ])("%s gets credit only for what follows in its own cluster", (kind, takes) => {
+    const isCredited = (cluster: string): boolean =>
+      spansWith([runbook("help", 100, 200, 300, [kind, takes, { cluster }])], {}, "dr").some(
+        ({ stage }) => stage === "step",
+      );
+    expect(["dr", "main"].map(isCredited)).toEqual([true, false]);
   });
 });

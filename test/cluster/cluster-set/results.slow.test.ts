@@ -1,0 +1,224 @@
+/** What `run` and `compare` say about several clusters. Each node has 4 cores, and each pod of web requests one. */
+import { afterAll, describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { pricePerHour } from "../../../src/cluster/model/prices.js";
+import { Workspace } from "../../app/cli/harness.js";
+import { nodePool, workloadOf } from "../../small-scenario.js";
+import { compiledOf } from "../scenarios.js";
+import {
+  MAIN,
+  metricOf,
+  problemsOf,
+  runOf,
+  STANDBY,
+  serviceOf,
+  twoClusters,
+  WEB,
+  WORKLOAD,
+} from "./support.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const FAILOVER = { entryPoints: [{ name: "gslb", kind: "dns", ttl: "30s", prefer: ["city"] }] };
+const WARM = {
+  network: FAILOVER,
+  clusters: [MAIN, { ...STANDBY, replicas: "25%" }],
+  failures: [{ name: "lost", kind: "power", scope: { site: "city" }, at: "2m" }],
+};
+const SCALE_UP = [{ name: "disaster", at: ["5m"], do: [{ scaleUp: "dr" }] }];
+
+/** Centres a and b have two nodes each, and far has `farNodes`. A node costs 1 an hour. */
+function priced(farNodes = 3): object {
+  const centre = (name: string, count: number) => ({
+    name,
+    nodePools: count === 0 ? [] : [nodePool("app", count, { price: 1 })],
+  });
+  return {
+    sites: [
+      { name: "city", centres: [centre("a", 2), centre("b", 2)] },
+      { name: "remote", centres: [centre("far", farNodes)] },
+    ],
+  };
+}
+
+function write(name: string, spec: object): string {
+  return workspace.write(`${name}.yaml`, JSON.stringify({ ...twoClusters(spec), metadata: { name } }));
+}
+
+/** Returns the output on one line. */
+async function output(...args: string[]): Promise<string> {
+  const { stdout, stderr } = await workspace.inFolder(...args, "--workers", "0");
+  return (stdout + stderr).replace(/\s+/g, " ");
+}
+
+describe("the files of several clusters", () => {
+  it("have the cluster as their last column, also after shards are merged", async () => {
+    const file = write("files", { ...WARM, actors: SCALE_UP, replications: 2 });
+    await output("run", file, "--out", "whole");
+    for (const shard of [1, 2]) await output("run", file, "--shard", `${shard}/2`, "--out", `part${shard}`);
+    await workspace.inFolder("merge", "part1", "part2", "--out", "merged");
+    const clustersIn = (table: string): string[] => {
+      const text = workspace.read(`whole/${table}.csv`);
+      expect(workspace.read(`merged/${table}.csv`)).toBe(text);
+      return [...new Set(text.match(/[^,\n]*(?=\n)/g))].filter(Boolean);
+    };
+    expect(["pods", "nodes", "conditions", "runbooks"].map(clustersIn)).toEqual([
+      ["cluster", "main", "dr"],
+      ["cluster", "main", "dr"],
+      ["cluster", "main"],
+      ["cluster", "dr"],
+    ]);
+  });
+
+  it("keep the isolation audit of each cluster", () => {
+    const spread = workloadOf("web", 4, { nodeSelector: { "kubernetes.io/os": "linux" } });
+    const { isolation } = runOf({ workload: { ...WORKLOAD, objects: [spread, serviceOf("web")] } });
+    expect(isolation?.rules.map(({ cluster }) => cluster)).toEqual(["main", "dr"]);
+  });
+});
+
+describe("an objective", () => {
+  it.each([
+    ["podsPendingAtEnd", "cluster/dr", 0],
+    ["podsPendingAtEnd", "cluster/other", 1],
+    ["availability", "cluster/dr", 1],
+  ])("on %s of %s has %i errors", (metric, of, errors) => {
+    expect(problemsOf({ objectives: [{ metric, of, atMost: 1 }] }).problems).toHaveLength(errors);
+  });
+});
+
+describe("the loss of a whole cluster", () => {
+  it("needs no manual action for its etcd, but a standby that stays small gets a caveat", async () => {
+    const text = await output("run", write("warm", WARM), "--out", "warm", "--details");
+    expect(text).toContain("only 1 of the 4 replicas of web run in cluster dr (25 %)");
+    expect(text).toContain("kept in dr");
+    expect(text).not.toMatch(/needs manual action|had no leader|not replaced/);
+  });
+
+  it("ends for a workload when the standby has its full size", () => {
+    const { failures, facts } = runOf({ ...WARM, actors: SCALE_UP });
+    const capacity = failures.find(({ workload }) => workload === WEB)?.capacity;
+    expect(capacity?.spans.map(({ stage }) => stage)).toEqual(["takenOver"]);
+    expect(capacity?.fullUs).toBeGreaterThan(3 * MINUTE);
+    expect(capacity?.fullUs).toBeLessThan(3 * MINUTE + 30 * SECOND);
+    expect(facts?.remainingCapacity?.[0]?.fits.map(({ bottleneck }) => bottleneck)).toMatchObject([
+      { resource: "pods", requested: 4, available: 1 },
+      { resource: "cpu", requested: 4, available: 12 },
+    ]);
+  });
+
+  it("is ended by the step that scales up a pilot light", () => {
+    const { failures } = runOf({ ...WARM, clusters: [MAIN, { ...STANDBY, replicas: 0 }], actors: SCALE_UP });
+    expect(failures[0]?.users?.flatMap(({ step }) => step ?? [])).toEqual([
+      "scale up 1 workload in cluster dr",
+    ]);
+  });
+});
+
+describe("the loss of a part of a cluster", () => {
+  const failures = [{ name: "a-lost", kind: "power", scope: { centre: "a" }, at: "2m" }];
+
+  it("leaves its pods with only its own nodes", () => {
+    const [loss] = runOf({ failures }).facts?.remainingCapacity ?? [];
+    expect(loss?.fits).toMatchObject([{ bottleneck: { requested: 4, available: 8 }, clusters: ["main"] }]);
+  });
+
+  it("names the cluster whose etcd has no quorum", async () => {
+    const text = await output("run", write("part", { ...WARM, failures }), "--out", "part", "--details");
+    expect(text).toContain("lost in main");
+    expect(text).toContain("In cluster main, etcd had no leader");
+  });
+
+  it("takes neither the election nor the pods of another cluster for its recovery", () => {
+    const elsewhere = { kind: "crash", scope: { controlPlane: "dr" }, at: "2m10s", for: "1m" };
+    const scale = { scale: { of: WEB, replicas: 6 }, cluster: "dr" };
+    const spec = {
+      network: FAILOVER,
+      failures: [{ name: "b-lost", kind: "power", scope: { centre: "b" }, at: "2m" }],
+      workload: { ...WORKLOAD, objects: [workloadOf("web", 14), serviceOf("web")] },
+      clusters: [MAIN, { ...STANDBY, replicas: 1 }],
+      horizon: "12m",
+    };
+    const actors = [{ name: "grow", at: ["10m"], do: [scale] }];
+    const [alone, disturbed] = [spec, { ...spec, failures: [...spec.failures, elsewhere], actors }].map(
+      (one) => runOf(one).failures.find(({ failure }) => failure === "b-lost")?.stages,
+    );
+    expect(alone?.replacementCreated).toBeGreaterThan(5 * MINUTE);
+    expect({ ...disturbed, recovered: null }).toEqual({ ...alone, recovered: null });
+  });
+});
+
+describe("the price of a layout", () => {
+  const priceOf = (spec: object) =>
+    pricePerHour(compiledOf(JSON.stringify(twoClusters({ topology: priced(), ...spec }))).model);
+  const EACH = ["a", "b", "far"].map((name) => ({ name: `in-${name}`, centres: [name] }));
+  const added = { addNodes: { like: "far-app-0", count: 5 }, duration: "1m", cluster: "dr" };
+
+  it.each([
+    [
+      "one cluster with five members",
+      7 + 5 * 0.25,
+      { clusters: undefined, controlPlane: { price: 0.25, etcd: { members: { a: 2, b: 2, far: 1 } } } },
+    ],
+    [
+      "three clusters with three members each",
+      7 + 9 * 0.25,
+      { clusters: EACH, controlPlane: { price: 0.25 } },
+    ],
+    [
+      "three managed control planes",
+      7 + 3 * 0.25,
+      { clusters: EACH, controlPlane: { price: 0.25, managed: true } },
+    ],
+    ["nodes that a runbook adds", 7, { actors: [{ name: "more", at: ["5m"], do: [added] }] }],
+  ])("with %s is %d an hour", (_, price, spec) => {
+    expect(priceOf(spec)).toBe(price);
+  });
+
+  it("is also the cost of a run", () => {
+    const run = runOf({ topology: priced(), controlPlane: { price: 0.5 }, horizon: "7m" });
+    const costs = ["cluster", "cluster/main", "cluster/dr"].map((of) => metricOf(run, "cost", of) ?? 0);
+    expect(costs.map((cost) => Math.round(100 * cost))).toEqual([100, 55, 45]);
+  });
+
+  it("does not make a standby win that stays too small", async () => {
+    const objectives = [{ metric: "rto", of: WEB, atMost: "5m" }];
+    const small = write("small", { ...WARM, topology: priced(1), objectives });
+    const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
+    const text = await output("compare", small, grown, "--out", "layouts");
+    expect(text).toMatch(/^Choose grown: .* for 4,380 a month\. Avoid small: under lost, too few replicas/);
+    expect(text).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
+    expect(text).toContain("capacity 100 % 25 %");
+    expect(text).toContain("The prices leave out the control plane");
+  });
+});
+
+describe("network.standby", () => {
+  const spec = {
+    ...WARM,
+    clusters: undefined,
+    topology: priced(0),
+    network: { ...FAILOVER, standby: ["far"] },
+  };
+
+  it("has an unknown capacity and cost in a run and in a comparison", async () => {
+    const file = write("stand-in", spec);
+    expect(await output("run", file, "--out", "stand-in")).toContain("its capacity and cost are unknown");
+    const real = write("real", { ...WARM, topology: priced(), actors: SCALE_UP });
+    const text = await output("compare", file, real, "--out", "stand-in-layouts");
+    expect(text).toContain("The capacity and cost of the standby in stand-in are unknown");
+    expect(text).not.toMatch(/lowest price|2,920/);
+  });
+
+  it("does not win a study of the cost", async () => {
+    write("base", spec);
+    const vary = { standby: { path: "spec.network", values: [spec.network, FAILOVER] } };
+    const study = { base: "base.yaml", replications: 2, vary, primary: { metric: "cost" } };
+    const header = { apiVersion: "seatrial.dev/v1alpha1", kind: "Study", metadata: { name: "study" } };
+    workspace.write("study.yaml", JSON.stringify({ ...header, spec: study }));
+    const text = await output("run", "study.yaml", "--out", "study");
+    expect(text).toMatch(/^The node cost is 0\.6 with a mapping with entryPoints\. .* it is unknown\./);
+    expect(text).toContain("that of network.standby is unknown");
+  });
+});
