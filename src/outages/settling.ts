@@ -189,7 +189,8 @@ function failoverUs({ replication, ...application }: ApplicationModel): Micros {
   const stepsUs = [detectionUs, promotionUs, rediscoveryUs, removal?.detectionUs, removal?.afterElectionUs];
   return (
     stepsUs.reduce((sum, variate) => sum + longestUs(variate), 0) +
-    longest([replication.timeoutUs, replication.replacementUs ?? 0])
+    longest([replication.timeoutUs, replication.replacementUs ?? 0]) +
+    longest([application.acrossClusters?.promoteAfterUs ?? 0])
   );
 }
 

@@ -68,7 +68,10 @@ export function warnOfUnreachedCosts(
   }
 }
 
-function workloadsBehind({ namespace, service }: ServiceName, { objects }: ScenarioObjects): string[] {
+export function workloadsBehind(
+  { namespace, service }: ServiceName,
+  { objects }: Pick<ScenarioObjects, "objects">,
+): string[] {
   const found = objects.find(
     (one) => one.kind === "Service" && one.metadata.namespace === namespace && one.metadata.name === service,
   );

@@ -74,6 +74,15 @@ function needsWorkload(
 }
 
 /** A rule for the settings of parts that an ideal control plane leaves out. */
+function needsClusters(at: string, fields: readonly string[]): Rule {
+  return {
+    at,
+    fields,
+    when: (_, { clusters = [] }) => clusters.length < 2,
+    reason: "without several `clusters`",
+  };
+}
+
 function unlessIdeal(at: string, fields: readonly string[]): Rule {
   const when: Rule["when"] = (_, { controlPlane }) => controlPlane?.mode === "ideal";
   return { at, fields, when, reason: "with `mode: ideal`" };
@@ -128,6 +137,20 @@ const RULES: readonly Rule[] = [
   onlyWith("data.copies", ["timeout"], "mode", "semiSync"),
   needs("data", ["writeSize", "copyRate", "rewind"], "size"),
   needs("data", ["writeSize"], "writes"),
+  needsClusters("data", ["acrossClusters"]),
+  needsClusters("network", ["globalServices"]),
+  {
+    at: "data.acrossClusters",
+    fields: ["primary", "lag", "promoteAfter"],
+    when: ({ mode }) => mode === "independent",
+    reason: "with `mode: independent`",
+  },
+  {
+    at: "data.acrossClusters",
+    fields: ["promoteAfter"],
+    when: ({ mode }) => mode === "none",
+    reason: "with `mode: none`, because the other clusters have no data to promote",
+  },
   {
     at: "data",
     fields: ["size"],

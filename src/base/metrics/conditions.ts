@@ -119,6 +119,15 @@ export const CAUSES = {
   shardLost: "a shard had neither a master nor a replica that could be promoted",
   manualFailover: "a runbook was promoting a member",
   fenced: "a runbook had fenced its primary",
+  standbyCluster:
+    "the cluster had only a standby of it; promote that (`promoteReplica`), or list the Service in `network.globalServices`",
+  notPromoted:
+    "only a standby cluster was left, which needs a step `promoteReplica`, or `acrossClusters.promoteAfter`",
+  standbyEmpty: "its pods in the standby cluster had not copied the data yet",
+  notRestored: "its pods in that cluster hold no data until a step `restoreData`",
+  leftOutCluster:
+    "another cluster had been promoted, which this one follows only after a step `rebuildReplica`",
+  noCopyThere: "the cluster that got the requests has no copy of its data (`copies` in `spec.data`)",
   noReplica: "no member that could do so was running there",
   nowhereToRestore:
     "none of its pods was running there, and a pod leaves the zone of its volume only after `cordon` of that zone and `deletePods` with `claims: true`",

@@ -4,6 +4,7 @@ import { measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import { DataSteps } from "./data-steps.js";
 import { createElection, type Election } from "./elections.js";
 import { Leadership } from "./leadership.js";
@@ -14,6 +15,7 @@ import { Replication } from "./replication.js";
 import { Rivals } from "./rivals.js";
 import type { ApplicationModel, Role } from "./rules/model.js";
 import { Shards } from "./shards.js";
+import { NO_DATA } from "./write-log.js";
 
 const LABEL_RETRY_US = SECOND;
 
@@ -61,6 +63,8 @@ export class Application {
   #dropsUs: ReadonlyMap<number, Micros> = new Map();
   /** When clients that still use a silent primary find its successor. */
   #rediscoversUs: Micros = Infinity;
+  /** When the automation promotes a standby cluster. */
+  #promotesUs: Micros = Infinity;
   #hasServed = false;
 
   /** `onLabelled` is called when the API has answered a write of the leader's label. */
@@ -70,11 +74,12 @@ export class Application {
     isRunning: (pod: PodRecord) => boolean,
     onLabelled: () => void,
     shares: LinkShares,
+    stores: readonly ClusterStore[],
   ) {
     this.#core = core;
     this.model = model;
     this.#onLabelled = onLabelled;
-    this.members = new Members(core, model, isRunning);
+    this.members = new Members(core, model, isRunning, stores);
     this.#election = createElection(core, model, this.members, () => [...this.operators].filter(isRunning));
     const { members } = this;
     const election = this.#election;
@@ -98,6 +103,7 @@ export class Application {
       this.#replication.waitsUntilUs,
       this.#replication.transfers.nextUs,
       this.#rivals.nextUs,
+      this.#promotesUs > this.#core.sim.now ? this.#promotesUs : Infinity,
       this.#labelRetryUs,
       this.#rediscoversUs,
       ...this.#dropsUs.values(),
@@ -113,8 +119,8 @@ export class Application {
     this.#replication.advance();
     members.refresh();
     this.#shards?.update();
-    const working =
-      this.#shards?.serving ?? (this.model.serves === "quorum" ? this.#leaderless() : this.#led());
+    let working = this.#working();
+    if (this.#promotesStandby(working)) working = this.#working();
     if (this.model.recovery !== undefined) this.#followRecovery();
     const serving = working.filter(({ pod }) => !this.withheld.has(pod));
     this.serving = new Set(serving.map(({ pod }) => pod));
@@ -137,18 +143,40 @@ export class Application {
       return { condition: cause === "tooFewMasters" ? "noQuorum" : "noPrimary", cause };
     }
     if (this.serving.size > 0) return { condition, cause: "membersCutOff" };
-    if (this.#leadership.successor !== undefined) return { condition: "noPrimary", cause: "manualFailover" };
+    if (this.#leadership.successor !== undefined)
+      return { condition: "noPrimary", cause: this.steps.isBusy ? "manualFailover" : "failover" };
+    if (this.#hasOnlyStandbys())
+      return { condition: "noPrimary", cause: this.#promotesUs < Infinity ? "failover" : "notPromoted" };
     if (this.#leadership.leader?.standing === "fenced" && !this.#leadership.isFailingOver)
       return { condition: "noPrimary", cause: "fenced" };
     if (this.#removals?.blocksWrites) return { condition: "noPrimary", cause: "memberLost" };
     if (this.#leadership.isInOffice) return { condition: "noPrimary", cause: "noSyncReplica" };
     const obstacle = serves === "quorum" ? "tooFewMembers" : this.#election.obstacle();
     if (obstacle === "tooFewMembers") {
-      const voters = this.members.running.filter(({ votes }) => votes).length;
-      return { condition: "noQuorum", cause: voters < this.members.quorum ? obstacle : "membersCutOff" };
+      const voters = this.members.primary.running.filter(({ votes }) => votes).length;
+      return {
+        condition: "noQuorum",
+        cause: voters < this.members.primary.quorum ? obstacle : "membersCutOff",
+      };
     }
     const isElecting = election !== "none" && this.#leadership.hasCandidate;
     return { condition: "noPrimary", cause: obstacle ?? (isElecting ? "failover" : "noCandidate") };
+  }
+
+  /** Returns why a pod outside the primary cluster refuses a Service, or undefined for any other pod. */
+  whyStandbyRefuses(pod: PodRecord, isGlobal: boolean): Outage | undefined {
+    const { members, outage } = this;
+    const member = members.of(pod);
+    if (member === undefined || !members.isStandby(member)) return undefined;
+    const condition = "noPrimary";
+    const isEmpty = member.positionUs === NO_DATA;
+    if (outage !== undefined && (this.#leadership.successor !== undefined || this.#hasOnlyStandbys()))
+      return outage;
+    if (outage !== undefined && isGlobal && members.primary.running.length > 0) return outage;
+    if (members.separate.has(member.cluster))
+      return { condition, cause: isEmpty ? "notRestored" : "leftOutCluster" };
+    if (isEmpty) return { condition, cause: "standbyEmpty" };
+    return { condition, cause: isGlobal ? "failover" : "standbyCluster" };
   }
 
   results(): ReturnType<Replication["results"]> {
@@ -163,11 +191,46 @@ export class Application {
     return { metrics, conditions: [...conditions, ...rows] };
   }
 
-  /** The data of an application without a leader is not modelled, so its members have nothing to catch up on. */
+  #working(): readonly Member[] {
+    return this.#shards?.serving ?? (this.model.serves === "quorum" ? this.#leaderless() : this.#led());
+  }
+
+  /** The data of an application without a leader is not modelled, so its members catch up at once. */
   #leaderless(): readonly Member[] {
     const { members } = this;
     for (const one of members.running) members.restoreVote(one);
-    return members.running.filter((one) => members.hasQuorum(one));
+    const working = members.primary.running.filter((one) => members.hasQuorum(one));
+    for (const one of members.running)
+      if (members.isStandby(one) && working.some((other) => members.reaches(one, other))) one.positionUs = 0;
+    return working;
+  }
+
+  /**
+   * Runs the automation of `promoteAfter`, and returns whether it has acted. A standby cannot tell a primary that is
+   * lost from one that is cut off (Patroni's docs/ha_multi_dc.rst), so it is promoted in both cases.
+   */
+  #promotesStandby(working: readonly Member[]): boolean {
+    const afterUs = this.model.acrossClusters?.promoteAfterUs;
+    if (afterUs === undefined) return false;
+    const { members } = this;
+    const { sim, model } = this.#core;
+    const { leader, isInOffice, successor } = this.#leadership;
+    const writers = leader !== undefined && isInOffice ? [leader] : working;
+    const standbys = members.running.filter((one) => members.isStandby(one));
+    const isLost =
+      (this.#hasServed || sim.now >= model.warmUpUs) &&
+      successor === undefined &&
+      standbys.length > 0 &&
+      !standbys.some((one) => writers.some((writer) => members.reaches(one, writer)));
+    this.#promotesUs = isLost ? Math.min(this.#promotesUs, sim.now + afterUs) : Infinity;
+    if (sim.now < this.#promotesUs || !this.steps.promoteStandby()) return false;
+    this.#promotesUs = Infinity;
+    return true;
+  }
+
+  #hasOnlyStandbys(): boolean {
+    const { primary, running } = this.members;
+    return primary.running.length === 0 && running.some((one) => one.canLead && one.positionUs !== NO_DATA);
   }
 
   #followRecovery(): void {
@@ -193,9 +256,9 @@ export class Application {
     this.#removals?.update(leader);
     this.#replication.follow(this.#removals?.blocksWrites ? undefined : leader);
     if (leader === undefined && this.model.sharded && this.#hasServed)
-      return this.members.running.filter((one) => this.members.hasQuorum(one));
+      return this.members.primary.running.filter((one) => this.members.hasQuorum(one));
     if (leader === undefined || !this.#replication.log.isWritable) return [];
-    return this.members.running.filter((one) => this.members.reaches(one, leader));
+    return this.members.primary.running.filter((one) => this.members.reaches(one, leader));
   }
 
   /** A member that joins is advertised at once. One that is lost stays until its loss has been detected. */

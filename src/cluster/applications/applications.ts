@@ -11,24 +11,46 @@ import { present } from "../../base/assert.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { Micros } from "../../base/units/time.js";
+import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore, RoleLabels } from "../core.js";
 import type { StartedPods } from "../discovery/discovery.js";
 import type { StepDone } from "../manual-actions/runbook-log.js";
+import { lacksCopy } from "../model/data.js";
 import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
 import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
 import { Application, type NamedOutage, type Outage } from "./application.js";
+import { combinedMetrics, separateInstances } from "./instances.js";
 import { LinkShares } from "./link-shares.js";
 import { isSelected } from "./rules/labels.js";
-import type { ApplicationModel, ApplicationService, DataStep, Role } from "./rules/model.js";
+import {
+  type ApplicationModel,
+  type ApplicationService,
+  type DataStep,
+  instancesOf,
+  type Role,
+} from "./rules/model.js";
 
 /** An application, and what has been announced about it so far. */
 interface Entry {
   readonly index: number;
   readonly application: Application;
   readonly services: ReadonlyMap<number, ApplicationService>;
-  announced: Pick<Application, "serving" | "primary" | "labelled" | "advertised" | "outage" | "withheld">;
+  announced: Pick<Application, "serving" | "primary" | "labelled" | "advertised" | "outage" | "withheld"> & {
+    readonly primaryCluster: number;
+  };
   wakesUs: Micros;
+}
+
+/** The applications of one cluster. */
+interface ClusterIndex {
+  readonly memberships: Map<string, { readonly entry: Entry; readonly role: Role }>;
+  /** The applications that each operator's workload manages. */
+  readonly managed: Map<string, Entry[]>;
+  readonly byService: Map<number, Entry>;
+  /** The endpoints of the Services whose clients follow the application's own view. */
+  readonly direct: Map<number, readonly number[]>;
 }
 
 export class Applications implements ServingPods, StartedPods, ObservedEndpoints, RoleLabels {
@@ -36,22 +58,20 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   readonly #kubelets: ServingPods & StartedPods;
   readonly #proxies: ObservedEndpoints;
   readonly #entries: readonly Entry[];
-  readonly #memberships = new Map<string, { readonly entry: Entry; readonly role: Role }>();
-  /** The applications that each operator's workload manages. */
-  readonly #managed = new Map<string, Entry[]>();
-  readonly #byService = new Map<number, Entry>();
-  /** The endpoints of the Services whose clients follow the application's own view. */
-  readonly #direct = new Map<number, readonly number[]>();
+  readonly #clusters: readonly ClusterIndex[];
   readonly #servingListeners: ((pod: PodRecord) => void)[] = [];
   readonly #endpointListeners: ((service: number, centre: number) => void)[] = [];
   readonly #labelListeners: ((service: number) => void)[] = [];
+  readonly #clusterListeners: (() => void)[] = [];
   #isStarted = false;
 
+  /** `stores` has the store of each cluster, if there are several. */
   constructor(
     core: ClusterCore,
     models: readonly ApplicationModel[],
     kubelets: ServingPods & StartedPods,
     proxies: ObservedEndpoints,
+    stores: readonly ClusterStore[] = [core.store],
   ) {
     this.#core = core;
     this.#kubelets = kubelets;
@@ -60,7 +80,15 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     const shares = new LinkShares(core.network, () => {
       for (const entry of this.#entries) this.#wake(entry, core.sim.now);
     });
-    this.#entries = models.map((model, index) => this.#createEntry(model, index, ids, shares));
+    this.#clusters = stores.map(() => ({
+      memberships: new Map(),
+      managed: new Map(),
+      byService: new Map(),
+      direct: new Map(),
+    }));
+    this.#entries = models
+      .flatMap(separateInstances)
+      .map((model, index) => this.#createEntry(model, index, ids, shares, stores));
     for (const pod of core.store.livePods) this.#add(pod);
     core.store.listen((change) => {
       if (!("pod" in change)) return;
@@ -106,21 +134,44 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     for (const entry of this.#entries) this.#update(entry);
   }
 
-  /** Carries out a step of a runbook. */
+  /** Carries out a step of a runbook. Of instances that each have their own data, it acts on those in its location. */
   run(step: DataStep, done: StepDone): void {
-    const { entry } = present(this.#memberships.get(step.of), "a step on data names an application");
-    entry.application.steps.add(step, done);
-    this.#wake(entry, this.#core.sim.now);
+    const { sim } = this.#core;
+    const clusters = step.centres.length === 0 ? this.#clusters : step.centres.map((one) => this.#at(one));
+    const [entry, ...others] = new Set(clusters.flatMap((one) => one.memberships.get(step.of)?.entry ?? []));
+    const runFrom = (next: Entry): void => {
+      next.application.steps.add(step, (refusal) => {
+        const following = others.shift();
+        if (refusal === undefined && following !== undefined) runFrom(following);
+        else done(refusal);
+      });
+      this.#wake(next, sim.now);
+    };
+    if (entry === undefined) done("noReplica");
+    else runFrom(entry);
   }
 
   volumeDeleted(pod: PodRecord): void {
-    this.#memberships.get(pod.workload)?.entry.application.members.volumeDeleted(pod);
+    this.#entryOf(pod)?.application.members.volumeDeleted(pod);
+  }
+
+  /** Returns the only cluster that answers the Service, if it needs an application that has standby clusters. */
+  primaryClusterOf(service: number): number | undefined {
+    return this.#entries.find(
+      ({ application, services }) =>
+        application.model.acrossClusters !== undefined &&
+        (services.get(service)?.needs ?? "running") !== "running",
+    )?.announced.primaryCluster;
+  }
+
+  onPrimaryCluster(listener: () => void): void {
+    this.#clusterListeners.push(listener);
   }
 
   /** Without `service`, returns whether the pod is part of its working application. */
   isServing(pod: PodRecord, service?: number): boolean {
-    if (!this.#kubelets.isServing(pod)) return false;
-    const entry = this.#memberships.get(pod.workload)?.entry;
+    if (!this.#kubelets.isServing(pod) || this.#lacksCopy(pod)) return false;
+    const entry = this.#entryOf(pod);
     if (entry === undefined) return true;
     if (entry.application.withheld.has(pod)) return false;
     const needs = service === undefined ? "member" : (entry.services.get(service)?.needs ?? "running");
@@ -134,9 +185,12 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   }
 
   applicationOutage(pod: PodRecord, service?: number): NamedOutage | undefined {
-    const application = this.#memberships.get(pod.workload)?.entry.application;
-    if (application === undefined || !this.#kubelets.isServing(pod) || this.isServing(pod, service))
-      return undefined;
+    if (!this.#kubelets.isServing(pod) || this.isServing(pod, service)) return undefined;
+    const application = this.#entryOf(pod)?.application;
+    if (application === undefined || this.#lacksCopy(pod))
+      return { condition: "noPrimary", cause: "noCopyThere", of: pod.workload };
+    const refusal = application.whyStandbyRefuses(pod, service !== undefined && this.#isGlobal(service));
+    if (refusal !== undefined) return { ...refusal, of: application.model.name };
     if (application.withheld.has(pod) && application.outage === undefined)
       return { condition: "noPrimary", cause: "replicaBehind", of: application.model.name };
     // A working replica refuses writes until its clients have found the new primary.
@@ -156,27 +210,31 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   }
 
   endpoints(service: number, centre: number): readonly number[] {
-    return this.#direct.get(service) ?? this.#proxies.endpoints(service, centre);
+    return this.#at(centre).direct.get(service) ?? this.#proxies.endpoints(service, centre);
   }
 
   details(service: number, centre: number): EndpointDetails | undefined {
-    return this.#direct.has(service) ? undefined : this.#proxies.details?.(service, centre);
+    return this.#at(centre).direct.has(service) ? undefined : this.#proxies.details?.(service, centre);
   }
 
   onChange(listener: (service: number, centre: number) => void): void {
     this.#endpointListeners.push(listener);
     this.#proxies.onChange((service, centre) => {
-      if (!this.#direct.has(service)) listener(service, centre);
+      if (!this.#at(centre).direct.has(service)) listener(service, centre);
     });
   }
 
-  /** A pod that is withheld is assumed to fail its readiness probe. */
+  /** A pod that is withheld or lacks its data is assumed to fail its readiness probe. All pods are of one cluster. */
   selected(service: number, ready: readonly number[]): readonly number[] {
     const withheld = this.#entries.flatMap(({ application }) =>
       [...application.withheld].map(({ id }) => id),
     );
-    const pods = withheld.length === 0 ? ready : ready.filter((id) => !withheld.includes(id));
-    const entry = this.#byService.get(service);
+    const { store } = this.#core;
+    const [first] = ready;
+    if (first === undefined) return ready;
+    const isLeftOut = (id: number): boolean => withheld.includes(id) || this.#lacksCopy(store.pod(id));
+    const pods = ready.some(isLeftOut) ? ready.filter((id) => !isLeftOut(id)) : ready;
+    const entry = this.#of(store.pod(first)).byService.get(service);
     if (entry === undefined) return pods;
     const { endpoints } = entry.services.get(service) ?? {};
     return pods.filter((id) => isSelected(endpoints, id === entry.application.labelled?.id));
@@ -187,11 +245,13 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   }
 
   metrics(): Measurement[] {
-    return this.#entries.flatMap(({ application }) => application.results().metrics);
+    return combinedMetrics(this.#entries.flatMap(({ application }) => application.results().metrics));
   }
 
   conditions(): ConditionRow[] {
-    return this.#entries.flatMap(({ application }) => application.results().conditions);
+    return this.#entries.flatMap(({ application }) =>
+      application.results().conditions.map((row) => ({ ...row, ...this.#placeOf(application) })),
+    );
   }
 
   #createEntry(
@@ -199,9 +259,17 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     index: number,
     ids: ReadonlyMap<string, number>,
     shares: LinkShares,
+    stores: readonly ClusterStore[],
   ): Entry {
     const isRunning = (pod: PodRecord): boolean => this.#kubelets.isServing(pod);
-    const application = new Application(this.#core, model, isRunning, () => this.#update(entry), shares);
+    const application = new Application(
+      this.#core,
+      model,
+      isRunning,
+      () => this.#update(entry),
+      shares,
+      stores,
+    );
     const idOf = ({ namespace, name }: ApplicationService): number | undefined =>
       ids.get(`${namespace}/${name}`);
     const services = new Map(
@@ -211,25 +279,55 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       }),
     );
     const entry: Entry = { index, application, services, announced: viewOf(application), wakesUs: Infinity };
-    for (const { workload, role } of model.members) this.#memberships.set(workload, { entry, role });
-    for (const operator of model.operators)
-      this.#managed.set(operator, [...(this.#managed.get(operator) ?? []), entry]);
-    for (const [id, { endpoints }] of services) {
-      if (endpoints !== "all") this.#byService.set(id, entry);
-      if (endpoints === "direct") this.#direct.set(id, []);
+    for (const { cluster, members, operators } of instancesOf(model)) {
+      const { memberships, managed, byService, direct } = this.#of({ cluster });
+      for (const { workload, role } of members) memberships.set(workload, { entry, role });
+      for (const operator of operators) managed.set(operator, [...(managed.get(operator) ?? []), entry]);
+      for (const [id, { endpoints }] of services) {
+        if (endpoints !== "all") byService.set(id, entry);
+        if (endpoints === "direct") direct.set(id, []);
+      }
     }
     return entry;
   }
 
-  #add(pod: PodRecord): void {
-    const membership = this.#memberships.get(pod.workload);
-    membership?.entry.application.add(pod, membership.role);
-    for (const { application } of this.#managed.get(pod.workload) ?? []) application.operators.add(pod);
+  #of({ cluster = 0 }: Pick<PodRecord, "cluster">): ClusterIndex {
+    return present(this.#clusters[cluster], "the run has this cluster");
   }
 
-  #concerned({ workload }: PodRecord): readonly Entry[] {
-    const own = this.#memberships.get(workload)?.entry;
-    const managed = this.#managed.get(workload) ?? [];
+  #at(centre: number): ClusterIndex {
+    return this.#of({ cluster: clusterOfCentre(this.#core.model.topology, centre) });
+  }
+
+  #entryOf(pod: PodRecord): Entry | undefined {
+    return this.#of(pod).memberships.get(pod.workload)?.entry;
+  }
+
+  #lacksCopy({ workload, cluster }: PodRecord): boolean {
+    return cluster !== undefined && lacksCopy(this.#core.model, workload, cluster);
+  }
+
+  #isGlobal(service: number): boolean {
+    const { namespace, name } = this.#core.store.service(service);
+    return this.#core.model.network.globalServices?.includes(`${namespace}/${name}`) === true;
+  }
+
+  /** The conditions of an instance that has its own data name its cluster. */
+  #placeOf({ model, members }: Application): Pick<ConditionRow, "cluster"> {
+    const cluster = clusterNames(this.#core.model.topology)[members.primary.instance.cluster];
+    return model.instances?.length === 1 && cluster !== undefined ? { cluster } : {};
+  }
+
+  #add(pod: PodRecord): void {
+    const { memberships, managed } = this.#of(pod);
+    const membership = memberships.get(pod.workload);
+    membership?.entry.application.add(pod, membership.role);
+    for (const { application } of managed.get(pod.workload) ?? []) application.operators.add(pod);
+  }
+
+  #concerned(pod: PodRecord): readonly Entry[] {
+    const own = this.#entryOf(pod);
+    const managed = this.#of(pod).managed.get(pod.workload) ?? [];
     return own === undefined ? managed : [own, ...managed];
   }
 
@@ -254,21 +352,15 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   }
 
   #announce(entry: Entry): void {
-    const { observer, store, model } = this.#core;
+    const { observer, model } = this.#core;
     const { application, services, announced: before } = entry;
     const now = viewOf(application);
     entry.announced = now;
-    const { name } = application.model;
-    if (now.primary !== before.primary) observer.primary(name, now.primary);
-    this.#reportOutage(name, before.outage, now.outage);
-    const redirected =
-      now.advertised === before.advertised ? [] : [...services.keys()].filter((id) => this.#direct.has(id));
-    for (const id of redirected) {
-      this.#direct.set(
-        id,
-        now.advertised.filter((pod) => store.pod(pod).services.includes(id)),
-      );
-    }
+    if (now.primary !== before.primary) this.#reportPrimary(entry);
+    this.#reportOutage(entry, before.outage, now.outage);
+    const redirected = now.advertised === before.advertised ? [] : this.#redirect(entry);
+    if (now.primaryCluster !== before.primaryCluster)
+      for (const listener of this.#clusterListeners) listener();
     const hasResumed = now.serving.size > 0 && (before.serving.size === 0 || now.primary !== before.primary);
     const isDropped = (id: number): boolean => !now.advertised.includes(id);
     if (
@@ -291,13 +383,39 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     for (const id of services.keys()) for (const listener of this.#labelListeners) listener(id);
   }
 
+  /** Updates the endpoints of the Services whose clients ask the application, and returns these Services. */
+  #redirect({ application, services }: Entry): number[] {
+    const pods = application.advertised.map((id) => this.#core.store.pod(id));
+    const ids = [...services].flatMap(([id, { endpoints }]) => (endpoints === "direct" ? id : []));
+    for (const { cluster } of instancesOf(application.model)) {
+      const own = pods.filter((pod) => (pod.cluster ?? 0) === cluster);
+      for (const id of ids)
+        this.#of({ cluster }).direct.set(
+          id,
+          own.flatMap((pod) => (pod.services.includes(id) ? pod.id : [])),
+        );
+    }
+    return ids;
+  }
+
+  /** The results have one primary for each application: that of the first instance that has one. */
+  #reportPrimary({ application: { model }, index }: Entry): void {
+    const first = this.#entries.find(
+      (one) => one.application.model.name === model.name && one.announced.primary,
+    );
+    if (first === undefined || first.index >= index)
+      this.#core.observer.primary(model.name, first?.announced.primary);
+  }
+
   /** A change of the cause ends one row of conditions.csv and begins another. */
-  #reportOutage(of: string, before: Outage | undefined, now: Outage | undefined): void {
+  #reportOutage({ application }: Entry, before: Outage | undefined, now: Outage | undefined): void {
     if (before?.cause === now?.cause) return;
     const { observer } = this.#core;
-    const key = `application/${of}`;
+    const [of, place] = [application.model.name, this.#placeOf(application)];
+    const key = `application/${of}${place.cluster === undefined ? "" : `/${place.cluster}`}`;
     observer.condition(key, undefined);
-    if (now !== undefined) observer.condition(key, { of, ...now, amount: 1, unit: "times", detail: "" });
+    if (now !== undefined)
+      observer.condition(key, { of, ...now, ...place, amount: 1, unit: "times", detail: "" });
   }
 }
 
@@ -308,6 +426,15 @@ function viewOf({
   advertised,
   outage,
   withheld,
+  members,
 }: Application): Entry["announced"] {
-  return { serving, primary, labelled, advertised, outage, withheld };
+  return {
+    serving,
+    primary,
+    labelled,
+    advertised,
+    outage,
+    withheld,
+    primaryCluster: members.primary.instance.cluster,
+  };
 }

@@ -11,13 +11,14 @@ import { unreachable } from "../../base/assert.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { mean } from "../../engine/variates.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { StepDone } from "../manual-actions/runbook-log.js";
 import type { Election } from "./elections.js";
 import type { Leadership } from "./leadership.js";
 import type { Member, Members } from "./members.js";
 import type { Replication } from "./replication.js";
-import type { ApplicationModel, DataStep } from "./rules/model.js";
+import { type ApplicationModel, type DataStep, ROLES } from "./rules/model.js";
 import { NO_DATA } from "./write-log.js";
 
 /** How long a step is tried again. It outlasts the elections that follow the step before it. */
@@ -101,6 +102,15 @@ export class DataSteps {
     }
   }
 
+  /** Promotes the most up-to-date standby cluster for an automation, and returns whether one could be promoted. */
+  promoteStandby(): boolean {
+    const { members, replication } = this.#parts;
+    const standbys = this.#candidates(members.running).filter((one) => members.isStandby(one));
+    const target = replication.log.best(standbys.filter((one) => this.#obstacleTo(one) === undefined));
+    if (target !== undefined) this.#force({}, target);
+    return target !== undefined;
+  }
+
   #end(pending: Pending, refusal?: CauseName): void {
     const { step, actedUs: fromUs } = pending;
     this.#pending.delete(pending);
@@ -153,10 +163,29 @@ export class DataSteps {
     if (target === undefined) return "noReplica";
     // A primary that can be reached is demoted first, so that nothing is lost.
     if (primary !== undefined && members.reaches(primary, target)) return this.#switchOver(pending);
-    const { election, stepDownUs } = this.#model;
-    const needsQuorum = election === "members" && mean(stepDownUs) < Infinity;
-    if (needsQuorum && !members.hasQuorum(target)) return "tooFewMembers";
-    return this.#lockObstacle(target) ?? this.#force(pending, target);
+    return this.#obstacleTo(target) ?? this.#force(pending, target);
+  }
+
+  /** Returns what keeps the target's own cluster from making it the primary. */
+  #obstacleTo(target: Member): CauseName | undefined {
+    const { serves, election, stepDownUs } = this.#model;
+    const needsQuorum = serves !== "primary" || (election === "members" && mean(stepDownUs) < Infinity);
+    if (!this.#hasDataBeside(target)) return "noReplica";
+    return needsQuorum && !this.#parts.members.hasQuorum(target)
+      ? "tooFewMembers"
+      : this.#lockObstacle(target);
+  }
+
+  /** A controller holds no data, so it takes over from another cluster only once a member beside it has that. */
+  #hasDataBeside(target: Member): boolean {
+    return !this.#parts.members.isStandby(target) || this.#bestHolderBeside(target) !== undefined;
+  }
+
+  #bestHolderBeside(target: Member): Member | undefined {
+    const { members, replication } = this.#parts;
+    const { running, instance } = members.votersOf(target);
+    const hasHolders = instance.members.some(({ role }) => ROLES[role].holdsData);
+    return replication.log.best(running.filter(({ holdsData }) => holdsData || !hasHolders));
   }
 
   #switchOver(pending: Pending): Progress {
@@ -167,11 +196,11 @@ export class DataSteps {
     const started = this.#candidatesIn(pending.step, members.started);
     const reached = started.filter((one) => members.reaches(primary, one));
     const [target] = reached
-      .filter((one) => replication.isInStep(one))
+      .filter((one) => replication.isInStep(one) && this.#hasDataBeside(one))
       .sort((a, b) => leadership.preferenceOf(a) - leadership.preferenceOf(b) || b.positionUs - a.positionUs);
     if (started.length === 0) return "noReplica";
     if (target === undefined) return reached.length === 0 ? "membersCutOff" : "replicaBehind";
-    const obstacle = this.#lockObstacle(target);
+    const obstacle = members.isStandby(target) ? this.#obstacleTo(target) : this.#lockObstacle(target);
     if (obstacle !== undefined) return obstacle;
     pending.successor = target;
     leadership.order(target, true);
@@ -181,11 +210,14 @@ export class DataSteps {
   #forceQuorum(pending: Pending): Progress {
     const { members, replication } = this.#parts;
     const there = this.#in(pending.step, members.running);
-    if (there.some((one) => members.hasQuorum(one))) return "done";
-    const survivors = members.running.filter((one) => there.some((other) => members.reaches(one, other)));
+    const quorate = there.filter((one) => members.hasQuorum(one));
+    if (quorate.some((one) => !members.isStandby(one))) return "done";
+    if (quorate.length > 0) return this.#promoteReplica(pending);
+    const isBeside = (a: Member, b: Member): boolean => a.cluster === b.cluster && members.reaches(a, b);
+    const survivors = members.running.filter((one) => there.some((other) => isBeside(one, other)));
     const primary = survivors.find((one) => one === this.#primary());
     const target = primary ?? replication.log.best(survivors.filter(({ canLead }) => canLead));
-    if (target === undefined) return "noReplica";
+    if (target === undefined || !this.#hasDataBeside(target)) return "noReplica";
     return survivors.some(({ votes }) => votes) ? this.#force(pending, target) : "tooFewMembers";
   }
 
@@ -244,8 +276,9 @@ export class DataSteps {
   #setRelaxed(isRelaxed: boolean): Progress {
     const { members, replication } = this.#parts;
     if (replication.isRelaxed === isRelaxed) return "done";
-    if (members.running.length === 0) return "noReplica";
-    const obstacles = members.running.map((one) => this.#lockObstacle(one));
+    const { running } = members.primary;
+    if (running.length === 0) return "noReplica";
+    const obstacles = running.map((one) => this.#lockObstacle(one));
     const [obstacle] = obstacles.includes(undefined) ? [] : obstacles;
     if (obstacle !== undefined) return obstacle;
     if (!isRelaxed && !replication.canConfirm) return "tooFewReplicas";
@@ -254,9 +287,12 @@ export class DataSteps {
   }
 
   /** Makes the target the primary without the consent of the members that it does not reach. */
-  #force(pending: Pending, target: Member): Progress {
+  #force(pending: Pick<Pending, "successor">, target: Member): Progress {
     const { members, leadership } = this.#parts;
     const { serves, election } = this.#model;
+    if (members.isStandby(target) && !target.holdsData)
+      target.positionUs = Math.min(target.positionUs, this.#bestHolderBeside(target)?.positionUs ?? Infinity);
+    leadership.moveTo(target, true);
     if (serves !== "quorum" && target !== this.#primary()) {
       pending.successor = target;
       leadership.order(target, false);
@@ -280,14 +316,20 @@ export class DataSteps {
   }
 
   #leadsIn(step: DataStep): boolean {
+    if (this.#model.serves === "quorum")
+      return this.#in(step, this.#parts.members.primary.running).length > 0;
     const primary = this.#primary();
     return primary !== undefined && this.#in(step, [primary]).length > 0;
   }
 
-  /** A pod that was evicted while it is cut off from the API keeps running, because its kubelet does not know. */
   #candidatesIn(step: DataStep, members: readonly Member[]): Member[] {
+    return this.#candidates(this.#in(step, members));
+  }
+
+  /** A pod that was evicted while it is cut off from the API keeps running, because its kubelet does not know. */
+  #candidates(members: readonly Member[]): Member[] {
     const stays = ({ pod }: Member): boolean => pod.deletingUs < 0 || !this.#parts.members.reachesApi(pod);
-    return this.#in(step, members).filter((one) => one.canLead && stays(one));
+    return members.filter((one) => one.canLead && stays(one));
   }
 
   #in({ centres }: DataStep, members: readonly Member[]): Member[] {
@@ -303,7 +345,8 @@ export class DataSteps {
     return all.some((member) => {
       const { node, removed } = member.pod;
       if (started.includes(member)) return false;
-      return node < 0 || removed ? centres.some((centre) => network.isCentrePowered(centre)) : isUsable(node);
+      const own = centres.filter((centre) => clusterOfCentre(model.topology, centre) === member.cluster);
+      return node < 0 || removed ? own.some((centre) => network.isCentrePowered(centre)) : isUsable(node);
     });
   }
 }

@@ -3,6 +3,7 @@
  * pods. This file decides which of them follow the primary, and the write log does the rest.
  */
 import type { Micros } from "../../base/units/time.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { DataCopyModel, DataModel } from "../model/data.js";
 import type { DataLoss } from "../results/data-loss.js";
@@ -28,7 +29,7 @@ export class DeclaredCopies {
     this.#follow(0);
   }
 
-  /** Brings the log up to the present, and returns whether the primary's centre has power. */
+  /** Brings the log up to the present, and returns whether the primary is up. */
   update(): boolean {
     const { sim, network } = this.#core;
     // No event marks the end of a semi-synchronous wait.
@@ -38,9 +39,12 @@ export class DeclaredCopies {
       this.#follow(resumedUs);
     }
     this.log.advanceTo(sim.now);
-    this.#isUp = network.isCentrePowered(this.#centre);
+    this.#isUp = this.#hasPower(this.#centre);
     for (const copy of this.#isUp ? this.#copies : [])
-      copy.lostUs = network.connected(this.#centre, copy.centre) ? undefined : (copy.lostUs ?? sim.now);
+      copy.lostUs =
+        network.connected(this.#centre, copy.centre) && this.#hasPower(copy.centre)
+          ? undefined
+          : (copy.lostUs ?? sim.now);
     this.#follow(sim.now);
     return this.#isUp;
   }
@@ -69,6 +73,18 @@ export class DeclaredCopies {
   }
 
   #powered(): DeclaredCopy[] {
-    return this.#copies.filter(({ centre }) => this.#core.network.isCentrePowered(centre));
+    return this.#copies.filter(({ centre }) => this.#hasPower(centre));
+  }
+
+  /** The loss of one of several clusters takes its data, although its centres keep their power. */
+  #hasPower(centre: number): boolean {
+    const { model, network } = this.#core;
+    if (!network.isCentrePowered(centre)) return false;
+    if (model.clusters === undefined) return true;
+    const { topology } = model;
+    const cluster = clusterOfCentre(topology, centre);
+    return topology.nodes.some(
+      (node) => clusterOfCentre(topology, node.centre) === cluster && network.isNodePowered(node.id),
+    );
   }
 }

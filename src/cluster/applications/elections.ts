@@ -1,4 +1,4 @@
-/** The ways in which an application keeps or replaces its leader. */
+/** The ways in which an application keeps or replaces its leader within its primary cluster. */
 import { unreachable } from "../../base/assert.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
@@ -33,8 +33,9 @@ export function createElection(
       members.hasQuorum(candidate) &&
       !members.isOnLosingSide(candidate) &&
       (model.serves !== "majority" ||
-        winsElection(candidate, members.running, members.reaches, members.quorum)),
-    obstacle: () => (members.running.some((one) => members.hasQuorum(one)) ? undefined : "tooFewMembers"),
+        winsElection(candidate, members.primary.running, members.reaches, members.primary.quorum)),
+    obstacle: () =>
+      members.primary.running.some((one) => members.hasQuorum(one)) ? undefined : "tooFewMembers",
     labellingCentre: ({ pod }) => (members.reachesApi(pod) ? members.centreOf(pod) : -1),
   };
   switch (model.election) {
@@ -51,22 +52,25 @@ export function createElection(
     case "lease":
       return { ...byMembers, ...byLease(model, members) };
     case "operator":
-      return byOperator(core, model, members, runningOperators);
+      return byOperator(core, members, runningOperators);
     default:
       return unreachable(model.election);
   }
 }
 
 /** Patroni's rule: only the holder of a lock in the Kubernetes API may be the primary. */
-function byLease({ failsafe, members: workloads }: ApplicationModel, members: Members) {
-  const count = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
-  const reachesAll = (leader: Member): boolean =>
-    members.running.filter((other) => members.reaches(leader, other)).length >= count;
+function byLease({ failsafe }: ApplicationModel, members: Members) {
+  const reachesAll = (leader: Member): boolean => {
+    const { instance, running } = members.votersOf(leader);
+    const count = instance.members.reduce((sum, { replicas }) => sum + replicas, 0);
+    return running.filter((other) => members.reaches(leader, other)).length >= count;
+  };
   return {
     isConfirmed: (leader) => members.reachesApi(leader.pod) || (failsafe && reachesAll(leader)),
     isSuspected: (_, isConfirmed) => !isConfirmed,
     isElectable: ({ pod }) => members.reachesApi(pod),
-    obstacle: () => (members.running.length > 0 && !anyReachesApi(members) ? "noApiAccess" : undefined),
+    obstacle: () =>
+      members.primary.running.length > 0 && !anyReachesApi(members) ? "noApiAccess" : undefined,
   } satisfies Partial<Election>;
 }
 
@@ -76,26 +80,28 @@ function byLease({ failsafe, members: workloads }: ApplicationModel, members: Me
  */
 function byOperator(
   core: ClusterCore,
-  model: ApplicationModel,
   members: Members,
   runningOperators: () => readonly PodRecord[],
 ): Election {
   /** An operator that is not in the manifests is assumed to run beside the member. */
   const operatorFor = (member: Member): PodRecord | undefined =>
-    (model.operators.length === 0 ? [member.pod] : runningOperators()).find(
-      (pod) => members.reachesApi(pod) && core.network.nodesConnected(pod.node, member.pod.node),
+    (members.votersOf(member).instance.operators.length === 0 ? [member.pod] : runningOperators()).find(
+      (pod) =>
+        pod.cluster === member.pod.cluster &&
+        members.reachesApi(pod) &&
+        core.network.nodesConnected(pod.node, member.pod.node),
     );
   const isReady = ({ pod }: Member): boolean => pod.ready && pod.deletingUs < 0;
-  const canAct = (): boolean => members.running.some((one) => operatorFor(one) !== undefined);
+  const canAct = (): boolean => members.primary.running.some((one) => operatorFor(one) !== undefined);
   return {
     isConfirmed: (leader) =>
       members.reachesApi(leader.pod) ||
-      members.voters === 1 ||
-      members.running.some((other) => other !== leader && members.reaches(leader, other)),
+      members.primary.count === 1 ||
+      members.primary.running.some((other) => other !== leader && members.reaches(leader, other)),
     isSuspected: (leader) => !isReady(leader) && canAct(),
     isElectable: (one) => isReady(one) && members.reachesApi(one.pod) && operatorFor(one) !== undefined,
     obstacle() {
-      if (members.running.length === 0 || canAct()) return undefined;
+      if (members.primary.running.length === 0 || canAct()) return undefined;
       return anyReachesApi(members) ? "noOperator" : "noApiAccess";
     },
     labellingCentre(leader) {
@@ -106,5 +112,5 @@ function byOperator(
 }
 
 function anyReachesApi(members: Members): boolean {
-  return members.running.some(({ pod }) => members.reachesApi(pod));
+  return members.primary.running.some(({ pod }) => members.reachesApi(pod));
 }

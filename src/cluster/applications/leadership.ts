@@ -86,6 +86,19 @@ export class Leadership {
     this.#enter("promoting", drainUs + this.#core.noise.us(`promotion/${name}`, promotionUs));
   }
 
+  /** Makes the successor's cluster the primary one, unless it already is. */
+  moveTo(successor: Member, isForced: boolean): void {
+    const members = this.#members;
+    if (!members.isStandby(successor)) return;
+    if (isForced)
+      this.#rivals?.deposeCluster(
+        members.primary.instance.cluster,
+        this.leader,
+        this.#replication.awaitsStandby,
+      );
+    members.moveTo(successor, isForced);
+  }
+
   update(): void {
     if (this.successor !== undefined) this.#carryOutOrder(this.successor);
     if (this.successor !== undefined) return;
@@ -117,12 +130,14 @@ export class Leadership {
     }
     const isLeaderReached =
       leader !== undefined && members.runs(leader) && members.reaches(leader, successor);
-    this.#replication.promote(successor, this.#isHandover && isLeaderReached);
+    const isHandover = this.#isHandover && isLeaderReached;
+    this.moveTo(successor, !isHandover);
+    this.#replication.promote(successor, isHandover);
     this.#install(successor);
   }
 
   #depose(successor: Member): void {
-    if (this.leader !== undefined && this.leader !== successor)
+    if (this.leader?.cluster === successor.cluster && this.leader !== successor)
       this.#rivals?.depose(this.leader, this.isInOffice, this.#stepsDownUs);
   }
 
@@ -131,7 +146,7 @@ export class Leadership {
     const { name, handover, detectionUs, crashDetectionUs = detectionUs, promotionUs } = this.#model;
     if (this.#phase === "led") {
       const { pod } = leader;
-      const isNodeReached = this.#members.running.some(
+      const isNodeReached = this.#members.primary.running.some(
         (other) => other !== leader && network.nodesConnected(pod.node, other.pod.node),
       );
       this.#isHandover = handover && pod.deletingUs >= 0 && isNodeReached;
@@ -164,14 +179,14 @@ export class Leadership {
   #placeFirstLeader(): void {
     const { firstPrimary, primaryIn } = this.#model;
     if (this.leader === undefined) {
-      const labelled = this.#members.running.find(({ pod }) => pod.name === firstPrimary);
+      const labelled = this.#members.primary.running.find(({ pod }) => pod.name === firstPrimary);
       const first = labelled ?? this.#bestCandidate();
       if (first !== undefined) this.#install(first);
     } else if (primaryIn.length > 0 && this.isInOffice && this.#core.sim.now < this.#core.model.warmUpUs) {
       const current = this.preferenceOf(this.leader);
       // The leader brings its successor up to date first, so the successor needs no election.
       const { leader } = this;
-      const better = this.#members.running.filter(
+      const better = this.#members.primary.running.filter(
         (one) => one.canLead && this.#members.reaches(leader, one) && this.preferenceOf(one) < current,
       );
       const [best] = better.sort((a, b) => this.preferenceOf(a) - this.preferenceOf(b));
@@ -231,7 +246,7 @@ export class Leadership {
   }
 
   #electable(): Member[] {
-    return this.#members.running.filter(
+    return this.#members.primary.running.filter(
       (one) =>
         one.canLead &&
         one.pod.deletingUs < 0 &&

@@ -1,14 +1,23 @@
-/** The pods of one application, and what each of them can reach. */
+/**
+ * The pods of one application, and what each of them can reach. If it runs in several clusters, the members of each vote
+ * only among themselves, and only those of the primary cluster can lead. The others are a standby, which knows nothing
+ * of the primary cluster but its replication stream (Patroni's docs/standby_cluster.rst, and CloudNativePG's
+ * docs/src/replica_cluster.md).
+ */
+import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { meanDelayUs } from "../../topology/routing.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
-import { type ApplicationModel, ROLES, type Role } from "./rules/model.js";
+import type { ClusterStore } from "../store/store.js";
+import { type ApplicationModel, hasPods, instancesOf, ROLES, type Role } from "./rules/model.js";
 import { majorityOf, reachesQuorum } from "./rules/quorum.js";
+import { Voters } from "./voters.js";
 import { type Copy, NO_DATA } from "./write-log.js";
 
 /** A member keeps its identity and its data when a pod of the same name replaces its pod. */
 export interface Member extends Copy {
+  readonly cluster: number;
   votes: boolean;
   readonly holdsData: boolean;
   readonly canLead: boolean;
@@ -25,14 +34,6 @@ export interface Member extends Copy {
   needsRebuild: boolean;
 }
 
-interface VotingWorkload {
-  readonly workload: string;
-  readonly initial: number;
-  /** Its record in the store, if it can be scaled. */
-  readonly scaled: { readonly replicas: number } | undefined;
-  voters: number;
-}
-
 export class Members {
   /** The members whose processes ran at the last {@link refresh}. */
   started: readonly Member[] = [];
@@ -40,44 +41,52 @@ export class Members {
   running: readonly Member[] = [];
   /** The voters that a forced quorum has left out. */
   readonly outvoted = new Set<Member>();
+  /** The voters of the cluster whose members can lead. */
+  primary: Voters;
+  /** The clusters that do not follow the primary one. Their members are detached. */
+  readonly separate = new Set<number>();
   readonly #core: ClusterCore;
   readonly #model: ApplicationModel;
   readonly #isRunning: (pod: PodRecord) => boolean;
   readonly #byName = new Map<string, Member>();
-  readonly #voting: readonly VotingWorkload[];
+  readonly #voters: ReadonlyMap<number, Voters>;
+  readonly #firstPrimaryCluster: number;
   /** The results of {@link hasQuorum} since the last refresh. All members of a centre reach the same others. */
   readonly #hasQuorumIn = new Map<number, boolean>();
-  /** How many voters a forced quorum has left out, including those without a pod. */
-  #outvotedCount = 0;
   /** The members whose volumes have been deleted, each with the pod that may still use its own. */
   readonly #losingVolume = new Map<Member, PodRecord>();
 
-  constructor(core: ClusterCore, model: ApplicationModel, isRunning: (pod: PodRecord) => boolean) {
+  /** `stores` has the store of each cluster. */
+  constructor(
+    core: ClusterCore,
+    model: ApplicationModel,
+    isRunning: (pod: PodRecord) => boolean,
+    stores: readonly ClusterStore[] = [],
+  ) {
     this.#core = core;
     this.#model = model;
     this.#isRunning = isRunning;
-    const scalable = [...core.store.statefulSets, ...core.store.deployments];
-    this.#voting = model.members
-      .filter(({ role }) => ROLES[role].votes)
-      .map(({ workload, replicas }) => ({
-        workload,
-        initial: replicas,
-        voters: replicas,
-        scaled: scalable.find((one) => one.workload === workload),
-      }));
+    const instances = instancesOf(model);
+    this.#voters = new Map(
+      instances.map((one) => [one.cluster, new Voters(one, stores[one.cluster] ?? core.store)]),
+    );
+    const cluster = model.acrossClusters?.primary ?? instances[0]?.cluster ?? 0;
+    this.#firstPrimaryCluster = cluster;
+    this.primary = this.votersOf({ cluster });
+    if (model.acrossClusters?.mode === "none")
+      for (const one of instances) if (one.cluster !== cluster) this.separate.add(one.cluster);
   }
 
   add(pod: PodRecord, role: Role): void {
-    const known = this.#byName.get(pod.name);
+    const known = this.#byName.get(keyOf(pod));
     if (known !== undefined) known.pod = pod;
     else {
       const rank = this.#core.noise.uniform("application-rank");
-      const { replicas = 0 } = this.#model.members.find(({ workload }) => workload === pod.workload) ?? {};
-      const isAdded = pod.owner.kind === "StatefulSet" && pod.ordinal >= replicas;
-      const needsRebuild = isAdded && ROLES[role].holdsData && this.#model.recovery !== undefined;
+      const needsRebuild = this.#startsEmpty(pod, role);
       const state = { node: -1, syncedUs: -1, standing: "active", needsRebuild } as const;
-      this.#byName.set(pod.name, {
+      this.#byName.set(keyOf(pod), {
         ...ROLES[role],
+        cluster: pod.cluster ?? 0,
         rank,
         pod,
         positionUs: needsRebuild ? NO_DATA : 0,
@@ -86,13 +95,59 @@ export class Members {
     }
   }
 
+  #startsEmpty({ cluster = 0, workload, owner, ordinal }: PodRecord, role: Role): boolean {
+    const { recovery, instances, acrossClusters, serves } = this.#model;
+    const { holdsData, votes } = ROLES[role];
+    const { instance } = this.votersOf({ cluster });
+    const { replicas = 0 } = instance.members.find((one) => one.workload === workload) ?? {};
+    if (cluster !== this.#firstPrimaryCluster && (acrossClusters?.mode === "none" || replicas === 0))
+      return holdsData || (votes && serves !== "primary");
+    // The pods of an instance that starts without any have nowhere to copy from, and begin a store of their own.
+    if (instances !== undefined && !hasPods(instance)) return false;
+    return owner.kind === "StatefulSet" && ordinal >= replicas && holdsData && recovery !== undefined;
+  }
+
   get all(): Member[] {
     return [...this.#byName.values()];
   }
 
   of(pod: PodRecord): Member | undefined {
-    const member = this.#byName.get(pod.name);
+    const member = this.#byName.get(keyOf(pod));
     return member?.pod === pod ? member : undefined;
+  }
+
+  votersOf({ cluster }: Pick<Member, "cluster">): Voters {
+    return present(this.#voters.get(cluster), "the cluster has the application");
+  }
+
+  /** Whether the member is outside the primary cluster. */
+  isStandby({ cluster }: Pick<Member, "cluster">): boolean {
+    return cluster !== this.primary.instance.cluster;
+  }
+
+  /** How far the member is behind while it follows the leader and confirms nothing. */
+  lagOf(member: Member): Micros {
+    const { acrossClusters, replication } = this.#model;
+    return acrossClusters && this.isStandby(member) ? acrossClusters.lagUs : replication.lagUs;
+  }
+
+  /**
+   * Makes the successor's cluster the primary one. If that is forced, neither the former one nor a standby that the
+   * successor does not reach learns of it.
+   */
+  moveTo(successor: Member, isForced: boolean): void {
+    const isTold = (cluster: number): boolean =>
+      this.isStandby({ cluster }) &&
+      this.votersOf({ cluster }).running.some((one) => this.reaches(successor, one));
+    const others = this.all.filter(({ cluster }) => cluster !== successor.cluster);
+    for (const member of others.filter(({ cluster }) => isForced && !isTold(cluster))) {
+      this.separate.add(member.cluster);
+      member.needsRebuild ||= member.holdsData && this.#model.recovery?.rewinds !== true;
+    }
+    for (const member of this.all)
+      if (member.cluster === successor.cluster && member.standing === "detached") this.readmit(member);
+    this.primary = this.votersOf(successor);
+    this.#findRunning();
   }
 
   volumeDeleted(pod: PodRecord): void {
@@ -115,18 +170,18 @@ export class Members {
     for (const member of this.started) if (member.node !== member.pod.node) this.#moveToPod(member);
     this.#findRunning();
     this.#rejoin();
-    for (const one of this.#voting) {
-      const started = this.running.filter(({ pod }) => pod.workload === one.workload).length;
-      one.voters = Math.max(one.initial, Math.min(one.scaled?.replicas ?? 0, Math.max(one.voters, started)));
-    }
+    for (const voters of this.#voters.values()) voters.followScaling();
   }
 
-  /** Goes on without the members that `survivor` does not reach. With `outvotes`, they no longer count as voters. */
+  /**
+   * Goes on without the members of its cluster that `survivor` does not reach. With `outvotes`, they no longer count as
+   * voters.
+   */
   detachFrom(survivor: Member, outvotes: boolean): void {
-    const kept = this.running.filter((one) => this.reaches(survivor, one));
-    if (outvotes)
-      this.#outvotedCount = Math.max(0, this.#allVoters - kept.filter(({ votes }) => votes).length);
-    for (const member of this.all.filter((one) => !kept.includes(one))) {
+    const voters = this.votersOf(survivor);
+    const kept = voters.running.filter((one) => this.reaches(survivor, one));
+    if (outvotes) voters.keepOnly(kept.filter(({ votes }) => votes).length);
+    for (const member of this.all.filter((one) => one.cluster === survivor.cluster && !kept.includes(one))) {
       if (member.standing === "active") member.standing = "detached";
       if (!outvotes || !member.votes) continue;
       member.votes = false;
@@ -137,6 +192,7 @@ export class Members {
 
   readmit(member: Member): void {
     member.standing = "active";
+    this.separate.delete(member.cluster);
     this.#findRunning();
   }
 
@@ -144,13 +200,17 @@ export class Members {
   restoreVote(member: Member): boolean {
     if (!this.outvoted.delete(member)) return false;
     member.votes = true;
-    this.#outvotedCount = Math.max(0, this.#outvotedCount - 1);
+    this.votersOf(member).restoreOne();
     this.#hasQuorumIn.clear();
     return true;
   }
 
   #findRunning(): void {
+    for (const member of this.#byName.values())
+      if (member.standing === "active" && this.separate.has(member.cluster)) member.standing = "detached";
     this.running = this.started.filter(({ standing }) => standing === "active");
+    for (const [cluster, voters] of this.#voters)
+      voters.running = this.running.filter((one) => one.cluster === cluster);
     this.#hasQuorumIn.clear();
   }
 
@@ -162,7 +222,7 @@ export class Members {
     const { serves, election } = this.#model;
     if (serves === "majority" || (serves === "primary" && election === "none")) return;
     for (const member of this.started.filter(({ standing }) => standing === "detached"))
-      if (this.running.some((other) => this.reaches(member, other))) this.readmit(member);
+      if (this.votersOf(member).running.some((other) => this.reaches(member, other))) this.readmit(member);
   }
 
   /** Without a persistent volume, the data stays behind on the old node, and so do its configuration and its fence. */
@@ -190,35 +250,14 @@ export class Members {
     return this.runs(leader) && leader.positionUs !== NO_DATA;
   }
 
-  /**
-   * A pod that scaling adds becomes a voter when it has started. Scaling below the initial size removes no voter,
-   * because the others still expect it.
-   */
-  get voters(): number {
-    if (this.#outvotedCount === 0) return this.#allVoters;
-    return Math.max(this.#allVoters - this.#outvotedCount, this.running.filter(({ votes }) => votes).length);
-  }
-
-  get #allVoters(): number {
-    return this.#voting.reduce((sum, { voters }) => sum + voters, 0);
-  }
-
-  get quorum(): number {
-    return this.#outvotedCount === 0 ? this.fullQuorum : Math.min(this.fullQuorum, majorityOf(this.voters));
-  }
-
-  /** The quorum of all voters, including those that a forced quorum has left out. */
-  get fullQuorum(): number {
-    return this.#model.quorum ?? majorityOf(this.#allVoters);
-  }
-
   readonly reaches = (a: Member, b: Member): boolean =>
     this.#core.network.nodesConnected(a.pod.node, b.pod.node);
 
   hasQuorum(member: Member): boolean {
     const centre = this.centreOf(member.pod);
+    const voters = this.votersOf(member);
     const hasQuorum =
-      this.#hasQuorumIn.get(centre) ?? reachesQuorum(member, this.running, this.reaches, this.quorum);
+      this.#hasQuorumIn.get(centre) ?? reachesQuorum(member, voters.running, this.reaches, voters.quorum);
     if (centre >= 0) this.#hasQuorumIn.set(centre, hasQuorum);
     return hasQuorum;
   }
@@ -228,10 +267,11 @@ export class Members {
    * side with more centres, where most clients are, or else on the side with more voters.
    */
   isOnLosingSide(member: Member): boolean {
-    if (this.quorum >= majorityOf(this.voters)) return false;
-    const others = this.running.filter((other) => !this.reaches(member, other) && this.hasQuorum(other));
+    const { quorum, count, running } = this.votersOf(member);
+    if (quorum >= majorityOf(count)) return false;
+    const others = running.filter((other) => !this.reaches(member, other) && this.hasQuorum(other));
     const votersOf = (one: Member): number =>
-      this.running.filter((other) => other.votes && this.reaches(one, other)).length;
+      running.filter((other) => other.votes && this.reaches(one, other)).length;
     return others.some(
       (other) =>
         (this.#centresReached(other) - this.#centresReached(member) || votersOf(other) - votersOf(member)) >
@@ -264,6 +304,10 @@ export class Members {
     const { network } = this.#core;
     return meanDelayUs(network.route(from, to)) + meanDelayUs(network.route(to, from));
   }
+}
+
+function keyOf({ cluster = 0, name }: PodRecord): string {
+  return `${cluster}/${name}`;
 }
 
 function discardData(member: Member): void {

@@ -38,8 +38,10 @@ export class Removals {
     this.#leader = leader;
     if (isSuccessor) this.#removedUs.clear();
     if (leader === undefined) return;
+    for (const member of this.#expected.keys())
+      if (this.#members.isStandby(member)) this.#expected.delete(member);
     const { now } = this.#core.sim;
-    const reached = this.#members.running.filter(
+    const reached = this.#members.primary.running.filter(
       (one) => one.holdsData && this.#members.reaches(leader, one),
     );
     for (const member of reached) this.#expected.set(member, member.pod);

@@ -25,6 +25,8 @@ export class Replication {
   /** The leader and the replicas that receive its writes as they happen. */
   #receiving: readonly Member[] = [];
   #confirming: readonly Member[] = [];
+  /** The standby clusters that have been in step. With `sync`, each write waits for one of them. */
+  readonly #standbys = new Set<number>();
   /** How many members have confirmed the last acknowledged write, including its leader. */
   #confirmedCount = 0;
   /** When writes stop waiting for the replicas that are missing. */
@@ -56,12 +58,19 @@ export class Replication {
   /** Whether the leader has the replicas without which its configured mode acknowledges nothing. */
   get canConfirm(): boolean {
     const isStrict = this.#model.replication.timeoutUs === Infinity;
-    return !isStrict || this.#confirmersAmong(this.#receiving.slice(1)).length >= this.#needed;
+    const replicas = this.#receiving.slice(1);
+    if (this.#standbys.size > 0 && this.#nearestStandby(replicas) === undefined) return false;
+    return !isStrict || this.#confirmersAmong(replicas).length >= this.#needed;
+  }
+
+  /** Whether a write needs the confirmation of another cluster. */
+  get awaitsStandby(): boolean {
+    return this.#standbys.size > 0 && !this.isRelaxed;
   }
 
   get #needed(): number {
     const { confirmations } = this.#model.replication;
-    return confirmations === "majority" ? this.#members.quorum - 1 : confirmations;
+    return confirmations === "majority" ? this.#members.primary.quorum - 1 : confirmations;
   }
 
   /** Accounts for the time since the last change. It must be called before the state changes. */
@@ -96,10 +105,10 @@ export class Replication {
   follow(leader: Member | undefined): void {
     const { log, transfers } = this;
     const members = this.#members;
-    const { lagUs } = this.#model.replication;
     this.#isBackingUp = leader !== undefined && this.reachesBackup(leader);
     if (leader === undefined) {
-      const isComplete = (one: Member): boolean => !transfers.isBehind(one) && log.missingUs(one) <= lagUs;
+      const isComplete = (one: Member): boolean =>
+        !transfers.isBehind(one) && log.missingUs(one) <= members.lagOf(one);
       this.#receiving = [];
       this.waitsUntilUs = Infinity;
       log.follow(false, new Map(), this.#survivors().filter(isComplete).length);
@@ -116,14 +125,20 @@ export class Replication {
     const replicas = transfers.inStep(leader, reached);
     // A voter that returns counts only once it has caught up, because writes would wait for it until then.
     for (const one of replicas) members.restoreVote(one);
-    const needed = this.isRelaxed ? 0 : this.#needed;
+    if (this.#model.acrossClusters?.mode === "sync") this.#followStandbys(replicas);
+    const standby = this.awaitsStandby ? this.#nearestStandby(replicas) : undefined;
+    const needed = this.isRelaxed && this.#model.serves === "primary" ? 0 : this.#needed;
     this.#isRerouted = this.#core.network.isRerouted;
     const confirming = this.#confirmersAmong(this.#chosenFirst(replicas)).slice(0, needed);
-    const isWritable = this.#isAcknowledging(leader, confirming.length, needed);
+    const isWritable =
+      this.#isAcknowledging(leader, confirming.length, needed) &&
+      (!this.awaitsStandby || standby !== undefined);
+    const awaited = standby === undefined ? confirming : [...confirming, standby];
     this.#receiving = [leader, ...replicas];
-    this.#latencyUs = Math.max(0, ...confirming.map((one) => members.roundTripUs(leader, one)));
+    this.#latencyUs = Math.max(0, ...awaited.map((one) => members.roundTripUs(leader, one)));
     this.#confirming = [leader, ...confirming];
-    const lagOf = (one: Member): Micros => (isWritable && this.#confirming.includes(one) ? 0 : lagUs);
+    const lagOf = (one: Member): Micros =>
+      isWritable && (one === leader || awaited.includes(one)) ? 0 : members.lagOf(one);
     const lagsUs = new Map(this.#receiving.map((one) => [one, lagOf(one)]));
     log.follow(isWritable, lagsUs, this.#receiving.filter(({ holdsData }) => holdsData).length);
     transfers.schedule(leader, reached);
@@ -208,7 +223,21 @@ export class Replication {
   }
 
   #confirmersAmong(replicas: readonly Member[]): Member[] {
-    return replicas.filter(({ votes }) => votes || this.#model.replication.confirmations !== "majority");
+    const isMajority = this.#model.replication.confirmations === "majority";
+    return replicas.filter((one) => !this.#members.isStandby(one) && (one.votes || !isMajority));
+  }
+
+  #nearestStandby(replicas: readonly Member[]): Member | undefined {
+    return replicas.find((one) => one.holdsData && this.#members.isStandby(one));
+  }
+
+  /** Writes wait neither for a cluster that is still copying the store, nor for one that is fenced or left out. */
+  #followStandbys(inStep: readonly Member[]): void {
+    const members = this.#members;
+    for (const one of inStep) if (one.holdsData) this.#standbys.add(one.cluster);
+    const active = members.all.filter((one) => one.standing === "active" && members.isStandby(one));
+    for (const cluster of this.#standbys)
+      if (!active.some((one) => one.cluster === cluster)) this.#standbys.delete(cluster);
   }
 
   /** Returns whether writes are acknowledged with this many confirming replicas, and notes how long they wait if not. */

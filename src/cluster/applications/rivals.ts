@@ -7,9 +7,18 @@
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { mean } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
 import type { Member, Members } from "./members.js";
 import type { ApplicationModel } from "./rules/model.js";
+import { NO_DATA } from "./write-log.js";
+
+/** A cluster that was the primary one until a standby was promoted without its consent. */
+interface FormerCluster {
+  readonly leader: Member | undefined;
+  /** Whether its writes need the confirmation of another cluster. */
+  readonly awaitsStandby: boolean;
+}
 
 export class Rivals {
   readonly #core: ClusterCore;
@@ -17,6 +26,7 @@ export class Rivals {
   readonly #members: Members;
   /** The replaced primaries that still regard themselves as primary, each with the time at which it steps down. */
   readonly #deposed = new Map<Member, Micros>();
+  readonly #formerClusters = new Map<number, FormerCluster>();
   readonly #periods: { readonly fromUs: Micros; untilUs: Micros | null; readonly centre: number }[] = [];
 
   constructor(core: ClusterCore, model: ApplicationModel, members: Members) {
@@ -41,13 +51,21 @@ export class Rivals {
     else if (isInOffice) this.#deposed.set(primary, stepsDownUs);
   }
 
+  deposeCluster(cluster: number, leader: Member | undefined, awaitsStandby: boolean): void {
+    this.#formerClusters.set(cluster, { leader, awaitsStandby });
+  }
+
   /** `leader` is the current primary, or the member that is about to become it. */
   update(leader: Member | undefined): void {
     const { now } = this.#core.sim;
     for (const [one, stepsDownUs] of this.#deposed)
       if (now >= stepsDownUs || !this.#staysPrimary(one, leader)) this.#deposed.delete(one);
+    for (const cluster of this.#formerClusters.keys())
+      if (!this.#members.separate.has(cluster)) this.#formerClusters.delete(cluster);
     const writer =
-      [...this.#deposed.keys()].find((one) => this.#isConfirmed(one, leader)) ?? this.#secondQuorum();
+      [...this.#deposed.keys()].find((one) => this.#isConfirmed(one, leader)) ??
+      this.#secondQuorum() ??
+      this.#members.started.find((one) => this.#leadsFormerCluster(one, leader));
     const last = this.#periods.at(-1);
     if (last?.untilUs !== null) {
       if (writer) this.#periods.push({ fromUs: now, untilUs: null, centre: this.#members.homeOf(writer) });
@@ -84,10 +102,11 @@ export class Rivals {
   #isConfirmed(rival: Member, leader: Member | undefined): boolean {
     const members = this.#members;
     const { confirmations, timeoutUs } = this.#model.replication;
-    const strict = confirmations === "majority" ? members.fullQuorum - 1 : confirmations;
+    const strict = confirmations === "majority" ? members.votersOf(rival).fullQuorum - 1 : confirmations;
     const side = members.started.filter(
       (one) =>
         one.holdsData &&
+        one.cluster === rival.cluster &&
         members.reaches(rival, one) &&
         (one.standing === "detached" ||
           (one.standing === "active" && !(leader && members.reaches(one, leader)))),
@@ -101,9 +120,35 @@ export class Rivals {
     if (members.outvoted.size === 0) return undefined;
     const detached = members.started.filter(({ standing }) => standing === "detached");
     const voters = detached.filter((one) => members.outvoted.has(one));
-    return detached.find(
-      (one) =>
-        one.canLead && voters.filter((voter) => members.reaches(one, voter)).length >= members.fullQuorum,
+    return detached.find((one) => one.canLead && !members.isStandby(one) && this.#reachesQuorum(one, voters));
+  }
+
+  /** Such a cluster has its own lock, operator or quorum, so it keeps a primary, and elects one after a restart. */
+  #leadsFormerCluster(rival: Member, leader: Member | undefined): boolean {
+    const members = this.#members;
+    const former = this.#formerClusters.get(rival.cluster);
+    if (former === undefined || rival.standing !== "detached") return false;
+    if (!rival.canLead || rival.positionUs === NO_DATA) return false;
+    const { serves, election, failsafe, stepDownUs, acrossClusters } = this.#model;
+    if (acrossClusters?.movesClients && members.primary.running.some((one) => members.reaches(rival, one)))
+      return false;
+    const side = members.started.filter((one) => one.standing === "detached" && members.reaches(rival, one));
+    if (former.awaitsStandby && side.every(({ cluster }) => cluster === rival.cluster)) return false;
+    const hasQuorum = this.#reachesQuorum(
+      rival,
+      side.filter(({ votes }) => votes),
     );
+    if (serves !== "primary") return hasQuorum;
+    const isElected =
+      election === "members" ? hasQuorum : election !== "none" && members.reachesApi(rival.pod);
+    const staysInOffice =
+      election === "none" || election === "operator" || failsafe || mean(stepDownUs) === Infinity;
+    return (isElected || (staysInOffice && rival === former.leader)) && this.#isConfirmed(rival, leader);
+  }
+
+  #reachesQuorum(member: Member, voters: readonly Member[]): boolean {
+    const members = this.#members;
+    const reached = voters.filter((one) => one.cluster === member.cluster && members.reaches(member, one));
+    return reached.length >= members.votersOf(member).fullQuorum;
   }
 }

@@ -2,6 +2,9 @@
  * Brings the replicas that are behind up to date. One that was only away fetches its backlog, and one that has no data
  * or has diverged fetches the whole store first. The primary keeps writing meanwhile, so the gap closes at the
  * bandwidth minus the rate of writes. Both are constant between two changes, from which the end follows.
+ *
+ * Only one member of a standby cluster fetches from the primary. The others fetch from it once it has caught up (the
+ * standby leader and the cascade replicas of Patroni's docs/standby_cluster.rst).
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
@@ -29,14 +32,16 @@ export class Transfers {
   readonly #log: WriteLog;
   readonly #shares: LinkShares;
   readonly #recovery: RecoveryModel;
-  readonly #lagUs: Micros;
   readonly #writtenBytesPerUs: number;
   readonly #transfers = new Map<Member, Transfer>();
+  readonly #standbyLeaders = new Map<number, Member>();
+  /** The centres for which {@link report} has a condition. */
+  readonly #reported = new Set<number>();
   #advancedUs: Micros = 0;
 
   constructor(
     core: ClusterCore,
-    { name, recovery = {}, replication, writesPerSecond = 0 }: ApplicationModel,
+    { name, recovery = {}, writesPerSecond = 0 }: ApplicationModel,
     members: Members,
     log: WriteLog,
     shares: LinkShares,
@@ -47,7 +52,6 @@ export class Transfers {
     this.#log = log;
     this.#shares = shares;
     this.#recovery = recovery;
-    this.#lagUs = replication.lagUs;
     this.#writtenBytesPerUs = (writesPerSecond * (recovery.writeBytes ?? 0)) / SECOND;
   }
 
@@ -81,7 +85,7 @@ export class Transfers {
       else if (backlogBytes > 0 && this.#writtenBytesPerUs > 0) {
         const fromUs = member.positionUs === NO_DATA ? transfer.basePositionUs : member.positionUs;
         const reachedUs = Math.floor(fromUs + backlogBytes / this.#writtenBytesPerUs);
-        member.positionUs = Math.max(fromUs, Math.min(reachedUs, this.#log.headUs - this.#lagUs));
+        member.positionUs = Math.max(fromUs, Math.min(reachedUs, this.#inStepAtUs(member)));
       }
     }
     this.#advancedUs = now;
@@ -90,28 +94,34 @@ export class Transfers {
   /** Begins the transfers that the leader's replicas need, and returns the replicas that need none. */
   inStep(leader: Member, replicas: readonly Member[]): Member[] {
     this.#transfers.delete(leader);
-    return replicas.filter((replica) => {
-      const { sizeBytes } = this.#recovery;
-      const isTimed = sizeBytes !== undefined && replica.holdsData;
-      if (isTimed && this.bytesPerSecond(leader, replica) < Infinity) this.#begin(leader, replica, sizeBytes);
+    this.#chooseStandbyLeaders(replicas);
+    const { sizeBytes } = this.#recovery;
+    const direct = replicas.filter((one) => this.#sourceOf(leader, one) === leader);
+    for (const replica of new Set([...direct, ...replicas])) {
+      const source = this.#sourceOf(leader, replica);
+      const takesTime = this.#transfers.has(source) || this.bytesPerSecond(source, replica) < Infinity;
+      if (sizeBytes !== undefined && replica.holdsData && takesTime) this.#begin(source, replica, sizeBytes);
       else if (this.isBehind(replica)) this.#complete(replica);
-      return !this.#transfers.has(replica);
-    });
+    }
+    return replicas.filter((one) => !this.#transfers.has(one));
   }
 
   /** Sets the rates until the next change. A transfer pauses while its replica is not among `replicas`. */
   schedule(leader: Member | undefined, replicas: readonly Member[]): void {
     if (this.#recovery.sizeBytes === undefined) return;
     const { now } = this.#core.sim;
-    const served = replicas.filter((one) => this.#transfers.has(one));
-    const shares = this.#shares.share(this, leader ? served.map((one) => this.#flowOf(leader, one)) : []);
+    const served = replicas.filter(
+      (one) => leader && this.#transfers.has(one) && !this.#transfers.has(this.#sourceOf(leader, one)),
+    );
+    const flows = leader ? served.map((one) => this.#flowOf(this.#sourceOf(leader, one), one)) : [];
+    const shares = this.#shares.share(this, flows);
     for (const [member, transfer] of this.#transfers) {
       const share = shares[served.indexOf(member)] ?? 0;
       transfer.bytesPerUs = Math.min(share, this.#recovery.copyBytesPerSecond ?? Infinity) / SECOND;
       if (transfer.bytesPerUs > 0) transfer.losesGround = transfer.bytesPerUs <= this.#writtenBytesPerUs;
       const gainPerUs = transfer.bytesPerUs - (this.#log.isWritable ? this.#writtenBytesPerUs : 0);
       const positionUs = member.positionUs === NO_DATA ? transfer.basePositionUs : member.positionUs;
-      const gapBytes = transfer.baseBytes + this.#backlogBytes(positionUs);
+      const gapBytes = transfer.baseBytes + this.#backlogBytes(member, positionUs);
       const ends = leader !== undefined && gainPerUs > 0 && !this.isOutrun(leader, member);
       transfer.endsUs = ends ? now + Math.ceil(gapBytes / gainPerUs) : Infinity;
     }
@@ -123,6 +133,9 @@ export class Transfers {
     const behind = this.#members.running.filter((one) => this.#transfers.has(one));
     for (const { id, name: detail } of model.topology.centres) {
       const there = behind.filter((one) => this.#members.homeOf(one) === id);
+      // Another cluster's instance of the application may be reporting this centre.
+      if (there.length > 0) this.#reported.add(id);
+      else if (!this.#reported.delete(id)) continue;
       const isOutrun = there.some((one) => this.#transfers.get(one)?.losesGround);
       const fact = { of: this.#name, condition: "catchingUp", unit: "members", detail } as const;
       const cause = isOutrun ? "writesOutrunLink" : null;
@@ -137,18 +150,35 @@ export class Transfers {
       if (basePositionUs > this.#log.headUs) this.#transfers.delete(member);
   }
 
-  #begin(leader: Member, replica: Member, sizeBytes: number): void {
+  /** A standby leader is replaced when it is lost, or when another member has caught up before it. */
+  #chooseStandbyLeaders(replicas: readonly Member[]): void {
+    const holders = replicas.filter((one) => one.holdsData && this.#members.isStandby(one));
+    for (const [cluster, one] of this.#standbyLeaders)
+      if (!holders.includes(one)) this.#standbyLeaders.delete(cluster);
+    for (const one of holders) {
+      const current = this.#standbyLeaders.get(one.cluster);
+      if (current === undefined || (this.isBehind(current) && !this.isBehind(one)))
+        this.#standbyLeaders.set(one.cluster, one);
+    }
+  }
+
+  #sourceOf(leader: Member, replica: Member): Member {
+    const source = this.#standbyLeaders.get(replica.cluster);
+    return source === undefined || source === replica ? leader : source;
+  }
+
+  #begin(source: Member, replica: Member, sizeBytes: number): void {
     const hasLostData = replica.positionUs === NO_DATA && !this.#transfers.has(replica);
     const paused = { bytesPerUs: 0, endsUs: Infinity };
     if (replica.needsRebuild || hasLostData) {
       replica.needsRebuild = false;
       replica.positionUs = NO_DATA;
-      const basePositionUs = this.#log.headUs - this.#lagUs;
+      const basePositionUs = this.#inStepAtUs(replica);
       this.#transfers.set(replica, { basePositionUs, baseBytes: sizeBytes, ...paused });
     } else if (!this.#transfers.has(replica)) {
       // The run begins with replicas that are in step, although their pods start one after the other.
-      const hasBacklog = replica.syncedUs >= 0 && this.#backlogBytes(replica.positionUs) > 0;
-      if (hasBacklog || this.isOutrun(leader, replica))
+      const hasBacklog = replica.syncedUs >= 0 && this.#backlogBytes(replica, replica.positionUs) > 0;
+      if (hasBacklog || this.#transfers.has(source) || this.isOutrun(source, replica))
         this.#transfers.set(replica, { basePositionUs: NO_DATA, baseBytes: 0, ...paused });
     }
   }
@@ -157,11 +187,16 @@ export class Transfers {
     this.#transfers.delete(member);
     member.needsRebuild = false;
     member.syncedUs = this.#log.lastWriteUs;
-    this.#log.bringUpToDate(member, this.#lagUs);
+    this.#log.bringUpToDate(member, this.#members.lagOf(member));
   }
 
-  #backlogBytes(positionUs: Micros): number {
-    return Math.max(0, this.#log.headUs - this.#lagUs - positionUs) * this.#writtenBytesPerUs;
+  #backlogBytes(member: Member, positionUs: Micros): number {
+    return Math.max(0, this.#inStepAtUs(member) - positionUs) * this.#writtenBytesPerUs;
+  }
+
+  /** Returns the position at which the member has caught up. */
+  #inStepAtUs(member: Member): Micros {
+    return this.#log.headUs - this.#members.lagOf(member);
   }
 
   #flowOf(leader: Member, replica: Member): Flow {

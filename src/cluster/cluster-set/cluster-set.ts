@@ -7,7 +7,7 @@
  *
  * It does so with the components that a single cluster uses. They read a copy of all clusters' objects (set-store.ts), in
  * which Services and workloads of the same name are one. A request stays in the cluster that it enters, because each
- * centre's proxies know only the endpoints of their own cluster. member.ts translates what crosses the boundary.
+ * centre's proxies know only the endpoints of their own cluster, unless the Service is global. member.ts translates what crosses the boundary.
  *
  * All clusters share one event list, so they are always at the same instant, and idle time is skipped for all at once.
  */
@@ -33,6 +33,7 @@ import { createRecorder } from "../results/create-recorder.js";
 import { DataItems } from "../results/data-items.js";
 import { Latency } from "../traffic/latency.js";
 import { Traffic } from "../traffic/traffic.js";
+import { GlobalServices } from "./global-services.js";
 import { Members } from "./members.js";
 import { SetFailures } from "./set-failures.js";
 import { SetLosses } from "./set-losses.js";
@@ -58,13 +59,23 @@ export class ClusterSet extends ClusterBase<SetStore> {
   // Applications, users and load
   readonly applications = this.add(
     this.model.applications &&
-      new Applications(this.core, this.model.applications, this.kubelets, this.proxies),
+      new Applications(
+        this.core,
+        this.model.applications,
+        this.kubelets,
+        this.proxies,
+        this.clusters.map(({ store }) => store),
+      ),
+  );
+  readonly globalServices = this.add(
+    this.model.network.globalServices &&
+      new GlobalServices(this.core, this.members, this.proxies, this.applications),
   );
   readonly traffic = this.add(
     new Traffic(
       this.core,
       this.applications ?? this.kubelets,
-      this.applications ?? this.proxies,
+      this.globalServices ?? this.applications ?? this.proxies,
       new SetLosses(this.core, this.members),
     ),
   );

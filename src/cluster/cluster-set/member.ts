@@ -88,7 +88,9 @@ export class Member {
       startedUs: (pod) => all().startedUs(copy(pod)),
       volumeDeleted: (pod) => all().volumeDeleted(copy(pod)),
       selected: (service, pods) => {
-        const selected = all().selected(this.copies.service(service), this.copies.podIds(pods));
+        // The controller changes this list in place, so its translation cannot be cached.
+        const ids = pods.map((id) => this.copies.pod(id).id);
+        const selected = all().selected(this.copies.service(service), ids);
         return selected.length === pods.length
           ? pods
           : selected.map((id) => originalOf(this.#set.store.pod(id)).id);

@@ -110,8 +110,11 @@ export class UserRequests {
   #route({ service }: ServiceLoad, origin: Origin, requests: number): void {
     const { group, entry, client } = origin;
     const path = this.#routing.outcomes.walk(service, entry, client);
-    if (path === "outside") group.succeeded += requests;
-    else if (path === "missing") group.failed += requests;
+    if (path === "outside") {
+      const failed = requests * (this.#routing.outcomes.standbyGap(service, entry)?.fraction ?? 0);
+      group.succeeded += requests - failed;
+      group.failed += failed;
+    } else if (path === "missing") group.failed += requests;
     else
       for (const { fraction, targets } of path)
         this.#distribute(service, origin, requests * fraction, targets);

@@ -1,5 +1,6 @@
 /** The replicated data whose loss a run measures. */
 import type { Micros } from "../../base/units/time.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { Model } from "./model.js";
 
 /** Replicated data whose acknowledged writes can be lost. */
@@ -20,6 +21,17 @@ export interface DataModel {
 export function cachesOf({ data = [], applications = [] }: Pick<Model, "data" | "applications">): string[] {
   const stores = [...data, ...applications.map(({ name, isCache }) => ({ of: name, isCache }))];
   return stores.flatMap(({ of, isCache }) => (isCache ? of : []));
+}
+
+/** Whether the workload has `copies`, of which the cluster holds neither the source nor one. A cache needs none. */
+export function lacksCopy(
+  { data = [], topology }: Pick<Model, "data" | "topology">,
+  workload: string,
+  cluster: number,
+): boolean {
+  const { source, isCache } = data.find(({ of }) => of === workload) ?? {};
+  if (source === undefined || isCache) return false;
+  return [source, ...source.copies].every(({ centre }) => clusterOfCentre(topology, centre) !== cluster);
 }
 
 export interface DataCopyModel {

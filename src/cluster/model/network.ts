@@ -34,10 +34,14 @@ export interface NetworkModel {
   /** For one of several clusters, which has no `traffic`: its Services with users outside, as `NAMESPACE/NAME`. */
   readonly externalServices?: readonly string[];
   /**
-   * The centres that have a separate standby cluster, which serves all requests that enter there; undefined
-   * if there are none.
+   * The centres that have a separate standby cluster, which serves the requests that enter there, apart from
+   * `standbyGaps`; undefined if there are none.
    */
   readonly standby?: readonly number[];
+  /** The Services whose requests fail in a standby centre, because they need a store that has no copy there. */
+  readonly standbyGaps?: readonly StandbyGap[];
+  /** The Services that callers also reach in other clusters, as `namespace/name`. */
+  readonly globalServices?: readonly string[];
   /** If undefined, pods are reachable wherever the underlying network is connected. */
   readonly container?: ContainerModel;
   /** If undefined, pod IP addresses never run out. */
@@ -47,6 +51,16 @@ export interface NetworkModel {
    * network.ts). If false, it does so immediately.
    */
   readonly healRetransmission: boolean;
+}
+
+export interface StandbyGap {
+  readonly centre: number;
+  /** As `namespace/name`. */
+  readonly service: string;
+  /** The fraction of the requests that fail. */
+  readonly fraction: number;
+  /** The workloads whose data they lack. */
+  readonly stores: readonly string[];
 }
 
 /**

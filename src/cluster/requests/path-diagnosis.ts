@@ -6,6 +6,7 @@
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
+import { CAUSES } from "../../base/metrics/conditions.js";
 import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { Call } from "../discovery/discovery.js";
@@ -181,7 +182,19 @@ export class PathDiagnosis {
 
   #search(blame: Blame, service: number, entry: number, client: Client): void {
     const path = this.#outcomes.walk(service, entry, client);
-    if (path === "outside") return;
+    if (path === "outside") {
+      const { stores = [], fraction = 0 } = this.#outcomes.standbyGap(service, entry) ?? {};
+      const [failure, outage] = [this.#losses.failures.find()?.name, "noCopyThere"] as const;
+      const cause = {
+        kind: "noPrimary",
+        effect: "direct",
+        detail: CAUSES[outage],
+        failure,
+        facts: { outage },
+      } as const;
+      for (const object of stores) blame.add({ ...cause, object }, fraction / stores.length);
+      return;
+    }
     if (path === "missing") {
       blame.add({ kind: "serviceMissing", object: this.#nameOf(service), effect: "direct" }, 1);
       return;
@@ -193,7 +206,9 @@ export class PathDiagnosis {
       const own = new Blame();
       if (count === 0)
         own.addAll(
-          mesh ? this.#whyNoDestination(mesh, entry) : this.#whyNoEndpoint(service, entry, client.isExternal),
+          mesh
+            ? this.#whyNoDestination(mesh, entry)
+            : this.#whyNoEndpoint(service, this.#outcomes.viewedCentre(service, entry), client.isExternal),
           fraction,
         );
       for (const endpoint of [...endpoints, ...ejected]) {

@@ -7,6 +7,8 @@ import type { EndpointDetails } from "./rules/endpoint-choice.js";
 export interface ObservedEndpoints {
   endpoints(service: number, centre: number): readonly number[];
   details?(service: number, centre: number): EndpointDetails | undefined;
+  /** Returns the centre whose view the callers use. For a global Service, it can be in another cluster. */
+  viewedCentre?(service: number, centre: number): number;
   onChange(listener: (service: number, centre: number) => void): void;
 }
 

@@ -9,6 +9,7 @@ import type { ClusterCore } from "../core.js";
 import { Discovery, type StartedPods } from "../discovery/discovery.js";
 import { HeadlessNames } from "../discovery/headless-names.js";
 import { allTriesFailFraction } from "../entry-points/rules/passive.js";
+import type { StandbyGap } from "../model/network.js";
 import type { PodRecord } from "../store/records.js";
 import { type EndpointGroup, EndpointSelection } from "./endpoint-selection.js";
 import type { ObservedEndpoints, ServingPods } from "./endpoints.js";
@@ -211,12 +212,26 @@ export class RequestOutcomes {
   successRateFrom(service: number, entry: number, client: Client, known?: KnownTargets): number {
     if (!this.#core.network.isCentrePowered(entry)) return 0;
     const path = this.walk(service, entry, client, known);
-    if (path === "outside") return 1;
+    if (path === "outside") return 1 - (this.standbyGap(service, entry)?.fraction ?? 0);
     if (path === "missing") return 0;
     return path.reduce(
       (sum, { fraction, targets }) => sum + fraction * this.#successRateOf(targets, entry),
       0,
     );
+  }
+
+  /** Returns the requests that fail in a centre of `network.standby`, which {@link walk} does not follow. */
+  standbyGap(service: number, entry: number): StandbyGap | undefined {
+    const { model, store } = this.#core;
+    const { namespace, name } = store.service(service);
+    return model.network.standbyGaps?.find(
+      (one) => one.centre === entry && one.service === `${namespace}/${name}`,
+    );
+  }
+
+  /** Returns the centre whose endpoints the requests from `entry` get. */
+  viewedCentre(service: number, entry: number): number {
+    return this.#proxies.viewedCentre?.(service, entry) ?? entry;
   }
 
   /** Returns {@link successRateFrom} for every centre. */

@@ -159,6 +159,7 @@ function runbookChain(
   if (root?.kind === "tooFewMembers" && root.over?.domain === "site") return needs("forceQuorum");
   if (root !== undefined) return [];
   if (outage === "noCandidate") return needs("promoteReplica", "restoreData");
+  if (outage === "notPromoted") return needs("promoteReplica", "forceQuorum", "restoreData");
   return outage === "noSyncReplica" ? needs("relaxReplication") : [];
 }
 

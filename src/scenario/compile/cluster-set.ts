@@ -3,17 +3,21 @@
  * the objects and nodes of all of them, because a call or a failure may name what only one cluster has.
  */
 import { present } from "../../base/assert.js";
+import type { ApplicationService } from "../../cluster/applications/rules/model.js";
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
 import type { Model } from "../../cluster/model/model.js";
 import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { compileApplications } from "../applications/compile.js";
+import type { ResolvedServices } from "../applications/services.js";
 import { unreplicatedStores } from "../applications/unreplicated.js";
 import { warnOfUnreachedCosts } from "../call-graph.js";
 import { checkScenario } from "../checks.js";
 import { compileDiscovery } from "../discovery.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { placeBelow } from "../shape.js";
+import { withInstances } from "./across-clusters.js";
 import { compileActors } from "./actors.js";
 import { type CompiledCluster, compileCluster, compileServices, type ModelInput } from "./cluster.js";
 import { addClusterProblems, checkCluster, checkSharedFields } from "./cluster-checks.js";
@@ -23,6 +27,7 @@ import { compileNetwork } from "./control-plane.js";
 import { compileData } from "./data.js";
 import { withDefaultTraffic } from "./default-traffic.js";
 import { compileFailures } from "./failures.js";
+import { compileGlobalServices } from "./global-services.js";
 import { compileInitContainers } from "./init-containers.js";
 import { compileLoad } from "./load.js";
 import {
@@ -36,6 +41,7 @@ import { compileMesh } from "./meshes.js";
 import type { ObjectContext, WrittenObjects } from "./objects.js";
 import { compileRequestPath } from "./request-path.js";
 import { noteRequestPathLimits } from "./request-path-limits.js";
+import { noteUndescribedStores } from "./stores.js";
 import { compileTimings } from "./timings.js";
 import { warnOfUnreachablePorts } from "./unreachable-ports.js";
 import { compileTraffic } from "./workload.js";
@@ -91,11 +97,6 @@ function compileShared(
 ): Model {
   const { place, problems } = context;
   const { workload = {} } = spec;
-  const clusters = clusterModels(compiled.map(({ model }) => model)).map((one, index) => ({
-    ...one,
-    sizes: sizesOf(one.model.objects, compiled[index]?.operated.fullSizes ?? []),
-  }));
-  const [topology, controlPlane] = [mergedTopology(clusters), mergedControlPlane(clusters)];
   const written = {
     ...present(compiled[0], "a set has a cluster").written,
     objects: mergedObjects(compiled.map((one) => one.written.objects)),
@@ -103,6 +104,13 @@ function compileShared(
     complete: compiled.every((one) => one.written.complete),
   };
   const { found, resolved, users, loaded } = compileServices(spec, written, context);
+  const clusters = clusterModels(compiled.map(({ model }) => withServicesOf(resolved, model))).map(
+    (one, index) => ({
+      ...one,
+      sizes: sizesOf(one.model.objects, compiled[index]?.operated.fullSizes ?? []),
+    }),
+  );
+  const [topology, controlPlane] = [mergedTopology(clusters), mergedControlPlane(clusters)];
   const listed = compileTraffic(users, loaded, topology, place, problems);
   const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems);
   const load = compileLoad(workload, users, traffic, loaded, context);
@@ -119,7 +127,13 @@ function compileShared(
   const downNodes = clusters.flatMap(
     ({ model, offsets }) => model.downNodes?.map((id) => id + offsets.node) ?? [],
   );
-  return {
+  const applications = withInstances(
+    compileApplications(found, resolved, topology, problems),
+    found,
+    clusters,
+  );
+  const globalServices = compileGlobalServices(spec, discovery?.calls ?? [], clusters, loaded, context);
+  const model: Model = {
     name,
     ...(kubernetesVersion && { kubernetesVersion }),
     ...(terms && { terms }),
@@ -135,7 +149,7 @@ function compileShared(
       ...compileTimings(workload.timings ?? [], kubelet, loaded, jobs, context),
       ...compileInitContainers(workload.initContainers ?? [], loaded, jobs, context),
     },
-    network: { ...compileNetwork(spec.network ?? {}), ...network },
+    network: { ...compileNetwork(spec.network ?? {}), ...network, ...globalServices },
     objects: mergedObjects([objects, ...clusters.map(({ model }) => model.objects)]),
     arrivals: clusters.flatMap(({ model }) => model.arrivals),
     rollouts: clusters.flatMap(({ model }) => model.rollouts),
@@ -154,7 +168,9 @@ function compileShared(
       { objects, traffic, ...(load && { load }), calls: discovery?.calls ?? [], entryPoints },
       context,
     ),
-    ...compileData(spec, compileApplications(found, resolved, topology, problems), {
+    // The component for applications also keeps a workload from serving in a cluster that has none of its copies.
+    ...(spec.data?.some(({ copies }) => copies) && { applications }),
+    ...compileData(spec, applications, {
       topology,
       loaded,
       place,
@@ -163,4 +179,19 @@ function compileShared(
     ...unreplicatedStores(objects, found.found),
     ...(load && { load }),
   };
+  noteUndescribedStores(model, context);
+  return model;
+}
+
+/** A cluster does not detect an application of which it has no pods, but needs its Services once it is scaled up. */
+function withServicesOf({ objects, services }: ResolvedServices, model: Model): Model {
+  const subjectsOf = (all: readonly ApplicationService[]): string[] =>
+    all.map(({ namespace, name }) => `service/${namespace}/${name}`);
+  const own = subjectsOf(model.applications?.flatMap((one) => one.services) ?? []);
+  const missed = subjectsOf([...services.values()].flat()).filter((one) => !own.includes(one));
+  if (missed.length === 0) return model;
+  const resolved = new Map(
+    objects.flatMap((one) => (missed.includes(subjectOf(one)) ? [[subjectOf(one), one]] : [])),
+  );
+  return { ...model, objects: model.objects.map((one) => resolved.get(subjectOf(one)) ?? one) };
 }

@@ -59,6 +59,7 @@ import { compileProvider, hasSurgeUpgrade } from "./provider.js";
 import { compileRequestPath } from "./request-path.js";
 import { noteRequestPathLimits } from "./request-path-limits.js";
 import { withWellKnownZones } from "./storage-zones.js";
+import { withStandbyGaps } from "./stores.js";
 import { compileTimings } from "./timings.js";
 import { compileTopology, poolNodeTest } from "./topology.js";
 import { fittingIntervalUs, horizonWithTraces } from "./trace-end.js";
@@ -252,7 +253,7 @@ export function compileCluster(
     ...(load === undefined ? {} : { load }),
     ...(autoscaling === undefined ? {} : { autoscaling }),
   };
-  return { model, written, jobs, operated: cluster };
+  return { model: withStandbyGaps(model), written, jobs, operated: cluster };
 }
 
 /** Finds the applications and the users, and completes the Services and volumes for them. */

@@ -8,9 +8,9 @@ import {
   quorumOf,
   ROLES,
 } from "../../cluster/applications/rules/model.js";
-import type { Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { linkBetween, type Topology } from "../../topology/topology.js";
+import { clusterOfCentre, linkBetween, type Topology } from "../../topology/topology.js";
 import { addAssumption, addKeyAssumption } from "../assumptions.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -72,6 +72,8 @@ export function withDataSteps(
     }
     const isRelaxed = steps.some((one) => one.kind === "relaxReplication" && one.owner === owner);
     const hasCopies = data.some(({ of, copies }) => copies && ownerOf(of, applications) === owner);
+    const location = "in" in input ? input.in : "to" in input ? input.to : undefined;
+    if (location !== undefined) checkLocation(kind, location, owner, at, context);
     const expected = hasCopies
       ? "an application without copies in spec.data, because steps act on its pods"
       : (unmetNeed(kind, owner, context.topology, "in" in input ? input.in : "") ??
@@ -94,6 +96,27 @@ export function withDataSteps(
     if (application.recovery === undefined) noteMissingVolume(application, first.at, context);
     return { ...application, recovery, reportsData: serves !== "quorum" };
   });
+}
+
+/** With several clusters, a step must act where the application runs. */
+function checkLocation(
+  kind: DataStep["kind"],
+  value: string,
+  { name, instances }: ApplicationModel,
+  at: Place,
+  { topology, problems }: DataContext,
+): void {
+  const clusters = centresOf(value, { topology }, at, new Problems()).map((one) =>
+    clusterOfCentre(topology, one),
+  );
+  if (
+    instances === undefined ||
+    clusters.length === 0 ||
+    instances.some(({ cluster }) => clusters.includes(cluster))
+  )
+    return;
+  const message = `expected a location in a cluster that has ${qualifiedName(name)}`;
+  addProblem(at, [kind === "switchover" ? "to" : "in"], { message, value }, problems);
 }
 
 export function ownerOf(of: string, applications: readonly ApplicationModel[]): ApplicationModel | undefined {
@@ -122,26 +145,28 @@ function unmetNeed(
   topology: Topology,
   location: string,
 ): string | undefined {
-  const { serves, shards, members, replication, recovery } = application;
+  const { serves, shards, members, replication, recovery, acrossClusters } = application;
   if (shards !== undefined)
     return "an application without shards, because no step acts on those of Redis Cluster";
   const leaders = members.reduce((sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0), 0);
   const fixed = members.find(({ role }) => role === "replica");
   const remedy = fixed ? `; give ${fixed.workload} the role nonVoting in a rule of spec.applications` : "";
   const lacksReplica =
-    leaders < 2 ? `an application with a replica that can be promoted${remedy}` : undefined;
+    leaders < 2 && acrossClusters === undefined
+      ? `an application with a replica that can be promoted${remedy}`
+      : undefined;
   switch (kind) {
     case "fence":
       return undefined;
     case "promoteReplica":
-      return serves === "primary"
+      return serves === "primary" || acrossClusters !== undefined
         ? lacksReplica
         : "an application with a primary; use forceQuorum for this one";
     case "switchover":
       return serves === "quorum" ? "an application with a primary or a leader" : lacksReplica;
     case "relaxReplication":
     case "restoreReplication":
-      return serves === "primary" && replication.confirmations !== 0
+      return (serves === "primary" && replication.confirmations !== 0) || acrossClusters?.mode === "sync"
         ? undefined
         : "an application with a primary and synchronous replication";
     case "forceQuorum":
@@ -163,8 +188,10 @@ function unmetNeed(
 
 /** An unknown location has an error of its own. */
 function hasBandwidth(location: string, topology: Topology): boolean {
-  const { centres, sites } = topology;
-  const targets = centres.filter(({ name, site }) => name === location || sites[site]?.name === location);
+  const { centres, sites, clusters = [] } = topology;
+  const targets = centres.filter(({ name, site, cluster = -1 }) =>
+    [name, sites[site]?.name, clusters[cluster]].includes(location),
+  );
   const isLimited = (from: number, to: number): boolean =>
     from !== to && linkBetween(topology, from, to).bytesPerSecond !== undefined;
   return targets.length === 0 || targets.some((to) => centres.some((from) => isLimited(from.id, to.id)));

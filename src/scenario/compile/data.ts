@@ -11,6 +11,7 @@ import { bytesOf, bytesPerSecondOf, durationUs, fullReference, ratePerSecond } f
 import type { DataInput } from "../schema/data.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { withAcrossClusters } from "./across-clusters.js";
 import { type DataContext, noteMissingVolume, ownerOf, withDataSteps } from "./data-steps.js";
 import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
@@ -32,10 +33,15 @@ export function compileData(
   const listed = new Set<ApplicationModel>();
   const caches = new Set<ApplicationModel>();
   for (const [index, item] of (input ?? []).entries()) {
-    const { of, copies, writes, cache } = item;
+    const { of, copies, writes, cache, acrossClusters } = item;
     const owner = of === "etcd" ? undefined : ownerOf(of, applications);
     const recovery = recoveryOf(item, owner, placeBelow(place, index), context);
     if (owner !== undefined && recovery !== undefined) recoveries.set(owner, recovery);
+    if (acrossClusters !== undefined && (owner === undefined || copies !== undefined) && loaded.complete) {
+      const message =
+        "expected this only for a workload with a serving rule (spec.applications) and without copies";
+      addProblem(place, [index, "acrossClusters"], { message, value: of }, problems);
+    }
     if (of === "etcd") continue;
     if (owner !== undefined && cache === true) caches.add(owner);
     if (copies !== undefined) {
@@ -43,7 +49,7 @@ export function compileData(
       if (owner !== undefined) listed.add(owner);
     } else if (owner !== undefined && owner.serves !== "quorum") {
       if (writes !== undefined) rates.set(owner, ratePerSecond(writes));
-    } else if (loaded.complete) {
+    } else if (loaded.complete && acrossClusters === undefined) {
       const message =
         "expected copies for a workload, unless it is an application with a primary or a leader";
       addProblem(place, [index], { message }, problems);
@@ -62,7 +68,11 @@ export function compileData(
       ...(caches.has(application) && { isCache: true as const }),
     };
   });
-  const withSteps = withDataSteps(withRates, spec, context);
+  const withSteps = withDataSteps(
+    withRates.map((one) => withAcrossClusters(one, spec, context)),
+    spec,
+    context,
+  );
   return {
     ...(input === undefined ? {} : { data: compileCopies(input, topology, loaded, place, problems) }),
     ...(applications.length === 0 ? {} : { applications: withSteps }),

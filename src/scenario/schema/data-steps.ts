@@ -3,7 +3,7 @@ import { z } from "zod";
 import { locationName, workloadReference } from "../scalars.js";
 
 const of = workloadReference.describe("A workload of the application, as `kind/namespace/name`.");
-const location = locationName.describe("A centre or a site.");
+const location = locationName.describe("A centre, a site or a cluster.");
 
 const application = z.strictObject({ of }).optional();
 const located = z.strictObject({ of, in: location }).optional();
@@ -13,7 +13,7 @@ export const dataSteps = {
     "Stops an application's members in a location, even if they cannot be reached. They accept no writes until `rebuildReplica`.",
   ),
   promoteReplica: located.describe(
-    "Makes the most up-to-date replica in a location the primary (patronictl failover). The writes that it lacks are lost.",
+    "Makes the most up-to-date replica in a location the primary (patronictl failover). The writes that it lacks are lost. In a standby cluster, it makes that cluster the primary one.",
   ),
   relaxReplication: application.describe(
     "Makes an application's replication asynchronous, so that its primary accepts writes without a replica.",

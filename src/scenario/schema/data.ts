@@ -25,6 +25,26 @@ const backup = z.strictObject({
   restore: duration.describe("The time that the step `restoreData` needs."),
 });
 
+const acrossClusters = z.strictObject({
+  primary: optional(
+    locationName,
+    "The cluster that accepts the writes when the run starts. Default: the first that has pods of the application.",
+  ),
+  mode: optional(
+    oneOf(["async", "sync", "none", "independent"]),
+    "`async`: the other clusters are standbys that follow the primary one. `sync`: each write also waits for the nearest standby. `none`: their pods hold no data until `restoreData`. `independent`: each cluster has its own data, and accepts writes.",
+    "async",
+  ),
+  lag: optional(
+    duration,
+    "How far a standby cluster that confirms no writes is behind. Default: the application's `replication.lag`.",
+  ),
+  promoteAfter: optional(
+    positiveDuration,
+    "Declares an automation that promotes the most up-to-date standby cluster, once none has reached a primary for this long. Default: only a runbook promotes one.",
+  ),
+});
+
 export const cache = optional(
   flag,
   "Whether the data is a cache, which may lose writes. Its loss is still shown, but it raises no warning, does not count in comparisons, and misses only an objective that names it without `*`.",
@@ -40,7 +60,7 @@ export const dataItem = z
     ),
     writes: optional(
       positiveRate,
-      "The rate of acknowledged writes. Only a cache without `copies` may omit it.",
+      "The rate of acknowledged writes. Only a cache without `copies`, or an item with `acrossClusters`, may omit it.",
     ),
     cache,
     size: optional(
@@ -60,9 +80,14 @@ export const dataItem = z
       "With `size`: whether a member with writes that a promotion has lost undoes them (pg_rewind), instead of copying the whole store. Default: only after an automatic failover, and only if its profile says so.",
     ),
     backup: optional(backup, "For an application: its regular backup."),
+    acrossClusters: optional(
+      acrossClusters,
+      "For an application that runs in several clusters: how they share its data. Default: `independent` for a cache, and otherwise `async`.",
+    ),
   })
   .refine(
-    ({ writes, copies: input, cache }) => writes !== undefined || (cache === true && input === undefined),
+    ({ writes, copies: input, cache, acrossClusters: across }) =>
+      writes !== undefined || ((cache === true || across !== undefined) && input === undefined),
     {
       error: 'expected writes, the rate of acknowledged writes, such as "50/s"',
     },

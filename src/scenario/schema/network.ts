@@ -5,7 +5,7 @@ import { container } from "../container-network.js";
 import { NETWORK_DEFAULTS } from "../defaults.js";
 import { dns } from "../discovery.js";
 import { flag, oneOf, optional } from "../fields.js";
-import { distribution, duration, locationName } from "../scalars.js";
+import { distribution, duration, locationName, namespacedName } from "../scalars.js";
 import { entryPoint } from "./entry-points.js";
 
 export const network = z.strictObject({
@@ -45,7 +45,11 @@ export const network = z.strictObject({
   ),
   standby: optional(
     z.array(locationName).min(1),
-    "The centres that host a standby cluster, which has its own control plane and a copy of every workload. Requests that are sent there succeed while the centre has power. The standby cluster itself is not simulated.",
+    "The centres that host a standby cluster, which has its own control plane and a copy of every workload. A request that is sent there succeeds while the centre has power, if each store that it needs is a cache or has one of its `copies` there. The standby cluster itself is not simulated.",
+  ),
+  globalServices: optional(
+    z.array(namespacedName).min(1),
+    "With several clusters: the Services, as `namespace/name`, that callers reach in the nearest other cluster while their own has no ready endpoint. Requests that need an application's primary go to its primary cluster. Default: a request stays in its cluster.",
   ),
   container: optional(
     container,

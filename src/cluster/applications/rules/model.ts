@@ -83,6 +83,36 @@ export interface ApplicationModel {
   /** Set if `spec.data` gives its size or its backup, or if a step of a runbook acts on it. */
   readonly recovery?: RecoveryModel;
   readonly services: readonly ApplicationService[];
+  /** With several clusters: what each of those that have the application runs. It overrides the fields above. */
+  readonly instances?: readonly Instance[];
+  /** Set if these instances hold one store. Otherwise each has its own. */
+  readonly acrossClusters?: AcrossClusters;
+}
+
+export interface Instance
+  extends Pick<ApplicationModel, "members" | "quorum" | "operators" | "firstPrimary" | "shards"> {
+  readonly cluster: number;
+}
+
+export interface AcrossClusters {
+  /** The cluster that accepts the writes when the run starts. */
+  readonly primary: number;
+  /** With `sync`, the nearest standby cluster confirms each write. With `none`, the others start without data. */
+  readonly mode: "async" | "sync" | "none";
+  /** How far a standby cluster that confirms nothing is behind. */
+  readonly lagUs: Micros;
+  /** Set if an automation promotes a standby cluster, once none has reached a primary for this long. */
+  readonly promoteAfterUs?: Micros;
+  /** Set if that automation also takes the clients from the former primary, as soon as they reach the new one. */
+  readonly movesClients?: true;
+}
+
+export function instancesOf(model: ApplicationModel): readonly Instance[] {
+  return model.instances ?? [{ ...model, cluster: 0 }];
+}
+
+export function hasPods({ members }: Instance): boolean {
+  return members.some(({ role, replicas }) => ROLES[role].canLead && replicas > 0);
 }
 
 export interface RecoveryModel {

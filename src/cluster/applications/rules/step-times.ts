@@ -14,7 +14,8 @@ export function longestCopyUs(
   const { backup, sizeBytes = 0, writeBytes = 0, copyBytesPerSecond = Infinity } = recovery;
   if (kind === "restoreData") return backup?.restoreUs ?? 0;
   // At worst, all replicas share the slowest link.
-  const replicaCount = Math.max(1, members.reduce((sum, { replicas }) => sum + replicas, 0) - 1);
+  const podCount = members.reduce((sum, { replicas }) => sum + replicas, 0);
+  const replicaCount = Math.max(1, owner?.acrossClusters ? podCount : podCount - 1);
   const rates = topology.centres.flatMap((from) =>
     topology.centres.flatMap((to) =>
       from === to ? [] : (linkBetween(topology, from.id, to.id).bytesPerSecond ?? []),

@@ -1,0 +1,117 @@
+/**
+ * Lets the callers of a Service in `network.globalServices` reach it in another cluster. They use their own cluster
+ * while it has a ready endpoint, as with Cilium's `service.cilium.io/affinity: local` (clustermesh/affinity.rst). The
+ * writes of an application always go to its primary cluster.
+ *
+ * The callers take over the view of the proxies in one centre of the other cluster. Their requests still start where
+ * they are, so partitions, latency and load apply as they do between the centres of one cluster.
+ */
+import { meanDelayUs } from "../../topology/routing.js";
+import type { Applications } from "../applications/applications.js";
+import type { ClusterCore } from "../core.js";
+import type { ObservedEndpoints } from "../traffic/endpoints.js";
+import { type EndpointDetails, readyEndpoints } from "../traffic/rules/endpoint-choice.js";
+import type { Members } from "./members.js";
+
+export class GlobalServices implements ObservedEndpoints {
+  readonly #core: ClusterCore;
+  readonly #members: Members;
+  readonly #local: ObservedEndpoints;
+  readonly #applications: Applications | undefined;
+  /** For each global Service and each centre of its callers, the centre whose view they use. */
+  readonly #views = new Map<number, number[]>();
+  readonly #listeners: ((service: number, centre: number) => void)[] = [];
+
+  constructor(
+    core: ClusterCore,
+    members: Members,
+    proxies: ObservedEndpoints,
+    applications: Applications | undefined,
+  ) {
+    this.#core = core;
+    this.#members = members;
+    this.#local = applications ?? proxies;
+    this.#applications = applications;
+    const { network, topology } = core.model;
+    for (const { id, namespace, name } of core.store.services)
+      if (network.globalServices?.includes(`${namespace}/${name}`))
+        this.#views.set(id, [...topology.centres.keys()]);
+    this.#local.onChange((service, centre) => this.#choose(service, centre));
+    applications?.onPrimaryCluster(() => this.networkChanged());
+  }
+
+  start(): void {
+    this.networkChanged();
+  }
+
+  networkChanged(): void {
+    for (const service of this.#views.keys()) this.#choose(service, -1);
+  }
+
+  endpoints(service: number, centre: number): readonly number[] {
+    return this.#local.endpoints(service, this.viewedCentre(service, centre));
+  }
+
+  details(service: number, centre: number): EndpointDetails | undefined {
+    return this.#local.details?.(service, this.viewedCentre(service, centre));
+  }
+
+  viewedCentre(service: number, centre: number): number {
+    return this.#views.get(service)?.[centre] ?? centre;
+  }
+
+  onChange(listener: (service: number, centre: number) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** `changed` is the centre whose proxies have new endpoints, or -1. */
+  #choose(service: number, changed: number): void {
+    const before = this.#views.get(service);
+    const views = before?.map((_, centre) => this.#viewFor(service, centre));
+    if (views !== undefined) this.#views.set(service, views);
+    const affected = views?.flatMap((view, centre) =>
+      view === changed || view !== before?.[centre] ? centre : [],
+    );
+    for (const centre of affected ?? [changed])
+      for (const listener of this.#listeners) listener(service, centre);
+  }
+
+  #viewFor(service: number, centre: number): number {
+    const { model, network } = this.#core;
+    const own = this.#members.at(centre);
+    const primary = this.#applications?.primaryClusterOf(service);
+    if (primary === undefined ? this.#ready(service, centre).length > 0 : primary === own.index)
+      return centre;
+    // A cluster that has lost all its nodes forwards nothing.
+    if (!this.#hasRunningNode(own.model.centres)) return centre;
+    const delayUs = (to: number): number =>
+      network.connected(centre, to) ? meanDelayUs(network.route(centre, to)) : Number.MAX_SAFE_INTEGER;
+    const others = [...model.topology.centres.keys()]
+      .filter((one) => this.#members.at(one) !== own)
+      .filter((one) => primary === undefined || this.#members.at(one).index === primary)
+      .sort((a, b) => delayUs(a) - delayUs(b));
+    const isAlive = (pod: number): boolean => network.nodeOnNetwork(this.#core.store.pod(pod).node);
+    const usable = others.find(
+      (one) => this.#hasRunningNode([one]) && this.#ready(service, one).some(isAlive),
+    );
+    if (usable !== undefined) return usable;
+    // The requests fail either way, so they go where the cause is: to the own cluster's pods or standby, if it has any.
+    if (own.copies.ownService(service) !== undefined) return centre;
+    return others.find((one) => this.#members.at(one).copies.ownService(service) !== undefined) ?? centre;
+  }
+
+  #ready(service: number, centre: number): readonly number[] {
+    const local = this.#local;
+    return readyEndpoints({
+      pods: local.endpoints(service, centre),
+      details: local.details?.(service, centre),
+    });
+  }
+
+  #hasRunningNode(centres: readonly number[]): boolean {
+    const { model, network } = this.#core;
+    return model.topology.nodes.some(
+      ({ id, centre }) => centres.includes(centre) && network.isNodePowered(id),
+    );
+  }
+}

@@ -1,0 +1,155 @@
+/** Decides what each cluster runs of an application, and compiles `acrossClusters` of `spec.data`. */
+import { present } from "../../base/assert.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import { formatDuration } from "../../base/units/time.js";
+import { type ApplicationModel, hasPods, type Instance } from "../../cluster/applications/rules/model.js";
+import type { ClusterModel } from "../../cluster/model/clusters.js";
+import { Problems } from "../../kube/read/problems.js";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { clusterNames } from "../../topology/topology.js";
+import { compileApplications } from "../applications/compile.js";
+import type { FoundApplications } from "../applications/find.js";
+import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { durationUs } from "../scalars.js";
+import type { DataInput } from "../schema/data.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { type DataContext, noteMissingVolume, ownerOf } from "./data-steps.js";
+import { serviceNameOf } from "./global-services.js";
+
+/** `applications` are compiled from `found`, at the sizes in the manifests. Each cluster may have changed these. */
+export function withInstances(
+  applications: readonly ApplicationModel[],
+  found: FoundApplications,
+  clusters: readonly ClusterModel[],
+): ApplicationModel[] {
+  const objectsOf = clusters.map(({ model }) => new Map(model.objects.map((one) => [subjectOf(one), one])));
+  return applications.map((application, index) => {
+    const instances = clusters.flatMap(({ model: { objects, topology } }, cluster): Instance | [] => {
+      const shared = found.found[index];
+      const members = shared?.members.flatMap((member) => {
+        const object = objectsOf[cluster]?.get(member.workload.subject);
+        const replicas = object !== undefined && isScalable(object) ? object.replicas : 1;
+        return object === undefined ? [] : { ...member, workload: { ...member.workload, object, replicas } };
+      });
+      if (shared === undefined || !members?.length) return [];
+      const resized = { ...found, found: [{ ...shared, members }] };
+      const [own] = compileApplications(resized, { objects, services: new Map() }, topology, new Problems());
+      if (own === undefined) return [];
+      // An instance without pods is meant to be scaled to its full size.
+      const { quorum, shards } = hasPods({ ...own, cluster }) ? own : application;
+      return {
+        cluster,
+        members: own.members,
+        operators: own.operators.filter((one) => objectsOf[cluster]?.has(one)),
+        ...(quorum !== undefined && { quorum }),
+        ...(shards && { shards }),
+        ...(own.firstPrimary !== undefined && { firstPrimary: own.firstPrimary }),
+      };
+    });
+    return instances.length === 0 ? application : { ...application, instances };
+  });
+}
+
+export function withAcrossClusters(
+  application: ApplicationModel,
+  { data = [], network }: ScenarioSpec,
+  context: DataContext,
+): ApplicationModel {
+  const { topology, problems } = context;
+  const { instances = [], serves, isCache, shards, services, recovery = {} } = application;
+  const index = data.findIndex(({ of }) => of !== "etcd" && ownerOf(of, [application]));
+  const { acrossClusters: input, copies } = data[index] ?? {};
+  const at =
+    index < 0
+      ? placeBelow(context.place, "data")
+      : placeBelow(context.place, "data", index, "acrossClusters");
+  const [name, names] = [qualifiedName(application.name), clusterNames(topology)];
+  if (input !== undefined && instances.length === 1) {
+    const message = `this has no effect, because only cluster ${names[instances[0]?.cluster ?? 0]} has ${name}`;
+    addProblem(at, [], { message, severity: "warning" }, problems);
+  }
+  if (instances.length < 2 || copies !== undefined) return application;
+  const mode = input === undefined && (isCache || shards) ? "independent" : (input?.mode ?? "async");
+  checkMode(mode, application, at, problems);
+  const reportsData = application.reportsData || (serves !== "quorum" && !isCache);
+  if (mode === "independent") {
+    const text = `each cluster has its own ${name}, and none has the data of another (data[].acrossClusters)`;
+    if (input === undefined) (isCache ? addAssumption : addKeyAssumption)(at, [], text, problems);
+    return { ...application, reportsData };
+  }
+  const primary = primaryOf(input?.primary, instances, names, at, problems);
+  const lagUs = input?.lag === undefined ? application.replication.lagUs : durationUs(input.lag);
+  if (input === undefined) {
+    const text = `${name} accepts writes only in cluster ${names[primary.cluster]}; the others follow asynchronously until a runbook promotes one (data[].acrossClusters)`;
+    addKeyAssumption(at, [], text, problems);
+  }
+  if (serves === "quorum")
+    addKeyAssumption(
+      at,
+      [],
+      `${name} has no leader, so what its standby cluster lacks is not measured`,
+      problems,
+    );
+  else if (mode === "async" && input?.lag === undefined)
+    addAssumption(
+      at,
+      [],
+      `a standby cluster is ${formatDuration(lagUs)} behind ${name} (acrossClusters.lag)`,
+      problems,
+    );
+  if (application.recovery === undefined) noteMissingVolume(application, at, context);
+  const global = network?.globalServices?.map(serviceNameOf) ?? [];
+  const movesClients = services.some(
+    (one) => one.needs !== "running" && global.includes(`${one.namespace}/${one.name}`),
+  );
+  const { firstPrimary: _, ...shared } = application;
+  return {
+    ...shared,
+    reportsData,
+    recovery,
+    ...(primary.firstPrimary !== undefined && { firstPrimary: primary.firstPrimary }),
+    acrossClusters: {
+      primary: primary.cluster,
+      mode,
+      lagUs,
+      ...(input?.promoteAfter !== undefined &&
+        mode !== "none" && {
+          promoteAfterUs: durationUs(input.promoteAfter),
+          ...(movesClients && { movesClients }),
+        }),
+    },
+  };
+}
+
+function checkMode(
+  mode: NonNullable<DataInput["acrossClusters"]>["mode"],
+  { shards, serves, isAsyncOnly }: ApplicationModel,
+  at: Place,
+  problems: Problems,
+): void {
+  const refuse = (message: string): void => addProblem(at, ["mode"], { message, value: mode }, problems);
+  if (shards !== undefined && mode !== "independent")
+    refuse("expected independent, because nothing promotes the shards of Redis Cluster in another cluster");
+  else if (mode === "sync" && (serves === "quorum" || isAsyncOnly))
+    refuse("expected another mode, because this application cannot wait for a standby cluster");
+}
+
+function primaryOf(
+  value: string | undefined,
+  instances: readonly Instance[],
+  names: readonly string[],
+  at: Place,
+  problems: Problems,
+): Instance {
+  const candidates = instances.some(hasPods) ? instances.filter(hasPods) : instances;
+  const known = candidates.map(({ cluster }) => names[cluster] ?? "");
+  if (value !== undefined && !known.includes(value))
+    addUnknown(
+      at,
+      ["primary"],
+      { what: "a cluster that has pods of the application", value, known },
+      problems,
+    );
+  return present(candidates[known.indexOf(value ?? "")] ?? candidates[0], "the application has an instance");
+}

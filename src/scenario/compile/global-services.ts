@@ -1,0 +1,47 @@
+/** Compiles `network.globalServices`, and checks that each cluster has what its pods call. */
+import { qualifiedName } from "../../base/metrics/subject.js";
+import type { CallModel } from "../../cluster/discovery/rules/model.js";
+import type { ClusterModel } from "../../cluster/model/clusters.js";
+import type { NetworkModel } from "../../cluster/model/network.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { workloadsBehind } from "../call-graph.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { addProblem, addUnknown } from "../shape.js";
+import type { ObjectContext, ScenarioObjects } from "./objects.js";
+
+export function compileGlobalServices(
+  { network }: ScenarioSpec,
+  calls: readonly CallModel[],
+  clusters: readonly ClusterModel[],
+  loaded: ScenarioObjects,
+  { place, problems }: ObjectContext,
+): Pick<NetworkModel, "globalServices"> {
+  const known = loaded.objects.flatMap(({ kind, metadata }) =>
+    kind === "Service" ? `${metadata.namespace}/${metadata.name}` : [],
+  );
+  const globalServices = network?.globalServices?.map((value, index) => {
+    const unknown = { what: "a Service in the manifests", value, known };
+    if (loaded.complete && !known.includes(serviceNameOf(value)))
+      addUnknown(place, ["network", "globalServices", index], unknown, problems);
+    return serviceNameOf(value);
+  });
+  const subjects = clusters.map(({ model }) => new Set(model.objects.map(subjectOf)));
+  for (const [index, call] of calls.entries()) {
+    const value = `${call.namespace}/${call.service}`;
+    if (globalServices?.includes(value)) continue;
+    const callees = workloadsBehind(call, loaded);
+    const hasCallee = (own: ReadonlySet<string>): boolean =>
+      own.has(`service/${value}`) && (callees.length === 0 || callees.some((one) => own.has(one)));
+    const lacking = subjects.flatMap((own, nth) =>
+      own.has(call.from) && !hasCallee(own) ? (clusters[nth]?.name ?? []) : [],
+    );
+    if (lacking.length === 0) continue;
+    const message = `the calls of ${qualifiedName(call.from)} fail in cluster ${lacking.join(" and ")}, where this Service does not run; list it in network.globalServices to reach it in another cluster`;
+    addProblem(place, ["workload", "calls", index, "to"], { message, value, severity: "warning" }, problems);
+  }
+  return globalServices === undefined ? {} : { globalServices };
+}
+
+export function serviceNameOf(reference: string): string {
+  return reference.includes("/") ? reference : `default/${reference}`;
+}

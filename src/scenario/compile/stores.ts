@@ -1,0 +1,97 @@
+/** Finds the data that a second cluster does not have, although it runs the same workloads. */
+import { qualifiedName } from "../../base/metrics/subject.js";
+import type { Model } from "../../cluster/model/model.js";
+import type { StandbyGap } from "../../cluster/model/network.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { dataStoreKind } from "../applications/data-stores.js";
+import { addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
+import { workloadsBehind } from "../call-graph.js";
+import { ownerOf } from "./data-steps.js";
+import type { ObjectContext } from "./objects.js";
+
+/** The failures along a cycle of calls converge, because only a fraction of the requests goes round it. */
+const TOLERANCE = 1e-12;
+
+/** Says which stores serve in every cluster only because the scenario does not describe them. */
+export function noteUndescribedStores(model: Model, { place, problems }: ObjectContext): void {
+  const { objects, clusters = [], applications = [], data = [], traffic, discovery } = model;
+  const needed = new Set(
+    [...traffic, ...(discovery?.calls ?? [])].flatMap((one) => workloadsBehind(one, model)),
+  );
+  for (const name of objects.filter(holdsData).map(subjectOf)) {
+    if (ownerOf(name, applications) !== undefined || data.some(({ of }) => of === name)) continue;
+    if (clusters.filter((one) => one.model.objects.some((object) => subjectOf(object) === name)).length < 2)
+      continue;
+    const text = `${qualifiedName(name)} serves in every cluster, although nothing replicates its data; give it a rule in spec.applications, or copies in spec.data`;
+    (needed.has(name) ? addDecidingAssumption : addKeyAssumption)(place, ["data"], text, problems);
+  }
+}
+
+/** A request succeeds in a centre of `network.standby` only if every store that it needs has a copy there. */
+export function withStandbyGaps(model: Model): Model {
+  const standbyGaps = model.network.standby?.flatMap((centre) => gapsIn(centre, model)) ?? [];
+  return standbyGaps.length === 0 ? model : { ...model, network: { ...model.network, standbyGaps } };
+}
+
+function gapsIn(centre: number, model: Model): StandbyGap[] {
+  const calls = model.discovery?.calls ?? [];
+  const gaps = new Map(
+    model.objects
+      .filter(({ kind }) => kind === "Service")
+      .map(({ metadata: { namespace, name } }) => {
+        const workloads = workloadsBehind({ namespace, service: name }, model).map((workload) => ({
+          missing: missingStore(workload, centre, model),
+          calls: calls.filter(({ from, fraction }) => from === workload && fraction > 0),
+        }));
+        return [`${namespace}/${name}`, { workloads, fraction: 0, stores: new Set<string>() }];
+      }),
+  );
+  for (let hasChanged = true; hasChanged; ) {
+    hasChanged = false;
+    for (const gap of gaps.values()) {
+      const before = { fraction: gap.fraction, count: gap.stores.size };
+      let failing = 0;
+      for (const { missing, calls: own } of gap.workloads) {
+        if (missing !== undefined) gap.stores.add(missing);
+        let succeeding = missing === undefined ? 1 : 0;
+        for (const call of own) {
+          const callee = gaps.get(`${call.namespace}/${call.service}`);
+          succeeding *= 1 - call.fraction * (callee?.fraction ?? 0);
+          for (const store of callee?.stores ?? []) gap.stores.add(store);
+        }
+        failing += 1 - succeeding;
+      }
+      gap.fraction = failing / Math.max(1, gap.workloads.length);
+      hasChanged ||= gap.fraction - before.fraction > TOLERANCE || gap.stores.size > before.count;
+    }
+  }
+  return [...gaps].flatMap(([service, { fraction, stores }]) =>
+    fraction > 0 ? { centre, service, fraction, stores: [...stores] } : [],
+  );
+}
+
+/** Returns the name of the workload's store, if it has one that is no cache and has no copy in the centre. */
+function missingStore(
+  workload: string,
+  centre: number,
+  { objects, applications = [], data = [] }: Model,
+): string | undefined {
+  const owner = ownerOf(workload, applications);
+  const item = data.find(({ of }) => of === workload || (owner !== undefined && ownerOf(of, [owner])));
+  const isStore =
+    (owner ?? item) !== undefined || objects.some((one) => subjectOf(one) === workload && holdsData(one));
+  const centres =
+    item?.source === undefined ? [] : [item.source, ...item.source.copies].map((one) => one.centre);
+  return isStore && !owner?.isCache && !item?.isCache && !centres.includes(centre)
+    ? (owner?.name ?? workload)
+    : undefined;
+}
+
+function holdsData(object: KubernetesObject): boolean {
+  if (!isScalable(object) || object.kind === "ReplicaSet") return false;
+  const { containers, volumes } = object.template.spec;
+  const hasVolume =
+    object.kind === "StatefulSet" && volumes.some((one) => one.claimName ?? one.volumeClaimTemplate);
+  return hasVolume || dataStoreKind({ containers: containers.slice(0, 1) }) === "database";
+}

@@ -1,0 +1,320 @@
+/** Applications and stores that run in several clusters. */
+import { describe, expect, it } from "vitest";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import {
+  type DataCase,
+  DB,
+  GLOBAL,
+  LINK_CUT,
+  MAIN_LOST,
+  OBJECTS,
+  outcomeOf,
+  PATRONI,
+  PLAIN,
+  RAFT,
+  specOf,
+  step,
+  TIMERS,
+} from "./data-support.js";
+import { CITY, MAIN, problemsOf, REMOTE, STANDBY, twoClusters, WEB } from "./support.js";
+
+const PROMOTE = step("promoteReplica", "dr");
+const SIZED = { size: "60MB" };
+
+function assumptionsOf(data: DataCase): string {
+  const text = JSON.stringify(twoClusters(specOf(data)));
+  const { compiled } = loadScenario("scenario.yaml", { readFile: () => text, list: () => undefined });
+  return (compiled?.assumptions ?? []).map((one) => one.text).join("\n");
+}
+
+describe("a standby cluster", () => {
+  it("serves reads, and refuses writes with a cause of its own", () => {
+    const traffic = ["web", "reads"].map((service) => ({ service, from: { far: "10/s" } }));
+    const { failing } = outcomeOf({ workload: { traffic }, horizon: "3m" });
+    expect([failing(), failing("reads")]).toEqual([[["standbyCluster", 60, null]], []]);
+  });
+
+  it.each([
+    ["Patroni", { rule: PATRONI }],
+    [
+      "an operator's database",
+      { rule: { ...TIMERS, serves: "primary", election: "operator" }, workload: PLAIN },
+    ],
+    ["a Raft group", { rule: RAFT, workload: PLAIN }],
+  ])("of %s takes over only when a runbook promotes it, and loses its lag", (_, kind) => {
+    const { failing, metric, ends } = outcomeOf({
+      ...kind,
+      failures: [MAIN_LOST],
+      runbooks: { "8m": [PROMOTE] },
+    });
+    expect(failing()).toEqual([
+      ["standbyCluster", 60, 180],
+      ["notPromoted", 180, 480],
+      ["manualFailover", 480, 485],
+    ]);
+    expect([ends, metric("rpo"), metric("writesLost")]).toEqual([[485], 5, 500]);
+  });
+
+  it("of an application without a leader serves once it is promoted", () => {
+    const rule = { of: DB, serves: "quorum" };
+    const { failing } = outcomeOf({
+      rule,
+      workload: PLAIN,
+      failures: [MAIN_LOST],
+      runbooks: { "8m": [PROMOTE] },
+    });
+    expect(failing()).toEqual([
+      ["standbyCluster", 60, 180],
+      ["notPromoted", 180, 480],
+    ]);
+  });
+
+  it("is promoted by promoteAfter, but not during a failover inside the primary cluster that is shorter", () => {
+    const across = { lag: "5s", promoteAfter: "30s" };
+    const lost = outcomeOf({ across, failures: [MAIN_LOST] });
+    expect([lost.failing().at(-1), lost.periods("intervention")]).toEqual([["failover", 180, 215], []]);
+    const crash = { kind: "crash", scope: { containersOf: DB }, cluster: "main", at: "3m", for: "10s" };
+    expect(
+      outcomeOf({ across: { promoteAfter: "2m" }, failures: [crash] })
+        .failing()
+        .at(-1),
+    ).toEqual(["standbyCluster", expect.any(Number), null]);
+  });
+
+  it("has a quorum of its own size, and needs its own API to be promoted", () => {
+    const clusters = [MAIN, { ...STANDBY, replicas: { [DB]: 1 } }];
+    const small = { clusters, failures: [MAIN_LOST], runbooks: { "5m": [step("forceQuorum", "dr")] } };
+    expect(
+      outcomeOf({ ...small, rule: RAFT, workload: PLAIN })
+        .failing()
+        .at(-1),
+    ).toEqual(["manualFailover", 300, 305]);
+    const failures = [MAIN_LOST, { kind: "crash", scope: { controlPlane: "dr" }, at: "3m" }];
+    expect(outcomeOf({ failures, runbooks: { "5m": [PROMOTE] } }).ends).toEqual(["noApiAccess"]);
+  });
+
+  it.each([
+    ["a rule", {}],
+    ["a rule for a Raft group", { rule: RAFT, workload: PLAIN }],
+  ])("that is scaled up from 0 under %s copies the store over the link once, and has nothing before that", (_, kind) => {
+    const small = { ...kind, clusters: [MAIN, { ...STANDBY, replicas: { [DB]: 0 } }], data: SIZED };
+    const runbooks = { "2m": [{ scaleUp: "dr" }, step("rebuildReplica", "dr"), step("switchover", "dr")] };
+    const { periods, failing, metric } = outcomeOf({ ...small, runbooks });
+    const [[from = 0, until = 0] = []] = periods("catchingUp").slice(-1);
+    expect(Number(until) - Number(periods("catchingUp")[0]?.[0] ?? from)).toBeCloseTo(60, -0.5);
+    expect([failing().at(-1)?.[0], metric("rpo")]).toEqual(["manualFailover", 0]);
+    const late = outcomeOf({
+      ...small,
+      failures: [MAIN_LOST],
+      runbooks: { "4m": [{ scaleUp: "dr" }, PROMOTE] },
+    });
+    expect([late.ends.at(-1), late.failing().at(-1)?.[0]]).toEqual(["noReplica", "standbyEmpty"]);
+  });
+});
+
+describe("a former primary cluster", () => {
+  const failures = [{ ...MAIN_LOST, for: "4m" }];
+
+  it.each([
+    ["Patroni", {}],
+    ["a Raft group", { rule: RAFT, workload: PLAIN }],
+  ])("of %s has a primary again when its power returns, unless it was fenced", (_, kind) => {
+    const [[from, until] = []] = outcomeOf({ ...kind, failures, runbooks: { "4m": [PROMOTE] } }).periods(
+      "twoWriters",
+    );
+    expect([Number(from) > 420, until]).toEqual([true, null]);
+    const fenced = outcomeOf({ ...kind, failures, runbooks: { "4m": [step("fence", "main"), PROMOTE] } });
+    expect([fenced.periods("twoWriters"), fenced.metric("writesStranded")]).toEqual([[], 0]);
+  });
+
+  it("strands writes until it is rebuilt, and can then take over again without a loss", () => {
+    const back = [step("rebuildReplica", "main"), step("switchover", "main")];
+    const { periods, ends, metric } = outcomeOf({
+      data: SIZED,
+      failures: [{ ...LINK_CUT, for: "2m" }],
+      runbooks: { "4m": [PROMOTE], "6m": back },
+    });
+    // The copy takes 60 s, and the switchover 5 s for the lag and 5 s for the promotion.
+    expect([periods("twoWriters"), ends]).toEqual([[[240, 360]], [245, 420, 430]]);
+    // The standby lacks its lag and the 60 s since the cut.
+    expect([metric("writesStranded"), metric("writesLost")]).toEqual([12_000, 12_000 + 6500]);
+  });
+});
+
+describe("the modes of acrossClusters", () => {
+  it("sync loses nothing, costs a round trip, and leaves the old cluster unable to write", () => {
+    const { metric } = outcomeOf({
+      across: { mode: "sync" },
+      failures: [LINK_CUT],
+      runbooks: { "4m": [PROMOTE] },
+    });
+    expect(
+      ["rpo", "writesStranded", "writesStopped", "writeLatency"].map((one) => Math.round(metric(one))),
+    ).toEqual([0, 0, 65, 20]);
+  });
+
+  it.each([
+    ["fenced", step("fence", "dr")],
+    ["relaxed", { relaxReplication: { of: DB } }],
+  ])("sync stops writes over a cut link until the standby is %s", (_, remedy) => {
+    const { metric } = outcomeOf({
+      across: { mode: "sync" },
+      failures: [LINK_CUT],
+      runbooks: { "5m": [remedy] },
+    });
+    expect(metric("writesStopped")).toBeCloseTo(120, 0);
+  });
+
+  it("none serves nothing until a restore, which loses the writes since the backup", () => {
+    const traffic = ["web", "reads"].map((service) => ({ service, from: { far: "10/s" } }));
+    const { failing, ends, metric } = outcomeOf({
+      across: { mode: "none" },
+      data: { backup: { every: "1m", in: "far", restore: "2m" } },
+      workload: { traffic },
+      failures: [MAIN_LOST],
+      runbooks: { "4m": [PROMOTE], "6m": [step("restoreData", "dr")] },
+    });
+    expect([ends, metric("rpo")]).toEqual([["noReplica", 485], 60]);
+    expect(failing()).toEqual([
+      ["notRestored", 60, 180],
+      ["notRestored", 180, 480],
+      ["manualFailover", 480, 485],
+    ]);
+    expect(failing("reads").slice(0, 2)).toEqual(failing().slice(0, 2));
+  });
+
+  it("independent keeps serving, and reports that the lost cluster's data has no copy", () => {
+    const { failing, run } = outcomeOf({ across: { mode: "independent" }, failures: [MAIN_LOST] });
+    const lost = run.conditions?.filter(({ condition }) => condition === "dataLost");
+    expect([failing(), lost]).toMatchObject([[], [{ cause: "noCopy", cluster: "main" }]]);
+    expect(run.metrics.filter(({ metric }) => metric === "rpo")).toMatchObject([{ of: DB, censored: true }]);
+  });
+
+  it("states the default, which for a cache is independent", () => {
+    expect(assumptionsOf({ across: null })).toContain("db accepts writes only in cluster main");
+    expect(assumptionsOf({ across: null, data: { cache: true } })).toContain(
+      "each cluster has its own default/db",
+    );
+    expect(assumptionsOf({})).not.toContain("accepts writes only");
+  });
+
+  it("reports what cannot work, and what has no effect", () => {
+    const problems = (data: DataCase) => problemsOf(specOf(data)).problems.join("\n");
+    expect(problems({ across: { primary: "mian" } })).toMatch(
+      /acrossClusters.primary: .*a cluster that has pods/,
+    );
+    expect(problems({ across: { mode: "independent", promoteAfter: "1m" } })).toMatch(
+      /promoteAfter: .*no effect/,
+    );
+    expect(problems({ data: { of: WEB } })).toMatch(
+      /acrossClusters: expected this only for a workload with a serving rule/,
+    );
+    expect(problems({ clusters: undefined })).toMatch(/acrossClusters: .*without several `clusters`/);
+    expect(problems({ network: { globalServices: ["bd"] } })).toMatch(/globalServices\[0\]: .*a Service/);
+  });
+});
+
+describe("a global Service", () => {
+  const onlyInMain = [MAIN, { ...STANDBY, workload: { objects: OBJECTS.slice(0, 2) } }];
+  const single = { clusters: onlyInMain, across: null };
+
+  it.each([
+    ["a label", {}],
+    [
+      "clients that ask the application",
+      { rule: { ...TIMERS, serves: "primary", election: "lease" }, workload: PLAIN },
+    ],
+    ["a quorum", { rule: RAFT, workload: PLAIN }],
+  ])("with %s follows the primary to another cluster", (_, kind) => {
+    const { failing } = outcomeOf({
+      ...kind,
+      network: GLOBAL,
+      failures: [MAIN_LOST],
+      runbooks: { "5m": [PROMOTE] },
+    });
+    // A label reaches the proxies up to a second later.
+    expect(failing()).toEqual([
+      ["notPromoted", 180, 300],
+      ["manualFailover", 300, expect.toBeOneOf([305, 306])],
+    ]);
+  });
+
+  it("reaches a store that only another cluster has, while the link works", () => {
+    const { failing } = outcomeOf({ ...single, network: GLOBAL, failures: [{ ...LINK_CUT, for: "1m" }] });
+    expect(failing()).toEqual([["partition", 180, 240]]);
+  });
+
+  it("is suggested for a call that its cluster cannot answer", () => {
+    expect(problemsOf(specOf(single)).problems).toEqual([
+      expect.stringMatching(/calls\[0\].to: .*fail in cluster dr.*network.globalServices/),
+    ]);
+    expect(outcomeOf({ ...single, horizon: "2m" }).metric("availability", "service/default/web")).toBe(0);
+  });
+
+  it("takes users to another cluster only while their own has no ready pod", () => {
+    const { failing, run } = outcomeOf({
+      clusters: [MAIN, { ...STANDBY, replicas: 0 }],
+      network: { healRetransmission: false, globalServices: ["web"] },
+      workload: { calls: [] },
+      failures: [LINK_CUT],
+      runbooks: { "5m": [{ scaleUp: "dr" }] },
+    });
+    expect([failing(), run.warnings]).toEqual([
+      [
+        ["partition", 180, 302],
+        ["noReadinessProbe", 302, 304],
+      ],
+      [],
+    ]);
+  });
+});
+
+describe("a store that is no application", () => {
+  const plain = { applications: undefined, across: null, workload: PLAIN };
+
+  it("serves in a cluster that has one of its copies, and loses their lag with its own cluster", () => {
+    const copies = { from: "a", to: "far", mode: "async", lag: "2s" };
+    const { failing, metric } = outcomeOf({ ...plain, data: { copies }, failures: [MAIN_LOST] });
+    expect([failing(), metric("rpo")]).toEqual([[], 2]);
+  });
+
+  it("does not serve in a cluster that has none", () => {
+    const topology = { sites: [CITY, REMOTE] };
+    const data = { copies: { from: "a", to: "b", mode: "sync" } };
+    expect(outcomeOf({ ...plain, topology, data }).failing()).toEqual([["noCopyThere", 60, null]]);
+  });
+
+  it("is named if nothing describes its data", () => {
+    const text = "db serves in every cluster, although nothing replicates its data";
+    expect(assumptionsOf({ ...plain, data: null })).toContain(text);
+    expect(assumptionsOf({})).not.toContain(text);
+  });
+});
+
+describe("a centre of network.standby", () => {
+  const standby = (data: object | undefined) =>
+    outcomeOf({
+      clusters: undefined,
+      across: null,
+      topology: { sites: [CITY, { name: "remote", centres: [{ name: "far" }] }] },
+      network: { standby: ["far"] },
+      workload: { calls: [{ from: WEB, to: "db", fraction: 0.25 }] },
+      horizon: "3m",
+      ...(data && { data }),
+    });
+
+  it("fails the requests that need a store without a copy there", () => {
+    const { metric, failing } = standby(undefined);
+    expect([metric("availability", "service/default/web"), failing()]).toEqual([
+      0.75,
+      [["noCopyThere", 60, null]],
+    ]);
+  });
+
+  it.each([
+    { copies: { from: "a", to: "far", mode: "async" } },
+    { cache: true },
+  ])("serves with %j", (data) => {
+    expect(standby(data).failing()).toEqual([]);
+  });
+});
