@@ -62,7 +62,7 @@ export interface CarriedLoad extends CapacityFit {
   /** Whether the recovery rests on too few pods, whose overload is not simulated. */
   readonly isAssumed: boolean;
   /** Set if more fits after the recovery. */
-  readonly later?: { readonly fraction: number; readonly seconds: number };
+  readonly later?: { readonly fraction: number; readonly seconds: number } & Pick<CapacityFit, "clusters">;
   /** With `workload.load`: the success rate at the end of the run, if the pods were still overloaded. */
   readonly served?: number;
 }

@@ -187,7 +187,8 @@ function carriedLoadOf(
   if (fit === undefined || last === undefined) return undefined;
   const { bottleneck, withoutNodes, clusters } = fit;
   const [fraction, lastFraction] = [fittingFraction(bottleneck), fittingFraction(last.bottleneck)];
-  const grown = fits.find((one) => fittingFraction(one.bottleneck) === lastFraction) ?? last;
+  const grown =
+    fits.find((one) => one.fromUs >= fit.fromUs && fittingFraction(one.bottleneck) === lastFraction) ?? last;
   const isOverloaded = causes.some((one) => one.of === of && one.ongoing && one.effect === "overload");
   const served = series?.rows.at(-1)?.[series.columns.indexOf(`availability/${qualifiedName(of)}`)];
   return {
@@ -200,7 +201,11 @@ function carriedLoadOf(
       fraction < 1 &&
       unlimited.some((workload) => bottleneck?.workloads.includes(workload)),
     ...(lastFraction > fraction && {
-      later: { fraction: lastFraction, seconds: (grown.fromUs - atUs) / SECOND },
+      later: {
+        fraction: lastFraction,
+        seconds: (grown.fromUs - atUs) / SECOND,
+        ...(last.clusters && { clusters: last.clusters }),
+      },
     }),
     ...(isOverloaded && served !== undefined && { served }),
   };

@@ -54,13 +54,13 @@ export function aftermathSentences(outcome: FailureOutcome, failures: readonly F
 export function capacitySentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
   const { carriedLoad } = outcome;
   if (carriedLoad === undefined) return [];
-  const { bottleneck, withoutNodes, later, served, clusters } = carriedLoad;
+  const { bottleneck, withoutNodes, later, served } = carriedLoad;
   return [
     bottleneck !== null &&
       outcome !== leastCarried(failures) &&
       `${capitalised(fitText(carriedLoad, "the remaining nodes"))}.`,
     later !== undefined &&
-      `After ${secondsText(later.seconds)}, the nodes${inClustersText(clusters)} can hold ${fractionText(later.fraction)} of the load.`,
+      `After ${secondsText(later.seconds)}, the nodes${inClustersText(later.clusters)} can hold ${fractionText(later.fraction)} of the load.`,
     served !== undefined && `At the end, the overloaded pods served ${percentText(served)} of the requests.`,
     withoutNodes.length > 0 &&
       `${listText(withoutNodes.map(nameText), 2)} can run on none of the remaining nodes.`,

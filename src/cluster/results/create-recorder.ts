@@ -1,7 +1,10 @@
 /** Builds the recorder of a run and connects it to the component that simulates user requests. */
+
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { HorizontalController } from "../autoscaling/horizontal.js";
 import type { ClusterCore } from "../core.js";
 import type { Load } from "../load/load.js";
+import type { Model } from "../model/model.js";
 import { AutoscalerNotes } from "../requests/autoscaler-notes.js";
 import type { Traffic } from "../traffic/traffic.js";
 import { ClusterRecorder } from "./recorder.js";
@@ -23,10 +26,27 @@ export function createRecorder(
   });
   const notes = horizontal && new AutoscalerNotes(horizontal, now);
   const users = new SuccessRates(store, requests, (untilUs) => source.finishCounting(untilUs), notes);
-  const recorder = new ClusterRecorder(model, store, now, users, requests.losses, keepEvents);
+  const recorder = new ClusterRecorder(model, store, now, users, requests.losses, keepEvents, (cluster) =>
+    fractionOf(model, traffic, cluster),
+  );
+  if (model.clusters !== undefined) traffic.onPathsChanged(() => recorder.usersMoved());
   recorder.recordInitialState();
   source.onSuccessRate((service, _, successRate, cause, via) =>
     recorder.successRate(service, successRate, cause, via),
   );
   return recorder;
+}
+
+/** Returns the fraction of all users' requests that enter the cluster now. */
+function fractionOf({ topology }: Model, traffic: Traffic, cluster: number): number {
+  let [own, total] = [0, 0];
+  for (const service of traffic.services) {
+    traffic.ratesOf(service).forEach((rate, home) => {
+      if (rate === 0) return;
+      total += rate;
+      for (const { centre, fraction } of traffic.entriesOf(home, service))
+        if (clusterOfCentre(topology, centre) === cluster) own += rate * fraction;
+    });
+  }
+  return total === 0 ? 1 : own / total;
 }

@@ -89,6 +89,7 @@ export class ClusterRecorder implements Observer {
     users: SuccessRates,
     losses: Losses,
     keepEvents: boolean,
+    fractionOf: (cluster: number) => number = () => 1,
   ) {
     this.#model = model;
     this.#store = store;
@@ -99,8 +100,12 @@ export class ClusterRecorder implements Observer {
     this.#usage = new Usage(model, this.#users.services);
     this.#recovery = new RecoveryTracker(model, store, this.#users.workloads);
     this.#causes = new RecoveryCauses(store);
-    this.#capacities = new RemainingCapacities(model, store, this.#users.workloads, (node) =>
-      this.#recovery.isDown(node),
+    this.#capacities = new RemainingCapacities(
+      model,
+      store,
+      this.#users.workloads,
+      (node) => this.#recovery.isDown(node),
+      fractionOf,
     );
     this.#conditions = new Conditions(model, store, this.#recovery);
     this.#losses = losses;
@@ -464,6 +469,11 @@ export class ClusterRecorder implements Observer {
     if (description === "") return;
     this.#log.entryPoint(name, description, now);
     this.#playback?.note("entryPoint", name, description);
+  }
+
+  /** Only a set is told when the entries of its users may have changed. */
+  usersMoved(): void {
+    this.#capacities.usersMoved(this.#now());
   }
 
   route(link: string, via: string | undefined): void {

@@ -6,16 +6,11 @@
  * members of a replicated application, whose lost members were copies and need no place to carry the load. A pod with a
  * lower priority than all that serve requests can be preempted, and counts for nothing.
  *
- * Pods cannot move between clusters. A cluster that keeps some nodes must hold its own pods. The load of a lost cluster
- * goes to the others that have the workload, where their replicas limit it as well as their nodes.
+ * With several clusters, cluster-load.ts decides which of them must hold which pods.
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import {
-  type Bottleneck,
-  fittingFraction,
-  type RemainingCapacity,
-} from "../../base/metrics/remaining-capacity.js";
+import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodSpec } from "../../kube/api/pods.js";
@@ -23,55 +18,51 @@ import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework
 import { clusterOfCentre } from "../../topology/topology.js";
 import { isActive } from "../controllers/pods.js";
 import { nodesOf } from "../failures/failure-targets.js";
-import { clustersOf } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
 import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { type Amounts, capacityFit, type Demand, type FreeNode } from "./capacity-fit.js";
+import { replicaBottleneck, sharesOf, type WorkloadLoad } from "./cluster-load.js";
 import { backendsInUse, withCallees } from "./dependencies.js";
-import { lostClustersOf, neededPods } from "./lost-clusters.js";
+import { lostClustersOf } from "./lost-clusters.js";
 
 interface Loss extends RemainingCapacity {
   readonly fits: RemainingCapacity["fits"][number][];
   readonly lostNodes: ReadonlySet<number>;
-  readonly demands: readonly Demand[];
+  readonly load: readonly WorkloadLoad[];
   /** The workloads that carry the load. A standby without pods has no demand. */
   readonly carriers: ReadonlySet<string>;
   readonly needed: ReadonlySet<string>;
   readonly priorityMin: number;
-  readonly takeovers: readonly Takeover[];
+  /** The clusters that lost nodes, and those of them whose load is now on the others. */
+  readonly affectedClusters: readonly number[];
+  leftClusters: readonly number[];
 }
 
-/** A workload that had pods in a lost cluster. */
-interface Takeover {
-  readonly workload: string;
-  readonly neededPods: number;
-  /** The replicas of the lost clusters, which are still part of the workload's total. */
-  readonly lostPods: number;
-}
-
-/** Pods, and the clusters whose nodes must hold them if there are several. */
-interface Share extends Pick<Demand, "clusters"> {
-  readonly pods: readonly PodRecord[];
-}
+/** Users have left a cluster that gets less than this fraction of their requests. */
+const IN_USE_FRACTION_MIN = 0.05;
 
 export class RemainingCapacities {
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #trafficWorkloads: readonly string[];
   readonly #isDown: (node: number) => boolean;
+  readonly #fractionOf: (cluster: number) => number;
   readonly #losses: Loss[] = [];
   /** The losses that are not repaired, by failure and occurrence. */
   readonly #open = new Map<string, Loss>();
   readonly #requests = new Map<PodSpec, Amounts>();
 
+  /** `fractionOf` returns the fraction of the users' requests that enter a cluster now. */
   constructor(
     model: Model,
     store: ClusterStore,
     trafficWorkloads: readonly string[],
     isDown: (node: number) => boolean,
+    fractionOf: (cluster: number) => number,
   ) {
+    this.#fractionOf = fractionOf;
     this.#model = model;
     this.#store = store;
     this.#trafficWorkloads = trafficWorkloads;
@@ -103,69 +94,50 @@ export class RemainingCapacities {
     const carriers = new Set(
       [...new Set(affected)].flatMap((name) => [name, ...peersOf(name).map(({ workload }) => workload)]),
     );
-    const lostClusters = lostClustersOf(this.#model, (node) => lostNodes.has(node) || this.#isDown(node));
-    const carried = [...groupedBy(replicas, ({ workload }) => workload)].filter(([name]) =>
-      carriers.has(name),
-    );
-    const takeovers = carried.flatMap(([workload, own]) => {
-      const lostPods = own.filter(({ cluster = -1 }) => lostClusters.includes(cluster)).length;
-      return lostPods === 0 ? [] : { workload, lostPods, neededPods: neededPods(this.#model, workload, own) };
-    });
-    const demands = carried.flatMap(([workload, own]) => {
-      const peers = peersOf(workload);
-      const takeover = takeovers.find((one) => one.workload === workload);
-      const shares =
-        takeover === undefined
-          ? this.#sharesOf(own, lostNodes)
-          : [
-              {
-                pods: own.slice(0, takeover.neededPods),
-                clusters: this.#clustersWith([{ workload }, ...peers], lostClusters),
-              },
-            ];
-      return shares.flatMap(({ pods, ...where }) =>
-        Array.from(
-          groupedBy(pods, ({ template }) => template.spec),
-          ([spec, alike]) => ({
-            workload,
-            spec,
-            peers: peers.map(({ template }) => template.spec),
-            ...where,
-            requests: this.#totalOf(alike),
-          }),
-        ),
-      );
-    });
-    if (demands.length === 0) return;
+    const carried = [...groupedBy(replicas, ({ workload }) => workload)]
+      .filter(([workload]) => carriers.has(workload))
+      .map(([workload, pods]) => ({ workload, pods, peers: peersOf(workload) }));
+    if (carried.length === 0) return;
     const unlimited = [...needed].filter((workload) => load?.costs.has(workload) !== true);
-    const loss = {
+    const affectedClusters = topology.nodes.flatMap(({ id, centre }) =>
+      lostNodes.has(id) || this.#isDown(id) ? clusterOfCentre(topology, centre) : [],
+    );
+    const loss: Loss = {
       atUs: now,
       fits: [],
       unlimited,
       lostNodes,
-      demands,
+      load: carried,
       carriers,
       needed,
       priorityMin,
-      takeovers: takeovers.filter(({ workload }) => peersOf(workload).length === 0),
+      affectedClusters: [...new Set(affectedClusters)],
+      leftClusters: [],
     };
+    loss.leftClusters = this.#leftClusters(loss);
     this.#losses.push(loss);
     this.#open.set(`${failure}/${occurrence}`, loss);
     this.#measure(loss, now);
   }
 
-  /** Divides the pods by cluster, and leaves out the clusters that lost none of them. */
-  #sharesOf(pods: readonly PodRecord[], lostNodes: ReadonlySet<number>): Share[] {
-    if (this.#model.clusters === undefined) return [{ pods }];
-    return [...groupedBy(pods, ({ cluster = 0 }) => cluster)]
-      .filter(([, own]) => own.some(({ node }) => lostNodes.has(node) || this.#isDown(node)))
-      .map(([cluster, own]) => ({ pods: own, clusters: [cluster] }));
+  /** Health checks can move the users away from a cluster that has lost only some of its nodes, and back to it. */
+  usersMoved(now: Micros): void {
+    for (const loss of this.#open.values()) {
+      const left = this.#leftClusters(loss);
+      if (left.join() === loss.leftClusters.join()) continue;
+      loss.leftClusters = left;
+      this.#measure(loss, now);
+    }
   }
 
-  #clustersWith(workloads: readonly { readonly workload: string }[], lost: readonly number[]): number[] {
-    return clustersOf(this.#model).flatMap(({ sizes }, cluster) =>
-      !lost.includes(cluster) && workloads.some(({ workload }) => sizes?.has(workload)) ? cluster : [],
+  #leftClusters({ lostNodes, affectedClusters }: Loss): number[] {
+    const { clusters } = this.#model;
+    if (clusters === undefined) return [];
+    const lost = lostClustersOf(this.#model, (node) => lostNodes.has(node) || this.#isDown(node));
+    const left = affectedClusters.filter(
+      (one) => lost.includes(one) || this.#fractionOf(one) < IN_USE_FRACTION_MIN,
     );
+    return left.length < clusters.length ? left : lost;
   }
 
   end(failure: number, occurrence: number): void {
@@ -175,8 +147,8 @@ export class RemainingCapacities {
   /** A workload that is scaled to zero leaves its capacity to the others, and one that takes over can be scaled up. */
   workloadChanged(name: string, now: Micros): void {
     if (this.#open.size === 0) return;
-    const takesOver = [...this.#open.values()].some(({ takeovers }) =>
-      takeovers.some(({ workload }) => workload === name),
+    const takesOver = [...this.#open.values()].some(
+      ({ leftClusters, carriers }) => leftClusters.length > 0 && carriers.has(name),
     );
     if (takesOver || this.#stoppedWorkloads().includes(name)) this.mayHaveGrown(now);
   }
@@ -195,7 +167,21 @@ export class RemainingCapacities {
 
   #measure(loss: Loss, now: Micros): void {
     const stopped = new Set(this.#stoppedWorkloads().filter((workload) => !loss.needed.has(workload)));
-    const demands = loss.demands.filter(({ workload }) => !stopped.has(workload));
+    const load = loss.load.filter(({ workload }) => !stopped.has(workload));
+    const demands = load.flatMap((one) =>
+      sharesOf(this.#model, one, loss).flatMap(({ pods, ...where }) =>
+        Array.from(
+          groupedBy(pods, ({ template }) => template.spec),
+          ([spec, alike]): Demand => ({
+            workload: one.workload,
+            spec,
+            peers: one.peers.map(({ template }) => template.spec),
+            ...where,
+            requests: this.#totalOf(alike),
+          }),
+        ),
+      ),
+    );
     const ignored = new Set([...stopped, ...loss.carriers]);
     const nodes = this.#model.topology.nodes.flatMap(
       ({ id, name, centre, labels, allocatable }): FreeNode[] => {
@@ -215,9 +201,8 @@ export class RemainingCapacities {
       },
     );
     const { bottleneck, withoutNodes } = capacityFit(demands, nodes);
-    const replicas = this.#replicaBottleneck(
-      loss.takeovers.filter(({ workload }) => !stopped.has(workload) && !withoutNodes.includes(workload)),
-    );
+    const placeable = load.filter(({ workload }) => !withoutNodes.includes(workload));
+    const replicas = replicaBottleneck(this.#model, this.#store, placeable, loss.leftClusters);
     const clusters = this.#model.clusters?.flatMap(({ name }, index) =>
       demands.some((one) => one.clusters?.includes(index)) ? name : [],
     );
@@ -229,21 +214,6 @@ export class RemainingCapacities {
     };
     const last = loss.fits.at(-1);
     if (JSON.stringify({ ...last, fromUs: now }) !== JSON.stringify(fit)) loss.fits.push(fit);
-  }
-
-  /** Compares the pods that the load needs with the replicas of the remaining clusters, for the workloads with too few. */
-  #replicaBottleneck(takeovers: readonly Takeover[]): Bottleneck | null {
-    const replicas = new Map(scalableWorkloads(this.#store).map((one) => [one.workload, one.replicas]));
-    const short = takeovers
-      .map((one) => ({ ...one, kept: Math.max(0, (replicas.get(one.workload) ?? 0) - one.lostPods) }))
-      .filter(({ kept, neededPods }) => kept < neededPods);
-    if (short.length === 0) return null;
-    return {
-      resource: "pods",
-      requested: short.reduce((sum, { neededPods }) => sum + neededPods, 0),
-      available: short.reduce((sum, { kept }) => sum + kept, 0),
-      workloads: short.map(({ workload }) => workload),
-    };
   }
 
   /** Returns a lookup of the other workloads behind a workload's Services, apart from the `members` of applications. */

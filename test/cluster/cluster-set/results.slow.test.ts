@@ -124,6 +124,15 @@ describe("the loss of a part of a cluster", () => {
     expect(loss?.fits).toMatchObject([{ bottleneck: { requested: 4, available: 8 }, clusters: ["main"] }]);
   });
 
+  it("puts the load on the standby once the users have moved there", () => {
+    const actors = [{ name: "move", at: "4m", do: [{ shiftTrafficFrom: "main" }] }];
+    const [loss] = runOf({ ...WARM, failures, actors }).facts?.remainingCapacity ?? [];
+    expect(loss?.fits).toMatchObject([
+      { clusters: ["main"] },
+      { bottleneck: { resource: "pods", available: 1 }, clusters: ["dr"] },
+    ]);
+  });
+
   it("names the cluster whose etcd has no quorum", async () => {
     const text = await output("run", write("part", { ...WARM, failures }), "--out", "part", "--details");
     expect(text).toContain("lost in main");

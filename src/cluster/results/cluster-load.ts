@@ -1,0 +1,73 @@
+/**
+ * Decides which clusters must hold the load of a workload after a failure.
+ *
+ * Pods cannot move between clusters, so a cluster that keeps its users must hold its own pods. The load of one that is
+ * lost, or that the users have left, goes to the others that have the workload. There, their replicas limit it as well
+ * as their nodes.
+ */
+import type { Bottleneck } from "../../base/metrics/remaining-capacity.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Model } from "../model/model.js";
+import { scalableWorkloads } from "../requests/workload-replicas.js";
+import type { DeploymentRecord, PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
+import { neededPods } from "./lost-clusters.js";
+
+/** The pods of a workload just before the failure, and the other workloads behind its Services. */
+export interface WorkloadLoad {
+  readonly workload: string;
+  readonly pods: readonly PodRecord[];
+  readonly peers: readonly Pick<DeploymentRecord, "workload" | "template">[];
+}
+
+/** Returns groups of pods, each with the clusters whose nodes must hold it if there are several. */
+export function sharesOf(
+  model: Model,
+  { workload, pods, peers }: WorkloadLoad,
+  {
+    affectedClusters,
+    leftClusters,
+  }: Readonly<Record<"affectedClusters" | "leftClusters", readonly number[]>>,
+): { readonly pods: readonly PodRecord[]; readonly clusters?: readonly number[] }[] {
+  if (model.clusters === undefined) return [{ pods }];
+  if (countIn(leftClusters, pods) === 0) {
+    return [...groupedBy(pods, ({ cluster = 0 }) => cluster)].flatMap(([cluster, own]) =>
+      affectedClusters.includes(cluster) ? { pods: own, clusters: [cluster] } : [],
+    );
+  }
+  const names = [workload, ...peers.map((peer) => peer.workload)];
+  const clusters = model.clusters.flatMap(({ sizes }, cluster) =>
+    !leftClusters.includes(cluster) && names.some((name) => sizes?.has(name)) ? cluster : [],
+  );
+  return [{ pods: pods.slice(0, neededPods(model, workload, pods)), clusters }];
+}
+
+/** Compares the pods that the load needs with the replicas of the remaining clusters, for the workloads with too few. */
+export function replicaBottleneck(
+  model: Model,
+  store: ClusterStore,
+  load: readonly WorkloadLoad[],
+  leftClusters: readonly number[],
+): Bottleneck | null {
+  const replicas = new Map(scalableWorkloads(store).map((one) => [one.workload, one.replicas]));
+  const short = load.flatMap(({ workload, pods, peers }) => {
+    const leftPods = countIn(leftClusters, pods);
+    // The pods of different workloads cannot be counted against each other.
+    if (leftPods === 0 || peers.length > 0) return [];
+    const needed = neededPods(model, workload, pods);
+    // The store's replicas are those of all clusters together.
+    const kept = Math.max(0, (replicas.get(workload) ?? 0) - leftPods);
+    return kept < needed ? { workload, needed, kept } : [];
+  });
+  if (short.length === 0) return null;
+  return {
+    resource: "pods",
+    requested: short.reduce((sum, { needed }) => sum + needed, 0),
+    available: short.reduce((sum, { kept }) => sum + kept, 0),
+    workloads: short.map(({ workload }) => workload),
+  };
+}
+
+function countIn(clusters: readonly number[], pods: readonly PodRecord[]): number {
+  return pods.filter(({ cluster = -1 }) => clusters.includes(cluster)).length;
+}
