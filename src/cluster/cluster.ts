@@ -144,7 +144,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
   // Recording and admission
   readonly recorder = this.provide(
     "observer",
-    createRecorder(this.core, this.traffic, this.load, this.horizontal, this.options.events === true),
+    createRecorder(this.core, this.traffic, this.load, [this.horizontal], this.options.events === true),
   );
   readonly quotas = this.add(QuotaAdmission.of(this.core));
   readonly webhooks = this.provide("webhooks", Webhooks.of(this.core, this.traffic.outcomes));

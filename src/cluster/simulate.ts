@@ -10,6 +10,7 @@ import { ClusterSet } from "./cluster-set/cluster-set.js";
 import { withEtcdWriteLatency } from "./etcd/commit-latency.js";
 import { Invariants } from "./invariants/invariants.js";
 import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
+import { TrafficInvariants } from "./invariants/traffic-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import { modelForRun, streamsForRun } from "./under-policy.js";
 
@@ -53,7 +54,11 @@ export function runModel(
 ): Simulated {
   const simulated = createRun(model, policy, replication, options, registry);
   if (options.checkInvariants === true) {
-    const invariants = clustersIn(simulated).map(invariantsOf);
+    const invariants: { check(): void }[] = clustersIn(simulated).map(invariantsOf);
+    if (simulated instanceof ClusterSet)
+      invariants.push(
+        new TrafficInvariants({ model: simulated.core.model, store: simulated.store, parts: simulated }),
+      );
     simulated.sim.observe(() => {
       for (const one of invariants) one.check();
     });

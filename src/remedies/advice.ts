@@ -5,9 +5,10 @@
 
 import type { CauseFacts } from "../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
-import type { Effect } from "../base/metrics/causes.js";
+import type { CauseRow, Effect } from "../base/metrics/causes.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
+import { MINUTE } from "../base/units/time.js";
 import { budgetText, listText, nameText, subjectText } from "../base/words.js";
 import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../kube/api/well-known.js";
 import { pendingAdvice } from "../outages/diagnosis/pending-remedies.js";
@@ -30,8 +31,20 @@ export function adviceFor(diagnosis: Explanation & Partial<Pick<Diagnosis, "caus
   const facts = own.operator ? { replicas: own.operator.replicas } : own;
   const words = { object: subjectText(object), kind: parseSubject(object).kind, detail, effect, facts };
   const root = chain.at(-1);
-  if (root !== undefined) return adviceForRoot(root, words);
-  return cause === undefined ? "" : CAUSE_REMEDIES[cause.kind](words);
+  const advice = root ? adviceForRoot(root, words) : cause ? CAUSE_REMEDIES[cause.kind](words) : "";
+  const leave = cause && root?.kind !== "usersCutOff" ? leaveCluster(cause) : "";
+  return [advice, leave].filter((text) => text !== "").join("; also, ");
+}
+
+/** A health check of the Service moves the users in about this time, so it does not help with a shorter outage. */
+const FAILOVER_US = 2 * MINUTE;
+
+function leaveCluster({ fromUs, untilUs, ongoing, facts = {} }: CauseRow): string {
+  if (!facts.worksElsewhere || (!ongoing && untilUs - fromUs < FAILOVER_US)) return "";
+  const move = "send users to a cluster that works";
+  if (facts.usersMoveBy === "shift") return `${move}, with shiftTrafficFrom in a runbook`;
+  if (facts.usersMoveBy === "ownCheck") return "";
+  return `${move}, with a DNS health check that requests their Service (check.service)`;
 }
 
 function adviceForRoot<Kind extends Root["kind"]>(
@@ -88,6 +101,12 @@ const ROOT_REMEDIES: {
         : "route around a failed link, with topology.routing"
     }${facts.canStayLocal ? `, or ${KEEP_LOCAL}` : ""}`,
   usersCutOff: moveUsers,
+  reducedCluster: ({ cluster, isPlanned }) =>
+    `${
+      isPlanned
+        ? `let the runbook reach scaleUp before users reach cluster ${cluster}`
+        : `add a runbook step that scales up cluster ${cluster} (scaleUp)`
+    }, or raise its replicas in spec.clusters`,
   needsRunbook: ({ step, isPlanned }, { object }) =>
     isPlanned
       ? `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`

@@ -11,7 +11,7 @@ import { type Micros, SECOND } from "../base/units/time.js";
 import { capitalised, listText, subjectText } from "../base/words.js";
 import { diagnose } from "../outages/diagnosis/diagnose.js";
 import { failedIn, largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
-import { chainText } from "../outages/diagnosis/root-text.js";
+import { chainText, withCluster } from "../outages/diagnosis/root-text.js";
 import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
 import { adviceFor } from "../remedies/advice.js";
 
@@ -118,6 +118,9 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     const own = ofRun.filter(({ object }) => object === main.object);
     return mainRow(own.length > 0 ? own : ofRun).detail !== main.detail;
   });
+  const otherClusters = [
+    ...new Set(rows.flatMap(({ cluster }) => (cluster === main.cluster ? [] : (cluster ?? [])))),
+  ];
   const clause = (differsBetweenRuns && kind.anywhere) || kind.sentence;
   const words = {
     object: subjectText(main.object),
@@ -130,7 +133,9 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
   const matters = share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1;
   const periods = periodsOf(worstRows);
   const others = byObject.slice(1).map((group) => subjectText(mainRow(group).object));
-  const first = [clause(words), EFFECTS[main.effect]].filter((part) => part !== "").join(", so ");
+  const first = [withCluster(clause(words), main.cluster), EFFECTS[main.effect]]
+    .filter((part) => part !== "")
+    .join(", so ");
   const notes = [main.note ?? "", reasonText(diagnosis)];
   return {
     kind: main.kind,
@@ -150,6 +155,9 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
       ...notes,
       main.via === undefined ? "" : `requests to ${subjectText(main.of)} depend on ${subjectText(main.via)}`,
       others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
+      otherClusters.length === 0
+        ? ""
+        : `it also happened in ${listText(otherClusters.map((name) => `cluster ${name}`))}`,
     ]),
     when: whenText(periods),
     setting: diagnosis.field?.setting ?? "",

@@ -43,10 +43,14 @@ export interface CauseFacts {
   /** For a partition: set if the topology has routing. */
   readonly isRouted?: true;
   /**
-   * For a partition: what could move the users to another centre. That is a DNS name that the scenario lacks, a check
+   * For a partition, and with `worksElsewhere`: what could move the users to another centre. That is a DNS name that the scenario lacks, a check
    * of a Service that its name lacks, the check that it has, or an operator's shift of the traffic.
    */
   readonly usersMoveBy?: "newName" | "newCheck" | "ownCheck" | "shift";
+  /** Set if most requests failed in this cluster while another one could have answered them. */
+  readonly worksElsewhere?: true;
+  /** Set if the object had fewer pods than its manifest, because of the `replicas` of its cluster. */
+  readonly isReduced?: true;
   /** Set if entry points move the users, and not `network.entryFailover`. */
   readonly hasEntryPoints?: true;
   /** Set if the failure took several centres of a topology that has no third site for a quorum. */

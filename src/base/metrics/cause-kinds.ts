@@ -87,7 +87,8 @@ export const CAUSE_KINDS = {
     sentence: ({ object }) => `clients kept using their open connections to vanished pods of ${object}`,
   },
   entryFailover: {
-    description: "Users entered at a centre without power, and had not been moved yet (detail: the centre).",
+    description:
+      "Users entered at a centre without power, or at one of several clusters that had no node up, and had not been moved yet (detail: the centre or cluster).",
     sentence: ({ detail }) => `users' requests entered at ${detail}, which was down`,
     anywhere: () => "users kept entering the cluster where it was down",
     setting: "network.entryFailover",

@@ -91,7 +91,13 @@ export class ClusterSet extends ClusterBase<SetStore> {
   );
   readonly recorder = this.provide(
     "observer",
-    createRecorder(this.core, this.traffic, this.load, undefined, this.options.events === true),
+    createRecorder(
+      this.core,
+      this.traffic,
+      this.load,
+      this.clusters.map(({ horizontal }) => horizontal),
+      this.options.events === true,
+    ),
   );
 
   // Failures, runbooks and data loss

@@ -115,7 +115,7 @@ export class Member {
     const all = () => present(this.#set.load, "the set has a load model");
     return {
       pods: { find: (id) => all().pods.find(this.copies.pod(id).id) },
-      requestsOf: (name) => all().requestsOf(name),
+      requestsOf: (name) => all().requestsOf(name, this.index),
       onStep: (listener) => this.#subscribe(() => all().onStep(listener)),
     };
   }

@@ -1,6 +1,7 @@
 /** Whether lookups in the cluster's DNS succeed, which depends on the CoreDNS pods and on the node-local caches. */
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import { isOnlyElsewhere } from "../model/clusters.js";
 import type { ConditionFact } from "../observer.js";
 import type { SuccessRates } from "./discovery.js";
 import { cachedFraction } from "./rules/dns-cache.js";
@@ -20,6 +21,7 @@ const STEPS = 10;
 export class ClusterDns {
   /** The id of the CoreDNS Service, or -1 if the manifests have none. */
   readonly service: number;
+  readonly #subject: string;
   readonly #core: ClusterCore;
   readonly #dns: DiscoveryModel["dns"];
   readonly #successRates: SuccessRates;
@@ -36,6 +38,7 @@ export class ClusterDns {
 
   constructor(core: ClusterCore, dns: DiscoveryModel["dns"], service: number, rates: SuccessRates) {
     this.service = service;
+    this.#subject = `service/${dns.server?.namespace}/${dns.server?.service}`;
     this.#core = core;
     this.#dns = dns;
     this.#successRates = rates;
@@ -49,7 +52,8 @@ export class ClusterDns {
 
   /** Returns the probability that a call from a pod of the workload `from` resolves a name that exists. */
   resolutionRate(from: string, centre: number): number {
-    if (this.service < 0) return 1;
+    // A cluster whose manifests leave out CoreDNS is assumed to resolve every name.
+    if (this.service < 0 || isOnlyElsewhere(this.#core.model, centre, this.#subject)) return 1;
     const { nodeLocal, cacheUs, lookups } = this.#dns;
     const sinceUs = this.#downSinceUs[centre] ?? -1;
     // NodeLocal DNSCache retries until some CoreDNS pod responds, so with it lookups fail only when no pod is
@@ -74,7 +78,8 @@ export class ClusterDns {
     if (this.service < 0) return false;
     const { sim } = this.#core;
     const successRates = this.#successRates.successRates(this.service, NODE);
-    this.#reportOutage(successRates.every((rate) => rate === 0));
+    // Each of several clusters reports its own outage.
+    if (this.#core.model.clusters === undefined) this.#reportOutage(successRates.every((rate) => rate === 0));
     if (!this.#dns.nodeLocal) return false;
     let hasChanged = false;
     for (const [centre, sinceUs] of this.#downSinceUs.entries()) {
@@ -96,9 +101,8 @@ export class ClusterDns {
   #reportOutage(isDown: boolean): void {
     if (isDown === this.#isDown) return;
     this.#isDown = isDown;
-    const { namespace, name } = this.#core.store.service(this.service);
     const fact: ConditionFact = {
-      of: `service/${namespace}/${name}`,
+      of: this.#subject,
       condition: "noNames",
       cause: null,
       amount: 1,

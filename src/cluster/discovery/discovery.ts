@@ -62,6 +62,8 @@ export interface StartedPods {
 export class Discovery {
   readonly #core: ClusterCore;
   readonly #model: DiscoveryModel;
+  /** By cluster, because each enforces its own NetworkPolicies. */
+  readonly #denied: readonly DiscoveryModel["denied"][];
   readonly #successRates: SuccessRates;
   readonly #started: StartedPods;
   readonly #dependencies = new Map<string, Dependencies>();
@@ -93,6 +95,7 @@ export class Discovery {
   constructor(core: ClusterCore, model: DiscoveryModel, started: StartedPods, rates: SuccessRates) {
     this.#core = core;
     this.#model = model;
+    this.#denied = core.model.clusters?.map((one) => one.model.discovery?.denied ?? []) ?? [model.denied];
     this.#started = started;
     this.#successRates = rates;
     const { server } = model.dns;
@@ -124,7 +127,7 @@ export class Discovery {
     for (const times of [this.#createdUs, this.#resolvableUs]) {
       for (const [service, atUs] of times) sim.schedule(atUs, sim.kinds["service-created"], service);
     }
-    const moments = new Set(this.#model.denied.flatMap(({ fromUs, untilUs }) => [fromUs, untilUs]));
+    const moments = new Set(this.#denied.flat().flatMap(({ fromUs, untilUs }) => [fromUs, untilUs]));
     for (const atUs of moments) {
       if (atUs > 0 && Number.isFinite(atUs)) sim.schedule(atUs, sim.kinds["service-created"], ALL);
     }
@@ -184,12 +187,12 @@ export class Discovery {
   }
 
   /**
-   * Whether NetworkPolicies currently block traffic from one workload to another. `from` is "" for external
+   * Whether NetworkPolicies currently block traffic from a workload to a pod. `from` is "" for external
    * users.
    */
-  denies(from: string, to: string): boolean {
+  denies(from: string, { workload: to, cluster = 0 }: PodRecord): boolean {
     const { now } = this.#core.sim;
-    return this.#model.denied.some(
+    return (this.#denied[cluster] ?? []).some(
       (flow) => flow.from === from && flow.to === to && flow.fromUs <= now && now < flow.untilUs,
     );
   }

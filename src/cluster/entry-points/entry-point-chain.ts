@@ -33,7 +33,11 @@ import { ServicePaths } from "./service-paths.js";
 import { VrrpEntryPoint } from "./vrrp-entry-point.js";
 
 /** A fraction of the users' requests that fails before it enters the cluster, and where it fails. */
-export type EntryLoss = { readonly fraction: number } & (
+export type EntryLoss = {
+  readonly fraction: number;
+  /** Set if it fails at an entry point of one cluster: a centre of that cluster. */
+  readonly inClusterOf?: number;
+} & (
   | { readonly kind: "centre"; readonly centre: number }
   | { readonly kind: "ingress"; readonly service: number; readonly centre: number }
   | { readonly kind: "down" | "capacity"; readonly name: string }
@@ -232,10 +236,13 @@ export class EntryPointChain {
       service: target,
       isIngress: target !== service,
     } as const;
-    return [
+    const here: EntryLoss[] = [
       ...(failed > 1e-12 ? own() : []),
       ...untargeted.map((one) => ({ ...noTarget, ...one, fraction: fraction * one.fraction })),
       { kind: "capacity" as const, name, fraction: fraction * sent * (1 - withinCapacity) },
+    ];
+    return [
+      ...(instance.cluster ? here.map((loss) => ({ ...loss, inClusterOf: centre })) : here),
       ...forwarded.flatMap((next) =>
         this.#losses(position + 1, next.centre, service, fraction * next.fraction * withinCapacity),
       ),

@@ -8,8 +8,13 @@ const TOLERANCE = 1e-9;
 /** The relative rounding error that is tolerated in request counts. */
 const COUNT_TOLERANCE = 1e-6;
 
+/** One cluster, or the set of several. */
+type CheckedTraffic = Pick<CheckedCluster, "model" | "store"> & {
+  readonly parts?: Pick<NonNullable<CheckedCluster["parts"]>, "network" | "kubelets" | "traffic">;
+};
+
 export class TrafficInvariants {
-  readonly #cluster: CheckedCluster;
+  readonly #cluster: CheckedTraffic;
   /**
    * For each Service, a pod that was serving at the last check. It is tried first, which usually avoids
    * scanning all pods.
@@ -18,7 +23,7 @@ export class TrafficInvariants {
   /** A force-deleted pod is gone from the store, but it serves until its kubelet learns of the deletion. */
   readonly #listening = new Set<PodRecord>();
 
-  constructor(cluster: CheckedCluster) {
+  constructor(cluster: CheckedTraffic) {
     this.#cluster = cluster;
     cluster.parts?.kubelets.onServing((pod, serving) => {
       if (serving) this.#listening.add(pod);

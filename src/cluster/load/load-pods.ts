@@ -60,6 +60,8 @@ export interface ServiceTotals {
   readonly demand: number;
   readonly capacity: number;
   readonly calls: { readonly served: number; readonly inSystem: number };
+  /** The users' requests that are in the pods. */
+  readonly usersInSystem: number;
   /** The pod with the longest queue. */
   readonly busiest: PodLoad | undefined;
 }
@@ -141,23 +143,26 @@ export class PodLoads {
     return part;
   }
 
-  totalsOf(service: number): ServiceTotals {
+  /** With `cluster`, only the pods of that one of several clusters count. */
+  totalsOf(service: number, cluster?: number): ServiceTotals {
     const seconds = (this.#model.load?.stepUs ?? SECOND) / SECOND;
     const calls = { served: 0, inSystem: 0 };
-    let [demand, capacity] = [0, 0];
+    let [demand, capacity, usersInSystem] = [0, 0, 0];
     let busiest: PodLoad | undefined;
     for (const load of this.#pods.values()) {
+      if (cluster !== undefined && load.pod.cluster !== cluster) continue;
       for (const part of load.parts) {
         if (part.service !== service) continue;
         demand += part.last.demand / seconds;
         capacity += part.last.capacityPerSecond;
         if ((load.queue?.inSystem ?? -1) > (busiest?.queue?.inSystem ?? -1)) busiest = load;
-        if (part.group !== CALLERS) continue;
-        calls.served += part.last.served / seconds;
-        calls.inSystem += part.inSystem;
+        if (part.group === CALLERS) {
+          calls.served += part.last.served / seconds;
+          calls.inSystem += part.inSystem;
+        } else usersInSystem += part.inSystem;
       }
     }
-    return { demand, capacity, calls, busiest };
+    return { demand, capacity, calls, usersInSystem, busiest };
   }
 
   /**

@@ -69,7 +69,7 @@ export class Load {
       );
       return record === undefined
         ? []
-        : [newServiceLoad(core, record.id, users, { hops, requests: routing.requests })];
+        : [newServiceLoad(core, record.id, users, { hops, requests: routing.requests, pods: this.pods })];
     });
     this.#userRequests = new UserRequests(core, routing, this.pods);
     this.#byId = new Map(this.services.map((target) => [target.service, target]));
@@ -105,18 +105,28 @@ export class Load {
 
   /**
    * Returns the requests per second that a Service answered in the last step, and those that wait for it, from users
-   * and calls together. Returns undefined if it gets neither.
+   * and calls together. Returns undefined if it gets neither. With several clusters, each sees only its own.
    */
-  requestsOf(name: string): { readonly answered: number; readonly waiting: number } | undefined {
+  requestsOf(
+    name: string,
+    cluster?: number,
+  ): { readonly answered: number; readonly waiting: number } | undefined {
     const { services } = this.#core.store;
     const id = services.find((one) => `${one.namespace}/${one.name}` === name)?.id ?? -1;
     const [users, { discovery }] = [this.#byId.get(id), this.#routing.outcomes];
     const isCalled =
       discovery?.queriedServer?.service === id || discovery?.calls.some(({ callee }) => callee === id);
     if (users === undefined && !isCalled) return undefined;
-    const { served, inSystem } = this.pods.totalsOf(id).calls;
-    const waiting = users === undefined ? 0 : waitingRequests(users);
-    return { answered: (users?.answered ?? 0) + served, waiting: waiting + inSystem };
+    const { calls, usersInSystem } = this.pods.totalsOf(id, cluster);
+    if (users === undefined) return { answered: calls.served, waiting: calls.inSystem };
+    if (cluster === undefined)
+      return { answered: users.answered + calls.served, waiting: waitingRequests(users) + calls.inSystem };
+    const beforeRetry = Math.max(0, waitingRequests(users) - this.pods.totalsOf(id).usersInSystem);
+    const arriving = beforeRetry * this.#routing.clients.fractionIn(id, cluster);
+    return {
+      answered: (users.answeredIn[cluster] ?? 0) + calls.served,
+      waiting: usersInSystem + arriving + calls.inSystem,
+    };
   }
 
   /** See {@link WholePath.attemptFailureProbability}. */
@@ -179,6 +189,10 @@ export class Load {
     const failing = wholePath?.failing ?? late;
     group.succeeded += served * (1 - failing);
     group.failed += served * failing + refused;
+    const { cluster } = load.pod;
+    if (cluster !== undefined)
+      target.answeredIn[cluster] =
+        (target.answeredIn[cluster] ?? 0) + (served * (1 - failing) * SECOND) / this.#stepUs;
     if (served * late + refused > 0)
       target.outcomes.addQueue(this.#wholePath.callees.worstQueueOf(load, served * late + refused));
     if (wholePath?.elsewhere)

@@ -3,6 +3,7 @@ import type { ClusterCore } from "../core.js";
 import type { TrafficModel } from "../model/network.js";
 import type { Requests } from "../requests/requests.js";
 import type { Hops } from "./hops.js";
+import type { PodLoads } from "./load-pods.js";
 import { Attempts } from "./rules/attempts.js";
 import type { Demand } from "./rules/demand.js";
 import { ResponseTimes } from "./rules/histogram.js";
@@ -29,6 +30,8 @@ export interface ServiceLoad {
   offered: number;
   answered: number;
   capacity: number;
+  /** With several clusters: the part of `answered` in each. */
+  readonly answeredIn: number[];
   /** The mean response time in the last step. */
   responseUs: number;
   successRate: number;
@@ -60,7 +63,7 @@ export function newServiceLoad(
   core: ClusterCore,
   service: number,
   { namespace, service: serviceName, ratePerSecond, keepAliveFraction = 0 }: TrafficModel,
-  { hops, requests }: { readonly hops: Hops; readonly requests: Requests },
+  { hops, requests, pods }: { readonly hops: Hops; readonly requests: Requests; readonly pods: PodLoads },
 ): ServiceLoad {
   const name = `${namespace}/${serviceName}`;
   const users = core.model.load?.users.get(name) ?? DEFAULT_USERS;
@@ -90,11 +93,12 @@ export function newServiceLoad(
     offered: 0,
     answered: 0,
     capacity: 0,
+    answeredIn: [],
     responseUs: 0,
     successRate: 1,
     served: 0,
     sumUs: 0,
-    outcomes: new StepOutcomes(core, requests, service),
+    outcomes: new StepOutcomes(core, requests, pods, service),
   };
 }
 

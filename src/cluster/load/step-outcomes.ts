@@ -6,6 +6,7 @@ import { type WorstQueue, whyOverloaded } from "../requests/overload-diagnosis.j
 import type { Requests } from "../requests/requests.js";
 import type { PodRecord } from "../store/records.js";
 import type { FlowSpan } from "../traffic/flows.js";
+import type { PodLoads } from "./load-pods.js";
 import type { AttemptTotals } from "./rules/attempts.js";
 
 /**
@@ -38,6 +39,7 @@ export class StepOutcomes {
   queueSuccessRate = 1;
   readonly #core: ClusterCore;
   readonly #requests: Requests;
+  readonly #pods: PodLoads;
   readonly #service: number;
   /** The integral of the request path's failure rate over this step, and its causes. */
   #pathFailedUs = 0;
@@ -56,7 +58,8 @@ export class StepOutcomes {
   #last: StepEnd | undefined;
   #isCounting = false;
 
-  constructor(core: ClusterCore, requests: Requests, service: number) {
+  constructor(core: ClusterCore, requests: Requests, pods: PodLoads, service: number) {
+    this.#pods = pods;
     this.#core = core;
     this.#requests = requests;
     this.#service = service;
@@ -169,10 +172,13 @@ export class StepOutcomes {
 
   #whyOverloaded({ offered, capacity, requests, succeeded, failed }: StepEnd, worst: WorstQueue): Blame {
     const isRetried = succeeded + failed > RETRIED_MIN_RATIO * (requests.answered + requests.failed);
+    // The spare capacity of one cluster is of no use to another.
+    const { cluster } = worst.pod;
+    const own = cluster === undefined ? undefined : this.#pods.totalsOf(this.#service, cluster);
     const overload = {
       service: this.#service,
-      offered,
-      capacity,
+      offered: own?.demand ?? offered,
+      capacity: own?.capacity ?? capacity,
       worst,
       isRetried,
       previous: this.#overload,

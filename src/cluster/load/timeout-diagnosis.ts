@@ -7,7 +7,7 @@
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
-import { Blame } from "../requests/blame.js";
+import { Blame, inCluster } from "../requests/blame.js";
 import { whyOverloaded } from "../requests/overload-diagnosis.js";
 import type { PathDiagnosis } from "../requests/path-diagnosis.js";
 import type { Requests } from "../requests/requests.js";
@@ -144,8 +144,9 @@ export class TimeoutDiagnosis {
     if (blame !== undefined) return blame;
     blame = new Blame();
     this.overloads.set(service, blame);
-    const { demand: offered, capacity, busiest } = pods.totalsOf(service);
+    const { busiest } = pods.totalsOf(service);
     if (busiest === undefined) return blame;
+    const { demand: offered, capacity } = pods.totalsOf(service, busiest.pod.cluster);
     const previous = this.#previous?.get(service);
     const overload = { service, offered, capacity, worst: callees.worstQueueOf(busiest, 0), previous };
     const via = this.#nameOf(service);
@@ -153,11 +154,17 @@ export class TimeoutDiagnosis {
     return blame;
   }
 
-  #ofLink({ isLossy }: Hop, { workload: object }: PodRecord): Cause {
+  #ofLink({ isLossy }: Hop, { workload: object, cluster = -1 }: PodRecord): Cause {
     const failure = this.#parts.requests.losses.failures.find(({ kind }) =>
       hasTrait(kind, "degradesNetwork"),
     )?.name;
-    return { kind: isLossy ? "packetLoss" : "slowNetwork", object, effect: "direct", failure };
+    const cause = {
+      kind: isLossy ? "packetLoss" : "slowNetwork",
+      object,
+      effect: "direct",
+      failure,
+    } as const;
+    return inCluster(cause, this.#parts.core.model.clusters?.[cluster]);
   }
 
   #nameOf(service: number): string {

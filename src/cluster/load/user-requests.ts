@@ -38,6 +38,7 @@ export class UserRequests {
     const demand = demandAt(target.demand, now - stepUs / 2);
     target.offered = 0;
     target.capacity = 0;
+    target.answeredIn.fill(0);
     this.#routing.flows.endSpan(target.service, now);
     for (const group of target.groups) {
       const base = group.rates.reduce((sum, rate) => sum + rate, 0);

@@ -7,7 +7,8 @@
  * clusters, one cluster after the other, and one object of each name. Its other settings are those of the first cluster.
  */
 import { present } from "../../base/assert.js";
-import { clusterNames } from "../../topology/topology.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
 import type { Model } from "./model.js";
 
 export interface ClusterModel {
@@ -34,6 +35,24 @@ export function clusterOfNode(model: Model, node: number): ClusterModel {
     clustersOf(model).findLast(({ offsets }) => offsets.node <= node),
     "a node is in a cluster",
   );
+}
+
+/** Returns undefined unless the model has several clusters. */
+export function clusterAround({ clusters, topology }: Model, centre: number): ClusterModel | undefined {
+  return clusters?.[clusterOfCentre(topology, centre)];
+}
+
+const SUBJECTS = new WeakMap<Model, ReadonlySet<string>>();
+
+/** Whether an object of the set, given as `kind/namespace/name`, is in the manifests of other clusters only. */
+export function isOnlyElsewhere(set: Model, centre: number, subject: string): boolean {
+  const has = ({ model }: ClusterModel): boolean => {
+    const subjects = SUBJECTS.get(model) ?? new Set(model.objects.map(subjectOf));
+    SUBJECTS.set(model, subjects);
+    return subjects.has(subject);
+  };
+  const own = clusterAround(set, centre);
+  return own !== undefined && !has(own) && clustersOf(set).some(has);
 }
 
 /** Returns the set's id for a location (network/rules/locations.ts) of the cluster. */

@@ -32,8 +32,11 @@ interface Note {
 export class AutoscalerNotes {
   readonly #controller: HorizontalController;
   readonly #scalings = new Map<AutoscalerState, Scaling[]>();
+  readonly #cluster: string | undefined;
 
-  constructor(controller: HorizontalController, now: () => Micros) {
+  /** `cluster` is the name of the controller's cluster, if there are several. */
+  constructor(controller: HorizontalController, now: () => Micros, cluster?: string) {
+    this.#cluster = cluster;
     this.#controller = controller;
     for (const scaled of controller.scaled) this.#scalings.set(scaled, []);
     controller.onScaling((scaled, from, to) => this.#scalings.get(scaled)?.push({ atUs: now(), from, to }));
@@ -41,7 +44,10 @@ export class AutoscalerNotes {
 
   annotate(rows: readonly CauseRow[]): CauseRow[] {
     const overloads = rows.filter(
-      (row) => row.note === undefined && (row.effect === "overload" || OVERLOADS.has(row.kind)),
+      (row) =>
+        row.cluster === this.#cluster &&
+        row.note === undefined &&
+        (row.effect === "overload" || OVERLOADS.has(row.kind)),
     );
     const notes = new Map<CauseRow, Note>();
     for (const group of groupedBy(overloads, ({ object, kind }) => `${kind}\n${object}`).values()) {

@@ -1,5 +1,6 @@
 /** Splits failed requests between their causes. */
 import type { Cause } from "../../base/metrics/causes.js";
+import type { ClusterModel } from "../model/clusters.js";
 
 interface WeightedCause {
   readonly cause: Cause;
@@ -46,6 +47,11 @@ export class Blame {
     for (const { cause } of this.#parts.values()) if (matches(cause)) return true;
     return false;
   }
+}
+
+/** Says in which of several clusters the requests fail, unless the cause knows that already. */
+export function inCluster(cause: Cause, cluster: ClusterModel | undefined): Cause {
+  return cluster === undefined || cause.cluster !== undefined ? cause : { ...cause, cluster: cluster.name };
 }
 
 /** Causes that differ only in their note and their facts count as the same. */

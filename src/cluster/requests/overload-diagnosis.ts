@@ -5,7 +5,7 @@
 import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
-import { Blame } from "./blame.js";
+import { Blame, inCluster } from "./blame.js";
 import type { Losses } from "./pod-losses.js";
 
 /** Below this utilisation, queueing is not the main reason for a timeout. */
@@ -41,7 +41,8 @@ export interface Overload {
 export function whyOverloaded(core: ClusterCore, losses: Losses, overload: Overload): Blame {
   const { offered, capacity, worst, isRetried, previous } = overload;
   const object = worst.pod.workload;
-  const demand = whyDemandIsTooHigh(core, losses, overload);
+  const cluster = core.model.clusters?.[worst.pod.cluster ?? -1];
+  const demand = inCluster(whyDemandIsTooHigh(core, losses, overload), cluster);
   if (demand.kind === "slowResponse" && previous === undefined) return Blame.of(demand);
   const missing = losses.missing(object, "overload", core.model.topology.nodes[worst.pod.node]?.centre ?? -1);
   if (missing.total === 0) {
@@ -51,7 +52,7 @@ export function whyOverloaded(core: ClusterCore, losses: Losses, overload: Overl
     if (previous === undefined || !isAftermath) return Blame.of(demand);
     if (!isRetried || worst.utilisation < 1) return previous;
     const failure = [...previous.parts.values()].find(({ cause }) => cause.failure)?.cause.failure;
-    return Blame.of({ kind: "retryStorm", object, effect: "direct", failure });
+    return Blame.of(inCluster({ kind: "retryStorm", object, effect: "direct", failure }, cluster));
   }
   const fullCapacity = capacity + missing.total * worst.capacityPerSecond;
   const demandFraction = offered > fullCapacity ? (offered - fullCapacity) / (offered - capacity) : 0;
@@ -96,12 +97,12 @@ function whyDemandIsTooHigh(
     const failure = failures.active(({ nodes }) => nodes.size > 0)?.name;
     return { kind: "hotZone", object, effect: "direct", detail: `${centre}: ${setting}`, failure };
   }
-  // A failure can keep an autoscaler from reacting, so it cannot be ruled out as the cause.
-  const mayScale = model.autoscaling?.horizontal !== undefined;
+  // A failure can keep an autoscaler from reacting, or bring the users of another cluster, so it cannot be ruled out.
+  const mayBeCause = (model.autoscaling?.horizontal ?? model.clusters) !== undefined;
   return {
     kind: "overloaded",
     object,
     effect: "direct",
-    failure: mayScale ? failures.active()?.name : undefined,
+    failure: mayBeCause ? failures.active()?.name : undefined,
   };
 }

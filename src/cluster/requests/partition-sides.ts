@@ -2,6 +2,7 @@
 import type { Partition } from "../../base/metrics/cause-facts.js";
 import { shortestRoute } from "../../topology/routing.js";
 import type { ClusterCore } from "../core.js";
+import { clusterAt } from "../network/rules/locations.js";
 
 /** `proxies` and `pods` are centres that do not reach each other. */
 export function partitionBetween(
@@ -15,11 +16,15 @@ export function partitionBetween(
     isLinkDown &&
     shortestRoute(topology, proxies, pods, ({ from, to }) => network.connected(from, to)) !== undefined;
   // The side with the control plane soon stops using the other side's pods. A managed one is in every centre.
-  const { members } = controlPlane.etcd;
-  const voters =
-    members.length > 0 ? members.map(({ centre }) => centre) : topology.centres.map(({ id }) => id);
+  const isOwn = (location: number): boolean => clusterAt(model, location) === clusterAt(model, proxies);
+  const members = controlPlane.etcd.members.map(({ centre }) => centre).filter(isOwn);
+  const voters = members.length > 0 ? members : topology.centres.map(({ id }) => id).filter(isOwn);
   const hasMajority = (centre: number): boolean =>
     2 * voters.filter((voter) => network.connected(centre, voter)).length > voters.length;
-  const cutOff = hasDetour ? "link" : hasMajority(proxies) && !hasMajority(pods) ? "pods" : "proxies";
+  const cutOff = hasDetour
+    ? "link"
+    : isOwn(pods) && hasMajority(proxies) && !hasMajority(pods)
+      ? "pods"
+      : "proxies";
   return { cutOff, centre: proxies };
 }

@@ -11,6 +11,7 @@ import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { Call } from "../discovery/discovery.js";
 import type { EntryLoss } from "../entry-points/entry-point-chain.js";
+import { clusterAround, isOnlyElsewhere } from "../model/clusters.js";
 import type { PodRecord } from "../store/records.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
 import { IN_CLUSTER } from "../traffic/in-cluster-clients.js";
@@ -23,7 +24,7 @@ import {
   internalClient,
 } from "../traffic/request-path.js";
 import { dependsOnNode, readyEndpoints, type ServiceEndpoints } from "../traffic/rules/endpoint-choice.js";
-import { Blame } from "./blame.js";
+import { Blame, inCluster } from "./blame.js";
 import { partitionBetween } from "./partition-sides.js";
 import type { Losses } from "./pod-losses.js";
 
@@ -65,9 +66,18 @@ export class PathDiagnosis {
   /** Explains the failures of the user requests that have entered the cluster at a centre. */
   ofUsers(service: number, centre: number, client = this.#outcomes.users): Blame {
     const blame = this.#ofService(service, centre, client);
-    if (blame.total > 0 || client.retryPolicy.activePods === undefined) return blame;
-    // Every pod could answer, so the proxy must have ejected them.
-    return this.#ejected(service);
+    // If every pod could answer, the proxy must have ejected them.
+    const isEjected = blame.total === 0 && client.retryPolicy.activePods !== undefined;
+    return this.#around(centre, isEjected ? this.#ejected(service) : blame);
+  }
+
+  /** Gives the causes that have no cluster yet that of the centre. */
+  #around(centre: number, blame: Blame): Blame {
+    const cluster = clusterAround(this.#core.model, centre);
+    if (cluster === undefined) return blame;
+    const located = new Blame();
+    located.addAll(blame, blame.total, (cause) => inCluster(cause, cluster));
+    return located;
   }
 
   #ejected(service: number): Blame {
@@ -84,19 +94,32 @@ export class PathDiagnosis {
         this.#losses.failures.blameFor("partitionsNetwork", "stopsNodes");
       blame.add({ kind: "deadConnection", object: pod.workload, effect: "direct", failure }, fraction);
     }
-    return blame;
+    return this.#around(centre, blame);
   }
 
   /** Explains requests that fail before they enter the cluster. */
   ofEntry(loss: EntryLoss, canFailOver = true): Blame {
+    const blame = this.#whyNoEntry(loss, canFailOver);
+    return loss.inClusterOf === undefined ? blame : this.#around(loss.inClusterOf, blame);
+  }
+
+  #whyNoEntry(loss: EntryLoss, canFailOver: boolean): Blame {
     const failure = this.#losses.failures.blameFor("stopsNodes", "partitionsNetwork");
     switch (loss.kind) {
       case "centre": {
         const { model, network } = this.#core;
-        const detail = model.topology.centres[loss.centre]?.name;
-        const canMove = canFailOver && model.topology.centres.some(({ id }) => network.isCentrePowered(id));
-        const kind = canMove ? "entryFailover" : "noCentreLeft";
-        return Blame.of({ kind, object: `centre/${detail}`, effect: "direct", detail, failure });
+        const { centres, nodes } = model.topology;
+        const isAnyLeft = model.clusters
+          ? nodes.some(({ id }) => this.#core.store.node(id).exists && network.nodeOnNetwork(id))
+          : centres.some(({ id }) => network.isCentrePowered(id));
+        const kind = canFailOver && isAnyLeft ? "entryFailover" : "noCentreLeft";
+        const detail = centres[loss.centre]?.name;
+        const cause = { kind, object: `centre/${detail}`, effect: "direct", detail, failure } as const;
+        // In a centre that has power, it is the cluster that is down.
+        const lost = network.isCentrePowered(loss.centre) && clusterAround(model, loss.centre)?.name;
+        return Blame.of(
+          lost ? { ...cause, object: `cluster/${lost}`, detail: `cluster ${lost}`, cluster: lost } : cause,
+        );
       }
       case "ingress": {
         const blame = new Blame();
@@ -106,7 +129,7 @@ export class PathDiagnosis {
       case "noTarget": {
         const blame = new Blame();
         blame.addAll(this.#whyNoTarget(loss), 1, loss.isIngress ? this.#via(loss.service) : undefined);
-        return blame;
+        return this.#around(loss.centre, blame);
       }
       case "noHealthyCentre":
       case "manualFailback": {
@@ -303,7 +326,7 @@ export class PathDiagnosis {
             : this.#ofService(service, centre, internalClient(pod.workload, node));
       blame.addAll(causes, fraction, this.#via(service));
     }
-    return blame;
+    return this.#around(centre, blame);
   }
 
   /** Returns the injected failure because of which a call of the pod fails, if there is one. */
@@ -320,11 +343,16 @@ export class PathDiagnosis {
   }
 
   /** A probe that makes a call is not to blame for the requests that need the same callee, and would fail anyway. */
-  #withoutFailingCalls(missing: Blame, workload: string): Blame {
+  #withoutFailingCalls(missing: Blame, workload: string, entry: number): Blame {
     if (!missing.some(({ kind }) => PROBE_CAUSES.includes(kind))) return missing;
     const { store, model, network } = this.#core;
+    const cluster = clusterOfCentre(model.topology, entry);
     const pod = [...store.livePods].find(
-      (one) => one.workload === workload && one.node >= 0 && network.nodeOnNetwork(one.node),
+      (one) =>
+        one.workload === workload &&
+        (one.cluster ?? cluster) === cluster &&
+        one.node >= 0 &&
+        network.nodeOnNetwork(one.node),
     );
     if (pod === undefined) return missing;
     const centre = model.topology.nodes[pod.node]?.centre ?? -1;
@@ -354,7 +382,10 @@ export class PathDiagnosis {
 
   #whyNoEndpoint(service: number, centre: number, isExternal: boolean): Blame {
     const object = this.#nameOf(service);
-    const { routing, invalidBackend } = this.#core.store.service(service);
+    const { store, model } = this.#core;
+    if (isOnlyElsewhere(model, centre, object))
+      return Blame.of({ kind: "serviceMissing", object, effect: "direct" });
+    const { routing, invalidBackend } = store.service(service);
     if (invalidBackend !== undefined)
       return Blame.of({ kind: "invalidBackend", object, effect: "direct", detail: invalidBackend });
     const endpoints = readyEndpoints(this.#published(service, centre));
@@ -363,7 +394,7 @@ export class PathDiagnosis {
       const detail = isExternal ? "externalTrafficPolicy" : "internalTrafficPolicy";
       return Blame.of({ kind: "localTrafficPolicy", object, effect: "direct", detail });
     }
-    const workloads = this.#workloadsOf(service);
+    const workloads = this.#workloadsOf(service).filter((one) => !isOnlyElsewhere(model, centre, one));
     if (workloads.length === 0) return Blame.of({ kind: "noPods", object, effect: "direct" });
     return this.#whyNoReadyPod(service, centre, workloads, endpoints.length > 0);
   }
@@ -387,6 +418,7 @@ export class PathDiagnosis {
       const missing = this.#withoutFailingCalls(
         this.#losses.missing(workload, "noReadyPod", centre),
         workload,
+        centre,
       );
       blame.addAll(missing, missing.total);
     }

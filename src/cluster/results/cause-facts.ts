@@ -7,23 +7,59 @@ import { selectsOnePod } from "../../kube/rules/service-clients.js";
 import { isScalable, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import { quorumOf } from "../applications/rules/model.js";
+import type { ClusterModel } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
+import { isForeign } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-import { partitionFacts } from "./partition-facts.js";
+import { moverBetweenClusters, partitionFacts } from "./partition-facts.js";
 import { type PlacedPod, Placements } from "./placement.js";
 
 type PlacementFacts = Pick<CauseFacts, "placement" | "operator">;
 
-/** `nodesOf` returns the nodes that a failure affected, given its name in failures.csv. */
+/** Returns the nodes that a failure affected, given its name in failures.csv. */
+type FailedNodes = (failure: string) => ReadonlySet<number> | undefined;
+
+/** The objects, nodes and control plane that the facts describe: those of one of several clusters, or all. */
+interface Scope extends Pick<ClusterModel, "model" | "sizes"> {
+  readonly pods: readonly PodRecord[];
+  /** What to add to a node's id in `model` to get that in the pods and the failures. */
+  readonly firstNode: number;
+}
+
 export function withFacts(
   rows: readonly CauseRow[],
   model: Model,
   store: ClusterStore,
-  nodesOf: (failure: string) => ReadonlySet<number> | undefined,
+  nodesOf: FailedNodes,
 ): CauseRow[] {
-  if (rows.length === 0) return [];
-  const { objects } = model;
+  const finders = new Map<string | undefined, (row: CauseRow) => CauseFacts>();
+  return rows.map((row) => {
+    const find = finders.get(row.cluster) ?? factFinder(model, scopeOf(row, model, store), store, nodesOf);
+    finders.set(row.cluster, find);
+    const facts = find(row);
+    return Object.keys(facts).length === 0 ? row : { ...row, facts };
+  });
+}
+
+function scopeOf({ cluster: name }: CauseRow, set: Model, { pods }: ClusterStore): Scope {
+  const own = set.clusters?.find((one) => one.name === name);
+  if (own === undefined) return { model: set, pods, firstNode: 0 };
+  return {
+    ...own,
+    pods: pods.filter(({ cluster }) => cluster === own.model.cluster),
+    firstNode: own.offsets.node,
+  };
+}
+
+function factFinder(
+  model: Model,
+  scope: Scope,
+  store: ClusterStore,
+  nodesOf: FailedNodes,
+): (row: CauseRow) => CauseFacts {
+  const own = scope.model;
+  const { objects } = own;
   const stores = new Set(model.unreplicatedStores);
   const autoscalers = new Map(objects.map((object) => [scaleTargetOf(object), object]));
   const forOnePod = new Set(
@@ -33,12 +69,19 @@ export function withFacts(
   const redundant = new Set(
     model.network.entryPoints?.flatMap(({ name, hosts }) => (hosts.length > 1 ? `entryPoint/${name}` : [])),
   );
-  const { sites, nodes } = model.topology;
+  const { centres, nodes } = own.topology;
+  const sites = new Set(centres.flatMap(({ id, site }) => (isForeign(own, id) ? [] : site)));
   const isHalfOfSites = (failure: string): boolean =>
-    sites.length === 2 && new Set(Array.from(nodesOf(failure) ?? [], (id) => nodes[id]?.centre)).size > 1;
-  const podsAt = podFinder(store);
-  const placementFacts = placementFinder(model, podsAt, nodesOf);
-  return rows.map((row) => {
+    sites.size === 2 &&
+    new Set([...(nodesOf(failure) ?? [])].flatMap((id) => nodes[id - scope.firstNode]?.centre ?? [])).size >
+      1;
+  const podsAt = podFinder(scope.pods);
+  const placementFacts = placementFinder(model, scope, podsAt, nodesOf);
+  const isReduced = ({ object, fromUs, untilUs, ongoing }: CauseRow): boolean => {
+    const { initial = 0, full = 0 } = scope.sizes?.get(object) ?? {};
+    return initial < full && podsAt([object], ongoing ? untilUs : fromUs).length < full;
+  };
+  return (row) => {
     const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];
     const isReplicated = replicated.has(row.object);
     // A selector that is simply wrong selects no pod from the start.
@@ -46,10 +89,10 @@ export function withFacts(
     const runsIn = (workload: string, centre: number): boolean =>
       podsAt([workload], row.fromUs).some(({ node }) => model.topology.nodes[node]?.centre === centre);
     const partition = row.facts?.partition;
-    const facts: CauseFacts = {
+    return {
       ...row.facts,
       ...(stores.has(row.object) && { holdsData: true }),
-      ...(model.controlPlane.isManaged && { isControlPlaneManaged: true }),
+      ...(own.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
       ...(isReplicated && { isReplicated }),
       ...(redundant.has(row.object) && { hasSeveralHosts: true }),
@@ -57,17 +100,20 @@ export function withFacts(
       ...(row.kind === "entryFailover" && model.network.entryPoints && { hasEntryPoints: true }),
       ...placementFacts(row),
       ...(partition && partitionFacts(row, partition, model, store, runsIn)),
+      ...(row.facts?.worksElsewhere && { usersMoveBy: moverBetweenClusters(model) }),
+      ...(isReduced(row) && { isReduced: true }),
       ...(row.failure && isHalfOfSites(row.failure) && { lostOneOfTwoSites: true }),
-      ...(row.failure && model.actors.length > 0 && { runbookSteps: stepsFor(row.object, model) }),
+      ...((row.failure ?? row.cluster) &&
+        model.actors.length > 0 && { runbookSteps: stepsFor(row.object, model, own) }),
     };
-    return Object.keys(facts).length === 0 ? row : { ...row, facts };
-  });
+  };
 }
 
-function stepsFor(name: string, { actors, applications }: Model): string[] {
+function stepsFor(name: string, { actors, applications }: Model, { cluster }: Model): string[] {
   const members = applications?.find((one) => one.name === name)?.members ?? [];
   return actors
     .flatMap(({ steps }) => steps)
+    .filter((step) => cluster === undefined || (step.cluster ?? cluster) === cluster)
     .flatMap((step) =>
       !("of" in step) || members.some(({ workload }) => workload === step.of) ? step.kind : [],
     );
@@ -76,10 +122,10 @@ function stepsFor(name: string, { actors, applications }: Model): string[] {
 /** Returns the pods of the workloads that were bound to a node at a time. */
 type PodFinder = (workloads: readonly string[], atUs: Micros) => PodRecord[];
 
-function podFinder(store: ClusterStore): PodFinder {
+function podFinder(pods: readonly PodRecord[]): PodFinder {
   let records: ReadonlyMap<string, readonly PodRecord[]> | undefined;
   return (workloads, atUs) => {
-    records ??= groupedBy(store.pods, ({ workload }) => workload);
+    records ??= groupedBy(pods, ({ workload }) => workload);
     return workloads
       .flatMap((workload) => records?.get(workload) ?? [])
       .filter(
@@ -91,8 +137,9 @@ function podFinder(store: ClusterStore): PodFinder {
 /** The placement matters only if one failure took all replicas, too many members for a quorum, or the operator. */
 function placementFinder(
   model: Model,
+  { model: own, firstNode }: Scope,
   podsAt: PodFinder,
-  nodesOf: (failure: string) => ReadonlySet<number> | undefined,
+  nodesOf: FailedNodes,
 ): (row: CauseRow) => PlacementFacts {
   const known = new Map<string, PlacementFacts>();
   let placements: Placements | undefined;
@@ -100,8 +147,8 @@ function placementFinder(
     { kind, object, fromUs, facts }: CauseRow,
     failed: ReadonlySet<number>,
   ): PlacementFacts => {
-    placements ??= new Placements(model);
-    const hasFailed = ({ id }: TopologyNode): boolean => failed.has(id);
+    placements ??= new Placements(own);
+    const hasFailed = ({ id }: TopologyNode): boolean => failed.has(id + firstNode);
     const application = model.applications?.find(({ name }) => name === object);
     const voters = kind === "allReplicasLost" ? undefined : application && quorumOf(application);
     const operators = facts?.outage === "noOperator" ? application?.operators : undefined;
@@ -109,7 +156,7 @@ function placementFinder(
     const lost = all.filter(({ node }) => failed.has(node));
     const first = lost.find(({ workload }) => workload === object) ?? lost[0];
     if (first === undefined) return {};
-    const pod = placed(first, model);
+    const pod = placed(first, own);
     if (operators !== undefined) {
       const operator = {
         of: first.workload,
@@ -121,7 +168,7 @@ function placementFinder(
     if (kind === "allReplicasLost")
       return {
         placement:
-          placements.sharedClaim(lost.map((one) => placed(one, model))) ?? placements.explain(pod, hasFailed),
+          placements.sharedClaim(lost.map((one) => placed(one, own))) ?? placements.explain(pod, hasFailed),
       };
     const isQuorumLost = voters !== undefined && voters.members - lost.length < voters.quorum;
     return isQuorumLost ? { placement: placements.explainQuorum(pod, hasFailed, voters) } : {};

@@ -10,21 +10,26 @@ import type { Traffic } from "../traffic/traffic.js";
 import { ClusterRecorder } from "./recorder.js";
 import { SuccessRates } from "./recorder-users.js";
 
-/** With a load model, pods can be overloaded, so the outcomes of requests come from `load` instead of `traffic`. */
+/**
+ * With a load model, pods can be overloaded, so the outcomes of requests come from `load` instead of `traffic`.
+ * `horizontals` has the HorizontalPodAutoscaler controller of each cluster.
+ */
 export function createRecorder(
   { model, store, sim }: ClusterCore,
   traffic: Traffic,
   load: Load | undefined,
-  horizontal: HorizontalController | undefined,
+  horizontals: readonly (HorizontalController | undefined)[],
   keepEvents: boolean,
 ): ClusterRecorder {
   const now = (): number => sim.now;
   const source = load ?? traffic;
   const { requests } = traffic;
-  horizontal?.onScaling(({ target }, from, to) => {
-    if (to < from) requests.losses.autoscaledDown(target.workload);
+  const notes = horizontals.flatMap((horizontal, cluster) => {
+    horizontal?.onScaling(({ target }, from, to) => {
+      if (to < from) requests.losses.autoscaledDown(target.workload);
+    });
+    return horizontal ? new AutoscalerNotes(horizontal, now, model.clusters?.[cluster]?.name) : [];
   });
-  const notes = horizontal && new AutoscalerNotes(horizontal, now);
   const users = new SuccessRates(store, requests, (untilUs) => source.finishCounting(untilUs), notes);
   const recorder = new ClusterRecorder(model, store, now, users, requests.losses, keepEvents, (cluster) =>
     fractionOf(model, traffic, cluster),

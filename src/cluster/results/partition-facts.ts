@@ -48,6 +48,15 @@ function backendsOfRequest(of: string, { discovery }: Model, store: ClusterStore
   return backends;
 }
 
+/** Says what could move users from one cluster to another. */
+export function moverBetweenClusters({
+  network: { entryPoints },
+}: Model): NonNullable<CauseFacts["usersMoveBy"]> {
+  const [first] = entryPoints ?? [];
+  if (first?.kind === "dns") return first.checkedService === undefined ? "newCheck" : "ownCheck";
+  return first === undefined || first.kind === "ingress" ? "newName" : "shift";
+}
+
 function moverOf(of: string, { traffic, network: { entryPoints = [] } }: Model): CauseFacts["usersMoveBy"] {
   const users = traffic.find(({ namespace, service }) => `service/${namespace}/${service}` === of);
   if (users?.inCluster === true) return undefined;

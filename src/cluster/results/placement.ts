@@ -26,6 +26,7 @@ import { compileAffinityTerm } from "../../policies/framework/pod-terms.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import type { Quorum } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
+import { isForeign } from "../network/rules/locations.js";
 
 export interface PlacedPod {
   readonly namespace: string;
@@ -214,7 +215,8 @@ export class Placements {
   }
 
   #domainOf(failed: readonly TopologyNode[]): Domain {
-    return this.#model.topology.centres.length > 1 && this.#confines(undefined, failed) ? "zone" : "node";
+    const centres = this.#model.topology.centres.filter(({ id }) => !isForeign(this.#model, id));
+    return centres.length > 1 && this.#confines(undefined, failed) ? "zone" : "node";
   }
 
   /** Whether the failure took whole domains of the term's label, or without a term whole zones. */

@@ -22,14 +22,14 @@ export class SuccessRates {
   /** Counts the requests up to the end of the run. Call it once, before reading any result. */
   readonly finishCounting: (horizonUs: Micros) => void;
   readonly #services: readonly TrafficService[];
-  readonly #notes: AutoscalerNotes | undefined;
+  readonly #notes: readonly AutoscalerNotes[];
 
   /** The scenario's initial API objects must already be in the store. */
   constructor(
     store: ClusterStore,
     requests: Requests,
     finishCounting: (horizonUs: Micros) => void,
-    notes: AutoscalerNotes | undefined,
+    notes: readonly AutoscalerNotes[],
   ) {
     this.finishCounting = finishCounting;
     this.#notes = notes;
@@ -95,7 +95,7 @@ export class SuccessRates {
 
   causes(): CauseRow[] {
     const rows = this.#services.flatMap(({ counts }) => counts.causes);
-    return this.#notes?.annotate(rows) ?? rows;
+    return this.#notes.reduce((annotated, notes) => notes.annotate(annotated), rows);
   }
 
   /**

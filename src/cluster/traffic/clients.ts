@@ -1,5 +1,6 @@
 /** The clients of each Service: where their requests enter the cluster, how they are retried, and how many succeed. */
 import type { Micros } from "../../base/units/time.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { CentreFraction } from "../entry-points/entry-point.js";
 import { type EntryLoss, EntryPointChain } from "../entry-points/entry-point-chain.js";
@@ -63,7 +64,20 @@ export class Clients {
         ? shifts.entries(home, (centre) => this.#entries.entriesOf(centre, service))
         : this.#entries.entriesOf(home, service);
     }
-    return inClusterEntries(home, this.#flows.of(service).rates, (centre) => this.#entries.answersAt(centre));
+    return inClusterEntries(this.#core.model.topology, home, this.#flows.of(service).rates, (centre) =>
+      this.#entries.answersAt(centre),
+    );
+  }
+
+  /** Returns the fraction of the Service's requests that currently enters one of several clusters. */
+  fractionIn(service: number, cluster: number): number {
+    const { rates, total } = this.#flows.of(service);
+    let entering = 0;
+    for (const [home, rate] of rates.entries()) {
+      for (const { centre, fraction } of this.entriesOf(home, service))
+        if (clusterOfCentre(this.#core.model.topology, centre) === cluster) entering += rate * fraction;
+    }
+    return total === 0 ? 0 : entering / total;
   }
 
   /** Returns where the requests fail that {@link entriesOf} leaves out. */

@@ -1,5 +1,6 @@
 /** Keeps the causes of each flow's failures up to date. */
 import type { Cause } from "../../base/metrics/causes.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import { Blame } from "../requests/blame.js";
@@ -8,6 +9,9 @@ import type { Requests } from "../requests/requests.js";
 import { type Clients, USERS } from "./clients.js";
 import { FAILURE_RATE_MIN, type Flow, type Flows } from "./flows.js";
 import type { UserEntries } from "./user-entry.js";
+
+/** Above this failure rate, health checks withdraw a centre (entry-points/rules/checkers.ts). */
+const WITHDRAWN_FAILURE_RATE = 0.65;
 
 export class FlowDiagnosis {
   readonly #core: ClusterCore;
@@ -95,6 +99,17 @@ export class FlowDiagnosis {
     return new Set(own.flatMap((workload) => this.#applications.get(workload) ?? workload));
   }
 
+  /** Whether a check of the Service would withdraw the centre, while another cluster answers every request. */
+  #worksElsewhere(successRateAt: readonly number[], centre: number): boolean {
+    const { topology } = this.#core.model;
+    const isElsewhere = (other: number): boolean =>
+      clusterOfCentre(topology, other) !== clusterOfCentre(topology, centre);
+    return (
+      1 - (successRateAt[centre] ?? 0) > WITHDRAWN_FAILURE_RATE &&
+      successRateAt.some((rate, other) => isElsewhere(other) && 1 - rate < FAILURE_RATE_MIN)
+    );
+  }
+
   #blameOf(
     service: number,
     { rates, successRateAt, keepAliveFraction }: Flow,
@@ -112,7 +127,11 @@ export class FlowDiagnosis {
         if (hung > 0) blame.addAll(diagnosis.ofHung(service, centre, USERS), rate * fraction * hung);
         const failing = 1 - (successRateAt[centre] ?? 0) - hung;
         if (failing < FAILURE_RATE_MIN) continue;
-        blame.addAll(diagnosis.ofUsers(service, centre, client), rate * fraction * failing);
+        const causes = diagnosis.ofUsers(service, centre, client);
+        const canLeave = client.isExternal && this.#worksElsewhere(successRateAt, centre);
+        blame.addAll(causes, rate * fraction * failing, (cause) =>
+          canLeave ? { ...cause, facts: { ...cause.facts, worksElsewhere: true } } : cause,
+        );
       }
     }
     // Clients inside the cluster have no entry losses, but none of them is left if all their centres are down.

@@ -201,7 +201,7 @@ export class RequestOutcomes {
   /** Decides whether a request reaches a pod. For `from`, see {@link Client}, and for `service`, {@link ServingPods}. */
   fateOf(pod: PodRecord, entry: number, from: string, service?: number): Fate {
     const { node } = pod;
-    if (this.discovery?.denies(from, pod.workload) === true) return "denied";
+    if (this.discovery?.denies(from, pod) === true) return "denied";
     if (node < 0 || !this.#core.network.nodeOnNetwork(node)) return "nodeDown";
     if (!this.routes.reachesNode(node) || !this.routes.connected(entry, this.#centreOfNode[node] ?? -1))
       return "partitioned";

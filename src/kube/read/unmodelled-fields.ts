@@ -12,6 +12,7 @@ import type { Field } from "./field.js";
 import { checkProxyAnnotations } from "./proxy-config.js";
 import type { IgnoredObjects } from "./unmodelled.js";
 import { meshRoutingNotes, otherMeshNotes } from "./unmodelled-meshes.js";
+import { multiClusterNotes } from "./unmodelled-multi-cluster.js";
 
 interface UnmodelledField {
   readonly path: readonly string[];
@@ -216,6 +217,7 @@ export function noteUnmodelledFields(
   note(pod, POD_FIELDS);
   for (const [at, message] of template.present ? otherMeshNotes(template) : meshRoutingNotes(kind, field))
     ignored.note(at, message);
+  for (const [at, message] of [field, template].flatMap(multiClusterNotes)) ignored.mention(at, message);
   for (const container of itemsOf(pod.at("containers"))) {
     // The postStart hook of a mesh's proxy holds back the application, which the model of the mesh covers.
     if (!isProxyContainer(String(container.at("name").value))) note(container, CONTAINER_FIELDS);

@@ -11,6 +11,7 @@ import { omissionAt, passesStrict, topicOf } from "./omissions.js";
 import { closestOf, type Problems } from "./problems.js";
 import type { ReadOptions } from "./read-options.js";
 import { isMeshGroup, MESH_OBJECT_EFFECT } from "./unmodelled-meshes.js";
+import { multiClusterEffect } from "./unmodelled-multi-cluster.js";
 
 interface ApiGroup {
   readonly version: string;
@@ -180,9 +181,13 @@ export function effectOf(object: Field, kind: string): Effect | undefined {
     };
   if (isHarmless(group, kind)) return undefined;
   if (isMeshGroup(group)) return { type: "feature", text: MESH_OBJECT_EFFECT };
+  const ofTool = multiClusterEffect(group);
   return isCustomGroup(group) && !group.endsWith(".k8s.io") && hasPodKeys(object.at("spec").value, 4)
-    ? { type: "workload", text: "the pods that its operator would create are missing" }
-    : { type: "feature", text: "its effect is unknown, and any pods that it would create are missing" };
+    ? { type: "workload", text: ofTool ?? "the pods that its operator would create are missing" }
+    : {
+        type: "feature",
+        text: ofTool ?? "its effect is unknown, and any pods that it would create are missing",
+      };
 }
 
 /** A custom resource with one of these keys probably makes its operator create pods. */
@@ -214,6 +219,8 @@ export class IgnoredObjects {
     string,
     { readonly first: Field; readonly omissions: Unchecked[]; count: number }
   >();
+  /** The first field of each message. */
+  readonly #mentions = new Map<string, Field>();
   readonly #others = new Map<string, number>();
   readonly #files = new Set<string>();
 
@@ -246,6 +253,11 @@ export class IgnoredObjects {
     if (this.#listsOmissions) seen.omissions.push(omissionAt(field, reason, type));
   }
 
+  /** Records a warning that neither `--strict` nor the verdict of a check counts, because it says nothing about one cluster. */
+  mention(field: Field, message: string): void {
+    if (!this.#mentions.has(message)) this.#mentions.set(message, field);
+  }
+
   /** Counts an object that has no effect on the simulation. */
   count(object: Field, kind: string): void {
     this.#others.set(kind, (this.#others.get(kind) ?? 0) + 1);
@@ -264,6 +276,8 @@ export class IgnoredObjects {
         passesStrict: passesStrict(first),
       });
     }
+    for (const [message, first] of this.#mentions)
+      first.problem(message, { severity: "warning", hideValue: true });
     if (this.#others.size === 0) return;
     const counts = [...this.#others].map(([kind, count]) => `${count} ${kind}`).join(", ");
     const message = `ignored (deciding nothing in the simulation): ${counts}`;

@@ -67,6 +67,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       return root.budgets?.[0]
         ? { object: root.budgets[0].of, setting: root.budgets[0].field }
         : own("PodDisruptionBudget");
+    case "reducedCluster":
     case "lastPod":
     case "nowhereElse":
     case "cordoned":

@@ -46,7 +46,8 @@ const POD_LOSSES: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", 
 const RUNBOOK_MIN_US = 5 * MINUTE;
 
 /** Explains the requests that failed for one cause. */
-export function diagnose(run: DiagnosedRun, cause: CauseRow): Diagnosis {
+export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
+  const run = seenFrom(whole, cause);
   const object = cause.facts?.operator?.of ?? cause.object;
   const atEnd = cause.ongoing ? refusalsToScale(run) : [];
   const conditions = [...new Set([...conditionsDuring(run, cause), ...atEnd])];
@@ -72,9 +73,15 @@ export function diagnoseOutage(
     : undefined;
   return {
     ...diagnose(run, main),
-    stages: stagesOf(run, own, periods),
+    stages: stagesOf(seenFrom(run, main), own, periods),
     atEnd: lasting && diagnose(run, lasting),
   };
+}
+
+/** Leaves out the conditions inside other clusters, which explain nothing in that of the cause. */
+function seenFrom(run: DiagnosedRun, { cluster }: CauseRow): DiagnosedRun {
+  if (cluster === undefined || run.conditions === undefined) return run;
+  return { ...run, conditions: run.conditions.filter((row) => (row.cluster ?? cluster) === cluster) };
 }
 
 /** Explains why pods of a workload find no node, given the conditions that hold at the time. */
@@ -106,7 +113,7 @@ export function conditionsDuring(
 
 function chainOf(
   conditions: readonly ConditionRow[],
-  { kind, effect, object, fromUs, ongoing, facts = {} }: CauseRow,
+  { kind, effect, object, fromUs, ongoing, cluster, facts = {} }: CauseRow,
 ): Root[] {
   const cutOff = facts.partition?.cutOff;
   if (cutOff === "link") return [{ kind: "notRerouted", isRouted: facts.isRouted === true }];
@@ -128,6 +135,8 @@ function chainOf(
   if (eviction !== undefined && eviction.by !== "drain") return [{ kind: "evicted", ...eviction }];
   if (autoscaler !== undefined && maxReplicas !== undefined)
     return [{ kind: "maxReplicas", autoscaler, maxReplicas }];
+  if (cluster !== undefined && facts.isReduced && (kind === "noReplicas" || kind === "overloaded"))
+    return [{ kind: "reducedCluster", cluster, isPlanned: facts.runbookSteps?.includes("scaleUp") === true }];
   const staysListed =
     effect === "deadEndpoint" &&
     (kind === "nodeFailure" || kind === "allReplicasLost") &&

@@ -3,9 +3,9 @@ import type { CauseRow } from "../../base/metrics/causes.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Period } from "./types.js";
 
-/** Returns the largest row of the kind, object and effect that failed the most requests. */
+/** Returns the largest row of the kind, object, cluster and effect that failed the most requests. */
 export function mainCause<Row extends CauseRow>(rows: readonly Row[]): Row | undefined {
-  const largest = (["kind", "object", "effect"] as const).reduce(
+  const largest = (["kind", "object", "cluster", "effect"] as const).reduce(
     (group, key) => largestFirst(group, (row) => row[key])[0] ?? [],
     rows,
   );

@@ -13,13 +13,24 @@ import { pendingRemedy } from "./pending-remedies.js";
 import type { Root } from "./types.js";
 
 /** Says what happened, as a clause in the past tense. */
-export function causeText({ kind, object, detail = "", facts }: Cause): string {
-  return causeKind(kind).sentence({
+export function causeText({ kind, object, detail = "", cluster, facts }: Cause): string {
+  const clause = causeKind(kind).sentence({
     object: subjectText(object),
     detail,
     allDetails: detail,
     replicas: facts?.replicas,
   });
+  return withCluster(clause, cluster);
+}
+
+/** Names one of several clusters, unless the clause does so itself. */
+export function withCluster(clause: string, cluster: string | undefined): string {
+  if (
+    cluster === undefined ||
+    clause.split(/,? /).some((word, i, words) => word === cluster && words[i - 1] === "cluster")
+  )
+    return clause;
+  return `in cluster ${cluster}, ${clause}`;
 }
 
 /** Returns a clause in which "it" is the workload, or "" for an empty chain. */
@@ -69,6 +80,8 @@ export function rootText(root: Root): string {
         : "nothing reroutes the traffic of a failed link";
     case "usersCutOff":
       return "requests kept arriving on one side of the partition, and need pods on the other";
+    case "reducedCluster":
+      return `cluster ${root.cluster} runs it with fewer replicas than its manifest has`;
     case "needsRunbook":
       return root.step === "forceNewCluster"
         ? "etcd had its majority in the site that failed"

@@ -43,6 +43,8 @@ export type Root =
   | { readonly kind: "notRerouted"; readonly isRouted: boolean }
   /** `isLasting` is set if the users had not left when the run ended. */
   | { readonly kind: "usersCutOff"; readonly moveBy: CauseFacts["usersMoveBy"]; readonly isLasting: boolean }
+  /** `isPlanned` is set if a runbook scales the cluster up. */
+  | { readonly kind: "reducedCluster"; readonly cluster: string; readonly isPlanned: boolean }
   /** The application cannot fail over by itself. `isPlanned` is set if a runbook has the step. */
   | { readonly kind: "needsRunbook"; readonly step: RecoveryStep; readonly isPlanned: boolean }
   | { readonly kind: "operatorLost"; readonly operator: string }

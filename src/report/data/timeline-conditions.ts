@@ -1,11 +1,12 @@
 /** The lanes of the timeline besides the recovery stages: why requests failed, and what rollouts and drains did. */
-import { causeKind } from "../../base/metrics/cause-kinds.js";
+
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { CAUSES, type ConditionName, type ConditionRow } from "../../base/metrics/conditions.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { capitalised, countText, nameText, subjectText } from "../../base/words.js";
+import { capitalised, countText, nameText } from "../../base/words.js";
+import { causeText } from "../../outages/diagnosis/root-text.js";
 import type { Lane, Segment } from "./timeline-types.js";
 
 /** A period is left out if it explains less than this fraction of a Service's failed requests. */
@@ -26,12 +27,9 @@ export function causeLanes(causes: readonly CauseRow[]): Lane[] {
   });
 }
 
-function causeSegment({ kind, object, detail = "", fromUs, untilUs }: CauseRow): Segment {
-  const clause = causeKind(kind).sentence({
-    object: subjectText(object),
-    detail,
-    allDetails: detail,
-  });
+function causeSegment(row: CauseRow): Segment {
+  const { fromUs, untilUs } = row;
+  const clause = causeText(row);
   return { from: fromUs / SECOND, to: untilUs / SECOND, text: capitalised(clause), health: "down" };
 }
 

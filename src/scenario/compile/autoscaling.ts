@@ -3,6 +3,7 @@
  * simulate and no node pool has a price.
  */
 
+import { withNamespace } from "../../base/metrics/subject.js";
 import { SCALE_DOWN_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
 import { SCALE_UP_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
 import type {
@@ -75,7 +76,7 @@ function compileHorizontal(
     metrics: new Map(
       metrics.map(({ name, type, service }) => [
         name,
-        { type, ...(service === undefined ? {} : { service }) },
+        { type, ...(service === undefined ? {} : { service: withNamespace(service) }) },
       ]),
     ),
   };

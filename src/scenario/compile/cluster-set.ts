@@ -21,11 +21,12 @@ import { withInstances } from "./across-clusters.js";
 import { compileActors } from "./actors.js";
 import { type CompiledCluster, compileCluster, compileServices, type ModelInput } from "./cluster.js";
 import { addClusterProblems, checkCluster, checkSharedFields } from "./cluster-checks.js";
+import { warnOfDifferences } from "./cluster-differences.js";
 import { sizesOf, withClusterReplicas } from "./cluster-replicas.js";
 import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
 import { compileNetwork } from "./control-plane.js";
 import { compileData } from "./data.js";
-import { withDefaultTraffic } from "./default-traffic.js";
+import { whereItRuns, withDefaultTraffic } from "./default-traffic.js";
 import { compileFailures } from "./failures.js";
 import { compileGlobalServices } from "./global-services.js";
 import { compileInitContainers } from "./init-containers.js";
@@ -103,6 +104,7 @@ function compileShared(
     nodes: compiled.flatMap((one) => one.written.nodes),
     complete: compiled.every((one) => one.written.complete),
   };
+  warnOfDifferences(spec, compiled, place, problems);
   const { found, resolved, users, loaded } = compileServices(spec, written, context);
   const clusters = clusterModels(compiled.map(({ model }) => withServicesOf(resolved, model))).map(
     (one, index) => ({
@@ -112,10 +114,16 @@ function compileShared(
   );
   const [topology, controlPlane] = [mergedTopology(clusters), mergedControlPlane(clusters)];
   const listed = compileTraffic(users, loaded, topology, place, problems);
-  const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems);
+  const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems).map(
+    (users) => (listed.includes(users) ? users : whereItRuns(users, clusters)),
+  );
   const load = compileLoad(workload, users, traffic, loaded, context);
   const network = compileRequestPath(spec, topology, loaded, context);
-  const discovery = compileDiscovery(spec, loaded, place, problems, users, network.container);
+  // The NetworkPolicies of any one cluster make the requests of the set depend on discovery.
+  const denying = clusters.find(({ model }) => model.discovery?.denied.length)?.model.discovery;
+  const discovery =
+    compileDiscovery(spec, loaded, place, problems, users, network.container) ??
+    (denying && { ...denying, later: [] });
   noteRequestPathLimits(spec, users, loaded, place, problems);
   warnOfUnreachablePorts(workload, users, traffic, loaded, place, problems);
   warnOfUnreachedCosts(workload, traffic, discovery, loaded, place, problems);

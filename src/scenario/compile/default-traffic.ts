@@ -1,6 +1,7 @@
 /** Compiles `workload.defaultTraffic`, which gives requests to the Services that `workload.traffic` does not list. */
 import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
+import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { serviceClients } from "../../kube/rules/service-clients.js";
@@ -41,4 +42,17 @@ export function withDefaultTraffic(
     return [{ namespace, service, ratePerSecond: rates, ...(from === "inCluster" && { inCluster: true }) }];
   });
   return [...listed, ...added];
+}
+
+/** Moves the default traffic of a Service out of the clusters that start without its pods, such as a pilot light. */
+export function whereItRuns(users: TrafficModel, clusters: readonly ClusterModel[]): TrafficModel {
+  const centres = clusters
+    .filter(({ model }) =>
+      model.traffic.some((one) => one.namespace === users.namespace && one.service === users.service),
+    )
+    .flatMap((one) => one.centres);
+  const kept = users.ratePerSecond.map((rate, centre) => (centres.includes(centre) ? rate : 0));
+  const sumOf = (rates: readonly number[]): number => rates.reduce((sum, rate) => sum + rate, 0);
+  if (sumOf(kept) === 0) return users;
+  return { ...users, ratePerSecond: kept.map((rate) => (rate * sumOf(users.ratePerSecond)) / sumOf(kept)) };
 }

@@ -171,9 +171,7 @@ describe("the published Route 53 drill", () => {
         { name: "standby", at: scaleUpAt, do: [{ scaleUp: "dr" }] },
       ],
     });
-  const clustersIn = ({ causes = [] }: Replication) => [
-    ...new Set(causes.flatMap(({ cluster }) => cluster ?? [])),
-  ];
+  const clustersIn = ({ causes = [] }: Replication) => [...new Set(causes.map(({ cluster }) => cluster))];
 
   it("follows the pods although the centres have power, and fails in the standby until that is ready", () => {
     const run = drill("200s");

@@ -86,7 +86,7 @@ function recorderOf(pods: PodRecord[] = []) {
         }),
     }),
     () => {},
-    undefined,
+    [],
   );
   const recorder = new ClusterRecorder(
     model,
@@ -321,7 +321,7 @@ describe("the availability", () => {
       });
     const requests = partly<Requests>({ services: [...totals.keys()], workloadsOf: () => [], countsOf });
     return valuesOf(
-      new SuccessRates(partly<ClusterStore>({ service: serviceOf }), requests, () => {}, undefined).metrics(),
+      new SuccessRates(partly<ClusterStore>({ service: serviceOf }), requests, () => {}, []).metrics(),
     );
   }
 

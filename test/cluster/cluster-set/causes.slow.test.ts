@@ -1,0 +1,121 @@
+/** Tests that failed requests are explained by the cluster in which they fail. */
+import { describe, expect, it } from "vitest";
+import { rankCauses } from "../../../src/report/causes.js";
+import { nodePool, workloadOf } from "../../small-scenario.js";
+import { CITY, MAIN, problemsOf, runOf, STANDBY, serviceOf, WEB, WORKLOAD } from "./support.js";
+
+const LOSE_MAIN = { kind: "power", scope: { cluster: "main" }, at: "2m" };
+const EVERYWHERE = [{ service: "web", from: { main: "100/s", dr: "100/s" } }];
+
+function causesOf(spec: object) {
+  return rankCauses([runOf({ horizon: "6m", ...spec })]);
+}
+
+function withStandbyObjects(objects: object[], traffic: object[] = EVERYWHERE): object {
+  return { clusters: [MAIN, { ...STANDBY, workload: { objects } }], workload: { ...WORKLOAD, traffic } };
+}
+
+describe("the causes in several clusters", () => {
+  it("name the lost cluster, and ask for scaleUp in a standby without replicas", () => {
+    const causes = causesOf({ clusters: [MAIN, { ...STANDBY, replicas: 0 }], failures: [LOSE_MAIN] });
+    expect(causes.map(({ clause }) => clause)).toEqual([
+      "in cluster dr, Deployment web had 0 replicas, so no pod was Ready",
+      "users' requests entered at cluster main, which was down",
+    ]);
+    expect(causes[0]?.remedy).toContain("Add a runbook step that scales up cluster dr (scaleUp)");
+  });
+
+  it("ask for check.service only if another cluster could have answered", () => {
+    const remedyWith = (replicas: number) =>
+      causesOf({
+        clusters: [MAIN, { ...STANDBY, replicas }],
+        actors: [{ name: "mistake", at: "2m", cluster: "main", do: [{ scale: { of: WEB, replicas: 0 } }] }],
+      })[0]?.remedy;
+    expect(remedyWith(1)).toContain("check.service");
+    expect(remedyWith(0)).toBe("Keep at least one replica while the Service is in use.");
+  });
+
+  it("do not advise spreading pods to the centres of another cluster", () => {
+    const reserved = nodePool("data", 1, { taints: [{ key: "data", effect: "NoSchedule" }] });
+    const remote = { name: "remote", centres: [{ name: "far", nodePools: [nodePool("app", 1), reserved] }] };
+    const { causes = [] } = runOf({
+      topology: { sites: [CITY, remote] },
+      workload: { ...WORKLOAD, traffic: EVERYWHERE },
+      failures: [{ kind: "power", scope: { node: "far-app-0" }, at: "2m" }],
+      horizon: "3m",
+    });
+    expect(causes[0]).toMatchObject({
+      kind: "allReplicasLost",
+      cluster: "dr",
+      facts: { placement: { kind: "pinned", rules: ["tolerations"] } },
+    });
+  });
+
+  it.each([
+    ["serviceMissing", [workloadOf("web", 2)]],
+    ["noPods", [serviceOf("web")]],
+  ])("find what the manifests of a cluster lack: %s", (kind, objects) => {
+    expect(runOf({ ...withStandbyObjects(objects), horizon: "2m" }).causes).toMatchObject([
+      { kind, cluster: "dr" },
+    ]);
+  });
+
+  it("apply a NetworkPolicy only in its own cluster", () => {
+    const spec = { podSelector: {}, policyTypes: ["Ingress"] };
+    const policy = {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "NetworkPolicy",
+      metadata: { name: "deny" },
+      spec,
+    };
+    const { causes } = runOf({
+      ...withStandbyObjects([...WORKLOAD.objects, policy]),
+      network: { container: { plugin: "calico" } },
+      horizon: "2m",
+    });
+    expect(causes).toMatchObject([{ kind: "networkPolicy", cluster: "dr", failedRequests: 6000 }]);
+  });
+
+  it("do not let a cluster without CoreDNS in its manifests depend on that of another", () => {
+    const app = [...WORKLOAD.objects, workloadOf("api", 1), serviceOf("api")];
+    const { causes } = runOf({
+      clusters: [MAIN, { ...STANDBY, workload: { objects: app } }],
+      network: { dns: { service: "dns" } },
+      workload: {
+        objects: [...app, workloadOf("dns", 0), serviceOf("dns")],
+        traffic: EVERYWHERE,
+        calls: [{ from: WEB, to: "api" }],
+      },
+      horizon: "2m",
+    });
+    expect(causes).toMatchObject([{ via: "service/default/dns", cluster: "main", failedRequests: 6000 }]);
+  });
+});
+
+describe("default traffic", () => {
+  it("starts in a pilot light only when the other cluster is lost", () => {
+    const { causes } = runOf({
+      clusters: [MAIN, { ...STANDBY, replicas: 0 }],
+      workload: { objects: WORKLOAD.objects, defaultTraffic: { rate: "10/s" } },
+      failures: [LOSE_MAIN],
+      actors: [{ name: "disaster", at: "3m", do: [{ scaleUp: "dr" }] }],
+      horizon: "5m",
+    });
+    expect(causes?.[0]).toMatchObject({ kind: "noReplicas", cluster: "dr", fromUs: 120e6 });
+    expect(causes?.some(({ ongoing }) => ongoing)).toBe(false);
+  });
+});
+
+describe("a Service that differs between clusters", () => {
+  it("gets a warning if the difference is not simulated", () => {
+    const service = serviceOf("web") as { spec: object };
+    const problemsWith = (spec: object) =>
+      problemsOf(
+        withStandbyObjects([workloadOf("web", 2), { ...service, spec: { ...service.spec, ...spec } }]),
+      ).problems;
+    expect(problemsWith({ ports: [{ port: 8080 }] })).toEqual([]);
+    expect(problemsWith({ trafficDistribution: "PreferClose" })).toEqual([
+      expect.stringContaining("spec.clusters[1]: the routing of service/default/web differs"),
+    ]);
+  });
+});

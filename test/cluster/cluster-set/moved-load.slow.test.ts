@@ -1,0 +1,89 @@
+/** Tests that the users who move to a cluster load its pods, and that its own autoscalers react. */
+import { describe, expect, it } from "vitest";
+import type { Replication } from "../../../src/base/metrics/replication.js";
+import { MINUTE } from "../../../src/base/units/time.js";
+import { rankCauses } from "../../../src/report/causes.js";
+import { nodePool, workloadOf } from "../../small-scenario.js";
+import { CITY, MAIN, runOf, STANDBY, serviceOf, WEB } from "./support.js";
+
+/** A pod answers 100 requests a second, and the users send 300. */
+const CONTAINER = { name: "web", image: "web", resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };
+const OBJECTS = [workloadOf("web", 6, { containers: [CONTAINER] }), serviceOf("web")];
+const WORKLOAD = {
+  objects: OBJECTS,
+  traffic: [{ service: "web", from: { city: "300/s" } }],
+  load: [{ of: WEB, cpu: "10ms", queue: 100 }],
+};
+const FAILOVER = {
+  clusters: [MAIN, { ...STANDBY, replicas: 1 }],
+  network: { entryFailover: "60s" },
+  failures: [{ name: "lost", kind: "power", scope: { cluster: "main" }, at: "2m" }],
+};
+
+function withAutoscaler(metric: object): object {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const spec = { scaleTargetRef, minReplicas: 1, maxReplicas: 10, metrics: [metric] };
+  const autoscaler = {
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata: { name: "web" },
+    spec,
+  };
+  return { ...WORKLOAD, objects: [...OBJECTS, autoscaler] };
+}
+
+function podsAtEnd({ pods }: Replication, cluster: string): number {
+  return pods.filter((pod) => pod.cluster === cluster && pod.readyUs !== null && pod.endedUs === null).length;
+}
+
+describe("the users of a lost cluster", () => {
+  it("overwhelm a small standby, which fails the requests beyond its capacity", () => {
+    const run = runOf({ ...FAILOVER, workload: WORKLOAD, horizon: "5m" }, { checkInvariants: true });
+    const overloads = run.causes?.filter(({ kind }) => kind === "overloaded");
+    expect(overloads).toMatchObject([{ cluster: "dr", failure: "lost", ongoing: true }]);
+    // For 2 minutes, 200 requests a second are too many. About 100 of them are still in the queue.
+    expect(Math.abs((overloads?.[0]?.failedRequests ?? 0) - (200 * 120 - 100))).toBeLessThan(200);
+    expect(rankCauses([run])[0]).toMatchObject({
+      clause: "in cluster dr, the pods of Deployment web got more requests than they could answer in time",
+      remedy:
+        "Add a runbook step that scales up cluster dr (scaleUp), or raise its replicas in spec.clusters.",
+    });
+  });
+
+  it("make the standby's own autoscalers add pods and a node", () => {
+    const target = { type: "Utilization", averageUtilization: 55 };
+    const remote = {
+      name: "remote",
+      centres: [{ name: "far", nodePools: [nodePool("app", 1, { max: 3 })] }],
+    };
+    const run = runOf({
+      ...FAILOVER,
+      topology: { sites: [CITY, remote] },
+      clusters: [MAIN, { ...STANDBY, replicas: 1, autoscaling: { nodes: { provisioning: "1m" } } }],
+      workload: withAutoscaler({ type: "Resource", resource: { name: "cpu", target } }),
+    });
+    // 3 CPUs at 55 % need 6 pods, and a node holds 4.
+    expect(podsAtEnd(run, "dr")).toBe(6);
+    expect(new Set(run.pods.flatMap(({ cluster, node }) => (cluster === "dr" ? node : []))).size).toBe(2);
+    const [overload] = run.causes?.filter(({ kind }) => kind === "overloaded") ?? [];
+    expect(overload?.note).toContain("raised the replicas from 1 to 2");
+    expect(overload?.untilUs).toBeLessThan(6 * MINUTE);
+  });
+});
+
+describe("an External metric", () => {
+  it("measures the requests of its own cluster", () => {
+    const external = { metric: { name: "rate" }, target: { type: "AverageValue", averageValue: "55" } };
+    const run = runOf({
+      clusters: [MAIN, STANDBY].map((cluster) => ({ ...cluster, replicas: 1 })),
+      network: { entryPoints: [{ name: "gslb", kind: "dns", weights: { main: 2, dr: 1 } }] },
+      autoscaling: { metrics: [{ name: "rate", type: "requests", service: "web" }] },
+      workload: withAutoscaler({ type: "External", external }),
+      horizon: "4m",
+    });
+    expect([podsAtEnd(run, "main"), podsAtEnd(run, "dr")]).toEqual([
+      Math.ceil(200 / 55),
+      Math.ceil(100 / 55),
+    ]);
+  });
+});
