@@ -25,11 +25,11 @@ import {
 } from "./findings.js";
 import { nodeExplanation } from "./inspect-places.js";
 import { replicasStatus } from "./lanes.js";
-import { elapsedText, runningClusters, shortReason } from "./map-data.js";
+import { elapsedText, runningClusters, pendingText } from "./map-data.js";
 import type { PlaybackCause } from "./playback.js";
 import { quantityText, shownResources } from "./resources.js";
 import { currentPod, type Selection, selectionText } from "./selection.js";
-import { type ClusterState, NOT_TRIED, type PendingGroup, podPhase } from "./state.js";
+import { type ClusterState, NOT_TRIED, podPhase } from "./state.js";
 import { failingHealth, nodeLook, POD_STATUS, type Status } from "./status.js";
 
 export function inspectPod(state: ClusterState, selection: Selection): Findings {
@@ -223,11 +223,11 @@ export function inspectService(state: ClusterState, id: number): Findings {
   };
 }
 
-export function pendingItems(groups: readonly PendingGroup[]): Item[] {
-  return groups.map(({ reason, reasons, pods }) => ({
-    selection: { kind: "pending", name: reason },
-    text: shortReason(reasons) || reason,
-    detail: String(pods.length),
+export function pendingItems({ playback, pending }: ClusterState): Item[] {
+  return pending.map((group) => ({
+    selection: { kind: "pending", name: group.reason },
+    text: pendingText(playback, group),
+    detail: String(group.pods.length),
     health: "degraded",
   }));
 }
@@ -240,7 +240,7 @@ export function inspectPending(state: ClusterState, reason: string): Findings {
     status: { text: countText(pods.length, "pod"), health: pods.length === 0 ? "ok" : "degraded" },
     explanation: reason === "" ? [] : [reasonSentence(reason)],
     lists: [
-      itemList("By reason", reason === "" ? pendingItems(groups) : []),
+      itemList("By reason", reason === "" ? pendingItems(state) : []),
       workloadList(state, "By workload", pods),
       podList(state, "Pods", pods),
     ],

@@ -105,7 +105,7 @@ function overview(state: ClusterState): Findings & Pick<Inspection, "title"> {
         }),
         ...missingLeaders(state),
       ]),
-      itemList("Pending pods", pendingItems(state.pending)),
+      itemList("Pending pods", pendingItems(state)),
       itemList("Short of pods", shortWorkloads(state)),
     ],
   };

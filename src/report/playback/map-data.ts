@@ -6,10 +6,11 @@ import type { ReasonCode, SchedulerReason } from "../../base/metrics/pending-rea
 import type { ProcessKind, ProcessState, RecordedFailure } from "../../base/playback/recording.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
-import { clusterIds, clusterName, controlPlaneOf, etcdSelection, podSelection, textIn } from "./clusters.js";
+import { listText, nameText } from "../../base/words.js";
+import { clusterIds, clusterName, clusterOfPod, controlPlaneOf, etcdSelection, podSelection, textIn } from "./clusters.js";
 import { usualLink } from "./lanes.js";
 
+import type { Playback } from "./playback.js";
 import { shownResources } from "./resources.js";
 import {
   failuresOf,
@@ -20,7 +21,7 @@ import {
   type Selection,
   USERS,
 } from "./selection.js";
-import { type ClusterState, isDuring } from "./state.js";
+import { type ClusterState, isDuring, type PendingGroup } from "./state.js";
 import {
   countLooks,
   etcdStatus,
@@ -229,19 +230,19 @@ export function mapLinks({ playback, links, centres }: ClusterState): MapLink[] 
   });
 }
 
-/** The state of a cluster's control plane as a whole. */
-export function mapControlPlane({ playback, etcd }: ClusterState, cluster: number): MapItem {
+/** The state of a cluster's control plane as a whole. `brief` fits beside the name of a cluster. */
+export function mapControlPlane({ playback, etcd }: ClusterState, cluster: number): MapItem & { readonly brief: string } {
   const texts = {
     managed: "Managed control plane",
     externalEtcd: "External etcd",
     ideal: "Ideal control plane",
   } as const;
   const [selection, kind] = [etcdSelection(playback, cluster), controlPlaneOf(playback, cluster)];
-  if (kind !== "own") return { selection, text: texts[kind], health: "unknown" };
+  if (kind !== "own") return { selection, text: texts[kind], brief: texts[kind].replace(" control plane", ""), health: "unknown" };
   const now = etcd.of(cluster);
   const what = !hasQuorum(now) ? "quorum lost" : now.leader < 0 ? "has no leader" : "quorum held";
   const text = `etcd ${what} · ${now.connected} of ${now.voters}`;
-  return { selection, text, health: etcdStatus(playback, now).health };
+  return { selection, text, brief: `etcd ${now.connected} of ${now.voters}`, health: etcdStatus(playback, now).health };
 }
 
 /** Returns a sentence about the loss of etcd's quorum, or undefined while it has one. */
@@ -287,6 +288,12 @@ const SHORT_REASONS: Partial<Record<ReasonCode, string>> = {
   volumeZone: "volume's zone",
   ports: "host port",
 };
+
+/** For example `Insufficient cpu in dr`. */
+export function pendingText(playback: Playback, { reason, reasons, pods }: PendingGroup): string {
+  const clusters = new Set(pods.flatMap((pod) => clusterOfPod(playback, pod) ?? []));
+  return textIn(shortReason(reasons) || reason, clusters.size === 0 ? undefined : listText([...clusters]));
+}
 
 /** Shortens the reasons of a group of Pending pods. The inspector has the scheduler's own words. */
 export function shortReason(reasons: readonly SchedulerReason[]): string {

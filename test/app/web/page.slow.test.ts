@@ -263,8 +263,8 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     await press(page, "Power off");
     await goTo(page, "&select=workload/deployment/default/web&t=130");
     expect(await page.locator(".topology-cluster").allTextContents()).toEqual([
-      "Cluster mainDownetcd quorum lost · 0 of 3",
-      "Cluster dretcd quorum held · 3 of 3",
+      "Cluster mainDown",
+      "Cluster dretcd 3 of 3",
     ]);
     expect(await page.innerText(".inspector")).toMatch(
       /web in main\s+0 of 3\s+Deployment web in dr\s+2 of 2/,

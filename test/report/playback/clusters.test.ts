@@ -100,7 +100,7 @@ describe("the playback of two clusters", () => {
     expect(mapCentres(at(410)).map(({ failure }) => failure)).toEqual([undefined, undefined, undefined]);
     expect(inspect(at(410), { kind: "cluster", name: "main" }).explanation).toEqual([
       "Cluster main lost its power at 4m.",
-      "Only the cluster has failed: its centres still have power.",
+      "Only the cluster's own machines are affected. The centres still have power.",
     ]);
     expect([65, 410].map((seconds) => listed(playback, seconds, undefined, "Clusters"))).toEqual([
       ["main: healthy; 100 % of traffic", "dr: healthy; no traffic"],

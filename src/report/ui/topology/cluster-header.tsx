@@ -20,7 +20,7 @@ export function ClusterHeader({ map, cluster }: ClusterProps) {
         Cluster {name}
       </Chip>
       {failure && <strong>{capitalised(failure.text)}</strong>}
-      <ControlPlane map={map} cluster={cluster} />
+      {failure?.text !== "down" && <ControlPlane map={map} cluster={cluster} />}
     </div>
   );
 }
@@ -30,9 +30,10 @@ export function ControlPlane({ map, cluster }: ClusterProps) {
   const outside = mapProcesses(state).filter(
     (one, id) => one.cluster === cluster && state.playback.processes[id]?.centre === -1,
   );
+  const item = mapControlPlane(state, cluster);
   return (
     <div>
-      <Chip map={map} item={mapControlPlane(state, cluster)} />
+      <Chip map={map} item={state.playback.clusters === undefined ? item : { ...item, text: item.brief }} />
       {outside.length > 0 && <ControlPlaneRow map={map} processes={outside} />}
     </div>
   );

@@ -13,7 +13,7 @@ import {
   mapUsers,
   missingLeaders,
   quorumAlarm,
-  shortReason,
+  pendingText,
   withoutQuorum,
 } from "../../playback/map-data.js";
 import type { Playback } from "../../playback/playback.js";
@@ -170,7 +170,7 @@ function QuorumAlarm({ map, cluster }: { readonly map: MapContext; readonly clus
 
 /** The Pending pods by reason, and what lacks a leader. */
 function Pending({ map }: { readonly map: MapContext }) {
-  const { pending, placement } = map.state;
+  const { playback, pending, placement } = map.state;
   const total = pending.reduce((sum, { pods }) => sum + pods.length, 0);
   const all = { kind: "pending", name: "" } as const;
   const further = pending.length - PENDING_GROUPS_SHOWN;
@@ -183,17 +183,17 @@ function Pending({ map }: { readonly map: MapContext }) {
         Pending pods: {total}
       </Chip>
 
-      {pending.slice(0, PENDING_GROUPS_SHOWN).map(({ reason, reasons, pods }) => (
+      {pending.slice(0, PENDING_GROUPS_SHOWN).map((group) => (
         <Chip
-          key={reason}
+          key={group.reason}
           map={map}
           item={{
-            selection: { kind: "pending", name: reason },
-            text: `${pods.length} ${shortReason(reasons) || reason}`,
+            selection: { kind: "pending", name: group.reason },
+            text: `${group.pods.length} ${pendingText(playback, group)}`,
             health: "degraded",
           }}
         >
-          <strong>{pods.length}</strong> <span>{shortReason(reasons) || reason}</span>
+          <strong>{group.pods.length}</strong> <span>{pendingText(playback, group)}</span>
         </Chip>
       ))}
       {further > 0 && (
