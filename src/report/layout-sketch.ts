@@ -1,12 +1,18 @@
-/** Describes where a layout has its nodes, its etcd members and the copies of its data. */
+/** Describes where a layout has its clusters, its nodes, its etcd members and the copies of its data. */
 import { durationText } from "../base/units/duration-text.js";
 import { countText, nameText } from "../base/words.js";
-import type { ReplicationModel } from "../cluster/applications/rules/model.js";
+import {
+  type ApplicationModel,
+  hasPods,
+  instancesOf,
+  type ReplicationModel,
+} from "../cluster/applications/rules/model.js";
+import { type ClusterModel, clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
 import { hasUnpricedControlPlane, pricePerHour } from "../cluster/model/prices.js";
 import { centreAt } from "../cluster/network/rules/locations.js";
 import type { Centre } from "../topology/topology.js";
-import type { LayoutSketch, SketchCentre } from "./layouts-view.js";
+import type { LayoutSketch, SketchCentre, SketchCluster } from "./layouts-view.js";
 
 export function sketchOf(model: Model): LayoutSketch {
   const { sites, centres } = model.topology;
@@ -14,27 +20,64 @@ export function sketchOf(model: Model): LayoutSketch {
   return {
     ...(price !== undefined && { pricePerHour: price }),
     ...(price !== undefined && hasUnpricedControlPlane(model) && { omitsControlPlane: true }),
-    ...(model.clusters && {
-      clusterCentres: model.clusters.map((one) => one.centres.map((id) => centres[id]?.name ?? "")),
-    }),
+    clusters: clustersOf(model).map((cluster, index) => clusterSketch(model, cluster, index)),
     sites: sites.map(({ id, name }) => ({
       name,
       centres: centres.filter(({ site }) => site === id).map((centre) => centreSketch(model, centre)),
     })),
     replication: (model.applications ?? [])
       .filter(({ serves }) => serves === "primary")
-      .map(({ name, members, replication }) => ({
-        of: name,
-        pods: members.reduce((sum, { replicas }) => sum + replicas, 0),
-        mode: modeText(replication),
+      .map((application) => ({
+        of: application.name,
+        pods: instancesOf(application)
+          .flatMap(({ members }) => members)
+          .reduce((sum, { replicas }) => sum + replicas, 0),
+        mode: modeText(application.replication) + ACROSS_TEXTS[application.acrossClusters?.mode ?? "none"],
       })),
   };
 }
+
+const ACROSS_TEXTS = { none: "", async: "; async standby", sync: "; sync standby" } as const;
 
 function modeText({ confirmations, timeoutUs }: ReplicationModel): string {
   if (confirmations === 0) return "asynchronous";
   const replicas = confirmations === "majority" ? "a majority" : countText(confirmations, "replica");
   return `waits ${timeoutUs === Infinity ? "" : `up to ${durationText(timeoutUs)} `}for ${replicas}`;
+}
+
+function clusterSketch(
+  model: Model,
+  { name, centres, model: own }: ClusterModel,
+  index: number,
+): SketchCluster {
+  return {
+    name,
+    centres: centres.flatMap((id) =>
+      model.network.standby?.includes(id) ? [] : (model.topology.centres[id]?.name ?? ""),
+    ),
+    voters: own.controlPlane.etcd.members.filter(({ isLearner }) => !isLearner).length,
+    data: (model.applications ?? []).flatMap((application) => {
+      const role = roleIn(application, index);
+      // The declared copies of a store are drawn in their centres.
+      const hasCopies = model.data?.some(({ of, source }) => of === application.name && source !== undefined);
+      return role === undefined || application.isCache || hasCopies
+        ? []
+        : { of: nameText(application.name), role };
+    }),
+  };
+}
+
+/** Returns undefined if the cluster holds none of the application's data when the run starts. */
+function roleIn(
+  application: ApplicationModel,
+  cluster: number,
+): SketchCluster["data"][number]["role"] | undefined {
+  const running = instancesOf(application).filter(hasPods);
+  if (running.every((one) => one.cluster !== cluster)) return undefined;
+  if (application.acrossClusters === undefined) return running.length === 1 ? "primary" : "own";
+  const { primary, mode } = application.acrossClusters;
+  if (primary === cluster) return "primary";
+  return mode === "none" ? undefined : mode;
 }
 
 function centreSketch(model: Model, { id, name }: Centre): SketchCentre {

@@ -18,9 +18,20 @@ export interface LayoutSketch {
   readonly pricePerHour?: number;
   /** Set if the price lacks a control plane, because the scenario gives none for it. */
   readonly omitsControlPlane?: true;
-  /** The centres of each cluster, if there are several. */
-  readonly clusterCentres?: readonly (readonly string[])[];
+  /** The shards of older versions have none. A centre of `network.standby` is in none of them. */
+  readonly clusters?: readonly SketchCluster[];
   readonly currency?: string | undefined;
+}
+
+export interface SketchCluster {
+  readonly name: string;
+  readonly centres: readonly string[];
+  readonly voters: number;
+  /** The applications that hold data here, except caches. With `own`, each cluster has separate data. */
+  readonly data: readonly {
+    readonly of: string;
+    readonly role: SketchCentre["data"][number]["role"] | "own";
+  }[];
 }
 
 export interface SketchCentre {

@@ -106,7 +106,7 @@ export function lossTexts(outcome: FailureOutcome | undefined): string[] {
 
 /** Whether any of the layouts has several clusters. */
 export function hasClusters(layouts: readonly LayoutView[]): boolean {
-  return layouts.some(({ sketch }) => sketch?.clusterCentres !== undefined);
+  return layouts.some(({ sketch }) => (sketch?.clusters?.length ?? 0) > 1);
 }
 
 /** Whether the layout has `network.standby`, whose nodes, capacity and cost are unknown. */
@@ -210,8 +210,9 @@ function clustersText(layout: LayoutView): string {
   const [standby, own] = [true, false].map((wanted) =>
     centresOf(layout).flatMap(({ name, isStandby }) => (isStandby === wanted ? name : [])),
   );
-  const clusters =
-    layout.sketch?.clusterCentres ?? [own, standby].flatMap((one) => (one?.length ? [one] : []));
+  const clusters = hasClusters([layout])
+    ? (layout.sketch?.clusters ?? []).map(({ centres }) => centres)
+    : [own, standby].flatMap((one) => (one?.length ? [one] : []));
   const text = `${clusters.length} (${clusters.map((centres) => centres.join("+")).join(", ")})`;
   return text.length <= CLUSTERS_LENGTH_MAX ? text : String(clusters.length);
 }

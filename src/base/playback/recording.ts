@@ -126,6 +126,8 @@ export interface RecordedApplication {
   /** Its first workload that can lead. */
   readonly name: string;
   readonly workloads: readonly string[];
+  /** Set if each cluster has its own data and primary. The application is then listed once for each. */
+  readonly cluster?: number;
 }
 
 /** The kinds have the names of the scopes of a failure. */

@@ -63,6 +63,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   readonly #endpointListeners: ((service: number, centre: number) => void)[] = [];
   readonly #labelListeners: ((service: number) => void)[] = [];
   readonly #clusterListeners: (() => void)[] = [];
+  readonly #primaryListeners: ((model: ApplicationModel, pod: PodRecord | undefined) => void)[] = [];
   #isStarted = false;
 
   /** `stores` has the store of each cluster, if there are several. */
@@ -162,6 +163,11 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
         application.model.acrossClusters !== undefined &&
         (services.get(service)?.needs ?? "running") !== "running",
     )?.announced.primaryCluster;
+  }
+
+  /** Unlike the observer, the listener learns of the primary of every instance that has its own data. */
+  onPrimary(listener: (model: ApplicationModel, pod: PodRecord | undefined) => void): void {
+    this.#primaryListeners.push(listener);
   }
 
   onPrimaryCluster(listener: () => void): void {
@@ -399,7 +405,8 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   }
 
   /** The results have one primary for each application: that of the first instance that has one. */
-  #reportPrimary({ application: { model }, index }: Entry): void {
+  #reportPrimary({ application: { model }, index, announced }: Entry): void {
+    for (const listener of this.#primaryListeners) listener(model, announced.primary);
     const first = this.#entries.find(
       (one) => one.application.model.name === model.name && one.announced.primary,
     );

@@ -16,6 +16,7 @@ import {
 } from "../../base/playback/recording.js";
 import { SECOND } from "../../base/units/time.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
+import type { Applications } from "../applications/applications.js";
 import type { ClusterCore } from "../core.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
 import { nameOf } from "../failures/failure-targets.js";
@@ -43,6 +44,7 @@ export interface ClusterParts {
 export interface RecordedParts {
   readonly network: NetworkState;
   readonly kubelets: NodeKubelets & ServingPods;
+  readonly applications: Applications | undefined;
   readonly traffic: Traffic;
   readonly load: Load | undefined;
 }
@@ -77,10 +79,18 @@ export class PlaybackRecorder {
     const stores = clusters.map((cluster) => cluster.core.store);
     this.#pods = new PodChanges(clock, store, stores, parts.kubelets);
     this.#traffic = new TrafficChanges(clock, core, parts.traffic, parts.load);
-    this.#applications = (model.applications ?? [])
-      .filter(({ serves }) => serves !== "quorum")
-      .map(({ name, members }) => ({ name, workloads: members.map(({ workload }) => workload) }));
+    const led = (parts.applications?.all ?? [])
+      .map((one) => one.model)
+      .filter(({ serves }) => serves !== "quorum");
+    this.#applications = led.map(({ name, members, instances: [instance] = [], acrossClusters }) => ({
+      name,
+      workloads: members.map(({ workload }) => workload),
+      ...(instance && !acrossClusters && { cluster: instance.cluster }),
+    }));
     this.#primaries = new ChangeWriter(clock, -1);
+    parts.applications?.onPrimary((application, pod) => {
+      if (led.includes(application)) this.#primaries.set(led.indexOf(application), pod?.id ?? -1);
+    });
   }
 
   start(): void {
@@ -104,11 +114,6 @@ export class PlaybackRecorder {
 
   unschedulable(pod: PodRecord, filterMessage: string, reasons: PendingReasons): void {
     this.#pods.unschedulable(pod, filterMessage, reasons);
-  }
-
-  primary(application: string, pod: PodRecord | undefined): void {
-    const index = this.#applications.findIndex(({ name }) => name === application);
-    if (index >= 0) this.#primaries.set(index, pod?.id ?? -1);
   }
 
   note(kind: LogEntry["kind"], name: string, text: string): void {

@@ -555,7 +555,6 @@ export class ClusterRecorder implements Observer {
 
   primary(application: string, pod: PodRecord | undefined): void {
     this.#log.primary(application, pod, this.#now());
-    this.#playback?.primary(application, pod);
   }
 
   failedOver(services: readonly number[]): void {

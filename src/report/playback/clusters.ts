@@ -48,6 +48,19 @@ export function selectionIn({ kind, name }: Selection, cluster: string | undefin
   return { kind, name, ...(cluster !== undefined && { cluster }) };
 }
 
+/** Returns the applications to which a selected workload belongs. There are several if each cluster has its own. */
+export function applicationsOf(playback: Recording, selection: Selection): number[] {
+  const clusters = clustersIn(playback, selection);
+  return playback.applications.flatMap(({ workloads, cluster }, id) =>
+    workloads.includes(selection.name) && (cluster === undefined || clusters.includes(cluster)) ? id : [],
+  );
+}
+
+/** Adds the application's cluster to a text, if it has its own primary there. */
+export function applicationText(playback: Recording, application: number, text: string): string {
+  return textIn(text, clusterName(playback, playback.applications[application]?.cluster));
+}
+
 /** For example `shop/db-0 in dr`. */
 export function podText(playback: Recording, pod: number): string {
   return textIn(nameText(`pod/${playback.pods.name[pod]}`), clusterOfPod(playback, pod));

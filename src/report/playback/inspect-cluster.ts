@@ -22,7 +22,9 @@ export function inspectCluster(state: ClusterState, place: Selection, cluster: n
   const primaries = playback.applications.map((_, id) => state.applications.of(id));
   return {
     status: clusterStatus(state, cluster),
-    explanation: isLostAlone ? [`Only the cluster's own machines are affected. The ${term}s still have power.`] : [],
+    explanation: isLostAlone
+      ? [`Only the cluster's own machines are affected. The ${term}s still have power.`]
+      : [],
     facts: [
       { label: "Control plane", value: controlPlane.text, selection: controlPlane.selection },
       ...(traffic === undefined ? [] : [{ label: "Users", value: traffic.text }]),

@@ -3,6 +3,8 @@
 import { percentText } from "../../base/metrics/metric-text.js";
 import { countText, nameText } from "../../base/words.js";
 import {
+  applicationsOf,
+  applicationText,
   clusterIds,
   clusterName,
   clustersIn,
@@ -25,7 +27,7 @@ import {
 } from "./findings.js";
 import { nodeExplanation } from "./inspect-places.js";
 import { replicasStatus } from "./lanes.js";
-import { elapsedText, runningClusters, pendingText } from "./map-data.js";
+import { elapsedText, pendingText, runningClusters } from "./map-data.js";
 import type { PlaybackCause } from "./playback.js";
 import { quantityText, shownResources } from "./resources.js";
 import { currentPod, type Selection, selectionText } from "./selection.js";
@@ -97,7 +99,7 @@ export function inspectWorkload(state: ClusterState, selection: Selection, workl
       ...reasons.slice(0, 2).map(({ reason }) => reasonSentence(reason)),
     ],
     remedy: causesNow(state, isOwn)[0]?.remedy,
-    facts: primaryFacts(state, name),
+    facts: primaryFacts(state, selection),
     lists: [
       itemList(
         "Success rate",
@@ -187,12 +189,12 @@ function replicasOf(
   return { ready, wanted };
 }
 
-function primaryFacts({ playback, applications }: ClusterState, workload: string): Fact[] {
-  const id = playback.applications.findIndex(({ workloads }) => workloads.includes(workload));
-  if (id < 0) return [];
-  const pod = applications.of(id);
-  if (playback.pods.name[pod] === undefined) return [{ label: "Primary", value: "none" }];
-  return [{ label: "Primary", value: podText(playback, pod), selection: podSelection(playback, pod) }];
+function primaryFacts({ playback, applications }: ClusterState, workload: Selection): Fact[] {
+  return applicationsOf(playback, workload).map((id) => {
+    const [label, pod] = [applicationText(playback, id, "Primary"), applications.of(id)];
+    if (playback.pods.name[pod] === undefined) return { label, value: "none" };
+    return { label, value: podText(playback, pod), selection: podSelection(playback, pod) };
+  });
 }
 
 export function serviceItem({ playback, services }: ClusterState, id: number): Item {

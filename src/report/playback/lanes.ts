@@ -3,6 +3,8 @@ import type { Changes, EtcdState, LinkState, PodPhase } from "../../base/playbac
 import { nameText } from "../../base/words.js";
 import type { Lane, Segment } from "../data/timeline-types.js";
 import {
+  applicationsOf,
+  applicationText,
   clusterIds,
   clusterName,
   clustersIn,
@@ -73,7 +75,9 @@ export function lanesOf(playback: Playback, selection: Selection): Lane[] {
             own && `Cluster ${own}`,
           );
         }),
-        ...lane("Primary", primarySteps(playback, name)),
+        ...applicationsOf(playback, selection).flatMap((id) =>
+          lane(applicationText(playback, id, "Primary"), primarySteps(playback, id)),
+        ),
       ];
     case "service":
       return lane(
@@ -261,11 +265,8 @@ export function replicasStatus(ready: number, wanted: number): Status {
     : { text: "short of pods", health: "degraded" };
 }
 
-function primarySteps(playback: Playback, workload: string): Step[] {
-  const { applications, changes } = playback;
-  const index = applications.findIndex(({ workloads }) => workloads.includes(workload));
-  if (index < 0) return [];
-  return stepsOf(changes.applications, index, (pod) =>
+function primarySteps(playback: Playback, application: number): Step[] {
+  return stepsOf(playback.changes.applications, application, (pod) =>
     pod < 0
       ? { text: "no primary", health: "down" }
       : { text: `primary ${podText(playback, pod)}`, health: "ok" },

@@ -7,7 +7,17 @@ import type { ProcessKind, ProcessState, RecordedFailure } from "../../base/play
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
-import { clusterIds, clusterName, clusterOfPod, controlPlaneOf, etcdSelection, podSelection, textIn } from "./clusters.js";
+import {
+  clusterIds,
+  clusterName,
+  clusterOfPod,
+  controlPlaneOf,
+  etcdSelection,
+  podSelection,
+  selectionIn,
+  subjectIn,
+  textIn,
+} from "./clusters.js";
 import { usualLink } from "./lanes.js";
 
 import type { Playback } from "./playback.js";
@@ -231,18 +241,32 @@ export function mapLinks({ playback, links, centres }: ClusterState): MapLink[] 
 }
 
 /** The state of a cluster's control plane as a whole. `brief` fits beside the name of a cluster. */
-export function mapControlPlane({ playback, etcd }: ClusterState, cluster: number): MapItem & { readonly brief: string } {
+export function mapControlPlane(
+  { playback, etcd }: ClusterState,
+  cluster: number,
+): MapItem & { readonly brief: string } {
   const texts = {
     managed: "Managed control plane",
     externalEtcd: "External etcd",
     ideal: "Ideal control plane",
   } as const;
   const [selection, kind] = [etcdSelection(playback, cluster), controlPlaneOf(playback, cluster)];
-  if (kind !== "own") return { selection, text: texts[kind], brief: texts[kind].replace(" control plane", ""), health: "unknown" };
+  if (kind !== "own")
+    return {
+      selection,
+      text: texts[kind],
+      brief: texts[kind].replace(" control plane", ""),
+      health: "unknown",
+    };
   const now = etcd.of(cluster);
   const what = !hasQuorum(now) ? "quorum lost" : now.leader < 0 ? "has no leader" : "quorum held";
   const text = `etcd ${what} · ${now.connected} of ${now.voters}`;
-  return { selection, text, brief: `etcd ${now.connected} of ${now.voters}`, health: etcdStatus(playback, now).health };
+  return {
+    selection,
+    text,
+    brief: `etcd ${now.connected} of ${now.voters}`,
+    health: etcdStatus(playback, now).health,
+  };
 }
 
 /** Returns a sentence about the loss of etcd's quorum, or undefined while it has one. */
@@ -259,20 +283,26 @@ export function withoutQuorum(state: ClusterState): number[] {
 
 /** The components and applications that need a leader or primary and have none. */
 export function missingLeaders(state: ClusterState): MapItem[] {
+  const { playback } = state;
   const components = runningClusters(state).flatMap((cluster) =>
     (["controllerManager", "scheduler"] as const).flatMap((kind): MapItem[] => {
       const own = mapProcesses(state).filter((one) => one.kind === kind && one.cluster === cluster);
       const [first] = own;
       if (first === undefined || own.some((one) => one.state === "leader")) return [];
-      const name = textIn(PROCESS_NAMES[kind], clusterName(state.playback, cluster));
+      const name = textIn(PROCESS_NAMES[kind], clusterName(playback, cluster));
       return [{ selection: first.selection, text: `${name}: no leader`, health: "down" }];
     }),
   );
-  const applications = state.playback.applications.flatMap(({ name }, id): MapItem[] =>
-    state.applications.of(id) >= 0
-      ? []
-      : [{ selection: { kind: "workload", name }, text: `${nameText(name)}: no primary`, health: "down" }],
-  );
+  const applications = playback.applications.flatMap(({ name, cluster }, id): MapItem[] => {
+    if (state.applications.of(id) >= 0) return [];
+    // An instance that is scaled to zero needs no primary.
+    const isIdle =
+      cluster !== undefined &&
+      state.workloads.of(subjectIn(playback, playback.workloads.indexOf(name), cluster)) === 0;
+    if (isIdle || (cluster !== undefined && !runningClusters(state).includes(cluster))) return [];
+    const selection = selectionIn({ kind: "workload", name }, clusterName(playback, cluster));
+    return [{ selection, text: `${textIn(nameText(name), selection.cluster)}: no primary`, health: "down" }];
+  });
   return [...components, ...applications];
 }
 

@@ -3,7 +3,7 @@ import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { NodeState, PodState, RecordedFailure } from "../../base/playback/recording.js";
 import { capitalised, countText, listText, nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
-import { clusterName, clusterOfPod, podText, textIn } from "./clusters.js";
+import { applicationText, clusterName, clusterOfPod, podText, textIn } from "./clusters.js";
 import { etcdLanes, forEachChange, quorumLosses } from "./lanes.js";
 import type { Playback } from "./playback.js";
 import { linkNames, PROCESS_NAMES, selectionText, targetTexts } from "./selection.js";
@@ -129,7 +129,7 @@ function leaderEvents(playback: Playback): PlaybackEvent[] {
   });
   forEachChange(changes.applications, (seconds, id, pod) => {
     const primary = pod < 0 ? "no primary" : `primary ${podText(playback, pod)}`;
-    const text = `${nameText(applications[id]?.name ?? "")}: ${primary}`;
+    const text = `${applicationText(playback, id, nameText(applications[id]?.name ?? ""))}: ${primary}`;
     events.push({ seconds, text, health: pod < 0 ? "down" : "ok" });
   });
   return events;

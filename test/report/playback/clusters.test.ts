@@ -14,6 +14,7 @@ import { playbackEvents } from "../../../src/report/playback/moments.js";
 import { type Playback, playbackOf } from "../../../src/report/playback/playback.js";
 import { activeFailures, type Selection } from "../../../src/report/playback/selection.js";
 import { stateAt } from "../../../src/report/playback/state.js";
+import { type DataCase, DB, MAIN_LOST, specOf, step } from "../../cluster/cluster-set/data-support.js";
 import { MAIN, runOf, STANDBY, WEB, WORKLOAD } from "../../cluster/cluster-set/support.js";
 import { workloadOf } from "../../small-scenario.js";
 
@@ -116,5 +117,35 @@ describe("the playback of two clusters", () => {
         "3 pods became Ready in dr",
       ]),
     );
+  });
+});
+
+describe("the primary of an application in two clusters", () => {
+  const playbackWith = (data: DataCase): Playback =>
+    present(
+      playbackOf(runOf(specOf({ horizon: "5m", failures: [MAIN_LOST], ...data }), { playback: true })),
+      "the run was recorded",
+    );
+  const primaries = (playback: Playback, seconds: number) =>
+    mapCentres(stateAt(playback, seconds)).flatMap((centre) =>
+      centre.primaries.map(({ selection }) => selection.cluster),
+    );
+
+  it("is one for a replicated store, and moves when a runbook promotes the standby", () => {
+    const playback = playbackWith({ runbooks: { "4m": [step("promoteReplica", "dr")] } });
+    expect([170, 230, 290].map((seconds) => primaries(playback, seconds))).toEqual([["main"], [], ["dr"]]);
+    expect(texts(missingLeaders(stateAt(playback, 230)))).toEqual(["db: no primary"]);
+    expect(texts(playbackEvents(playback))).toContainEqual(
+      expect.stringMatching(/^db: primary db-\d in dr$/),
+    );
+  });
+
+  it("is one in each cluster for independent stores", () => {
+    const playback = playbackWith({ across: { mode: "independent" } });
+    expect([170, 230].map((seconds) => primaries(playback, seconds))).toEqual([["main", "dr"], ["dr"]]);
+    expect(missingLeaders(stateAt(playback, 230))).toEqual([]);
+    expect(
+      lanesOf(playback, { kind: "workload", name: DB, cluster: "dr" }).map(({ label }) => label),
+    ).toEqual(["db in dr", "Primary in dr"]);
   });
 });

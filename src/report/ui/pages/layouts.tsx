@@ -7,7 +7,7 @@ import type { LayoutsReport } from "../../data/layouts.js";
 import { type CellIndex, HeatMap } from "../charts/heat-map.js";
 import { Card, Columns, Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
-import { SKETCH_HEIGHT, Sketch, sketchLegend, sketchWidth } from "./layouts-sketch.js";
+import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
 import { Notes, NotesCard, PrintButton } from "./notes.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
@@ -19,12 +19,15 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
     setSelected(cell);
     requestAnimationFrame(() => details.current?.firstElementChild?.scrollIntoView({ block: "nearest" }));
   };
-  const width = Math.max(0, ...layouts.map(({ sketch }) => (sketch ? sketchWidth(sketch) : 0)));
+  const sketches = layouts.flatMap(({ sketch }) => sketch ?? []);
+  const width = Math.max(0, ...sketches.map(sketchWidth));
+  const hasClusters = showsClusters(sketches);
   const picture = {
-    title: sketchLegend(layouts.flatMap(({ sketch }) => sketch ?? [])),
+    title: sketchLegend(sketches),
     width,
-    height: SKETCH_HEIGHT,
-    draw: (row: number) => layouts[row]?.sketch && <Sketch sketch={layouts[row].sketch} />,
+    height: sketchHeight(hasClusters),
+    draw: (row: number) =>
+      layouts[row]?.sketch && <Sketch sketch={layouts[row].sketch} hasClusters={hasClusters} />,
   };
   return (
     <Page name={name} actions={<PrintButton />}>

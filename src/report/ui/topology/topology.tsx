@@ -12,8 +12,8 @@ import {
   mapCentres,
   mapUsers,
   missingLeaders,
-  quorumAlarm,
   pendingText,
+  quorumAlarm,
   withoutQuorum,
 } from "../../playback/map-data.js";
 import type { Playback } from "../../playback/playback.js";
