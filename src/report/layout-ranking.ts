@@ -84,9 +84,11 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
   const price = priceCriteria(finished);
   // Of the layouts that do what the user asked for, the cheapest is the best. Otherwise the price only breaks ties.
   const isPriceFirst = hasObjectives && eligible.passes;
+  // The disaster that rules out a single cluster is the one in which the capacities of the others differ most.
+  const rivals = hasClusters(finished) ? eligible.chosen : finished;
   const choice = choose(finished, required, [
     tested,
-    ...(isPriceFirst ? [capacity(finished), ...price] : []),
+    ...(isPriceFirst ? [capacity(rivals), ...price] : []),
     // A failure without rates has no weight in the availability, so a layout must not gain by omitting them.
     fewest(OUTAGES, (failure) => !rated.includes(failure)),
     measured("availability", downtimeSeconds, 5),
@@ -108,6 +110,35 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
     rated,
     hasObjectives,
   };
+}
+
+/**
+ * The standard failures name each cluster, so layouts with other clusters would share none of these. The worst of each
+ * layout takes their place, under one name.
+ */
+export function withWorstClusterLoss(view: LayoutsView): LayoutsView {
+  if (view.isEachFailure !== true) return view;
+  const harmsOf = (cell: LayoutCell): number[] => [
+    Number(isMissedIn(cell)),
+    severityOf(cell),
+    outcomeOf(cell)?.rto?.value ?? 0,
+  ];
+  const worseFirst = (a: LayoutCell, b: LayoutCell): number =>
+    harmsOf(b)
+      .map((harm, index) => harm - (harmsOf(a)[index] ?? 0))
+      .find(Boolean) ?? 0;
+  const layouts = view.layouts.map((layout) => {
+    // A loss with rates is part of the yearly downtime, which needs all of them.
+    const losses = layout.cells.filter(
+      (cell) => outcomeOf(cell)?.class === "anyCluster" && !worstYear(layout, [cell.failure]),
+    );
+    const worst = losses
+      .toSorted(worseFirst)
+      .slice(0, 1)
+      .map((cell) => ({ ...cell, failure: "a cluster lost" }));
+    return { ...layout, cells: [...worst, ...layout.cells.filter((cell) => !losses.includes(cell))] };
+  });
+  return { ...view, layouts };
 }
 
 /** The failures under which the layouts fare differently come first, and then those that harm them all. */

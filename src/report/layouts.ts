@@ -7,14 +7,14 @@ import { amountText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
-import { boundsText, countText, listText } from "../base/words.js";
+import { boundsText, countText } from "../base/words.js";
 import { currencyPrefix } from "../kube/machines/currencies.js";
 import { hasLostData } from "../outages/recovery-table.js";
 import { type FailureOutcome, type StoreOutcome, worstCourse } from "../outages/types.js";
 import type { RatedLayout } from "./layout-ranking.js";
 import type { CommitLatency, LayoutCell, LayoutsView, LayoutView, SketchCentre } from "./layouts-view.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import { rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
+import { quorumCell, rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
 import type { ReportInput } from "./report-input.js";
 
 export const LATENCY_HEADER = "etcd write latency";
@@ -88,9 +88,15 @@ export function timeText(outcome: FailureOutcome | undefined): string {
   if (shortfall === "untilRepair") return "until repair";
   const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
   if (outcome.rto?.course === "unknown") return time;
+  // Of several clusters, quorumText names the one.
   if (shortfall === "noQuorum" || shortfall === "unknown")
-    return `${time} (no quorum${outcome.noQuorum?.value && outcome.noQuorum.clusters ? ` in ${listText(outcome.noQuorum.clusters)}` : ""})`;
+    return quorumText(outcome) === "" ? `${time} (no quorum)` : time;
   return shortfall === "manual" ? `${time} (manual)` : time;
+}
+
+/** Returns `lost in main` if the etcd of one of several clusters has no quorum at the end, or else "". */
+export function quorumText(outcome: FailureOutcome | undefined): string {
+  return outcome?.noQuorum?.censored && outcome.noQuorum.clusters ? quorumCell(outcome) : "";
 }
 
 /** Describes what each data store lost in its worst run, such as `db lost 240 writes (RPO 2s)`. */
@@ -153,7 +159,8 @@ export function layoutsTable(
         const outcome = outcomeOf(cell);
         // This word is part of the released JSON output.
         const isNever = outcome?.rto?.end === "none" && shortfallOf(outcome) === "untilRepair";
-        return [isNever ? "never" : timeText(outcome), ...lossTexts(outcome)].join("; ");
+        const quorum = quorumText(outcome) === "" ? [] : [`etcd quorum ${quorumText(outcome)}`];
+        return [isNever ? "never" : timeText(outcome), ...quorum, ...lossTexts(outcome)].join("; ");
       }),
     ]),
   };

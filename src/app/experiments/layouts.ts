@@ -34,6 +34,7 @@ import { recoveryTable } from "../../outages/recovery-table.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
+import { withWorstClusterLoss } from "../../report/layout-ranking.js";
 import { sketchOf } from "../../report/layout-sketch.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../report/layouts-view.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
@@ -76,12 +77,13 @@ type LayoutRun = SimulationOutputs[Kind];
 export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
   evaluate(setup, outcomes, { inputs }) {
     const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
-    const view: LayoutsView = {
+    const all: LayoutsView = {
       replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
       isEachFailure: "each-failure" in inputs.overrides,
       isExhaustive: "published-rates" in inputs.overrides,
       layouts: evaluated.map(({ view: layout }) => layout),
     };
+    const view = withWorstClusterLoss(all);
     const verdicts = evaluated.flatMap((layout) => layout.verdicts);
     const complete = outcomes.every(({ status }) => status === "done");
     // Layouts usually share their manifests.
@@ -95,7 +97,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       verdicts,
       warnings: [],
       write: (folder) =>
-        writeLayoutResults(folder, view, complete, verdicts, reportFile(layoutsReport(details))),
+        writeLayoutResults(folder, all, complete, verdicts, reportFile(layoutsReport(details))),
     };
   },
   files: ({ layouts }) => [

@@ -17,6 +17,8 @@ import {
   applicationLatencies,
   carriedFraction,
   cellOf,
+  hasClusters,
+  hasStandIn,
   isScaledDown,
   LATENCY_HEADER,
   latencyText,
@@ -25,6 +27,7 @@ import {
   lossTexts,
   outcomeOf,
   priceText,
+  quorumText,
   type Shortfall,
   shortfallOf,
   storeName,
@@ -125,7 +128,8 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
     ],
     rows: layouts.map((layout, index) => ({
       name: layout.name,
-      note: noteOf(layout),
+      // The last columns are out of sight if there are many failures.
+      note: [noteOf(layout), ...(hasClusters(layouts) ? designTexts(layout) : [])].join(" · "),
       detail: layout.question,
       cells: [
         ...failures.map((failure) => heatCell(cellOf(layout, failure))),
@@ -140,6 +144,11 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
       ],
     })),
   };
+}
+
+function designTexts(layout: LayoutView): string[] {
+  const count = layout.sketch?.clusterCentres?.length ?? (hasStandIn(layout) ? 2 : 1);
+  return [countText(count, "cluster"), priceText(layout)].filter(Boolean);
 }
 
 function replicationCell({ sketch }: LayoutView, application: string): HeatCell | null {
@@ -173,6 +182,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
     ...(isUnknown ? [`after ${amountText(outcome.rto.value, "s")}`] : []),
     ...(isMissed && health !== "down" ? ["misses an objective"] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
+    ...(quorumText(outcome) === "" ? [] : [`quorum ${quorumText(outcome)}`]),
     ...(outcome && isScaledDown(outcome) ? [`capacity ${fractionText(carriedFraction(outcome) ?? 0)}`] : []),
   ];
   const losses = (outcome ? lossesOf(outcome) : []).map((one) => `${storeName(one)} RPO ${rpoCell(one)}`);

@@ -1,6 +1,7 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 import { listText } from "../../base/words.js";
 import { choose } from "../../experiments/statistics/choice.js";
+import { fractionText } from "../disaster-text.js";
 import {
   isMissedIn,
   isUndecidedIn,
@@ -14,6 +15,7 @@ import {
 import {
   applicationLatencies,
   cellOf,
+  hasClusters,
   hasStandIn,
   isReplicatedDifferently,
   LATENCY_HEADER,
@@ -59,6 +61,7 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
   const outcomes = ranked.flatMap(({ cells }) => cells.flatMap((cell) => outcomeOf(cell) ?? []));
   return [
     choiceSentence(ranking),
+    ...assumedCapacitySentences(ranking),
     ...lessTestedSentences(ranking),
     ...avoidSentences(ranking),
     ...unknownCostSentences(ranking),
@@ -75,6 +78,21 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
       ranked.filter(({ isFinished }) => !isFinished).map(({ name }) => name),
     ),
   ];
+}
+
+/** A small standby recovers as fast as a large one, unless a load model overloads it. */
+function assumedCapacitySentences({ chosen: [best], ranked }: LayoutRanking): string[] {
+  const [least] = (best && hasClusters(ranked) ? best.cells : [])
+    .flatMap((cell) => {
+      const { isAssumed = false, fraction = 1 } = outcomeOf(cell)?.carriedLoad ?? {};
+      return isAssumed ? { failure: cell.failure, fraction } : [];
+    })
+    .sort((a, b) => a.fraction - b.fraction);
+  return least === undefined
+    ? []
+    : [
+        `Under ${least.failure}, the RTO of ${best?.name} assumes that ${fractionText(least.fraction)} of the capacity can carry the load.`,
+      ];
 }
 
 function unknownCostSentences({ ranked }: LayoutRanking): string[] {

@@ -14,6 +14,7 @@ import {
   latencyText,
   lossesOf,
   outcomeOf,
+  quorumText,
   storeName,
   timeText,
   valueColumns,
@@ -72,7 +73,11 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
       ...rowsOf(count),
       ...hidden(more(failures.length, count, "failure")),
     ]);
-  const columns = measured([...valueColumns(ranked), ...failures, ...latencies]);
+  // With several clusters, the cells are wide, and the first failure must still fit beside the price.
+  const values = valueColumns(ranked);
+  const late = values.filter(({ header }) => hasClusters(ranked) && ["clusters", "nodes"].includes(header));
+  const early = values.filter((one) => !late.includes(one));
+  const columns = measured([...early, ...failures, ...late, ...latencies]);
   return tables(rowPerLayout(names, columns, width), (rowsMax) => {
     const linesOf = (count: number): string[] =>
       rowPerLayout(names.slice(0, rowsMax), columns.slice(0, count), width);
@@ -127,6 +132,7 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
     ),
     isHarm: carried.map((one = 1, index) => one < 1 && !cells[index]?.hasStandby),
   };
+  const quorums = outcomes.map(quorumText);
   const details = [
     ...stores.map((store) => ({
       header: `${storeName({ store })} RPO`,
@@ -142,6 +148,7 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
       isHarm: pending.map(Boolean),
     },
     ...(hasClusters(layouts) ? [capacity] : []),
+    { header: "etcd quorum", texts: quorums.map((text) => text || NONE), isHarm: quorums.map(Boolean) },
   ];
   return {
     header: failure,

@@ -196,10 +196,27 @@ describe("the price of a layout", () => {
     const small = write("small", { ...WARM, topology: priced(1), objectives });
     const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
     const text = await output("compare", small, grown, "--out", "layouts");
-    expect(text).toMatch(/^Choose grown: .* for 4,380 a month\. Avoid small: under lost, too few replicas/);
+    expect(text).toMatch(
+      /^Choose grown: .* for 4,380 a month\. Under lost, the RTO of grown assumes that 25 %/,
+    );
+    expect(text).toContain("Avoid small: under lost, too few replicas are left");
     expect(text).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
     expect(text).toContain("capacity 100 % 25 %");
     expect(text).toContain("The prices leave out the control plane");
+  });
+});
+
+describe("a comparison under the standard failures", () => {
+  it("has one row for the loss of a cluster, whatever the clusters are called", async () => {
+    const clusters = [
+      { ...MAIN, name: "one" },
+      { ...STANDBY, name: "two" },
+    ];
+    const files = [write("single", { clusters: undefined }), write("pair", { clusters })];
+    const text = await output("compare", ...files, "--each-failure", "--out", "standard");
+    expect(text).toMatch(/a cluster lost [\dms ]+ until repair/);
+    expect(text).not.toContain("cluster one lost");
+    expect(workspace.read("standard/recovery.csv")).toContain("cluster two lost");
   });
 });
 

@@ -1,6 +1,7 @@
 /** Drives the recorder by hand. The warm-up ends at 100s, and the run at 1000s. */
 import { describe, expect, it } from "vitest";
 import type { PathChange } from "../../../src/cluster/entry-points/path-change.js";
+import type { ControlPlaneChanges } from "../../../src/cluster/playback/control-plane-changes.js";
 import type { PlaybackRecorder } from "../../../src/cluster/playback/playback-recorder.js";
 import type { PodLosses } from "../../../src/cluster/requests/pod-losses.js";
 import type { RequestCounts } from "../../../src/cluster/requests/request-counts.js";
@@ -97,6 +98,7 @@ function recorderOf(pods: PodRecord[] = []) {
     true,
   );
   recorder.forwardTo(recording<PlaybackRecorder>("playback"));
+  recorder.forwardControlPlaneTo(recording<ControlPlaneChanges>("playback"));
   recorder.recordInitialState();
   return {
     recorder,
@@ -121,7 +123,7 @@ describe("the recorder", () => {
     [(one) => one.leader("etcd", 1, 7), "Leader etcd: etcd-b (7)", "playback.leader"],
     [(one) => one.leader("etcd", -1, 7), "Leader etcd: none", "playback.leader"],
     [(one) => one.leader("kube-scheduler", 0, 2), "Leader kube-scheduler: a (2)", "playback.leader"],
-    [(one) => one.voters([0, 2]), "Members etcd: etcd-a etcd-c", "playback.voters"],
+    [(one) => one.voters([0, 2]), "Members etcd: etcd-a etcd-c", "playback.refresh"],
     [(one) => one.process("kube-scheduler/a", "exit"), "Process kube-scheduler/a: exit", "playback.process"],
     [(one) => one.primary(DB, pod), `Primary ${DB}: shop/web-0`, "playback.primary"],
     [(one) => one.primary(DB, undefined), `Primary ${DB}: none`, "playback.primary"],
