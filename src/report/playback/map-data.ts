@@ -284,7 +284,11 @@ export function withoutQuorum(state: ClusterState): number[] {
 /** The components and applications that need a leader or primary and have none. */
 export function missingLeaders(state: ClusterState): MapItem[] {
   const { playback } = state;
-  const components = runningClusters(state).flatMap((cluster) =>
+  // Several clusters would fill the map with what follows from the loss of a quorum.
+  const clusters = runningClusters(state).filter(
+    (cluster) => playback.clusters === undefined || quorumAlarm(state, cluster) === undefined,
+  );
+  const components = clusters.flatMap((cluster) =>
     (["controllerManager", "scheduler"] as const).flatMap((kind): MapItem[] => {
       const own = mapProcesses(state).filter((one) => one.kind === kind && one.cluster === cluster);
       const [first] = own;
@@ -319,10 +323,10 @@ const SHORT_REASONS: Partial<Record<ReasonCode, string>> = {
   ports: "host port",
 };
 
-/** For example `Insufficient cpu in dr`. */
+/** For example `in dr: Insufficient cpu`. */
 export function pendingText(playback: Playback, { reason, reasons, pods }: PendingGroup): string {
   const clusters = new Set(pods.flatMap((pod) => clusterOfPod(playback, pod) ?? []));
-  return textIn(shortReason(reasons) || reason, clusters.size === 0 ? undefined : listText([...clusters]));
+  return `${clusters.size === 0 ? "" : `in ${listText([...clusters])}: `}${shortReason(reasons) || reason}`;
 }
 
 /** Shortens the reasons of a group of Pending pods. The inspector has the scheduler's own words. */

@@ -52,6 +52,7 @@ describe("the playback of two clusters", () => {
     failures: [
       { kind: "crash", scope: { containersOf: "pod/default/db-0" }, cluster: "dr", at: "70s", for: "20s" },
       { kind: "crash", scope: { controlPlane: "dr" }, at: "2m", for: "30s" },
+      { kind: "crash", scope: { scheduler: "far" }, at: "210s", for: "10s" },
       { kind: "power", scope: { cluster: "main" }, at: "4m" },
     ],
     actors: [{ name: "disaster", at: "5m", do: [{ scaleUp: "dr" }] }],
@@ -70,9 +71,9 @@ describe("the playback of two clusters", () => {
       "etcd quorum lost · 0 of 3",
     ]);
     expect(withoutQuorum(at(140))).toEqual([1]);
-    expect(texts(missingLeaders(at(140)))).toEqual([
-      "kube-controller-manager in dr: no leader",
-      "kube-scheduler in dr: no leader",
+    expect([140, 215].map((seconds) => texts(missingLeaders(at(seconds))))).toEqual([
+      [],
+      ["kube-scheduler in dr: no leader"],
     ]);
     expect(etcdLanes(playback).map(({ label, segments }) => `${label}: ${segments[0]?.text}`)).toEqual([
       expect.stringMatching(/^etcd in main: leader etcd-[ab]-\d, 3 of 3/),

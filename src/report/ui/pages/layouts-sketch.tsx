@@ -3,7 +3,7 @@
 import { countText, listText } from "../../../base/words.js";
 import type { LayoutSketch, SketchCentre, SketchCluster } from "../../layouts-view.js";
 import { tip } from "../charts/frame.js";
-import { fittedText } from "../charts/text.js";
+import { fittedText, textWidth } from "../charts/text.js";
 
 const SITE_HEIGHT = 44;
 const BAR_HEIGHT = 14;
@@ -23,7 +23,7 @@ export function showsClusters(sketches: readonly LayoutSketch[]): boolean {
 }
 
 export function sketchHeight(hasClusters: boolean): number {
-  return SITE_HEIGHT + (hasClusters ? 2 + BAR_HEIGHT : 0);
+  return SITE_HEIGHT + (hasClusters ? BAR_HEIGHT + 8 : 0);
 }
 
 export function sketchWidth(sketch: LayoutSketch): number {
@@ -101,6 +101,9 @@ function barsOf(sketch: LayoutSketch): Bar[] {
 function ClusterBar({ cluster, x, width }: Bar) {
   const data = cluster?.data ?? [];
   const step = Math.min(MARK_STEP, width / 2 / Math.max(1, data.length));
+  // The marks follow the name. At the end of the bar, they would seem to belong to the centre above them.
+  const name = fittedText(cluster?.name ?? "cost unknown", width - 4 - data.length * step, 10.5);
+  const nameX = (width - data.length * step) / 2;
   const lines =
     cluster === undefined
       ? [STANDBY_TEXT]
@@ -120,15 +123,15 @@ function ClusterBar({ cluster, x, width }: Bar) {
         height={BAR_HEIGHT}
         rx={4}
       />
-      <text class="sketch-name" x={(width - data.length * step) / 2} y={BAR_HEIGHT / 2}>
-        {fittedText(cluster?.name ?? "unknown", width - 2 - data.length * step, 10.5)}
+      <text class="sketch-name" x={nameX} y={BAR_HEIGHT / 2}>
+        {name}
       </text>
       {data.map(({ of, role }, index) => (
         <rect
           key={of}
           class="sketch-data"
           data-filled={role === "primary" || role === "own"}
-          x={width - (data.length - index) * step}
+          x={nameX + textWidth(name, 10.5) / 2 + 3 + index * step}
           y={3.5}
           width={7}
           height={7}
