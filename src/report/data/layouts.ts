@@ -147,7 +147,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
 }
 
 function designTexts(layout: LayoutView): string[] {
-  const count = layout.sketch?.clusterCentres?.length ?? (hasStandIn(layout) ? 2 : 1);
+  const count = (layout.sketch?.clusters?.length ?? 1) + Number(hasStandIn(layout));
   return [countText(count, "cluster"), priceText(layout)].filter(Boolean);
 }
 
