@@ -73,6 +73,8 @@ export class DnsEntryPoint implements EntryPoint {
    * used as soon as it is healthy.
    */
   readonly #failbacks = new Map<number, "held" | "released">();
+  /** The standby centres that have not worked since the warm-up. No user has left them, so they need no failback. */
+  readonly #neverUsed: Set<number>;
   readonly #states: CentreStates;
   /** Without a rule of its own, the name lacks a healthy centre only while no centre answers. */
   readonly #canStrandUsers: boolean;
@@ -96,6 +98,7 @@ export class DnsEntryPoint implements EntryPoint {
       this.#serviceCheck = new ServiceCheck(model, checkedService, context, this.#checks, (atUs) =>
         schedule("entry-point-check", atUs),
       );
+    this.#neverUsed = new Set(core.model.clusters ? model.centres : core.model.network.standby);
     this.#canStrandUsers = (checkedService ?? model.whenAllUnhealthy ?? model.isFailbackManual) !== undefined;
     this.#states = {
       isHealthy: (centre) => views.isObservedUp(this.#checks.get(centre) ?? 0),
@@ -236,6 +239,8 @@ export class DnsEntryPoint implements EntryPoint {
       this.#serviceCheck?.passes(centre) ?? views.isUp(this.#checks.get(centre) ?? 0);
     const isServed = this.#model.centres.some((one) => isHealthy(one) && passes(one) && !isHeld(one));
     for (const centre of this.#model.centres) {
+      if (this.#serviceCheck?.passes(centre) ?? isHealthy(centre)) this.#neverUsed.delete(centre);
+      if (this.#neverUsed.has(centre)) continue;
       const state = this.#failbacks.get(centre);
       if (state === "released" && isHealthy(centre)) this.#failbacks.delete(centre);
       else if (state === undefined && isServed && !isHealthy(centre) && !passes(centre))

@@ -1,6 +1,7 @@
 /**
  * What operators can tell about centres, Services and pods. Their monitoring is outside the cluster, so it also works
- * without the API. It cannot tell a centre without power from one that is cut off.
+ * without the API. It cannot tell a centre without power from one that is cut off. Of several clusters, one
+ * that has no node up is unreachable too.
  */
 import { present, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
@@ -13,16 +14,22 @@ import type { Traffic } from "../traffic/traffic.js";
 
 export class Monitoring {
   readonly #core: ClusterCore;
-  readonly #traffic: Pick<Traffic, "successRate">;
+  readonly #traffic: Pick<Traffic, "successRate" | "answersAt">;
   /** The outages that trigger actors, and since when each has lasted without a break. */
   readonly #sinceUs = new Map<OutageState, Micros | undefined>();
 
-  constructor(core: ClusterCore, traffic: Pick<Traffic, "successRate" | "onSuccessRate">) {
+  constructor(
+    core: ClusterCore,
+    traffic: Pick<Traffic, "successRate" | "answersAt" | "onSuccessRate" | "onPathsChanged">,
+  ) {
     this.#core = core;
     this.#traffic = traffic;
     for (const { trigger } of core.model.actors)
       if (trigger.kind === "outage") this.#sinceUs.set(trigger.state, undefined);
-    if (this.#sinceUs.size > 0) traffic.onSuccessRate(() => this.refresh());
+    if (this.#sinceUs.size === 0) return;
+    traffic.onSuccessRate(() => this.refresh());
+    // A cluster answers again when a node has booted, which need not change a success rate.
+    if (core.model.clusters !== undefined) traffic.onPathsChanged(() => this.refresh());
   }
 
   /** Must be called whenever a centre's power or links change. */
@@ -40,7 +47,7 @@ export class Monitoring {
     const { store, model } = this.#core;
     switch (state.kind) {
       case "reachable":
-        return this.#isReachable(state.centres);
+        return state.centres.every((one) => this.#traffic.answersAt(one)) && this.#isReachable(state.centres);
       case "serviceUp":
         return this.#successRateOf(state) >= model.metrics.recoveryThreshold;
       case "etcdHasLeader":
@@ -61,7 +68,11 @@ export class Monitoring {
   }
 
   #lasts(state: OutageState): boolean {
-    if (state.kind === "unreachable") return this.#isUnreachable(state.centres, state.from);
+    if (state.kind === "unreachable")
+      return this.#isUnreachable(
+        state.centres.filter((one) => this.#traffic.answersAt(one)),
+        state.from,
+      );
     return this.#successRateOf(state) < (state.below ?? this.#core.model.metrics.recoveryThreshold);
   }
 

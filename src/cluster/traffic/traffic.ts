@@ -187,6 +187,11 @@ export class Traffic {
     return this.clients.entriesOf(home, service);
   }
 
+  /** Whether the centre has power and, with several clusters, its own has a node up. */
+  answersAt(centre: number): boolean {
+    return this.#entries.answersAt(centre);
+  }
+
   /** Moves traffic away from the centres, or back to them. */
   shiftTraffic(centres: readonly number[], isAway: boolean): void {
     for (const centre of centres) this.outcomes.shifts.set(centre, isAway);

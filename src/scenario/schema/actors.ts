@@ -234,7 +234,7 @@ const condition = exactlyOne({
     .optional(),
   unreachable: z
     .strictObject({
-      location: locationName.describe("A centre or a site."),
+      location: locationName.describe("A centre, a site or a cluster."),
       from: optional(
         locationName,
         "The centre or site that must reach it. Default: the largest group of centres that reach each other.",
@@ -242,7 +242,7 @@ const condition = exactlyOne({
       for: outageLength,
     })
     .describe(
-      "Triggers when every centre of a location has been without power, or cut off. It requires `after`. If the outage has ended by then, no step runs.",
+      "Triggers when every centre of a location has been without power, cut off, or in one of several clusters that has no node up. It requires `after`. If the outage has ended by then, no step runs.",
     )
     .optional(),
   nodeNotReadyFor: positiveDuration

@@ -73,6 +73,26 @@ describe("the global entry point", () => {
     expect(failedIn(runOf({ ...spec, horizon: "4m" }))).toBe(0);
   });
 
+  it("holds back the lost cluster for a manual failback, but not a pilot light that has never served", () => {
+    const spec = {
+      ...behind({ ...DEEP_DNS, failback: "manual" }),
+      clusters: [MAIN, { ...STANDBY, replicas: 0 }],
+      failures: [{ ...LOSE_MAIN, for: "3m" }],
+      actors: [
+        {
+          name: "disaster",
+          when: { unreachable: { location: "main", for: "30s" } },
+          after: "30s",
+          do: [{ scaleUp: "dr" }],
+        },
+      ],
+    };
+    expect(entriesAtEnd(spec)).toEqual({ far: 100 });
+    const steps = [{ waitUntil: { reachable: "main" } }, { restoreTrafficTo: "main" }];
+    const actors = [...spec.actors, { name: "failback", at: "3m", do: steps }];
+    expect(entriesAtEnd({ ...spec, actors, horizon: "12m" })).toEqual({ a: 100 });
+  });
+
   it("takes a cluster's name wherever it takes a location", () => {
     const dns = { ...DNS, in: ["main"], whenAllUnhealthy: { fallback: "dr" } };
     const workload = { ...WORKLOAD, traffic: [{ service: "web", from: { main: "100/s" } }] };
