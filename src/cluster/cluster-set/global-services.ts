@@ -95,9 +95,11 @@ export class GlobalServices implements ObservedEndpoints {
       (one) => this.#hasRunningNode([one]) && this.#ready(service, one).some(isAlive),
     );
     if (usable !== undefined) return usable;
-    // The requests fail either way, so they go where the cause is: to the own cluster's pods or standby, if it has any.
-    if (own.copies.ownService(service) !== undefined) return centre;
-    return others.find((one) => this.#members.at(one).copies.ownService(service) !== undefined) ?? centre;
+    // The requests fail either way, so they go to the pods that can tell why: running ones first, such as a standby's.
+    const pods = [...this.#core.store.livePods].filter(({ services }) => services.includes(service));
+    const running = pods.filter(({ id }) => isAlive(id));
+    const clusters = (running.length > 0 ? running : pods).map(({ cluster }) => cluster);
+    return [centre, ...others].find((one) => clusters.includes(this.#members.at(one).index)) ?? others[0] ?? centre;
   }
 
   #ready(service: number, centre: number): readonly number[] {
