@@ -90,16 +90,21 @@ export class GlobalServices implements ObservedEndpoints {
       .filter((one) => this.#members.at(one) !== own)
       .filter((one) => primary === undefined || this.#members.at(one).index === primary)
       .sort((a, b) => delayUs(a) - delayUs(b));
-    const isAlive = (pod: number): boolean => network.nodeOnNetwork(this.#core.store.pod(pod).node);
-    const usable = others.find(
-      (one) => this.#hasRunningNode([one]) && this.#ready(service, one).some(isAlive),
-    );
-    if (usable !== undefined) return usable;
-    // The requests fail either way, so they go to the pods that can tell why: running ones first, such as a standby's.
+    const isUsable = (one: number): boolean =>
+      this.#hasRunningNode([one]) && this.#ready(service, one).some((pod) => this.#isAlive(pod));
+    return others.find(isUsable) ?? this.#viewOfFailure(service, [centre, ...others]) ?? others[0] ?? centre;
+  }
+
+  /** Requests that fail in any cluster go to the pods that can tell why: running ones first, such as a standby's. */
+  #viewOfFailure(service: number, centres: readonly number[]): number | undefined {
     const pods = [...this.#core.store.livePods].filter(({ services }) => services.includes(service));
-    const running = pods.filter(({ id }) => isAlive(id));
+    const running = pods.filter(({ id }) => this.#isAlive(id));
     const clusters = (running.length > 0 ? running : pods).map(({ cluster }) => cluster);
-    return [centre, ...others].find((one) => clusters.includes(this.#members.at(one).index)) ?? others[0] ?? centre;
+    return centres.find((one) => clusters.includes(this.#members.at(one).index));
+  }
+
+  #isAlive(pod: number): boolean {
+    return this.#core.network.nodeOnNetwork(this.#core.store.pod(pod).node);
   }
 
   #ready(service: number, centre: number): readonly number[] {

@@ -164,7 +164,8 @@ export class TransitionLog {
     this.#digest.addText(application);
     this.#mix(now, "primary", pod?.id ?? -1, 0);
     const detail = pod === undefined ? "none" : `${pod.namespace}/${pod.name}`;
-    this.#events?.push(eventRow(now, "Primary", application, detail));
+    const cluster = this.#model.clusters?.[pod?.cluster ?? -1]?.name;
+    this.#events?.push({ ...eventRow(now, "Primary", application, detail), ...(cluster && { cluster }) });
   }
 
   actor(name: string, step: string, now: Micros): void {

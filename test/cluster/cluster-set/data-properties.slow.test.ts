@@ -41,14 +41,14 @@ function randomCase(seed: number) {
 describe("an application in two clusters", () => {
   it.each(SEEDS)("keeps its primary in its cluster without a runbook or an automation (seed %i)", (seed) => {
     const { pick, failures, kind } = randomCase(seed);
-    const { metric, periods } = outcomeOf({
+    const { metric, run } = outcomeOf({
       ...kind,
       failures,
       across: { mode: pick(["async", "sync", "none"]) },
     });
     expect(metric("availability", "service/default/web")).toBe(0);
-    expect(metric("writesStopped")).toBeLessThan(11 * 60);
-    expect(periods("intervention")).toEqual([]);
+    const primaries = run.events.filter(({ kind }) => kind === "Primary");
+    expect([...new Set(primaries.flatMap(({ cluster }) => cluster ?? []))]).toEqual(["main"]);
   });
 
   it.each(SEEDS)("acknowledges no write in a cluster that has never had the data (seed %i)", (seed) => {

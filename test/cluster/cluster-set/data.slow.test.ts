@@ -165,6 +165,21 @@ describe("the modes of acrossClusters", () => {
     expect(metric("writesStopped")).toBeCloseTo(120, 0);
   });
 
+  it.each([
+    [{ cluster: "a" }, "b", 0],
+    [{ site: "city" }, "far", 5],
+  ])("sync with a cluster in each centre answers the loss of %j by promoting %s", (scope, promoted, rpo) => {
+    const { metric, run } = outcomeOf({
+      topology: { sites: [CITY, REMOTE] },
+      clusters: ["a", "b", "far"].map((name) => ({ name, centres: [name] })),
+      across: { mode: "sync", lag: "5s", promoteAfter: "30s" },
+      network: GLOBAL,
+      failures: [{ ...MAIN_LOST, scope }],
+    });
+    const primary = run.events.findLast(({ kind }) => kind === "Primary");
+    expect([primary?.cluster, metric("rpo"), metric("writesStopped")]).toEqual([promoted, rpo, 35]);
+  });
+
   it("none serves nothing until a restore, which loses the writes since the backup", () => {
     const traffic = ["web", "reads"].map((service) => ({ service, from: { far: "10/s" } }));
     const { failing, ends, metric } = outcomeOf({
