@@ -32,7 +32,8 @@ function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome 
   const { replication, endUs = facts.horizonUs, conditions = [] } = run;
   const atUs = firstFailureUs(run);
   const isOutage = (row: ConditionRow): boolean =>
-    isWithoutQuorum(row) || row.condition === "noQuorum" || row.condition === "noPrimary";
+    row.facts?.isClusterLost !== true &&
+    (isWithoutQuorum(row) || row.condition === "noQuorum" || row.condition === "noPrimary");
   const rows = conditions.filter((row) => row.of === of && isOutage(row) && (row.untilUs ?? endUs) > atUs);
   const value = longestInOneCluster(rows, atUs, endUs) / SECOND;
   const times = rows.map((row): RecoveryTime => {

@@ -42,13 +42,7 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
     ...set,
     clusters: clusters.map(({ name }) => name),
     metrics: metricsOf(set, clusters),
-    conditions: [
-      ...(set.conditions ?? []),
-      ...markLostClusters(
-        rowsOf(({ conditions }) => conditions),
-        set,
-      ),
-    ],
+    conditions: markLostClusters([...(set.conditions ?? []), ...rowsOf(({ conditions }) => conditions)], set),
     pods: rowsOf(({ pods }) => pods),
     nodes: rowsOf(({ nodes }) => nodes),
     ...(queues.length > 0 && { queues }),
@@ -64,7 +58,7 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
   };
 }
 
-/** A condition that outlasts the repair until the end of the run is a problem of its own, and is not marked. */
+/** Lost data is a problem of its own, and so is a condition that outlasts the repair until the end of the run. */
 function markLostClusters(
   rows: readonly ConditionRow[],
   { failures, unfelt = [] }: Replication,
@@ -78,7 +72,9 @@ function markLostClusters(
         fromUs >= atUs &&
         (endedUs === null || (fromUs < endedUs && untilUs !== null)),
     );
-    return isClusterLost ? { ...row, facts: { ...row.facts, isClusterLost } } : row;
+    return isClusterLost && row.condition !== "dataLost"
+      ? { ...row, facts: { ...row.facts, isClusterLost } }
+      : row;
   });
 }
 

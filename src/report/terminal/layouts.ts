@@ -20,7 +20,7 @@ import {
   valueColumns,
 } from "../layouts.js";
 import type { LayoutsView } from "../layouts-view.js";
-import { rpoCell } from "../recovery-text.js";
+import { quorumCell, rpoCell } from "../recovery-text.js";
 import { NONE } from "./estimates.js";
 import type { VariantTables } from "./variant-output.js";
 import { headedBlocks, wrapped } from "./wrap.js";
@@ -132,7 +132,6 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
     ),
     isHarm: carried.map((one = 1, index) => one < 1 && !cells[index]?.hasStandby),
   };
-  const quorums = outcomes.map(quorumText);
   const details = [
     ...stores.map((store) => ({
       header: `${storeName({ store })} RPO`,
@@ -148,7 +147,11 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
       isHarm: pending.map(Boolean),
     },
     ...(hasClusters(layouts) ? [capacity] : []),
-    { header: "etcd quorum", texts: quorums.map((text) => text || NONE), isHarm: quorums.map(Boolean) },
+    {
+      header: "etcd quorum",
+      texts: outcomes.map((one) => (one ? quorumCell(one) : NONE)),
+      isHarm: outcomes.map((one) => quorumText(one) !== ""),
+    },
   ];
   return {
     header: failure,

@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { pricePerHour } from "../../../src/cluster/model/prices.js";
 import { Workspace } from "../../app/cli/harness.js";
+import { outcomesOf } from "../../outages/trial-support.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
 import {
@@ -94,6 +95,21 @@ describe("the loss of a whole cluster", () => {
     expect(text).toContain("only 1 of the 4 replicas of web run in cluster dr (25 %)");
     expect(text).toContain("kept in dr");
     expect(text).not.toMatch(/needs manual action|had no leader|not replaced/);
+  });
+
+  it("does not count the quorum of an application of which each cluster has its own", () => {
+    const cache = "statefulset/default/cache";
+    const spec = {
+      ...WARM,
+      workload: { ...WORKLOAD, objects: [...WORKLOAD.objects, workloadOf("cache", 3, {}, "StatefulSet")] },
+      applications: { rules: [{ of: cache, profile: "redis-sentinel" }] },
+      data: [{ of: cache, cache: true }],
+    };
+    const [outcome] = outcomesOf(compiledOf(JSON.stringify(twoClusters(spec))));
+    expect(outcome?.quorums.map(({ of, lostFor }) => [of, lostFor.course])).toEqual([
+      ["etcd", "recovers"],
+      [cache, "recovers"],
+    ]);
   });
 
   it("ends for a workload when the standby has its full size", () => {
