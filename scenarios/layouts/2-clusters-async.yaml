@@ -14,9 +14,10 @@ spec:
           - { name: production, nodePools: [{ name: w, count: 12, allocatable: { cpu: "8", memory: 32Gi } }] }
       - name: away
         centres:
-          - { name: second-cluster }
-  controlPlane: { etcd: { members: { production: 3 } } }
-  network: { standby: [second-cluster] }
+          - { name: second-cluster, nodePools: [{ name: w, count: 4, allocatable: { cpu: "8", memory: 32Gi } }] }
+  clusters:
+    - { name: first, centres: [production] }
+    - { name: second, centres: [second-cluster] }
   workload:
     manifests: [manifests/shop.yaml]
     traffic: [{ service: shop/web, from: { metro: 300/s } }]

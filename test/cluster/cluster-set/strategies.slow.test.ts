@@ -1,0 +1,61 @@
+/** Derives the RTO and RPO of the shipped recovery strategies from their timers. All times are in seconds. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { fileSource } from "../../../src/kube/read/files.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { metricOf } from "./support.js";
+
+type Range = readonly [min: number, max: number];
+
+const exactly = (seconds: number): Range => [seconds, seconds];
+const minutes = (count: number): Range => exactly(60 * count);
+
+/** An actor checks its trigger every 10 s. */
+const POLL: Range = [0, 10];
+/** That of the Patroni profile, and the move of the primary's label to the proxies. */
+const PROMOTION: Range = [1, 7];
+/** The portal's `ready`, and the time until its containers run. */
+const PORTAL_START: Range = [90, 95];
+/** A member's pod must run before the restore begins. */
+const PG_START: Range = [0, 15];
+/** The third successful check in a row, of which the first comes within one interval of 10 s. */
+const CHECKS: Range = [20, 30];
+/** A recovery needs 99 % of the users. */
+const TTL: Range = [0.99 * 60, 60];
+
+const STRATEGIES: Readonly<Record<string, { readonly stages: readonly Range[]; readonly rpo: number }>> = {
+  // Trigger, decision, new nodes and restore. The portal starts meanwhile. The last backup is one interval old.
+  "backup-restore": {
+    stages: [minutes(5), POLL, minutes(25), minutes(20), PG_START, minutes(120), PROMOTION, CHECKS, TTL],
+    rpo: 3600,
+  },
+  // Trigger, decision, promotion and new nodes
+  "pilot-light": {
+    stages: [minutes(5), POLL, minutes(25), minutes(2), PROMOTION, minutes(20), PORTAL_START, CHECKS, TTL],
+    rpo: 5,
+  },
+  // Trigger, decision and promotion. The portal already runs.
+  "warm-standby": { stages: [minutes(2), POLL, minutes(5), minutes(2), PROMOTION, CHECKS, TTL], rpo: 5 },
+  // `promoteAfter`. The remote cluster has failed its checks until then, because it had no primary either.
+  "active-active": { stages: [exactly(30), PROMOTION, CHECKS, TTL], rpo: 5 },
+};
+
+describe("the shipped recovery strategies", () => {
+  it.each(Object.entries(STRATEGIES))("give %s the RTO and RPO of its timers", (name, { stages, rpo }) => {
+    const { compiled, problems } = loadScenario(`scenarios/recovery-strategies/${name}.yaml`, fileSource());
+    expect(problems.list()).toEqual([]);
+    const { model, policies } = present(compiled, "the scenario is valid");
+    const sumOf = (end: 0 | 1): number => stages.reduce((sum, stage) => sum + stage[end], 0);
+    for (const replication of [0, 1, 2]) {
+      const run = simulate(model, present(policies[0], "a scenario has a policy"), replication);
+      const row = run.failures.find(({ workload }) => workload === "deployment/shop/portal");
+      expect(row?.preShare).toBe(1);
+      expect((row?.rtoUs ?? 0) / SECOND, `run ${replication}`).toBeGreaterThanOrEqual(sumOf(0));
+      expect((row?.rtoUs ?? 0) / SECOND, `run ${replication}`).toBeLessThanOrEqual(sumOf(1));
+      expect(metricOf(run, "rpo", "statefulset/shop/pg")).toBe(rpo);
+      expect(metricOf(run, "writesLost", "statefulset/shop/pg")).toBe(150 * rpo);
+    }
+  });
+});
