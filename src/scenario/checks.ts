@@ -8,7 +8,7 @@ import { SECOND } from "../base/units/time.js";
 import { mean } from "../engine/variates.js";
 import type { Problems } from "../kube/read/problems.js";
 import { nodeLimitText, SIMULATION_LIMITS, type SizeLimits } from "../kube/read/size-limits.js";
-import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
 import { declaredMetricsOf } from "./declared-metrics.js";
 import { ETCD_DEFAULTS, SCENARIO_DEFAULTS } from "./defaults.js";
 import { PARAMETER_GROUPS } from "./failure-parameters.js";
@@ -19,7 +19,7 @@ import { checkMetricName, checkObjectiveFields } from "./objectives.js";
 import { durationUs, variateUs } from "./scalars.js";
 import type { FailureInput, ScopeInput } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
-import { addProblem } from "./shape.js";
+import { addProblem, type Place } from "./shape.js";
 import { unusedFields } from "./unused-fields.js";
 
 type Report = (
@@ -30,13 +30,13 @@ type Report = (
 
 /** Adds an error or a warning to `problems` for each rule that the scenario breaks. */
 export function checkScenario(
-  { document, scenario }: { document: YamlDocument; scenario: Scenario },
+  { scenario, ...source }: Pick<Place, "document" | "writtenAt"> & { readonly scenario: Scenario },
   problems: Problems,
   limits = SIMULATION_LIMITS,
 ): void {
   const { spec } = scenario;
   const report: Report = (path, message, details = {}) =>
-    addProblem({ document, at: ["spec"] }, path, { message, ...details }, problems);
+    addProblem({ ...source, at: ["spec"] }, path, { message, ...details }, problems);
   checkNames(spec, report);
   checkNodeCount(spec, limits, report);
   checkTimes(spec, report);

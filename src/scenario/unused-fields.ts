@@ -183,7 +183,8 @@ const RULES: readonly Rule[] = [
   {
     at: POOLS,
     fields: ["stock"],
-    when: (_, { autoscaling }) => autoscaling?.nodes === undefined,
+    when: (_, spec) =>
+      [spec, ...(spec.clusters ?? [])].every(({ autoscaling }) => autoscaling?.nodes === undefined),
     reason: "without `autoscaling.nodes`",
   },
   {

@@ -37,7 +37,7 @@ export function checkSchedulerNames(
 ): void {
   if (model === undefined) return;
   const firstUserOf = new Map<string, string>();
-  for (const object of model.objects) {
+  for (const object of clustersOf(model).flatMap((one) => one.model.objects)) {
     const spec = podSpecOf(object);
     if (spec === undefined || firstUserOf.has(spec.schedulerName)) continue;
     if (spec.schedulerName === VOLCANO_SCHEDULER && spec.schedulingGroup !== undefined) continue;
@@ -99,14 +99,13 @@ export function checkWithout(
 ): void {
   if (model === undefined) return;
   const workloads = model.objects.map(subjectOf);
-  const rules = (model.isolation?.rules ?? []).map(({ name }) => `isolation/${name}`);
-  const descheduler = model.descheduler === undefined ? [] : ["descheduler"];
-  const known = [
-    ...AUTOSCALERS,
-    ...descheduler,
-    ...workloads,
-    ...(model.isolation === undefined ? [] : ["isolation", ...rules]),
-  ];
+  const optional = clustersOf(model).flatMap(({ model: { descheduler, isolation } }) => [
+    ...(descheduler === undefined ? [] : ["descheduler"]),
+    ...(isolation === undefined
+      ? []
+      : ["isolation", ...isolation.rules.map(({ name }) => `isolation/${name}`)]),
+  ]);
+  const known = [...AUTOSCALERS, ...new Set(optional), ...workloads];
   for (const [index, policy] of (scenario.spec.policies ?? []).entries()) {
     const { without = [] } = typeof policy === "string" ? {} : policy;
     for (const [nth, value] of without.entries()) {
@@ -118,8 +117,8 @@ export function checkWithout(
 }
 
 /** Warns if a StatefulSet's rollout relies on `maxUnavailable` while the feature gate is off. */
-export function checkFeatureGates(model: Model | undefined, place: Place, problems: Problems): void {
-  if (model === undefined || model.controlPlane.controllerManager.maxUnavailableStatefulSet === true) return;
+export function checkFeatureGates(model: Model, place: Place, problems: Problems): void {
+  if (model.controlPlane.controllerManager.maxUnavailableStatefulSet === true) return;
   for (const { kind, namespace, name, change } of model.rollouts) {
     if (kind !== "StatefulSet" || change.kind !== "template") continue;
     const usesMaxUnavailable = model.objects.some(

@@ -1,7 +1,10 @@
 /** The rules that apply only to a scenario with `spec.clusters`. */
+import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isForeign, locationName } from "../../cluster/network/rules/locations.js";
 import { formatProblem, type Problems } from "../../kube/read/problems.js";
+import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
+import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, type Place } from "../shape.js";
@@ -10,6 +13,9 @@ import type { ClusterSpec } from "./cluster-specs.js";
 /** These fields can name what another cluster has, so only their check against all clusters counts. */
 const SHARED_PATH =
   /^spec\.(applications|data|network|workload\.(traffic|defaultTraffic|calls|load|timings|initContainers))\b/;
+
+/** An isolation rule applies in the clusters that have its workloads. */
+const RULE_SUBJECT_PATH = /^spec\.isolation\[\d+\]\.of\b/;
 
 /** `place` is the location of `spec`. */
 export function checkSharedFields(spec: ScenarioSpec, place: Place, problems: Problems): void {
@@ -23,6 +29,14 @@ export function checkSharedFields(spec: ScenarioSpec, place: Place, problems: Pr
     }
   }
   if (clusters.length < 2) return;
+  for (const [index, { workload }] of clusters.entries()) {
+    for (const [nth, { service }] of (workload?.rollouts ?? []).entries()) {
+      if (service === undefined) continue;
+      const message =
+        "expected this under spec.workload.rollouts, because a Service is created in all clusters at once";
+      addProblem(place, ["clusters", index, "workload", "rollouts", nth], { message }, problems);
+    }
+  }
   const refused = [
     [spec.finishJobs === true, ["finishJobs"]],
     [spec.workload?.traces !== undefined, ["workload", "traces"]],
@@ -34,7 +48,12 @@ export function checkSharedFields(spec: ScenarioSpec, place: Place, problems: Pr
 }
 
 /** `at` is the location of the cluster's entry. */
-export function checkCluster(model: Model, { place }: ClusterSpec, at: Place, problems: Problems): void {
+export function checkCluster(
+  model: Model,
+  { input, place }: ClusterSpec,
+  at: Place,
+  problems: Problems,
+): void {
   if (model.cluster === undefined) return;
   const { topology, controlPlane } = model;
   const { etcd, apiServers, controllerManager, scheduler } = controlPlane;
@@ -53,6 +72,19 @@ export function checkCluster(model: Model, { place }: ClusterSpec, at: Place, pr
     const message = "expected full, because an ideal control plane has neither users nor failures to share";
     addProblem(place, ["controlPlane", "mode"], { message, value: "ideal" }, problems);
   }
+  for (const [index, { zones = [] }] of (input.autoscaling?.nodes?.groups ?? []).entries()) {
+    for (const { id, name } of topology.centres.filter(
+      (one) => zones.includes(one.name) && isForeign(model, one.id),
+    )) {
+      const path = ["autoscaling", "nodes", "groups", index, "zones", zones.indexOf(name)];
+      addProblem(
+        at,
+        path,
+        { message: `expected one of the cluster's own centres, but ${ownerOf(id)}`, value: name },
+        problems,
+      );
+    }
+  }
   const node = topology.nodes.find(({ centre }) => isForeign(model, centre));
   if (node !== undefined) {
     const message = `expected nodes only in the cluster's own centres, but ${node.name} is not: ${ownerOf(node.centre)}`;
@@ -63,6 +95,26 @@ export function checkCluster(model: Model, { place }: ClusterSpec, at: Place, pr
       ["centres"],
       { message: "expected a centre with a node pool, or Node objects in the cluster's manifests" },
       problems,
+    );
+}
+
+/** Checks what is within the rules in each cluster, but not in all together. `place` is the location of `spec`. */
+export function checkTotals(models: readonly Model[], place: Place, problems: Problems): void {
+  const report = (message: string): void => addProblem(place, ["clusters"], { message }, problems);
+  const workloads = models.flatMap(({ objects }) => objects.filter(isWorkload));
+  const pods = workloads.reduce((sum, one) => sum + (workloadSize(one) ?? 0), 0);
+  if (pods > SIMULATION_LIMITS.pods)
+    report(
+      `expected at most ${SIMULATION_LIMITS.pods} pods in all clusters together (the limit of ${SIMULATION_LIMITS.of}), got ${pods}`,
+    );
+  // A node in another cluster's centre has been reported already.
+  const nodes = models.flatMap((model) =>
+    model.topology.nodes.filter(({ centre }) => !isForeign(model, centre)),
+  );
+  const [repeated] = [...groupedBy(nodes, ({ name }) => name)].find(([, { length }]) => length > 1) ?? [];
+  if (repeated !== undefined)
+    report(
+      `expected unique node names, because failures and results name nodes without their cluster, but several have ${repeated}`,
     );
 }
 
@@ -77,6 +129,10 @@ export function addClusterProblems(
     const text = formatProblem(problem);
     if (SHARED_PATH.test(problem.path) || seen.has(text)) continue;
     seen.add(text);
+    const isEverywhere = clusters.every((one) =>
+      one.problems.list().some(({ path }) => path === problem.path),
+    );
+    if (RULE_SUBJECT_PATH.test(problem.path) && !isEverywhere) continue;
     const names = clusters.filter((_, index) => texts[index]?.has(text)).map(({ name }) => name);
     const isClear = names.length === clusters.length || problem.path.startsWith("spec.clusters");
     problems.add(

@@ -23,7 +23,7 @@ const ROUTING_ANNOTATION = /ingress\.kubernetes\.io\/|load-balancer-|cloud\.goog
 
 /** `place` is the location of `spec`. */
 export function warnOfDifferences(
-  { clusters = [], workload }: ScenarioSpec,
+  { workload }: ScenarioSpec,
   compiled: readonly CompiledCluster[],
   place: Place,
   problems: Problems,
@@ -32,23 +32,13 @@ export function warnOfDifferences(
   const byCluster = compiled.map(({ written }) => routingOf(written.objects));
   const subjects = [...new Set(byCluster.flatMap((one) => [...one.keys()]))];
   for (const [index, own] of byCluster.entries()) {
-    const warn = (path: (string | number)[], message: string): void =>
-      addProblem(place, ["clusters", index, ...path], { message, severity: "warning" }, problems);
     const differing = subjects.filter((subject) => {
       const used = byCluster.find((one) => one.has(subject))?.get(subject);
       return own.has(subject) ? own.get(subject) !== used : !subject.startsWith("service/");
     });
-    if (differing.length > 0)
-      warn(
-        [],
-        `the routing of ${firstNames(differing)} differs in this cluster, which is not simulated: all clusters use each object as the first one that has it defines it`,
-      );
-    for (const [nth, { service }] of (clusters[index]?.workload?.rollouts ?? []).entries())
-      if (service !== undefined)
-        warn(
-          ["workload", "rollouts", nth, "service"],
-          "creating a Service in only one cluster is not simulated: requests find it from the start",
-        );
+    if (differing.length === 0) continue;
+    const message = `the routing of ${firstNames(differing)} differs in this cluster, which is not simulated: all clusters use each object as the first one that has it defines it`;
+    addProblem(place, ["clusters", index], { message, severity: "warning" }, problems);
   }
 }
 

@@ -20,7 +20,7 @@ import { placeBelow } from "../shape.js";
 import { withInstances } from "./across-clusters.js";
 import { compileActors } from "./actors.js";
 import { type CompiledCluster, compileCluster, compileServices, type ModelInput } from "./cluster.js";
-import { addClusterProblems, checkCluster, checkSharedFields } from "./cluster-checks.js";
+import { addClusterProblems, checkCluster, checkSharedFields, checkTotals } from "./cluster-checks.js";
 import { warnOfDifferences } from "./cluster-differences.js";
 import { sizesOf, withClusterReplicas } from "./cluster-replicas.js";
 import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
@@ -68,12 +68,10 @@ export function compileClusterSet(
     };
     const at = placeBelow(place, "clusters", index);
     const checked = new Problems();
-    checkScenario(
-      { document: cluster.place.document, scenario: { ...scenario, spec: cluster.spec } },
-      checked,
-    );
-    // The warnings are those that the scenario has already had.
-    for (const problem of checked.list()) if (problem.severity === "error") own.problems.add(problem);
+    checkScenario({ ...cluster.place, scenario: { ...scenario, spec: cluster.spec } }, checked);
+    // The scenario has already had the warnings about the shared fields.
+    for (const problem of checked.list())
+      if (problem.severity === "error" || problem.path.startsWith("spec.clusters")) own.problems.add(problem);
     const overrides = { ...(hasOwnObjects(cluster.input) ? withoutObjects : input.overrides), configuration };
     const resize = (written: WrittenObjects) => withClusterReplicas(cluster.input, spec, written, at, own);
     const compiled = compileCluster(cluster.spec, { ...input, overrides }, own, {
@@ -88,6 +86,11 @@ export function compileClusterSet(
   if (names.length === 1) return results[0]?.compiled?.model;
   addClusterProblems(results, problems);
   const compiled = results.flatMap((one) => one.compiled ?? []);
+  checkTotals(
+    compiled.map(({ model }) => model),
+    place,
+    problems,
+  );
   return compiled.length === names.length ? compileShared(spec, compiled, context) : undefined;
 }
 

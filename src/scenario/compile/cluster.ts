@@ -151,6 +151,7 @@ export function compileCluster(
     [...arrivals, ...traces.arrivals],
     machines,
     context,
+    entry?.index,
   );
   const { topology } = nodeGroups;
   const listed = compileTraffic(users, loaded, topology, place, problems);

@@ -5,6 +5,7 @@
 
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import type { Micros } from "../../base/units/time.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
 import type { RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
@@ -139,7 +140,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const objectives = resolveObjectives(parsed, model, place, problems);
   checkObjectives(parsed, model, policies, place, problems);
   checkWithout(parsed, model, place, problems);
-  checkFeatureGates(model, place, problems);
+  for (const cluster of model ? clustersOf(model) : []) checkFeatureGates(cluster.model, place, problems);
   if (model !== undefined) checkProvider(model, place, problems);
   if (model !== undefined) checkSizeLimits(model, place, problems);
   const { pool, min, max } = spec.plan ?? {};

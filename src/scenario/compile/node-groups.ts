@@ -2,7 +2,7 @@
 import type { KarpenterModel, NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Topology, TopologyNode } from "../../topology/topology.js";
+import { clusterOfCentre, type Topology, type TopologyNode } from "../../topology/topology.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { withAutopilotMachines } from "./autopilot.js";
 import { poolsOf } from "./autoscaling.js";
@@ -26,6 +26,7 @@ export function compileNodeGroups(
   arrivals: readonly ArrivalModel[],
   declared: Topology,
   context: ObjectContext,
+  cluster = 0,
 ): CompiledNodeGroups {
   const input = spec.autoscaling?.nodes;
   const listed = withListedPools(spec, objects, declared, context);
@@ -34,6 +35,7 @@ export function compileNodeGroups(
   const poolOf = ({ centre, pool }: TopologyNode) => pools.get(`${declared.centres[centre]?.name}/${pool}`);
   const facts = {
     topology: listed.topology,
+    centres: listed.topology.centres.filter(({ id }) => clusterOfCentre(declared, id) === cluster),
     nodes: listed.topology.nodes.filter(
       (node) => node.joinsAtUs === undefined && (poolOf(node)?.min ?? poolOf(node)?.max) === undefined,
     ),

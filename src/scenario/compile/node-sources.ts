@@ -22,6 +22,8 @@ import { poolSpec } from "./topology.js";
 
 export interface SourceFacts {
   readonly topology: Topology;
+  /** The centres of the cluster, which can be only some of the topology's. */
+  readonly centres: Topology["centres"];
   /** The initial nodes that are not in a pool with `min` or `max`. */
   readonly nodes: readonly TopologyNode[];
   readonly pods: PodDemands;
@@ -42,7 +44,7 @@ export function sourceOfNodePool(pool: NodePool, isKnown: boolean, facts: Source
   return {
     name,
     machines: machinesOfNodePool(pool, nodes, types, pods),
-    zones: topology.centres.filter((zone) =>
+    zones: facts.centres.filter((zone) =>
       intersects(allowed, labelRequirements(placeLabelsOf(topology, zone))),
     ),
     minSize: 0,
@@ -53,7 +55,7 @@ export function sourceOfNodePool(pool: NodePool, isKnown: boolean, facts: Source
 export function sourcesOfGroups(
   { groups = [] }: NodesInput,
   objects: readonly KubernetesObject[],
-  { topology, nodes, pods }: SourceFacts,
+  { topology, centres, nodes, pods }: SourceFacts,
   { place, problems }: ObjectContext,
 ): NodeSource[] {
   const annotations = new Map(
@@ -102,7 +104,7 @@ export function sourcesOfGroups(
           own.length > 0
             ? machinesOfNodes(own, sharedTaints(own), pods)
             : [machineOfTemplate(name, template)],
-        zones: topology.centres.filter(isAllowed),
+        zones: centres.filter(isAllowed),
         minSize: min ?? own.length,
         maxSize: max,
         missingTags,

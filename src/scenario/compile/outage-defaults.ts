@@ -21,7 +21,8 @@ import { durationUs } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
 
 export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model: Model): OutageDefault[] {
-  const { controlPlane, kubelet, network } = spec;
+  const { kubelet, network } = spec;
+  const controlPlanes = [spec, ...(spec.clusters ?? [])].map(({ controlPlane }) => controlPlane);
   const centre = termFor("centre", model.terms);
   const seconds = API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds;
   const tolerating = model.objects.filter((object) =>
@@ -64,12 +65,12 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
         text: `${dns.name} checks no Service, so users stay in an isolated ${centre}`,
         field: "network.entryPoints[].check.service",
       },
-    controlPlane?.controllerManager?.nodeMonitorGracePeriod === undefined && {
+    controlPlanes.every((one) => one?.controllerManager?.nodeMonitorGracePeriod === undefined) && {
       decides: "nodeDetection",
       text: `nodes are NotReady after ${CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod}`,
       field: "controlPlane.controllerManager.nodeMonitorGracePeriod",
     },
-    controlPlane?.apiServer?.defaultUnreachableTolerationSeconds === undefined && {
+    controlPlanes.every((one) => one?.apiServer?.defaultUnreachableTolerationSeconds === undefined) && {
       decides: "eviction",
       text: `pods are evicted after ${durationText(seconds * SECOND)}`,
       field: "tolerationSeconds",

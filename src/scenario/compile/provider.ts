@@ -1,6 +1,7 @@
 /** What `spec.provider` adds to a scenario: spare nodes for upgrades, the settings of its pools, and its timers as assumptions. */
 
 import { listText } from "../../base/words.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
 import type { ActorModel } from "../../cluster/model/manual-actions.js";
 import type { Model } from "../../cluster/model/model.js";
 import { repairAssumptions, upgradeAssumptions } from "../../kube/providers/assumptions.js";
@@ -30,29 +31,35 @@ export function compileProvider({
 
 /** `place` is the location of `spec`. */
 export function checkProvider(model: Model, place: Place, problems: Problems): void {
-  const { provider, topology, failures, actors } = model;
+  const { failures, actors } = model;
   warnOfUnusedSettings(model, place, problems);
-  if (provider === undefined) return;
   const losesNode = failures.some(
     ({ kind, targets }) =>
       kind === "power" && targets.some((one) => one.kind === "node" || one.kind === "nodeOf"),
   );
   const upgrades = ({ steps }: ActorModel) =>
     steps.some((step) => step.kind === "upgrade" && step.byProvider);
-  const texts = [
-    ...(losesNode ? repairAssumptions(model, topology.nodes) : []),
-    ...(actors.some(upgrades) ? upgradeAssumptions(model, topology.nodes) : []),
-  ];
-  for (const text of texts) addAssumption(place, ["provider"], text, problems);
+  const texts = clustersWithProvider(model).flatMap((own) => [
+    ...(losesNode ? repairAssumptions(own, own.topology.nodes) : []),
+    ...(actors.some(upgrades) ? upgradeAssumptions(own, own.topology.nodes) : []),
+  ]);
+  for (const text of new Set(texts)) addAssumption(place, ["provider"], text, problems);
+}
+
+function clustersWithProvider(model: Model): Model[] {
+  return clustersOf(model).flatMap((one) => (one.model.provider === undefined ? [] : one.model));
 }
 
 /** This is no error, because the trial of one workload may have only some of a cluster's pools. */
 function warnOfUnusedSettings(model: Model, place: Place, problems: Problems): void {
-  if (model.nodeUpgrades === undefined) return;
-  const poolOf = poolFinder(model);
-  const pools = model.provider === undefined ? [] : model.topology.nodes.map(({ labels }) => poolOf(labels));
+  const nodeUpgrades = clustersOf(model)[0]?.model.nodeUpgrades;
+  if (nodeUpgrades === undefined) return;
+  const pools = clustersWithProvider(model).flatMap((own) => {
+    const poolOf = poolFinder(own);
+    return own.topology.nodes.map(({ labels }) => poolOf(labels));
+  });
   const names = new Set(pools.filter(({ provider }) => takesSettings(provider)).map(({ name }) => name));
-  for (const [index, { pool }] of model.nodeUpgrades.entries()) {
+  for (const [index, { pool }] of nodeUpgrades.entries()) {
     if (pool === undefined ? names.size > 0 : names.has(pool)) continue;
     const known = listText([...names].filter((name) => name !== ""));
     const reason =
