@@ -24,6 +24,7 @@ const ALL = [
   "flagship",
   "audit",
   "request-path",
+  "clusters",
   "queues",
   "check",
   "studies",

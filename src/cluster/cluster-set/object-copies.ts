@@ -230,16 +230,17 @@ export class ObjectCopies {
   }
 
   #mergeEndpoints(service: number): void {
-    const own = this.#target.clusters.flatMap((other) => {
-      const record = other.#store.services[other.ownService(service) ?? -1];
-      return record === undefined
-        ? []
-        : { pods: other.podIds(record.endpoints), details: other.details(record.details) };
-    });
-    const ascending = (ids: number[]): number[] => ids.sort((a, b) => a - b);
+    // This runs for every change of an endpoint, and `flatMap` is several times slower than `concat`.
+    let [endpoints, terminating]: [number[], number[]] = [[], []];
+    for (const other of this.#target.clusters) {
+      const own = other.#store.services[other.ownService(service) ?? -1];
+      if (own === undefined) continue;
+      endpoints = endpoints.concat(other.podIds(own.endpoints));
+      terminating = terminating.concat(other.details(own.details)?.terminating ?? []);
+    }
     const record = recordAt(this.#target.tables.services, service, "service");
-    record.endpoints = ascending(own.flatMap(({ pods }) => pods));
-    const terminating = ascending(own.flatMap(({ details }) => details?.terminating ?? []));
+    record.endpoints = endpoints.sort((a, b) => a - b);
+    terminating.sort((a, b) => a - b);
     record.details = terminating.length === 0 ? undefined : { terminating, hints: [] };
   }
 }
