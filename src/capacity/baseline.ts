@@ -105,7 +105,7 @@ export class Baseline {
   }
 }
 
-/** Centres and sites keep their identity in a plan, whereas nodes and racks are interchangeable. */
+/** Centres, sites and clusters keep their identity in a plan, whereas nodes and racks are interchangeable. */
 function isNamed({ scope }: Pick<TrialLoss, "scope">): boolean {
-  return scope === "centre" || scope === "site";
+  return scope !== "node" && scope !== "rack";
 }

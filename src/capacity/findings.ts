@@ -34,6 +34,8 @@ export interface Findings {
   readonly left: readonly PodRow[];
   /** The Deployments and ReplicaSets with lost pods for which no replacement was created. */
   readonly stranded: readonly (readonly [workload: string, pods: number])[];
+  /** With several clusters: those that have such pods, or else those that are not lost. */
+  readonly clusters?: readonly string[];
   /** The run that has the Pending or the stranded pods. */
   readonly replication: number | undefined;
   readonly harms: readonly Harm[];
@@ -57,7 +59,10 @@ export interface PodRules {
 }
 
 export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, rules: PodRules): Findings {
-  const runs = result.replications;
+  const lost = result.replications
+    .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
+    .flatMap(({ lostClusters = [] }) => lostClusters);
+  const runs = result.replications.map((run) => withoutClusters(run, lost));
   const [policy = ""] = result.header.policies;
   const outcome = recoveryTable({ ...trialFactsOf(model), runs, verdicts }, policy)?.failures[0];
   // The pods of a Service must run while nothing fails, even if they may wait after a loss.
@@ -66,7 +71,8 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
     outcome === "Pending" &&
     rules.mustRun.has(qualifiedName(workload)) &&
     !waiting.some((one) => one.test(pod));
-  const shortfalls = strandedIn(outcome, rules.allowPending);
+  // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
+  const shortfalls = lost.length > 0 ? [] : strandedIn(outcome, rules.allowPending);
   const stranded = shortfalls.map(
     ({ of, missingPods, pendingPods }) => [of, missingPods - pendingPods] as const,
   );
@@ -76,10 +82,17 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
   const webhook = stranding && blockingWebhook(stranding, unreplaced, model.objects);
   const lasting = outcome && lastingCause(runs, outcome, shortfalls);
   const layouts = outcome === undefined ? runs.map(layoutOf) : [];
+  const left = failing?.pods.filter(isLeft) ?? [];
+  const clusters = model.clusters
+    ?.map(({ name }) => name)
+    .filter((name) =>
+      left.length > 0 ? left.some(({ cluster }) => cluster === name) : !lost.includes(name),
+    );
   return {
     replications: result.header.replications,
     steps: runs.reduce((sum, { steps }) => sum + steps, 0),
-    left: failing?.pods.filter(isLeft) ?? [],
+    left,
+    ...(clusters && { clusters }),
     stranded,
     replication: failing?.replication,
     harms: [...missesIn(verdicts), ...(outcome ? outagesIn(outcome) : [])],
@@ -90,6 +103,11 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
     layouts,
     arrangement: layouts.map((layout) => arrangementOf(layout, model)).join(),
   };
+}
+
+function withoutClusters(run: Replication, names: readonly string[]): Replication {
+  const isKept = ({ cluster = "" }: { readonly cluster?: string }): boolean => !names.includes(cluster);
+  return { ...run, pods: run.pods.filter(isKept), conditions: run.conditions?.filter(isKept) ?? [] };
 }
 
 /** A loss that does not affect the subject of an objective such as a recovery time gives it no value. */

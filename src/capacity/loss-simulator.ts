@@ -17,7 +17,7 @@ import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Loss, Survival } from "../outages/survivals.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
-import type { Topology } from "../topology/topology.js";
+import { clusterNames, type Topology } from "../topology/topology.js";
 import { simulateCounts } from "./adaptive-runs.js";
 import { type Findings, findingsOf } from "./findings.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
@@ -219,10 +219,12 @@ function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Va
 function placeOf(topology: Topology, target: FailureTarget | undefined): Pick<Loss, "scope" | "of"> {
   const named = (scope: Loss["scope"], place: { readonly name: string } | undefined) => ({
     scope,
-    of: present(place, "a loss is that of a node, rack, centre or site").name,
+    of: present(place, "a loss is that of a node, rack, centre, site or cluster").name,
   });
   if (target?.kind === "node") return named("node", topology.nodes[target.node]);
   if (target?.kind === "rack") return named("rack", topology.racks[target.rack]);
+  if (target?.kind === "cluster")
+    return { scope: "cluster", of: clusterNames(topology)[target.cluster] ?? "" };
   if (target?.kind === "centre") return named("centre", topology.centres[target.centre]);
   return named("site", target?.kind === "site" ? topology.sites[target.site] : undefined);
 }

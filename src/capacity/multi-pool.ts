@@ -314,6 +314,7 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
   const isEqual = sized.every(({ priced }) => priced === "none");
   const hasPriceFile = (opened.options.prices ?? opened.parsed.scenario.spec.topology?.prices) !== undefined;
   const { utilisation } = task;
+  const { spec } = opened.parsed.scenario;
   return [
     ...(isEqual && hasPriceFile && unpriced.length > 0
       ? [`every node costs the same, because the price file has no price for ${unpriced.join(", ")}`]
@@ -334,13 +335,26 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
       : [
           `requests stay within ${Number((utilisation * 100).toFixed(1))}% of allocatable, also after a loss (--utilisation)`,
         ]),
-    ...(opened.parsed.scenario.spec.autoscaling?.nodes === undefined
-      ? []
-      : ["the node autoscaler adds no nodes"]),
-    ...kueueAssumptions(cluster),
+    ...([spec, ...(spec.clusters ?? [])].some(({ autoscaling }) => autoscaling?.nodes !== undefined)
+      ? ["the node autoscaler adds no nodes"]
+      : []),
+    ...clusterAssumptions(setup),
+    ...new Set(cluster.parts.flatMap(kueueAssumptions)),
     ...podAssumptions(setup),
     ...sizing.assumptions,
   ];
+}
+
+function clusterAssumptions({ model, cluster: { parts, survive } }: PlanSetup): string[] {
+  if (model.clusters === undefined) return [];
+  const scaled = parts.flatMap(({ part }) => (part?.isScaledUp ? part.cluster : []));
+  const hasAutoscaler = model.objects.some(({ kind }) => kind === "HorizontalPodAutoscaler");
+  return [
+    scaled.length > 0 && `the nodes of ${listText(scaled)} also hold the replicas that a runbook adds`,
+    hasAutoscaler &&
+      "autoscaled workloads need the replicas that they reach in the trials, not their maximum",
+    !survive.includes("anyCluster") && "no cluster is lost while its centres work (--survive anyCluster)",
+  ].filter((text) => text !== false);
 }
 
 function podAssumptions({ cluster: { objects, survive }, opened }: PlanSetup): string[] {

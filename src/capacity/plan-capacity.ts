@@ -1,9 +1,11 @@
 /** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
 
+import { BadInput } from "../experiments/input/bad-input.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import { versionOf } from "../scenario/compile/version.js";
+import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
 import { PlanFolder } from "./plan-folder.js";
@@ -46,6 +48,7 @@ async function planIn(
   const warn = (line: string): void => execution.onWarning?.(line);
   const converted = scenarioOfSnapshot(file, folder, warn);
   const given = await openScenario(converted ?? file, options, "first");
+  refuseOptionsForOneCluster(given);
   const isMultiPool = needsAllPools(options, given.parsed.scenario);
   if (isMultiPool) warnOfUnusedPool(given, warn);
   const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
@@ -79,6 +82,35 @@ const ALL_POOLS_OPTIONS = [
   "usage",
 ] as const;
 
+/** These options change or count the replicas of a workload, which differ between clusters. */
+const ONE_CLUSTER_OPTIONS = [
+  "growth",
+  "growthOf",
+  "forecast",
+  "months",
+  "scaleFixed",
+  "fit",
+  "withoutRules",
+  "replica",
+  "hpaMax",
+  "load",
+  "usage",
+] as const;
+
+function refuseOptionsForOneCluster({ file, options, parsed }: OpenedScenario<PlanOptions>): void {
+  const given = ONE_CLUSTER_OPTIONS.filter((option) => options[option] !== undefined);
+  if (given.length > 0 && hasSeveralClusters(parsed.scenario))
+    throw new BadInput(
+      given.map(
+        (option) => `${flagOf(option)}: expected a scenario with one cluster, but ${file} has several`,
+      ),
+    );
+}
+
+function flagOf(option: string): string {
+  return `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
 function needsAllPools(options: PlanOptions, { spec }: Scenario): boolean {
   const isAsked = ALL_POOLS_OPTIONS.some((option) => options[option] !== undefined);
   const hasRange = spec.plan === undefined && (options.min ?? options.max) !== undefined;
@@ -94,8 +126,7 @@ function warnOfUnusedPool(
   const option = ALL_POOLS_OPTIONS.find((name) => options[name] !== undefined);
   if (option === undefined || option === "survive" || failures.length === 0) return;
   if ((options.pool ?? plan?.pool) === undefined) return;
-  const flag = option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   warn(
-    `${file}: warning: with --${flag}, the nodes are sized for the losses of --survive, and not for spec.failures`,
+    `${file}: warning: with ${flagOf(option)}, the nodes are sized for the losses of --survive, and not for spec.failures`,
   );
 }

@@ -1,11 +1,12 @@
 /** Plans node counts by scheduling the pods, without simulating time. */
 
+import { present } from "../base/assert.js";
 import { smallestBetween } from "../base/units/bisect.js";
 import { groupedBy } from "../base/units/lists.js";
 import { constraintOf } from "../remedies/constraints.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { type Demand, obstacleOf } from "../snapshot/pools/demand.js";
-import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import type { ClusterPart, FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
 import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
 import {
@@ -60,6 +61,8 @@ export interface StaticPlan {
   readonly alone: Readonly<Record<string, number | null>>;
 }
 
+type PartBounds = BoundInput & Partial<ClusterPart>;
+
 /** The budget of a search step, in checks times pods. The time of a check grows with the number of pods. */
 const WORK_MAX = 12_000;
 const [TRIES_MIN, TRIES_MAX] = [10, 1_500];
@@ -74,7 +77,8 @@ export class Planner {
   readonly podCount: number;
   /** The `namespace/name` of the workloads whose pods must run. */
   readonly workloads: ReadonlySet<string>;
-  readonly #bounds: BoundInput;
+  /** One for each part of the cluster. */
+  readonly #bounds: readonly PartBounds[];
   readonly #known = new Map<string, FitResult>();
   /** The last loss that left pods Pending. It is checked first, because it is the most likely to do so again. */
   #lastFailedLoss: string | undefined;
@@ -82,19 +86,23 @@ export class Planner {
   constructor(cluster: PlanCluster, task: PlanTask) {
     this.cluster = cluster;
     this.task = task;
-    const demand = cluster.demand();
-    this.podCount = demand.classes.reduce((sum, { pods }) => sum + pods.length, 0);
-    this.workloads = new Set(demand.classes.map(({ workload }) => workload));
-    this.#bounds = { ...task, demand, survive: cluster.survive, racks: cluster.racks, today: cluster.today };
-    const requirements = [...requirementsOf(this.#bounds), ...zoneRules(task)];
+    this.#bounds = cluster.parts.map((one) => {
+      const { survive, racks, today, part } = one;
+      return { ...task, ...part, demand: one.demand(), survive, racks, today };
+    });
+    const classes = this.#bounds.flatMap(({ demand }) => demand.classes);
+    this.podCount = classes.reduce((sum, { pods }) => sum + pods.length, 0);
+    this.workloads = new Set(classes.map(({ workload }) => workload));
+    const requirements = [...this.#bounds.flatMap(requirementsOfPart), ...zoneRules(task)];
     const pools = task.pools.map((pool, index) =>
       Number.isFinite(pool.max) ? pool : { ...pool, max: this.#ampleCount(index, requirements) },
     );
     this.space = { pools, ratios: task.ratios, requirements };
   }
 
+  /** Only the questions about one cluster need it. */
   get demand(): Demand {
-    return this.#bounds.demand;
+    return present(this.#bounds[0], "a plan has a cluster").demand;
   }
 
   get isLarge(): boolean {
@@ -147,7 +155,12 @@ export class Planner {
       ...this.space,
       known: this.#tried(true).map((point) => countsOf(this.space, point)),
       isEnough: (counts) => this.answer(counts).fits,
-      repair: (counts, factor) => repairsOf(this.#bounds, counts, this.answer(counts), factor),
+      repair: (counts, factor) => {
+        const answer = this.answer(counts);
+        return this.#bounds
+          .filter(({ cluster, isScaledUp }) => cluster === answer.cluster && isScaledUp === answer.isScaledUp)
+          .flatMap((bounds) => repairsOf(bounds, counts, answer, factor));
+      },
       triesMax: Math.ceil(tries * effort),
       proceed: this.task.proceed,
       ...change,
@@ -193,15 +206,16 @@ export class Planner {
 
   /**
    * Returns 1 for each pool that can take a pod of these workloads (`namespace/name`), and 0 for the others. If none of
-   * them is known, every pool that takes pods counts.
+   * them is known, every pool that takes pods counts. With `clusters`, only their pools do.
    */
-  poolsFor(workloads: readonly string[]): number[] {
-    const { suppliers, classes } = this.#bounds.demand;
-    const own = classes.filter(({ workload }) => workloads.includes(workload));
-    return this.space.pools.map((pool) => {
-      const index = suppliers.findIndex(({ name }) => name === pool.name);
-      return Number((own.length > 0 ? own : classes).some(({ slots }) => slots[index] !== 0));
-    });
+  poolsFor(workloads: readonly string[], clusters?: readonly string[]): number[] {
+    const parts = this.#bounds.filter(({ cluster = "" }) => clusters?.includes(cluster) ?? true);
+    const takesPods = (pool: string, { suppliers, classes }: Demand): boolean => {
+      const own = classes.filter(({ workload }) => workloads.includes(workload));
+      const index = suppliers.findIndex(({ name }) => name === pool);
+      return index >= 0 && (own.length > 0 ? own : classes).some(({ slots }) => slots[index] !== 0);
+    };
+    return this.space.pools.map(({ name }) => Number(parts.some(({ demand }) => takesPods(name, demand))));
   }
 
   /** Returns a count for the pool with which it could hold twice all the pods that may use it. */
@@ -212,7 +226,9 @@ export class Planner {
   /** Says why no counts within the limits of `pools` are enough, as far as the requirements show it. */
   obstacle(pools: readonly SearchPool[] = this.space.pools): string | undefined {
     const most = { ...this.task.now, ...Object.fromEntries(pools.map(({ name, max }) => [name, max])) };
-    const tooLarge = obstacleOf(this.#bounds.demand, (name) => most[name] !== 0);
+    const [tooLarge] = this.#bounds.flatMap(
+      ({ demand }) => obstacleOf(demand, (name) => most[name] !== 0) ?? [],
+    );
     if (tooLarge !== undefined) return tooLarge;
     const missed = this.space.requirements.find((one) => !isMet(one, pointOf(this.space, most)));
     if (missed === undefined) return undefined;
@@ -277,6 +293,20 @@ export class Planner {
 }
 
 const SPARE_NODES = 10;
+
+/** One of several clusters needs a node even if it has no pods. */
+function requirementsOfPart(bounds: PartBounds): Requirement[] {
+  const { cluster, isScaledUp, pools, demand } = bounds;
+  if (cluster === undefined) return requirementsOf(bounds);
+  const perNode = pools.map((pool) => Number(demand.suppliers.some(({ name }) => name === pool.name)));
+  const isAllSearched = demand.suppliers.every(({ name }) => pools.some((pool) => pool.name === name));
+  const oneNode = { perNode, need: 1, losesNode: false, text: "a node", isRule: true };
+  const where = ` in cluster ${cluster}${isScaledUp ? " after its scale-up" : ""}`;
+  return [...requirementsOf(bounds), ...(isAllSearched ? [oneNode] : [])].map((one) => ({
+    ...one,
+    text: one.text + where,
+  }));
+}
 
 function zoneRules({ pools, now, keepsZones }: PlanTask): Requirement[] {
   if (keepsZones !== true) return [];

@@ -43,6 +43,8 @@ export async function plannedPools(
   const mayWait =
     plan?.allowPending?.length ||
     model.arrivals.length > 0 ||
+    // A managed control plane outlives the centres of its cluster, and creates pods for which there is no node.
+    model.clusters?.some((one) => one.model.controlPlane.isManaged) ||
     model.objects.some((one) => managedBy("Job", one));
   const isTested = own.some(({ metric }) => metric === NO_PENDING_PODS.metric);
   const objectives = mayWait || isTested ? own : [...own, NO_PENDING_PODS];

@@ -65,11 +65,11 @@ export function currentCounts(scenario: Scenario): Counts {
 }
 
 /**
- * A plan that must survive the loss of a zone or region does not empty one, unless `spec.plan.pools` sets the
+ * A plan that must survive the loss of a zone, region or cluster does not empty a zone, unless `spec.plan.pools` sets the
  * limits. Giving up a zone is a change of design and not of size.
  */
 export function keepsZones({ spec }: Scenario, survive: readonly Survival[]): boolean {
-  return spec.plan?.pools === undefined && survive.some((loss) => loss === "anyCentre" || loss === "anySite");
+  return spec.plan?.pools === undefined && survive.some((loss) => loss !== "anyNode" && loss !== "anyRack");
 }
 
 function isControlPlanePool({ labels = {}, taints = [] }: NodePoolInput): boolean {

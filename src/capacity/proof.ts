@@ -50,6 +50,8 @@ export async function prove(
       !planner.isLarge &&
       broken.missed === undefined &&
       !broken.gathering &&
+      // The next cheapest counts can have their extra node in another cluster.
+      broken.clusters === undefined &&
       round < EXACT_ROUNDS;
     const next = isExact ? (await planner.search()).counts : withMoreNodes(counts, broken, planner, raised++);
     if (next !== null && round < ROUNDS_MAX) {
@@ -81,14 +83,14 @@ function failureIn({ proofs }: Verification): Proof | undefined {
  */
 function withMoreNodes(
   counts: Counts,
-  { lost, left, workloads = [] }: Proof,
+  { lost, left, workloads = [], clusters }: Proof,
   planner: Planner,
   raised: number,
 ): Counts | null {
   const { space, task } = planner;
   const start = pointOf(space, counts);
   const nodes = Math.ceil(start.reduce((sum, count) => sum + count, 0) / 100) << Math.max(0, raised - 1);
-  const usable = planner.poolsFor(workloads);
+  const usable = planner.poolsFor(workloads, clusters);
   const survives = space.pools.map(({ name }) => Number(lost !== `centre ${name.split("/")[0]}`));
   const sizeOf = (move: readonly number[], point: readonly number[]): number =>
     supplyOf({ perNode: move, losesNode: false }, point);

@@ -50,6 +50,10 @@ export function withNodesAsPools(opened: Opened, folder: PlanFolder, warn: Warn)
   const { parsed, from, read } = opened;
   const { scenario } = parsed;
   if (poolsOf(scenario).length > 0) return undefined;
+  if (scenario.spec.clusters !== undefined)
+    throw new BadInput([
+      `${opened.file}: expected node pools in spec.topology; to plan a cluster of Node objects, pass its snapshot instead`,
+    ]);
   const problems = new Problems();
   const snapshot = { ...writtenSnapshot(parsed, from, problems), omissions: problems.omissions() };
   if (!snapshot.objects.some(({ kind }) => kind === "Node")) return undefined;

@@ -55,16 +55,24 @@ function fieldsOfOptions({ parsed, options, policies: [chosen] }: OpenedScenario
 /** The file refers to the manifests, but it has to copy inline objects. They are reduced like every other copy. */
 function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
   const { spec } = parsed.scenario;
-  const inline = spec.workload?.objects ?? [];
-  if (inline.length === 0) return {};
-  const snapshot = writtenSnapshot(parsed, from, new Problems());
-  const derived = rulesForReducedCopy(
-    clusterFacts(snapshot, { cluster: spec, document: parsed.document, from }),
-  );
-  const rules = [...(spec.applications?.rules ?? []), ...derived];
-  const objects = reducedManifests(inline.map((data) => generatedDocument(parsed.file, data)));
+  const owners = [spec, ...(spec.clusters ?? [])];
+  if (owners.every(({ workload }) => (workload?.objects ?? []).length === 0)) return {};
+  const derived = (spec.clusters?.map(({ name }) => name) ?? [undefined]).flatMap((cluster) => {
+    const snapshot = writtenSnapshot(parsed, from, new Problems(), cluster);
+    return rulesForReducedCopy(clusterFacts(snapshot, { cluster: spec, document: parsed.document, from }));
+  });
+  const distinct = new Map(derived.map((rule) => [JSON.stringify(rule), rule]));
+  const rules = [...(spec.applications?.rules ?? []), ...distinct.values()];
+  const reduced = <Owner extends (typeof owners)[number]>(owner: Owner): Owner => {
+    const documents = owner.workload?.objects?.map((data) => generatedDocument(parsed.file, data));
+    return documents
+      ? { ...owner, workload: { ...owner.workload, objects: reducedManifests(documents) } }
+      : owner;
+  };
+  const { workload } = reduced(spec);
   return {
-    workload: { ...spec.workload, objects },
+    ...(workload && { workload }),
+    ...(spec.clusters && { clusters: spec.clusters.map(reduced) }),
     ...(derived.length > 0 && { applications: { ...spec.applications, rules } }),
   };
 }

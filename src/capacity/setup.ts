@@ -1,5 +1,6 @@
 /** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
 
+import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
@@ -7,8 +8,11 @@ import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import { loadPolicy } from "../policies/load.js";
 import { registryWith } from "../policies/registry.js";
+import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
-import { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { PlanCluster, type PlanClusterOptions } from "../snapshot/pools/plan-cluster.js";
+import { PlanClusters, partialLosses, scaledUp } from "../snapshot/pools/plan-clusters.js";
 import { replicaRules } from "../snapshot/pools/replica-rules.js";
 import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
 import { loadUsage } from "./measured-use.js";
@@ -44,11 +48,16 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     options.types === undefined ? own : withCandidates(own.scenario, own.pools, options.types, prices);
   const opened = withScenario(given, forSimulation(scenario, options));
   const now = currentCounts(scenario);
+  const hasSeveral = hasSeveralClusters(scenario);
   const {
-    survive = [],
+    survive = hasSeveral ? ["anyCluster" as const] : [],
     ratios = [],
     allowPending = [],
   } = { ...scenario.spec.plan, ...(options.survive && { survive: options.survive }) };
+  if (survive.includes("anyCluster") && !hasSeveral)
+    throw new BadInput([
+      `${given.file}: expected several clusters in spec.clusters, because the plan must survive anyCluster`,
+    ]);
   // Each pool needs at least one compiled node to serve as the template for the others.
   const templates = Object.fromEntries(pools.map(({ name }) => [name, Math.max(1, now[name] ?? 0)]));
   const base = await compileWithFailures({
@@ -81,20 +90,16 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       `${flag}: expected a workload with a HorizontalPodAutoscaler, but ${given.file} has none${hint}`,
     ]);
   }
-  const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model).objects;
-  const requests = [...model.traffic, ...(model.discovery?.calls ?? [])];
-  const used = new Set(requests.map(({ namespace, service }) => `service/${namespace}/${service}`));
-  const services = today.filter((one) => one.kind === "Service").filter((one) => used.has(subjectOf(one)));
-  const cluster = new PlanCluster(sizing.applyTo(model), {
+  const sized = sizing.applyTo(model);
+  const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model);
+  const cluster = placementOf(sized, today, now, {
     profiles: policy.profiles,
     registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file)]),
     seed: model.seed,
     survive,
     allowPending,
     drained: options.drained ?? 0,
-  })
-    .keepingToday(replicaRules(model), now, today)
-    .keepingServices(services, now, today);
+  });
   const isKeepingZones = options.pool === undefined && keepsZones(scenario, survive);
   return {
     opened,
@@ -109,15 +114,43 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       utilisation: options.utilisation,
       keepsZones: isKeepingZones,
     },
-    sizing,
+    // Each cluster has its own replicas, so there is no one number to report.
+    sizing: hasSeveral ? { ...sizing, autoscaled: [] } : sizing,
     cluster,
     resized: (change) => {
       const other = sizingOf(model.objects, policy.profiles, { ...sizingOptions, ...change });
       return cluster.with({ objects: other.applyTo(model).objects });
     },
-    uncounted: uncountedOf(given, cluster.objects, model),
+    uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
     warnings: base.warnings,
   };
+}
+
+/** `model` has the workloads that the plan is for, and `today` those that run on the counts `now`. */
+function placementOf(model: Model, today: Model, now: Counts, options: PlanClusterOptions): PlanCluster {
+  if (model.clusters === undefined) {
+    const requests = [...model.traffic, ...(model.discovery?.calls ?? [])];
+    const used = new Set(requests.map(({ namespace, service }) => `service/${namespace}/${service}`));
+    const services = today.objects
+      .filter((one) => one.kind === "Service")
+      .filter((one) => used.has(subjectOf(one)));
+    return new PlanCluster(model, options)
+      .keepingToday(replicaRules(today), now, today.objects)
+      .keepingServices(services, now, today.objects);
+  }
+  const parts = model.clusters.flatMap((one) => {
+    const cluster = one.name;
+    const usual = { ...options, survive: partialLosses(one, options.survive), part: { cluster } };
+    const full = scaledUp(model, one);
+    return [
+      placementOf(one.model, one.model, now, usual),
+      // A cluster is scaled up because another has failed, and a plan survives one loss at a time.
+      ...(full
+        ? [placementOf(full, full, now, { ...options, survive: [], part: { cluster, isScaledUp: true } })]
+        : []),
+    ];
+  });
+  return new PlanClusters(model, options, parts);
 }
 
 /**

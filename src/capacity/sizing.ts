@@ -63,6 +63,7 @@ export function sizingOf(
   const fixedLoad = options.scaleFixed === true ? options.load : undefined;
   const applyTo = (model: Model): Model => ({
     ...model,
+    ...(model.clusters && { clusters: model.clusters.map((one) => ({ ...one, model: applyTo(one.model) })) }),
     objects: scaleWorkloads({ ...model, objects: model.objects.map(resize) }, ({ metadata }, scaling) =>
       scaling === "autoscaled" || metadata.namespace === SYSTEM_NAMESPACE ? 1 : (fixedLoad ?? 1),
     ),

@@ -17,11 +17,11 @@ import {
 /** Returns a phrase for each cause, such as `no containers that a webhook injects into shop/web`. */
 export function uncountedOf(
   { parsed, from }: OpenedScenario,
-  objects: readonly KubernetesObject[],
-  { arrivals }: Model,
+  { objects, arrivals }: Model,
+  cluster: string,
 ): string[] {
   const problems = new Problems();
-  const written = writtenSnapshot(parsed, from, problems);
+  const written = writtenSnapshot(parsed, from, problems, cluster);
   const unread = [
     ...(parsed.scenario.spec.assumptions ?? []).filter(({ field }) => field === UNREAD_FIELD),
     ...unreadAssumptions({ ...written, objects }, problems.omissions()),

@@ -46,9 +46,16 @@ export function withCounts(scenario: Scenario, counts: Counts): Scenario {
     ...site,
     centres: site.centres.map(centreOf),
   }));
-  const { nodes, ...others } = spec.autoscaling ?? {};
-  const autoscaling = nodes === undefined ? {} : { autoscaling: others };
-  return { ...scenario, spec: { ...spec, ...autoscaling, topology: { ...spec.topology, sites } } };
+  const clusters = spec.clusters && { clusters: spec.clusters.map(withoutNodeAutoscaler) };
+  return {
+    ...scenario,
+    spec: { ...withoutNodeAutoscaler(spec), ...clusters, topology: { ...spec.topology, sites } },
+  };
+}
+
+function withoutNodeAutoscaler<Owner extends Pick<ScenarioSpec, "autoscaling">>(owner: Owner): Owner {
+  const { nodes, ...autoscaling } = owner.autoscaling ?? {};
+  return nodes === undefined ? owner : { ...owner, autoscaling };
 }
 
 export function machineOf(plan: PlanInput | undefined, pool: string) {
@@ -101,6 +108,7 @@ export async function plannedScenario(
 
 function scopesOf({ topology }: Model, survive: readonly Survival[]): ScopeInput[] {
   const scopes: Record<Survival, ScopeInput[]> = {
+    anyCluster: [{ eachCluster: true }],
     anySite: topology.sites.map(({ name }) => ({ site: name })),
     anyCentre: [{ eachCentre: true }],
     anyRack: topology.racks.length === 0 ? [] : [{ eachRack: true }],

@@ -45,6 +45,8 @@ export interface Proof {
   readonly gathering?: Gathering;
   /** The `namespace/name` of the workloads that lack nodes, as far as they are known. */
   readonly workloads?: readonly string[];
+  /** With several clusters: those in which more nodes could help. */
+  readonly clusters?: readonly string[];
 }
 
 export interface Verification {
@@ -158,7 +160,7 @@ export class Verifier {
   }
 
   async #failure(one: Case, findings: Findings, harms: readonly Harm[]): Promise<Proof> {
-    const { left, stranded, cause, binding, isHopeless } = findings;
+    const { left, stranded, cause, binding, isHopeless, clusters } = findings;
     const missed = harms.filter((harm) => harm.kind === "objective");
     const outages = lacksPods(findings)
       ? []
@@ -180,6 +182,7 @@ export class Verifier {
       detail: details.filter(Boolean).join("; "),
       left: left.map(({ pod, message, reasons }) => ({ pod, message, reasons })),
       workloads: [...new Set(subjects.map(qualifiedName))],
+      ...(clusters && { clusters }),
       ...(binding !== undefined && { binding }),
       ...(isHopeless && one.loss && { hopeless: `with ${one.loss.name} lost, ${cause}` }),
       ...(findings.replication === undefined && {

@@ -1,19 +1,19 @@
 /**
- * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre or
- * site.
+ * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre,
+ * site or cluster.
  */
 import { groupedBy } from "../base/units/lists.js";
 import type { Node } from "../kube/api/nodes.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
 
-/** What a plan can be required to survive: the failure of any one node, rack, centre or site. */
-export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite"] as const;
+/** What a plan can be required to survive: the failure of any one node, rack, centre, site or cluster. */
+export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite", "anyCluster"] as const;
 export type Survival = (typeof SURVIVALS)[number];
 
 export interface Loss {
   /** For example `centre north`, `rack north-r1`, `node north-web-0` or `site metro`. */
   readonly name: string;
-  readonly scope: "node" | "rack" | "centre" | "site";
+  readonly scope: "node" | "rack" | "centre" | "site" | "cluster";
   readonly of: string;
   /** The names of the nodes that lose power. */
   readonly nodes: readonly string[];
@@ -43,6 +43,8 @@ const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite:
 export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): Loss[] {
   const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));
   return kinds.flatMap((kind) => {
+    // No label says to which cluster a node belongs.
+    if (kind === "anyCluster") return [];
     const scope = SCOPES[kind];
     const groups = groupedBy(nodes, ({ metadata }) =>
       kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]],

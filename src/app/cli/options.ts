@@ -65,6 +65,10 @@ export function addStudyOptions(command: Command): Command {
     .option("--quiet", "print only errors");
 }
 
+export function clusterOption(): Option {
+  return new Option("--cluster <name>", "for a scenario with several clusters: the one to look at");
+}
+
 export function kubernetesVersionOption(replaced: string): Option {
   const description = `scheduling rules of ${KUBERNETES_VERSIONS.join(", ")}, in place of ${replaced}`;
   return new Option("--kubernetes-version <v>", description).argParser((text: string) => {

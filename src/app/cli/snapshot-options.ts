@@ -5,11 +5,12 @@
 
 import { type Command, Option } from "commander";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { collect, kubernetesVersionOption, wholeNumber } from "./options.js";
+import { clusterOption, collect, kubernetesVersionOption, wholeNumber } from "./options.js";
 
 export function addChangeOptions(command: Command): Command {
   return command
     .addOption(kubernetesVersionOption("the version of the snapshot's nodes"))
+    .addOption(clusterOption())
     .option("--add <path...>", "apply manifests (files or folders) and create the pods of their workloads")
     .addOption(
       wholeNumber("--add-nodes <n>", "add n copies of the node given by --like", 1, SIMULATION_LIMITS.nodes),

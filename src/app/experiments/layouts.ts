@@ -41,6 +41,7 @@ import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { reportFile } from "./report-page.js";
 
@@ -123,9 +124,7 @@ export async function openLayoutsExperiment(
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   const warnings: string[] = [];
-  const isComparedWithClusters = opened.some(
-    ({ parsed }) => (parsed.scenario.spec.clusters?.length ?? 1) > 1,
-  );
+  const isComparedWithClusters = opened.some(({ parsed }) => hasSeveralClusters(parsed.scenario));
   for (const layout of opened) {
     const {
       compiled,

@@ -75,8 +75,9 @@ async function checkScenarioFile(
   if (compiled === undefined) return { file, what: "scenario", problems };
   await checkPolicyFiles(compiled, problems);
   if (!problems.hasErrors) await tryPolicies(compiled, problems);
-  const { topology, objects } = compiled.model;
+  const { topology, objects, clusters } = compiled.model;
   const counts = [
+    ...(clusters ? [counted(clusters.length, "cluster")] : []),
     counted(topology.centres.length, termFor("centre", compiled.model.terms)),
     counted(topology.nodes.filter(({ isAdded }) => !isAdded).length, "node"),
     counted(objects.length, "object"),

@@ -3,13 +3,15 @@
  * updates take time to arrive.
  */
 
+import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { registryWith } from "../../policies/registry.js";
-import { Cluster } from "../cluster.js";
+import type { Cluster } from "../cluster.js";
+import { clusterOfNode } from "../model/clusters.js";
 import type { Model, PolicyModel } from "../model/model.js";
+import { clustersIn, createRun, type Simulated } from "../simulate.js";
 import type { NodeReady } from "../store/records.js";
-import { modelForRun, streamsForRun } from "../under-policy.js";
 
 export interface NodeView {
   /** The time from which this view applies. */
@@ -53,24 +55,25 @@ export function simulateNodeViews(
   replication: number,
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
 ): NodeView[] {
-  const policyModel = modelForRun(model, policy, replication);
-  const cluster = new Cluster(policyModel, policy, registry, streamsForRun(model, replication), {});
+  const run = createRun(model, policy, replication, {}, registry);
+  const { model: own, offsets, centres } = clusterOfNode(model, node);
+  const cluster = present(clustersIn(run)[own.cluster ?? 0], "the node's cluster is simulated");
   const rows: NodeView[] = [];
   const record = (): void => {
-    const view = viewOf(cluster, node);
+    const view = { ...viewOf(cluster, node - offsets.node), centres: centreViewsOf(run, node, centres) };
     // If several events happen at one instant, only the state after the last one is kept.
     if (rows.at(-1)?.fromUs === view.fromUs) rows.pop();
     const before = rows.at(-1);
     if (before === undefined || !isSame(before, view)) rows.push(view);
   };
-  cluster.start();
-  cluster.sim.run(model.warmUpUs);
+  run.start();
+  run.sim.run(model.warmUpUs);
   record();
   // A view can also change between the cluster's events, for example when etcd loses its leader. The periodic timers
   // bound the time until such a change is recorded.
-  cluster.sim.fastForward({});
-  cluster.sim.observe(record);
-  cluster.sim.run(model.horizonUs);
+  run.sim.fastForward({});
+  run.sim.observe(record);
+  run.sim.run(model.horizonUs);
   return rows;
 }
 
@@ -78,7 +81,7 @@ function isSame({ fromUs: _, ...before }: NodeView, { fromUs: __, ...now }: Node
   return JSON.stringify(before) === JSON.stringify(now);
 }
 
-function viewOf(cluster: Cluster, node: number): NodeView {
+function viewOf(cluster: Cluster, node: number): Omit<NodeView, "centres"> {
   const { scheduler, sim } = cluster;
   const { nodeLifecycle } = cluster.controllerManager;
   const known = nodeLifecycle.observedNode(node);
@@ -99,7 +102,6 @@ function viewOf(cluster: Cluster, node: number): NodeView {
               .filter(({ effect }) => effect !== "PreferNoSchedule")
               .map(({ key }) => key),
           },
-    centres: centreViewsOf(cluster, node),
   };
 }
 
@@ -109,11 +111,16 @@ function kubeletStateOf({ kubelets, network }: Cluster, node: number): NodeView[
   return kubelets.reachesApi(node) ? "well" : "noApi";
 }
 
-function centreViewsOf({ core, store, traffic, network }: Cluster, node: number): CentreView[] {
+/** `centres` are those of the node's cluster, because no other proxies know its pods. */
+function centreViewsOf(
+  { core, store, traffic, network }: Simulated,
+  node: number,
+  centres: readonly number[],
+): CentreView[] {
   const { outcomes } = traffic;
   const pods = [...store.node(node).pods].filter(({ services }) => services.length > 0);
   return core.model.topology.centres
-    .filter(({ id }) => network.isCentrePowered(id))
+    .filter(({ id }) => centres.includes(id) && network.isCentrePowered(id))
     .map(({ id, name }) => {
       const sentTo = pods.filter((pod) =>
         pod.services.some((service) => outcomes.endpointsFor(service, id, true).includes(pod.id)),

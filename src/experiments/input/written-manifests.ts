@@ -5,6 +5,7 @@ import { readDocuments } from "../../kube/read/json-documents.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { pathBeside } from "../../scenario/paths.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 
@@ -12,14 +13,22 @@ import type { ScenarioFile } from "../../scenario/scenario.js";
 export function writtenManifests(
   parsed: ScenarioFile,
   from: FileSource,
+  cluster?: string,
 ): Map<KubernetesObject, Record<string, unknown>> {
-  const { objects, raw } = writtenSnapshot(parsed, from, new Problems());
+  const { objects, raw } = writtenSnapshot(parsed, from, new Problems(), cluster);
   return new Map(objects.map((object, index) => [object, raw[index] ?? {}]));
 }
 
-/** Reads the manifests of a valid scenario again. The warnings in `problems` list what is left out. */
-export function writtenSnapshot(parsed: ScenarioFile, from: FileSource, problems: Problems): Snapshot {
-  const { manifests = [], objects = [] } = parsed.scenario.spec.workload ?? {};
+/** Reads the manifests of a valid scenario, or of one of its clusters, again. The warnings in `problems` list what is left out. */
+export function writtenSnapshot(
+  parsed: ScenarioFile,
+  from: FileSource,
+  problems: Problems,
+  cluster?: string,
+): Snapshot {
+  const { spec } = parsed.scenario;
+  const owner = spec.clusters?.find((one) => one.name === cluster && hasOwnObjects(one)) ?? spec;
+  const { manifests = [], objects = [] } = owner.workload ?? {};
   const paths = manifests.flatMap((path) => expandPaths([pathBeside(parsed.file, path)], from, problems));
   const documents = [...new Set(paths)].flatMap((path) => [...readDocuments(path, from, problems)]);
   const inline = objects.map((data) => generatedDocument(parsed.file, data));

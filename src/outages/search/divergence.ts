@@ -4,11 +4,10 @@
  */
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
-import { Cluster } from "../../cluster/cluster.js";
-import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
+import type { Cluster } from "../../cluster/cluster.js";
+import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
+import { clustersIn, createRun, type Simulated } from "../../cluster/simulate.js";
 import type { PodRecord } from "../../cluster/store/records.js";
-import { modelForRun, streamsForRun } from "../../cluster/under-policy.js";
-import type { RandomStreams } from "../../engine/random.js";
 import { registryFor } from "../../experiments/runner/simulate-cluster.js";
 import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
 import type { registryWith } from "../../policies/registry.js";
@@ -55,18 +54,23 @@ export async function firstDivergence(
     before[index]?.pod !== after[index]?.pod || before[index]?.node !== after[index]?.node;
   let same = 0;
   while (same < Math.max(before.length, after.length) && !differs(same)) same++;
-  const pod = (before[same] ?? after[same])?.pod;
-  if (pod === undefined) return undefined;
+  const differing = before[same] ?? after[same];
+  if (differing === undefined) return undefined;
+  const { pod, cluster } = differing;
   const sideOf = (run: PolicyRun, placements: readonly Placement[]): Side => {
-    const own = placements.findIndex((placement, index) => index >= same && placement.pod === pod);
+    const own = placements.findIndex(
+      (one, index) => index >= same && one.pod === pod && one.cluster === cluster,
+    );
     const { node, atUs } = placements[own] ?? {};
-    return { policy: run.policy.name, node, atUs, ...run.diagnose(pod, atUs) };
+    return { policy: run.policy.name, node, atUs, ...run.diagnose(differing, atUs) };
   };
   return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
 }
 
 interface Placement {
   readonly pod: string;
+  /** The index of its cluster. Pods of different clusters can have the same name. */
+  readonly cluster: number;
   readonly node: string;
   readonly atUs: Micros;
 }
@@ -74,9 +78,7 @@ interface Placement {
 /** One replication under one policy. Each method simulates it again from the start. */
 class PolicyRun {
   readonly policy: PolicyModel;
-  readonly #model: Model;
-  readonly #newStreams: () => RandomStreams;
-  readonly #registry: ReturnType<typeof registryWith>;
+  readonly #newRun: () => Simulated;
 
   constructor(
     { model }: ScenarioModel,
@@ -85,20 +87,20 @@ class PolicyRun {
     registry: ReturnType<typeof registryWith>,
   ) {
     this.policy = policy;
-    this.#model = modelForRun(model, policy, replication);
-    this.#newStreams = () => streamsForRun(model, replication);
-    this.#registry = registry;
+    this.#newRun = () => createRun(model, policy, replication, {}, registry);
   }
 
   /** Returns the placements in the order in which the scheduler made them. */
   placements(): Placement[] {
     const placements: Placement[] = [];
-    const cluster = this.#cluster();
-    cluster.scheduler.onPlaced = (pod, node) => {
-      placements.push({ pod: keyOf(pod), node: this.#nameOf(node), atUs: cluster.sim.now });
-    };
-    cluster.start();
-    cluster.run();
+    const run = this.#newRun();
+    for (const [index, cluster] of clustersIn(run).entries()) {
+      cluster.scheduler.onPlaced = (pod, node) => {
+        placements.push({ pod: keyOf(pod), cluster: index, node: nameOf(cluster, node), atUs: run.sim.now });
+      };
+    }
+    run.start();
+    run.run();
     return placements;
   }
 
@@ -106,33 +108,29 @@ class PolicyRun {
    * Returns the nodes' scores and filter rejections from the last attempt to schedule the pod `wanted`. The
    * run is simulated up to `untilUs`, or to its end if that is undefined.
    */
-  diagnose(wanted: string, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
-    const cluster = this.#cluster();
+  diagnose(wanted: Placement, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
+    const run = this.#newRun();
+    const cluster = present(clustersIn(run)[wanted.cluster], "the pod's cluster is simulated");
     let seen: Diagnosis | undefined;
     cluster.scheduler.onAttempt = (pod, diagnose) => {
-      if (keyOf(pod) === wanted) seen = diagnose();
+      if (keyOf(pod) === wanted.pod) seen = diagnose();
     };
-    cluster.start();
-    if (untilUs === undefined) cluster.run();
-    else cluster.sim.run(untilUs);
+    run.start();
+    if (untilUs === undefined) run.run();
+    else run.sim.run(untilUs);
     const nodes: NodeScore[] = [];
     const refused: Record<string, string> = {};
     for (const answer of seen?.nodes ?? []) {
-      const node = this.#nameOf(answer.node);
+      const node = nameOf(cluster, answer.node);
       if (answer.kind === "rejected") refused[node] = answer.rejection.plugin;
       else nodes.push({ node, total: answer.total, scores: answer.scores });
     }
     return { nodes: nodes.sort((a, b) => b.total - a.total), refused };
   }
+}
 
-  #cluster(): Cluster {
-    const streams = this.#newStreams();
-    return new Cluster(this.#model, this.policy, this.#registry, streams, {});
-  }
-
-  #nameOf(node: number): string {
-    return present(this.#model.topology.nodes[node], "a placement is on a node").name;
-  }
+function nameOf({ core }: Cluster, node: number): string {
+  return present(core.model.topology.nodes[node], "a placement is on a node").name;
 }
 
 function keyOf({ namespace, name }: PodRecord): string {

@@ -22,6 +22,8 @@ export interface FailureTargets {
   readonly nodes: readonly { readonly name: string; readonly rack: string; readonly centre: string }[];
   readonly racks: readonly { readonly name: string; readonly centre: string }[];
   readonly centres: readonly string[];
+  /** Set only if there are several. */
+  readonly clusters?: readonly string[];
   readonly etcdMembers: readonly string[];
   readonly apiServers: readonly string[];
 }
@@ -129,7 +131,7 @@ function randomFailure(
   random: RandomStream,
 ): ScheduledFailure {
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
-  const { nodes, racks, centres, etcdMembers, apiServers } = targets;
+  const { nodes, racks, centres, clusters, etcdMembers, apiServers } = targets;
   const hasSeveralCentres = centres.length > 1;
   const first = pick(centres);
   const kinds: readonly Pick<ScheduledFailure, "kind" | "scope">[] = [
@@ -147,6 +149,7 @@ function randomFailure(
       : []),
     ...(etcdMembers.length > 0 ? [{ kind: "crash", scope: { etcdMember: pick(etcdMembers) } } as const] : []),
     ...(apiServers.length > 0 ? [{ kind: "crash", scope: { apiServer: pick(apiServers) } } as const] : []),
+    ...(clusters ? [{ kind: "power", scope: { cluster: pick(clusters) } } as const] : []),
   ];
   const length = pick(DURATIONS_US);
   const seconds =

@@ -9,7 +9,6 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import { externalLocation } from "../../cluster/network/rules/locations.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileOpened, type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
@@ -217,7 +216,7 @@ function compiledWith(opened: OpenedScenario, { failures, horizonUs }: Candidate
   return compiled;
 }
 
-function targetsOf({ topology, controlPlane }: ScenarioModel["model"]): FailureTargets {
+function targetsOf({ topology, controlPlane, clusters }: ScenarioModel["model"]): FailureTargets {
   const { centres, racks } = topology;
   const nodes = topology.nodes.filter(({ isAdded }) => !isAdded);
   const centreOf = (id: number): string => centres[id]?.name ?? "";
@@ -229,10 +228,11 @@ function targetsOf({ topology, controlPlane }: ScenarioModel["model"]): FailureT
     })),
     racks: racks.map(({ name, centre }) => ({ name, centre: centreOf(centre) })),
     centres: centres.map(({ name }) => name),
+    ...(clusters && { clusters: clusters.map(({ name }) => name) }),
     etcdMembers: controlPlane.etcd.members.map(({ name }) => name),
     // A managed API server is the provider's responsibility, so the search does not crash it.
     apiServers: controlPlane.apiServers.instances
-      .filter(({ centre }) => centre !== externalLocation({ topology, controlPlane }))
+      .filter(({ centre }) => controlPlane.hosts?.[centre - centres.length]?.node !== -1)
       .map(({ name }) => name),
   };
 }

@@ -10,6 +10,7 @@ import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { pathInData } from "../../scenario/aliases.js";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.js";
 import { clusterFacts } from "../../scenario/init/facts.js";
 import { pathFrom } from "../../scenario/paths.js";
@@ -53,6 +54,18 @@ export class EditedFiles {
   set(path: YamlPath, members: Readonly<Record<string, unknown>>): Edit[] {
     const source = this.#scenario();
     return setMembers(source, pathInData(scenarioSchema, source.manifest, ["spec", ...path]), members);
+  }
+
+  /** Returns the path of a cluster's control plane settings. Those of `spec.controlPlane` would apply to all. */
+  controlPlaneOf(cluster: number): YamlPath {
+    return this.opened.parsed.scenario.spec.clusters
+      ? ["clusters", cluster, "controlPlane"]
+      : ["controlPlane"];
+  }
+
+  /** An edit names its object, but not its file. It would therefore also change a cluster's own manifests. */
+  get canEditManifests(): boolean {
+    return this.opened.parsed.scenario.spec.clusters?.some(hasOwnObjects) !== true;
   }
 
   manifests(): Manifests {

@@ -152,8 +152,13 @@ class Search {
   async tryMoves(moves: readonly Move[]): Promise<State | undefined> {
     let files = this.#files;
     const changes: Change[] = [];
+    const { model, runs } = this.#original;
+    const waits = runs
+      .flatMap(({ conditions = [] }) => conditions)
+      .filter(({ condition }) => condition === "unscheduled");
+    const fullClusters = new Set(waits.flatMap(({ cluster }) => cluster ?? []));
     for (const { need, proposal } of moves) {
-      const change = proposal({ files, model: this.#original.model, subjects: need.subjects });
+      const change = proposal({ files, model, subjects: need.subjects, fullClusters });
       if (change !== undefined && "obstacle" in change) this.#notTried.add(change.obstacle);
       if (change === undefined || "obstacle" in change) return undefined;
       changes.push(change);

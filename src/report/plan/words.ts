@@ -20,7 +20,7 @@ export function inTerms(text: string, terms: Terms): string {
 
 /** For example: `3 pods stay Pending when zone north fails (Insufficient cpu)`. */
 export function shortfallText(answer: FitResult, terms: Terms): string {
-  const { lost, duringDrain, drain, left, rule, gathering, outages } = answer;
+  const { lost, duringDrain, cluster, isScaledUp, drain, left, rule, gathering, outages } = answer;
   if (gathering !== undefined) return inTerms(gatheringText(gathering), terms);
   if (rule !== undefined) return `the plan does not have ${inTerms(rule, terms)}`;
   const also = duringDrain === undefined ? "" : ` with ${duringDrain.drained.join(", ")} drained`;
@@ -33,7 +33,9 @@ export function shortfallText(answer: FitResult, terms: Terms): string {
   const [binding] = constraintsOf(left);
   const reason = binding?.code === "nodeDown" ? "no other node may run them" : binding?.reason;
   const why = reason === undefined ? "" : ` (${reason})`;
-  return `${counted(left.length, "pod stays", "pods stay")} Pending${when}${why}${held}`;
+  const where =
+    cluster === undefined ? "" : ` in cluster ${cluster}${isScaledUp ? " after its scale-up" : ""}`;
+  return `${counted(left.length, "pod stays", "pods stay")} Pending${where}${when}${why}${held}`;
 }
 
 const LOSSES: Readonly<Record<Survival, string>> = {
@@ -41,6 +43,7 @@ const LOSSES: Readonly<Record<Survival, string>> = {
   anyRack: "rack",
   anyCentre: "centre",
   anySite: "site",
+  anyCluster: "cluster",
 };
 
 export function lossesText(survive: readonly Survival[], terms: Terms): string {

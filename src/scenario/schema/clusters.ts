@@ -53,3 +53,11 @@ export const cluster = z.strictObject({
 });
 
 export type ClusterInput = z.infer<typeof cluster>;
+
+export function hasSeveralClusters({
+  spec,
+}: {
+  readonly spec: { readonly clusters?: readonly ClusterInput[] | undefined };
+}): boolean {
+  return (spec.clusters?.length ?? 1) > 1;
+}

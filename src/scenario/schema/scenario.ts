@@ -220,8 +220,8 @@ const plan = z
       [],
     ),
     survive: optional(
-      z.array(oneOf(["anyNode", "anyRack", "anyCentre", "anySite"])),
-      "The failures that the planned cluster must survive with all pods running: the loss of any one node, rack, centre or site.",
+      z.array(oneOf(["anyNode", "anyRack", "anyCentre", "anySite", "anyCluster"])),
+      "The failures that the planned cluster must survive with all pods running: the loss of any one node, rack, centre, site or cluster. With several clusters, the default is `[anyCluster]`.",
       [],
     ),
     allowPending: optional(

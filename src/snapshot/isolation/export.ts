@@ -1,6 +1,7 @@
 /** Exports a scenario's isolation rules as the Kubernetes fields that enforce them. */
 
 import { BadInput } from "../../experiments/input/bad-input.js";
+import { chosenCluster } from "../../experiments/input/cluster-choice.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import { writtenManifests } from "../../experiments/input/written-manifests.js";
 import type { TextFile } from "../../kube/read/texts.js";
@@ -17,6 +18,8 @@ export interface IsolationExportOptions {
    * label in the output.
    */
   readonly rackLabel?: string;
+  /** It is required if the scenario has several clusters. */
+  readonly cluster?: string;
 }
 
 export interface ExportedIsolation {
@@ -38,7 +41,8 @@ export async function exportIsolation(
 ): Promise<ExportedIsolation> {
   const opened = await openScenario(file, {}, "first");
   const { compiled: scenario, warnings } = await compileAndValidate(opened);
-  const { isolation, objects } = scenario.model;
+  const { name, model } = chosenCluster(scenario.model, options.cluster);
+  const { isolation, objects } = model;
   if (isolation === undefined || isolation.rules.length === 0) {
     throw new BadInput([
       `${file}: expected spec.isolation, such as [{ name: spread, of: deployment/shop/web, over: centre }]`,
@@ -48,7 +52,7 @@ export async function exportIsolation(
   const exported = new IsolationExport({
     isolation,
     objects,
-    raw: writtenManifests(opened.parsed, opened.from),
+    raw: writtenManifests(opened.parsed, opened.from, name),
     ...(rackLabel === undefined ? {} : { rackLabel }),
   });
   const output =

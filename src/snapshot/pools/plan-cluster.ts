@@ -56,11 +56,17 @@ export interface PendingPod {
   readonly reasons?: PendingReasons | undefined;
 }
 
+/** One of several clusters, at its usual size or at the one that the runbooks give it. */
+export interface ClusterPart {
+  readonly cluster: string;
+  readonly isScaledUp?: true;
+}
+
 /**
  * Whether all pods can be scheduled, both with all nodes up and after each node, rack, centre or site failure
  * that the plan must survive.
  */
-export interface FitResult {
+export interface FitResult extends Partial<ClusterPart> {
   readonly fits: boolean;
   /**
    * The name of the failure (such as `rack north-r1`) that left pods Pending. It is undefined if all pods
@@ -83,6 +89,7 @@ export interface FitResult {
 
 export interface PlanClusterOptions extends ClusterOptions {
   readonly survive: readonly Survival[];
+  readonly part?: ClusterPart;
   /**
    * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
    * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
@@ -152,6 +159,15 @@ export class PlanCluster {
 
   get survive(): readonly Survival[] {
     return this.#options.survive;
+  }
+
+  get part(): ClusterPart | undefined {
+    return this.#options.part;
+  }
+
+  /** The models that must all fit. There are several only for several clusters (plan-clusters.ts). */
+  get parts(): readonly PlanCluster[] {
+    return [this];
   }
 
   /** The number of racks of each centre. */

@@ -11,6 +11,7 @@ import {
 } from "../../cluster/container-network/rules/addresses/needs.js";
 import { capacityOf } from "../../cluster/container-network/rules/addresses/plan.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import { chosenCluster } from "../../experiments/input/cluster-choice.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import { Problems } from "../../kube/read/problems.js";
 import { compileAddresses } from "../../scenario/addresses.js";
@@ -23,6 +24,7 @@ export interface AddressUsage {
 /** Throws {@link BadInput} if the scenario is invalid or has no `spec.network.addresses`. */
 export async function addressUsage(
   file: string,
+  options: { readonly cluster?: string } = {},
 ): Promise<AddressUsage & { readonly warnings: readonly string[] }> {
   const opened = await openScenario(file, {}, "first");
   const { compiled: scenario, warnings } = await compileAndValidate(opened);
@@ -33,11 +35,14 @@ export async function addressUsage(
     ]);
   }
   const plan = compileAddresses(written, { document: opened.parsed.document, at: [] }, new Problems());
-  const { nodes } = scenario.model.topology;
+  const {
+    topology: { nodes },
+    objects,
+  } = chosenCluster(scenario.model, options.cluster).model;
   const use = addressUse(capacityOf(plan), {
     nodes: nodes.length,
     podsPerNode: Math.max(0, ...nodes.map(({ allocatable }) => wholeValue(allocatable.pods ?? 0n))),
-    services: servicesWithAddress(scenario.model.objects),
+    services: servicesWithAddress(objects),
   });
   return { ranges: plan.ranges.map(({ name, range }) => ({ for: name, range: range.text })), use, warnings };
 }

@@ -39,18 +39,29 @@ export interface SnapshotFiles {
    * state then is used as the snapshot.
    */
   readonly at?: Micros;
+  /** Applies if the input is a scenario, and is required if that has several clusters. */
+  readonly cluster?: string;
 }
 
 /** Throws {@link BadInput} with all validation errors. */
 export function openSnapshot(
-  { snapshot, config, add = [], strict = false, settled = false, at, kubernetesVersion }: SnapshotFiles,
+  {
+    snapshot,
+    config,
+    add = [],
+    strict = false,
+    settled = false,
+    at,
+    kubernetesVersion,
+    cluster,
+  }: SnapshotFiles,
   warn: Warn,
 ): OpenedSnapshot {
   const problems = new Problems();
   const from = userFiles();
   const [first = "", ...more] = snapshot;
   if (more.length === 0 && isScenario(first, from)) {
-    const state = { isSettled: settled || add.length > 0, atUs: at, kubernetesVersion };
+    const state = { isSettled: settled || add.length > 0, atUs: at, kubernetesVersion, cluster };
     const input = scenarioSnapshot(first, from, state, warn);
     const added = readObjects(add, from, problems, {
       hasDevices: input.snapshot.objects.some(describesDevices),
@@ -65,6 +76,8 @@ export function openSnapshot(
   }
   if (at !== undefined)
     throw new BadInput([`--at: expected a scenario to simulate up to that time, got ${snapshot.join(" ")}`]);
+  if (cluster !== undefined)
+    throw new BadInput([`--cluster: expected a scenario that has this cluster, got ${snapshot.join(" ")}`]);
   const unmodelled = strict ? "error" : "warning";
   const read = readObjects(snapshot, from, problems, { unmodelled, isSnapshot: true });
   if (!problems.hasErrors && !read.objects.some(({ kind }) => kind === "Node")) {

@@ -1,6 +1,7 @@
 /** Inspects one run by simulating it again. The command line and the web page share these functions. */
 
 import type { Micros } from "../../base/units/time.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { type NodeView, simulateNodeViews } from "../../cluster/node-views/node-views.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
@@ -32,10 +33,16 @@ export async function nodeViews(
   return [...simulateNodeViews(model, policy, names.indexOf(name), replication, registryWith(own))];
 }
 
-/** Explains why each pod that is Pending at the given time has not been scheduled. */
-export function explainPendingAt({ model, policy, replication }: InspectedRun, atUs: Micros): Explanation[] {
-  const objects = objectsAt(model, policy, replication, atUs);
-  return new Explainer(
-    PlacementCluster.of(objects, { profiles: policy.profiles, volumes: true }),
-  ).explainPending();
+/** Explains why each pod that is Pending at the given time has not been scheduled, in one cluster after the other. */
+export function explainPendingAt(
+  { model, policy, replication }: InspectedRun,
+  atUs: Micros,
+): (Explanation & { readonly cluster?: string })[] {
+  return clustersOf(model).flatMap(({ name }, index) => {
+    const objects = objectsAt(model, policy, replication, atUs, undefined, index);
+    const placed = PlacementCluster.of(objects, { profiles: policy.profiles, volumes: true });
+    return new Explainer(placed)
+      .explainPending()
+      .map((one) => ({ ...one, ...(model.clusters && { cluster: name }) }));
+  });
 }

@@ -6,6 +6,7 @@
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
 import { BadInput, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
+import { chosenCluster } from "../../experiments/input/cluster-choice.js";
 import { declaredKind } from "../../experiments/input/file-kind.js";
 import { writtenManifests } from "../../experiments/input/written-manifests.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -55,12 +56,13 @@ export interface ScenarioState {
   readonly atUs: Micros | undefined;
   /** Replaces the scenario's version. */
   readonly kubernetesVersion?: KubernetesVersion | undefined;
+  readonly cluster?: string | undefined;
 }
 
 export function scenarioSnapshot(
   file: string,
   from: FileSource,
-  { isSettled, atUs, kubernetesVersion: given }: ScenarioState,
+  { isSettled, atUs, kubernetesVersion: given, cluster: wanted }: ScenarioState,
   warn: Warn,
 ): OpenedSnapshot {
   const { compiled, scenario, problems } = loadScenario(file, from, given && { kubernetesVersion: given });
@@ -74,7 +76,8 @@ export function scenarioSnapshot(
   };
   if (compiled === undefined || scenario === undefined)
     return { snapshot: empty, added: empty, profiles, kubernetesVersion };
-  for (const text of storageAssumptions(compiled.model.objects)) warn(`assumed: ${text}`);
+  const { name, model } = chosenCluster(compiled.model, wanted);
+  for (const text of storageAssumptions(model.objects)) warn(`assumed: ${text}`);
   const [policy] = compiled.policies;
   if (atUs !== undefined && policy !== undefined) {
     const { horizonUs } = compiled.model;
@@ -82,12 +85,12 @@ export function scenarioSnapshot(
       throw new BadInput([
         `--at: expected a time within the run, which ends at ${formatDuration(horizonUs)}, got ${formatDuration(atUs)}`,
       ]);
-    const objects = objectsAt(compiled.model, policy, 0, atUs);
+    const objects = objectsAt(compiled.model, policy, 0, atUs, undefined, model.cluster);
     return { snapshot: { ...empty, objects }, added: empty, profiles, kubernetesVersion, volumes: true };
   }
-  const cluster = new PlanCluster(compiled.model, { profiles, seed: compiled.model.seed, survive: [] });
+  const cluster = new PlanCluster(model, { profiles, seed: compiled.model.seed, survive: [] });
   const { objects } = cluster.expand({});
-  const raw = manifestsOf(compiled.model.objects, scenario, from);
+  const raw = manifestsOf(model.objects, scenario, from, name);
   if (!isSettled) return { snapshot: { ...empty, objects, raw }, added: empty, profiles, kubernetesVersion };
   const placed = cluster.place({});
   const pods = Array.from(placed.pods, ({ object, node }) =>
@@ -109,11 +112,12 @@ function manifestsOf(
   objects: readonly KubernetesObject[],
   scenario: ScenarioFile,
   from: FileSource,
+  cluster: string,
 ): Map<KubernetesObject, RawObject> {
   const keyOf = ({ kind, metadata }: KubernetesObject): string =>
     `${kind}/${metadata.namespace}/${metadata.name}`;
   const written = new Map(
-    Array.from(writtenManifests(scenario, from), ([object, raw]) => [keyOf(object), raw]),
+    Array.from(writtenManifests(scenario, from, cluster), ([object, raw]) => [keyOf(object), raw]),
   );
   return new Map(
     objects.flatMap((object) => {

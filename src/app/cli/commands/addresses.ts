@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { addressLines } from "../../../report/terminal/addresses.js";
 import { addressUsage } from "../../../snapshot/queries/addresses.js";
 import { EXIT } from "../exit.js";
+import { clusterOption } from "../options.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
@@ -16,6 +17,7 @@ Examples:
   seatrial addresses scenario.yaml --json`;
 
 interface Options {
+  readonly cluster?: string;
   readonly json?: boolean;
 }
 
@@ -27,13 +29,14 @@ export function addAddressesCommand(program: Command, run: Run): void {
       "Checks a scenario's IP address ranges. Shows how many nodes, pods and Services they can hold, how many are in use, and which range runs out first.",
     )
     .argument("<scenario>", "a scenario file, or the name of a shipped scenario")
+    .addOption(clusterOption())
     .option("--json", "print the result as JSON")
     .addHelpText("after", EXAMPLES)
     .action((file: string, options: Options) => run((terminal) => showAddresses(file, options, terminal)));
 }
 
 async function showAddresses(file: string, options: Options, terminal: Terminal): Promise<number> {
-  const { warnings, ...usage } = await addressUsage(file);
+  const { warnings, ...usage } = await addressUsage(file, options);
   if (options.json === true) terminal.out(JSON.stringify(usage, undefined, 2));
   else {
     for (const warning of warnings) terminal.err(warning);

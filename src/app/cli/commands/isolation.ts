@@ -8,6 +8,7 @@ import { auditLines } from "../../../report/terminal/isolation-audit.js";
 import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../snapshot/isolation/audit.js";
 import { exportIsolation, type IsolationExportOptions } from "../../../snapshot/isolation/export.js";
 import { EXIT } from "../exit.js";
+import { clusterOption } from "../options.js";
 import type { Run } from "../program.js";
 import { type Terminal, warningsTo } from "../terminal.js";
 
@@ -66,6 +67,7 @@ export function addIsolationCommand(program: Command, run: Run): void {
       "Converts the rules in spec.isolation to the pod fields that make kube-scheduler enforce them. The result is a kustomize component with JSON patches for the scenario's workloads. Changes that the nodes need are printed as kubectl commands.",
     )
     .argument("<scenario>", "a scenario file, or the name of a shipped scenario")
+    .addOption(clusterOption())
     .option("--manifests", "export complete manifests, with any credentials in them, instead of patches")
     .option("--out <folder>", "write kustomization.yaml (or manifests.yaml) to this folder")
     .option("--force", "overwrite existing files")

@@ -3,10 +3,11 @@
 import { hasTrait } from "../../../base/failures/failure-kinds.js";
 import { listText } from "../../../base/words.js";
 import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
+import { type ClusterModel, clustersOf } from "../../../cluster/model/clusters.js";
 import type { FailureModel } from "../../../cluster/model/failures.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { hasRoute } from "../../../topology/routing.js";
-import { changeOf, type Remedy } from "./remedy.js";
+import { changeOf, type Proposal, type Remedy, type Situation } from "./remedy.js";
 
 /** etcd's FAQ advises against more members. */
 const MEMBERS_MAX = 7;
@@ -19,54 +20,63 @@ type Layout = readonly number[];
 type Reach = (from: number, to: number) => boolean;
 
 export const OTHER_ETCD_LAYOUT: Remedy = [
-  ({ files, model }) => {
-    const { centres } = model.topology;
-    const voters = model.controlPlane.etcd.members.filter(({ isLearner }) => !isLearner);
-    if (voters.some(({ centre }) => centre >= centres.length))
-      return {
-        obstacle: "The etcd members run on named nodes. To try another layout, list other nodes and compare.",
-      };
-    const own = centres.map(({ id }) => voters.filter(({ centre }) => centre === id).length);
-    const failures = model.failures.map((failure) => reachDuring(failure, model));
-    const losses = centres.map(
-      ({ id }): Reach =>
-        (from, to) =>
-          from !== id && to !== id,
-    );
-    const kept = (layout: Layout, among: readonly Reach[]): number =>
-      among.filter((reach) => hasQuorum(layout, reach)).length;
-    const added = (layout: Layout): number =>
-      layout.reduce((sum, count, id) => sum + Math.max(0, count - (own[id] ?? 0)), 0);
-    const usable = centres.filter(({ id }) => !model.network.standby?.includes(id)).slice(0, CENTRES_MAX);
-    const [best] = [voters.length, voters.length + 1 + (voters.length % 2)]
-      .filter((size) => size <= MEMBERS_MAX)
-      .flatMap((size) =>
-        layoutsOf(
-          size,
-          centres.map((centre) => usable.includes(centre)),
-        ),
-      )
-      .map((layout) => ({ layout, failures: kept(layout, failures), losses: kept(layout, losses) }))
-      .sort((a, b) => b.failures - a.failures || b.losses - a.losses || added(a.layout) - added(b.layout));
-    if (best === undefined || best.failures <= kept(own, failures))
-      return {
-        obstacle: "No other layout of etcd in these centres keeps its quorum under more of the failures.",
-      };
-    const exposed = losses.flatMap((loss, id) =>
-      hasQuorum(own, loss) && !hasQuorum(best.layout, loss) ? (centres[id]?.name ?? []) : [],
-    );
-    const members = Object.fromEntries(
-      centres.flatMap(({ id, name }) => (best.layout[id] ? [[name, best.layout[id]]] : [])),
-    );
-    return changeOf(
-      `etcd members ${own.join("+")} -> ${best.layout.join("+")}`,
-      files.set(["controlPlane", "etcd"], { members }),
-      exposed.length > 0
-        ? `The loss of ${listText(exposed)} then costs the quorum, whether or not the scenario has that failure.`
-        : "Writes to etcd take longer if its quorum spans a longer distance.",
-    );
+  (situation) => {
+    const own = clustersOf(situation.model).map((cluster) => otherLayout(situation, cluster));
+    return own.find((one) => one !== undefined && "edits" in one) ?? own.find((one) => one !== undefined);
   },
 ];
+
+function otherLayout({ files, model }: Situation, cluster: ClusterModel): ReturnType<Proposal> {
+  if (model.clusters !== undefined && cluster.model.controlPlane.isManaged) return undefined;
+  const { centres } = model.topology;
+  const voters = cluster.model.controlPlane.etcd.members.filter(({ isLearner }) => !isLearner);
+  if (voters.some(({ centre }) => centre >= centres.length))
+    return {
+      obstacle: "The etcd members run on named nodes. To try another layout, list other nodes and compare.",
+    };
+  const own = centres.map(({ id }) => voters.filter(({ centre }) => centre === id).length);
+  const failures = model.failures.map((failure) => reachDuring(failure, model));
+  const losses = centres.map(
+    ({ id }): Reach =>
+      (from, to) =>
+        from !== id && to !== id,
+  );
+  const kept = (layout: Layout, among: readonly Reach[]): number =>
+    among.filter((reach) => hasQuorum(layout, reach)).length;
+  const added = (layout: Layout): number =>
+    layout.reduce((sum, count, id) => sum + Math.max(0, count - (own[id] ?? 0)), 0);
+  const usable = centres
+    .filter(({ id }) => cluster.centres.includes(id) && !model.network.standby?.includes(id))
+    .slice(0, CENTRES_MAX);
+  const [best] = [voters.length, voters.length + 1 + (voters.length % 2)]
+    .filter((size) => size <= MEMBERS_MAX)
+    .flatMap((size) =>
+      layoutsOf(
+        size,
+        centres.map((centre) => usable.includes(centre)),
+      ),
+    )
+    .map((layout) => ({ layout, failures: kept(layout, failures), losses: kept(layout, losses) }))
+    .sort((a, b) => b.failures - a.failures || b.losses - a.losses || added(a.layout) - added(b.layout));
+  if (best === undefined || best.failures <= kept(own, failures))
+    return {
+      obstacle: "No other layout of etcd in these centres keeps its quorum under more of the failures.",
+    };
+  const exposed = losses.flatMap((loss, id) =>
+    hasQuorum(own, loss) && !hasQuorum(best.layout, loss) ? (centres[id]?.name ?? []) : [],
+  );
+  const members = Object.fromEntries(
+    centres.flatMap(({ id, name }) => (best.layout[id] ? [[name, best.layout[id]]] : [])),
+  );
+  const countsText = (layout: Layout): string => cluster.centres.map((id) => layout[id]).join("+");
+  return changeOf(
+    `etcd members ${countsText(own)} -> ${countsText(best.layout)}${model.clusters ? ` in cluster ${cluster.name}` : ""}`,
+    files.set([...files.controlPlaneOf(cluster.model.cluster ?? 0), "etcd"], { members }),
+    exposed.length > 0
+      ? `The loss of ${listText(exposed)} then costs the quorum, whether or not the scenario has that failure.`
+      : "Writes to etcd take longer if its quorum spans a longer distance.",
+  );
+}
 
 /** Lists the ways to distribute the members over the usable centres. */
 function layoutsOf(size: number, [isUsable, ...others]: readonly boolean[]): Layout[] {

@@ -19,6 +19,8 @@ export interface Situation {
   readonly model: Model;
   /** The workloads, data stores or entry points that the diagnosis names. */
   readonly subjects: readonly string[];
+  /** With several clusters: those in which pods had to wait for a node. */
+  readonly fullClusters?: ReadonlySet<string>;
 }
 
 /** Returns undefined if it does not apply, or if the files already have it. */

@@ -3,6 +3,7 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { formatDuration, type Micros, SECOND } from "../../../base/units/time.js";
 import { listText } from "../../../base/words.js";
 import type { EntryPointModel, HealthCheck } from "../../../cluster/entry-points/rules/model.js";
+import { clustersOf } from "../../../cluster/model/clusters.js";
 import { mean } from "../../../engine/variates.js";
 import type { Edit } from "../../manifests/edits.js";
 import type { EditedFiles } from "../files.js";
@@ -16,15 +17,22 @@ const FAST = { everyUs: 5 * SECOND, failures: 2, ttlUs: 10 * SECOND, failoverUs:
 const LOCAL_CHECK_US = SECOND;
 
 export const SHORTER_GRACE_PERIOD: Remedy = [
-  ({ files, model: { controlPlane, kubelet } }) => {
-    if (controlPlane.isManaged)
+  ({ files, model }) => {
+    const own = clustersOf(model).flatMap(({ model: { controlPlane } }, index) =>
+      controlPlane.isManaged
+        ? []
+        : { index, graceUs: controlPlane.controllerManager.nodeMonitorGracePeriodUs },
+    );
+    if (own.length === 0)
       return { obstacle: "A managed control plane does not let you shorten node-monitor-grace-period." };
-    const oldUs = controlPlane.controllerManager.nodeMonitorGracePeriodUs;
-    const newUs = Math.ceil((RENEWALS_MIN * kubelet.leaseRenewUs) / SECOND) * SECOND;
-    if (newUs >= oldUs) return undefined;
+    const oldUs = Math.max(...own.map(({ graceUs }) => graceUs));
+    const newUs = Math.ceil((RENEWALS_MIN * model.kubelet.leaseRenewUs) / SECOND) * SECOND;
+    const members = { nodeMonitorGracePeriod: formatDuration(newUs) };
     return changeOf(
       `nodeMonitorGracePeriod ${durationText(oldUs)} -> ${durationText(newUs)}`,
-      files.set(["controlPlane", "controllerManager"], { nodeMonitorGracePeriod: formatDuration(newUs) }),
+      own.flatMap(({ index, graceUs }) =>
+        graceUs > newUs ? files.set([...files.controlPlaneOf(index), "controllerManager"], members) : [],
+      ),
       `A network problem or a slow API server that lasts ${durationText(newUs)} then takes healthy nodes out of service.`,
     );
   },

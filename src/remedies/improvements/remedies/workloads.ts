@@ -4,6 +4,7 @@ import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { valueAt } from "../../../base/units/plain-data.js";
 import { listText, nameText } from "../../../base/words.js";
+import { clustersOf } from "../../../cluster/model/clusters.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import { untoleratedTaints } from "../../../kube/api/tolerations.js";
 import { manifestKey } from "../../manifests/edits.js";
@@ -11,10 +12,20 @@ import { type Candidate, questionsOf, stepsOf } from "../../workloads/candidates
 import { setMembers } from "../../workloads/remedy.js";
 import { changeOf, type Proposal, type Remedy } from "./remedy.js";
 
+const OWN_MANIFESTS = {
+  obstacle: "Changes to manifests are not tried if a cluster has manifests of its own.",
+};
+
 /** Applies each candidate to all the workloads that it suits, so that their number does not multiply the simulations. */
 export function ofManifests(candidates: readonly Candidate[]): Remedy {
   return candidates.map((candidate) => ({ files, model, subjects }) => {
-    const cluster = { zones: model.topology.centres.map(({ name }) => name), knowsNodes: true };
+    if (!files.canEditManifests) return OWN_MANIFESTS;
+    // The clusters share the manifests, and the one with the most centres has the most to gain from them.
+    const [widest] = clustersOf(model).toSorted((a, b) => b.centres.length - a.centres.length);
+    const zones = model.topology.centres.flatMap(({ id, name }) =>
+      widest?.centres.includes(id) ? name : [],
+    );
+    const cluster = { zones, knowsNodes: true };
     const results = subjects.flatMap((subject) => {
       const target = files.manifests().target(subject);
       return target === undefined ? [] : [stepsOf(candidate, target, cluster)];
@@ -39,6 +50,7 @@ export function ofManifests(candidates: readonly Candidate[]): Remedy {
 
 export const LOCAL_TRAFFIC: Remedy = [
   ({ files, subjects }) => {
+    if (!files.canEditManifests) return OWN_MANIFESTS;
     const changes = subjects.flatMap((subject) => {
       const { namespace = "", name } = parseSubject(subject);
       const source = files.manifests().written.get(manifestKey("", "Service", namespace, name));
@@ -61,12 +73,16 @@ export const SPARE_NODES: Remedy = [0, 0.5, 1].map(spareNodes);
 
 /** Grows the pools that can run the workloads by a fraction, and by at least one node. */
 function spareNodes(fraction: number): Proposal {
-  return ({ files, model: { topology }, subjects }) => {
+  return ({ files, model, subjects, fullClusters = new Set() }) => {
+    const { topology } = model;
     const { parsed, options } = files.opened;
     const specs = subjects.flatMap(
       (subject) => files.manifests().target(subject)?.workload.template.spec ?? [],
     );
-    const usable = topology.nodes.filter(({ labels, taints }) =>
+    const nodes = clustersOf(model).flatMap((one) =>
+      fullClusters.size === 0 || fullClusters.has(one.name) ? one.model.topology.nodes : [],
+    );
+    const usable = nodes.filter(({ labels, taints }) =>
       specs.some(
         ({ nodeSelector, tolerations }) =>
           compileMatchLabels(nodeSelector)(labels) && untoleratedTaints(tolerations, taints).length === 0,

@@ -1,0 +1,102 @@
+/**
+ * The static model of a scenario with several clusters. Pods never move between clusters, so each one is placed by
+ * itself: at its usual size under the losses that leave a part of it, and at the size that the runbooks give it.
+ */
+import { assert } from "../../base/assert.js";
+import type { ClusterModel } from "../../cluster/model/clusters.js";
+import type { Model } from "../../cluster/model/model.js";
+import { isScalable, withSize } from "../../kube/rules/workload-kinds.js";
+import type { KnownOutage, Loss, Survival } from "../../outages/survivals.js";
+import type { Counts } from "./counts.js";
+import { type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
+
+/** It has the nodes and losses of all clusters. Only its `parts` may place pods. */
+export class PlanClusters extends PlanCluster {
+  readonly #model: Model;
+  readonly #options: PlanClusterOptions;
+  readonly #parts: readonly PlanCluster[];
+
+  constructor(model: Model, options: PlanClusterOptions, parts: readonly PlanCluster[]) {
+    super(model, options);
+    this.#model = model;
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  override get parts(): readonly PlanCluster[] {
+    return this.#parts;
+  }
+
+  override with({ objects, ...change }: Parameters<PlanCluster["with"]>[0]): PlanCluster {
+    assert(objects === undefined, "each cluster has objects of its own");
+    const options = { ...this.#options, ...change };
+    const parts = this.#parts.map((part) =>
+      part.with({ ...change, survive: part.survive.filter((loss) => options.survive.includes(loss)) }),
+    );
+    return new PlanClusters(this.#model, options, parts);
+  }
+
+  override answer(counts: Counts, first?: string): FitResult {
+    for (const one of this.#parts) {
+      const answer = one.answer(counts, first);
+      if (!answer.fits) return { ...answer, ...one.part };
+    }
+    return { fits: true, lost: undefined, left: [] };
+  }
+
+  override outages(counts: Counts): KnownOutage[] {
+    return this.#parts.flatMap((part) => part.outages(counts));
+  }
+
+  override blockedDrains(counts: Counts): string[] {
+    return [...new Set(this.#parts.flatMap((part) => part.blockedDrains(counts)))];
+  }
+
+  override losses(counts: Counts): Loss[] {
+    const whole = this.survive.includes("anyCluster") ? this.#parts : [];
+    const ofClusters = whole.flatMap((one): Loss | [] => {
+      if (one.part === undefined || one.part.isScaledUp) return [];
+      const nodes = one.nodes(counts).map(({ metadata }) => metadata.name);
+      return { name: `cluster ${one.part.cluster}`, scope: "cluster", of: one.part.cluster, nodes };
+    });
+    return [...ofClusters, ...super.losses(counts)];
+  }
+}
+
+/** Returns the losses that leave the cluster some nodes. After the others, its pods need no place. */
+export function partialLosses(
+  { model: { topology } }: ClusterModel,
+  survive: readonly Survival[],
+): Survival[] {
+  const centres = new Set(topology.nodes.map(({ centre }) => centre));
+  const sites = new Set([...centres].map((centre) => topology.centres[centre]?.site));
+  const isWhole: Partial<Record<Survival, boolean>> = {
+    anyCentre: centres.size === 1,
+    anySite: sites.size === 1,
+    anyCluster: true,
+  };
+  return survive.filter((loss) => isWhole[loss] !== true);
+}
+
+/** Returns the cluster with the replicas and nodes that the actors add, or undefined if they add no replicas. */
+export function scaledUp({ actors }: Model, { model }: ClusterModel): Model | undefined {
+  const sizes = actors
+    .flatMap(({ steps }) => steps.filter(({ cluster }) => cluster === model.cluster))
+    .flatMap((step) => (step.kind === "scaleUp" ? step.sizes : step.kind === "scale" ? step : []));
+  const objects = model.objects.map((object) => {
+    if (!isScalable(object)) return object;
+    const { kind, metadata } = object;
+    const own = sizes.filter(
+      ({ workload, namespace, name }) =>
+        workload === kind && namespace === metadata.namespace && name === metadata.name,
+    );
+    const most = Math.max(...own.map(({ replicas }) => replicas));
+    return most > object.replicas ? withSize(object, most) : object;
+  });
+  if (objects.every((object, index) => object === model.objects[index])) return undefined;
+  const nodes = model.topology.nodes.map((node) => {
+    const { joinsAtUs: _, ...joined } = node;
+    return node.isAdded ? joined : node;
+  });
+  return { ...model, objects, topology: { ...model.topology, nodes } };
+}
