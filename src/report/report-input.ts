@@ -7,7 +7,7 @@ import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import type { Unmodelled } from "../base/unmodelled.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { policyRankings } from "../experiments/results/rankings.js";
 import type { CompactResult } from "../experiments/runner/experiment.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
@@ -74,6 +74,8 @@ export interface ReportInput {
   readonly placeholders?: readonly string[];
   /** The applications that cannot replicate synchronously. */
   readonly asyncOnlyStores?: readonly string[];
+  /** The applications that have standby clusters, each with the centres of those at the start. */
+  readonly standbyStores?: readonly StandbyStore[];
   readonly assumptions?: readonly Assumption[];
   readonly outageDefaults?: readonly OutageDefault[];
   readonly unmodelled?: readonly Unmodelled[];
@@ -99,6 +101,13 @@ export function measuredText({
 }: Pick<ReportInput, "horizonUs" | "warmUpUs" | "finishJobs" | "runs">): string {
   const varies = finishJobs || runs.some(({ endUs = horizonUs }) => endUs < horizonUs);
   return `${varies ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
+}
+
+export interface StandbyStore {
+  readonly of: string;
+  readonly centres: readonly string[];
+  /** `impossible` if the application cannot wait for another cluster. */
+  readonly sync: "on" | "off" | "impossible";
 }
 
 /**
@@ -127,6 +136,7 @@ export function reportInputOf(
     declaredMetrics,
     placeholders,
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
+    ...(model.clusters && { standbyStores: standbyStoresOf(model) }),
     assumptions,
     outageDefaults,
     ...(unmodelled && { unmodelled }),
@@ -166,4 +176,14 @@ function withConstantsSignificant(comparison: readonly ComparisonRow[]): Compari
     ...row,
     difference: { ...difference, significant: difference.constant || difference.significant },
   }));
+}
+
+function standbyStoresOf({ applications = [], topology }: Model): StandbyStore[] {
+  return applications.flatMap(({ name, acrossClusters, serves, isAsyncOnly }): StandbyStore | [] => {
+    if (acrossClusters === undefined) return [];
+    const { primary, mode } = acrossClusters;
+    const centres = topology.centres.flatMap((one) => (one.cluster === primary ? [] : one.name));
+    const sync = serves === "quorum" || isAsyncOnly ? "impossible" : mode === "sync" ? "on" : "off";
+    return { of: name, centres, sync };
+  });
 }

@@ -66,6 +66,8 @@ export class Application {
   /** When the automation promotes a standby cluster. */
   #promotesUs: Micros = Infinity;
   #hasServed = false;
+  /** Without a leader: the member that last stood for those that accept the writes. */
+  #writer: Member | undefined;
 
   /** `onLabelled` is called when the API has answered a write of the leader's label. */
   constructor(
@@ -131,6 +133,7 @@ export class Application {
   }
 
   failureBegan(): void {
+    this.members.hasFailureBegun = true;
     this.#replication.failureBegan();
   }
 
@@ -185,7 +188,8 @@ export class Application {
     if (!reportsData) return { metrics: [], conditions: rows };
     const { strandedUs } = this.#rivals;
     const { metrics, conditions } =
-      this.#shards?.results() ?? this.#replication.results(this.#leadership.leader, strandedUs);
+      this.#shards?.results() ??
+      this.#replication.results(this.#leadership.leader ?? this.#writer, strandedUs);
     if (recovery !== undefined && writesPerSecond !== undefined)
       metrics.push(measurement("writesStranded", name, (strandedUs / SECOND) * writesPerSecond));
     return { metrics, conditions: [...conditions, ...rows] };
@@ -195,14 +199,16 @@ export class Application {
     return this.#shards?.serving ?? (this.model.serves === "quorum" ? this.#leaderless() : this.#led());
   }
 
-  /** The data of an application without a leader is not modelled, so its members catch up at once. */
+  /** The data of an application without a leader is modelled only in several clusters. */
   #leaderless(): readonly Member[] {
     const { members } = this;
     for (const one of members.running) members.restoreVote(one);
     const working = members.primary.running.filter((one) => members.hasQuorum(one));
-    for (const one of members.running)
-      if (members.isStandby(one) && working.some((other) => members.reaches(one, other))) one.positionUs = 0;
-    return working;
+    if (!this.model.reportsData && this.model.acrossClusters === undefined) return working;
+    const writer = this.#replication.log.best(working.filter(({ holdsData }) => holdsData));
+    this.#writer = writer ?? this.#writer;
+    this.#replication.follow(writer);
+    return writer === undefined ? [] : working;
   }
 
   /**

@@ -287,11 +287,15 @@ export class DataSteps {
   }
 
   /** Makes the target the primary without the consent of the members that it does not reach. */
-  #force(pending: Pick<Pending, "successor">, target: Member): Progress {
-    const { members, leadership } = this.#parts;
+  #force(pending: Pick<Pending, "successor" | "restoredUs">, target: Member): Progress {
+    const { members, leadership, replication } = this.#parts;
     const { serves, election } = this.#model;
-    if (members.isStandby(target) && !target.holdsData)
-      target.positionUs = Math.min(target.positionUs, this.#bestHolderBeside(target)?.positionUs ?? Infinity);
+    if (members.isStandby(target)) {
+      // A cluster has what its members with data have, however far its controllers are.
+      const holder = target.holdsData ? target : this.#bestHolderBeside(target);
+      if (pending.restoredUs === undefined) target.positionUs = (holder ?? target).positionUs;
+      if (serves === "quorum") replication.promote(target, false);
+    }
     leadership.moveTo(target, true);
     if (serves !== "quorum" && target !== this.#primary()) {
       pending.successor = target;

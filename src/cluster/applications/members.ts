@@ -55,6 +55,8 @@ export class Members {
   readonly #hasQuorumIn = new Map<number, boolean>();
   /** The members whose volumes have been deleted, each with the pod that may still use its own. */
   readonly #losingVolume = new Map<Member, PodRecord>();
+  /** A run begins with standby clusters that have the data. That holds only for the members that start before a failure. */
+  hasFailureBegun = false;
 
   /** `stores` has the store of each cluster. */
   constructor(
@@ -127,8 +129,10 @@ export class Members {
 
   /** How far the member is behind while it follows the leader and confirms nothing. */
   lagOf(member: Member): Micros {
-    const { acrossClusters, replication } = this.#model;
-    return acrossClusters && this.isStandby(member) ? acrossClusters.lagUs : replication.lagUs;
+    const { acrossClusters, replication, serves } = this.#model;
+    if (acrossClusters && this.isStandby(member)) return acrossClusters.lagUs;
+    // Without a leader, a quorum has every write, and repairs the others.
+    return serves === "quorum" ? 0 : replication.lagUs;
   }
 
   /**
@@ -230,6 +234,8 @@ export class Members {
     const { pod, node, holdsData } = member;
     const home = this.homeOf(member);
     member.node = pod.node;
+    if (node < 0 && holdsData && this.hasFailureBegun && member.cluster !== this.#firstPrimaryCluster)
+      discardData(member);
     if (node < 0 || !holdsData || this.#model.recovery === undefined) return;
     if (pod.template.spec.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate)) return;
     discardData(member);

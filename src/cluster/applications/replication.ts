@@ -107,8 +107,10 @@ export class Replication {
     const members = this.#members;
     this.#isBackingUp = leader !== undefined && this.reachesBackup(leader);
     if (leader === undefined) {
+      // A standby cluster keeps its lag while it is promoted.
+      const { lagUs = 0 } = this.#model.acrossClusters ?? {};
       const isComplete = (one: Member): boolean =>
-        !transfers.isBehind(one) && log.missingUs(one) <= members.lagOf(one);
+        !transfers.isBehind(one) && log.missingUs(one) <= Math.max(lagUs, members.lagOf(one));
       this.#receiving = [];
       this.waitsUntilUs = Infinity;
       log.follow(false, new Map(), this.#survivors().filter(isComplete).length);

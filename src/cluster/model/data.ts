@@ -23,12 +23,13 @@ export function cachesOf({ data = [], applications = [] }: Pick<Model, "data" | 
   return stores.flatMap(({ of, isCache }) => (isCache ? of : []));
 }
 
-/** Whether the workload has `copies`, of which the cluster holds neither the source nor one. A cache needs none. */
+/** Whether the cluster holds neither the data of the workload nor one of its `copies`. A cache needs none. */
 export function lacksCopy(
-  { data = [], topology }: Pick<Model, "data" | "topology">,
+  { data = [], homeClusters = [], topology }: Pick<Model, "data" | "homeClusters" | "topology">,
   workload: string,
   cluster: number,
 ): boolean {
+  if (homeClusters.some((home) => home.of === workload && home.cluster !== cluster)) return true;
   const { source, isCache } = data.find(({ of }) => of === workload) ?? {};
   if (source === undefined || isCache) return false;
   return [source, ...source.copies].every(({ centre }) => clusterOfCentre(topology, centre) !== cluster);

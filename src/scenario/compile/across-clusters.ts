@@ -57,7 +57,7 @@ export function withAcrossClusters(
   context: DataContext,
 ): ApplicationModel {
   const { topology, problems } = context;
-  const { instances = [], serves, isCache, shards, services, recovery = {} } = application;
+  const { instances = [], isCache, shards, services, recovery = {} } = application;
   const index = data.findIndex(({ of }) => of !== "etcd" && ownerOf(of, [application]));
   const { acrossClusters: input, copies } = data[index] ?? {};
   const at =
@@ -72,7 +72,7 @@ export function withAcrossClusters(
   if (instances.length < 2 || copies !== undefined) return application;
   const mode = input === undefined && (isCache || shards) ? "independent" : (input?.mode ?? "async");
   checkMode(mode, application, at, problems);
-  const reportsData = application.reportsData || (serves !== "quorum" && !isCache);
+  const reportsData = application.reportsData || !isCache;
   if (mode === "independent") {
     const text = `each cluster has its own ${name}, and none has the data of another (data[].acrossClusters)`;
     if (input === undefined) (isCache ? addAssumption : addKeyAssumption)(at, [], text, problems);
@@ -84,14 +84,7 @@ export function withAcrossClusters(
     const text = `${name} accepts writes only in cluster ${names[primary.cluster]}; the others follow asynchronously until a runbook promotes one (data[].acrossClusters)`;
     addKeyAssumption(at, [], text, problems);
   }
-  if (serves === "quorum")
-    addKeyAssumption(
-      at,
-      [],
-      `${name} has no leader, so what its standby cluster lacks is not measured`,
-      problems,
-    );
-  else if (mode === "async" && input?.lag === undefined)
+  if (mode === "async" && input?.lag === undefined)
     addAssumption(
       at,
       [],

@@ -42,7 +42,7 @@ import { compileMesh } from "./meshes.js";
 import type { ObjectContext, WrittenObjects } from "./objects.js";
 import { compileRequestPath } from "./request-path.js";
 import { noteRequestPathLimits } from "./request-path-limits.js";
-import { noteUndescribedStores } from "./stores.js";
+import { withHomeClusters } from "./stores.js";
 import { compileTimings } from "./timings.js";
 import { warnOfUnreachablePorts } from "./unreachable-ports.js";
 import { compileTraffic } from "./workload.js";
@@ -190,8 +190,7 @@ function compileShared(
     ...unreplicatedStores(objects, found.found),
     ...(load && { load }),
   };
-  noteUndescribedStores(model, context);
-  return model;
+  return withHomeClusters(model, spec, context);
 }
 
 /** A cluster does not detect an application of which it has no pods, but needs its Services once it is scaled up. */

@@ -94,7 +94,7 @@ export function withDataSteps(
     }
     if (first === undefined) return application;
     if (application.recovery === undefined) noteMissingVolume(application, first.at, context);
-    return { ...application, recovery, reportsData: serves !== "quorum" };
+    return { ...application, recovery, reportsData: application.reportsData || serves !== "quorum" };
   });
 }
 
@@ -124,7 +124,7 @@ export function ownerOf(of: string, applications: readonly ApplicationModel[]): 
 }
 
 export function noteMissingVolume(
-  { name, members, serves }: ApplicationModel,
+  { name, members, serves, instances = [] }: ApplicationModel,
   at: Place,
   { loaded, problems }: DataContext,
 ): void {
@@ -135,7 +135,7 @@ export function noteMissingVolume(
       podSpecOf(object)?.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate) === false,
   );
   const text = `${qualifiedName(name)} has no persistent volume, so a pod that moves to another node starts empty`;
-  if (lacksVolume && serves !== "quorum") addKeyAssumption(at, [], text, problems);
+  if (lacksVolume && (serves !== "quorum" || instances.length > 1)) addKeyAssumption(at, [], text, problems);
 }
 
 /** Returns what the step expects of its application, if that is not so. `location` is its field `in`. */

@@ -37,9 +37,19 @@ export function compileData(
     const owner = of === "etcd" ? undefined : ownerOf(of, applications);
     const recovery = recoveryOf(item, owner, placeBelow(place, index), context);
     if (owner !== undefined && recovery !== undefined) recoveries.set(owner, recovery);
-    if (acrossClusters !== undefined && (owner === undefined || copies !== undefined) && loaded.complete) {
+    const isIndependent = acrossClusters?.mode === "independent" && writes === undefined;
+    if (owner === undefined && isIndependent) {
+      const known = loaded.objects.map(subjectOf);
+      const unknown = { what: "a workload in the manifests", value: of, known };
+      if (loaded.complete && !known.includes(fullReference(of)))
+        addUnknown(place, [index, "of"], unknown, problems);
+    } else if (
+      acrossClusters !== undefined &&
+      (owner === undefined || copies !== undefined) &&
+      loaded.complete
+    ) {
       const message =
-        "expected this only for a workload with a serving rule (spec.applications) and without copies";
+        "expected this only for a workload with a serving rule (spec.applications) and without copies; any other can be independent, without writes";
       addProblem(place, [index, "acrossClusters"], { message, value: of }, problems);
     }
     if (of === "etcd") continue;
@@ -47,7 +57,7 @@ export function compileData(
     if (copies !== undefined) {
       // The copies that the user lists take the place of the application's own in the results.
       if (owner !== undefined) listed.add(owner);
-    } else if (owner !== undefined && owner.serves !== "quorum") {
+    } else if (owner !== undefined && (owner.serves !== "quorum" || (owner.instances?.length ?? 0) > 1)) {
       if (writes !== undefined) rates.set(owner, ratePerSecond(writes));
     } else if (loaded.complete && acrossClusters === undefined) {
       const message =

@@ -7,25 +7,61 @@ import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { dataStoreKind } from "../applications/data-stores.js";
 import { addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
 import { workloadsBehind } from "../call-graph.js";
+import { fullReference } from "../scalars.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
 import { ownerOf } from "./data-steps.js";
 import type { ObjectContext } from "./objects.js";
 
 /** The failures along a cycle of calls converge, because only a fraction of the requests goes round it. */
 const TOLERANCE = 1e-12;
 
-/** Says which stores serve in every cluster only because the scenario does not describe them. */
-export function noteUndescribedStores(model: Model, { place, problems }: ObjectContext): void {
-  const { objects, clusters = [], applications = [], data = [], traffic, discovery } = model;
+/**
+ * A store that is no application and has no `copies` has its data only in the first cluster that runs it, unless the
+ * scenario says that each cluster has its own. That matters only if requests need it.
+ */
+export function withHomeClusters(
+  model: Model,
+  { data = [] }: ScenarioSpec,
+  { place, problems }: ObjectContext,
+): Model {
+  const { objects, clusters = [], applications = [], traffic, discovery } = model;
   const needed = new Set(
     [...traffic, ...(discovery?.calls ?? [])].flatMap((one) => workloadsBehind(one, model)),
   );
-  for (const name of objects.filter(holdsData).map(subjectOf)) {
-    if (ownerOf(name, applications) !== undefined || data.some(({ of }) => of === name)) continue;
-    if (clusters.filter((one) => one.model.objects.some((object) => subjectOf(object) === name)).length < 2)
-      continue;
-    const text = `${qualifiedName(name)} serves in every cluster, although nothing replicates its data; give it a rule in spec.applications, or copies in spec.data`;
-    (needed.has(name) ? addDecidingAssumption : addKeyAssumption)(place, ["data"], text, problems);
-  }
+  const homeClusters = objects
+    .filter(holdsData)
+    .map(subjectOf)
+    .flatMap((of) => {
+      const name = qualifiedName(of);
+      const item = data.find((one) => fullReference(one.of) === of);
+      const own = clusters.map((one) => one.model.objects.find((object) => subjectOf(object) === of));
+      if (own.filter(Boolean).length < 2) return [];
+      if (item?.copies !== undefined)
+        addKeyAssumption(
+          place,
+          ["data"],
+          `a copy of ${name} in another cluster takes over at once, without a promotion (data[].copies)`,
+          problems,
+        );
+      if (item !== undefined || ownerOf(of, applications) !== undefined) return [];
+      const first = own.findIndex((one) => one !== undefined && isScalable(one) && one.replicas > 0);
+      const text = `nothing replicates the data of ${name} between the clusters`;
+      if (!needed.has(of) || first < 0) {
+        addKeyAssumption(place, ["data"], text, problems);
+        return [];
+      }
+      const remedy =
+        "give it a rule in spec.applications, or copies or acrossClusters.mode: independent in spec.data";
+      addDecidingAssumption(
+        place,
+        ["data"],
+        `${text}, so it serves only in ${clusters[first]?.name}; ${remedy}`,
+        problems,
+      );
+      return { of, cluster: first };
+    });
+  // The component for applications keeps a workload from serving without its data.
+  return homeClusters.length === 0 ? model : { ...model, applications, homeClusters };
 }
 
 /** A request succeeds in a centre of `network.standby` only if every store that it needs has a copy there. */
@@ -91,7 +127,9 @@ function missingStore(
 function holdsData(object: KubernetesObject): boolean {
   if (!isScalable(object) || object.kind === "ReplicaSet") return false;
   const { containers, volumes } = object.template.spec;
-  const hasVolume =
-    object.kind === "StatefulSet" && volumes.some((one) => one.claimName ?? one.volumeClaimTemplate);
+  // The claim template of any other workload is that of an ephemeral volume.
+  const hasVolume = volumes.some(
+    (one) => one.claimName ?? (object.kind === "StatefulSet" && one.volumeClaimTemplate),
+  );
   return hasVolume || dataStoreKind({ containers: containers.slice(0, 1) }) === "database";
 }

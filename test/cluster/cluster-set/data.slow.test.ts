@@ -1,9 +1,11 @@
 /** Applications and stores that run in several clusters. */
 import { describe, expect, it } from "vitest";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { workloadOf } from "../../small-scenario.js";
 import {
   type DataCase,
   DB,
+  DISK,
   GLOBAL,
   LINK_CUT,
   MAIN_LOST,
@@ -14,11 +16,13 @@ import {
   RAFT,
   specOf,
   step,
+  storeOf,
   TIMERS,
 } from "./data-support.js";
-import { CITY, MAIN, problemsOf, REMOTE, STANDBY, twoClusters, WEB } from "./support.js";
+import { CITY, MAIN, problemsOf, REMOTE, STANDBY, serviceOf, twoClusters, WEB } from "./support.js";
 
 const PROMOTE = step("promoteReplica", "dr");
+const BROKER = "statefulset/default/broker";
 const SIZED = { size: "60MB" };
 
 function assumptionsOf(data: DataCase): string {
@@ -55,9 +59,9 @@ describe("a standby cluster", () => {
     expect([ends, metric("rpo"), metric("writesLost")]).toEqual([[485], 5, 500]);
   });
 
-  it("of an application without a leader serves once it is promoted", () => {
+  it("of an application without a leader serves once it is promoted, and loses its lag", () => {
     const rule = { of: DB, serves: "quorum" };
-    const { failing } = outcomeOf({
+    const { failing, metric } = outcomeOf({
       rule,
       workload: PLAIN,
       failures: [MAIN_LOST],
@@ -67,6 +71,37 @@ describe("a standby cluster", () => {
       ["standbyCluster", 60, 180],
       ["notPromoted", 180, 480],
     ]);
+    expect([metric("rpo"), metric("writesLost")]).toEqual([5, 500]);
+    const failures = [{ ...LINK_CUT, at: "2m" }, MAIN_LOST];
+    expect(outcomeOf({ rule, workload: PLAIN, failures }).metric("rpo")).toBe(65);
+    const node = { kind: "power", scope: { nodeOf: DB }, cluster: "main", at: "3m" };
+    expect(outcomeOf({ rule, workload: PLAIN, failures: [node], horizon: "4m" }).metric("rpo")).toBe(0);
+  });
+
+  it("has two copies while it is promoted", () => {
+    expect(outcomeOf({ failures: [MAIN_LOST], runbooks: { "4m": [PROMOTE] } }).metric("singleCopy")).toBe(0);
+  });
+
+  it("has no data if its pods first start after the primary is lost", () => {
+    const late = { ...MAIN_LOST, name: "late", scope: { cluster: "dr" }, at: "0s", for: "4m" };
+    const { ends, run } = outcomeOf({ failures: [late, MAIN_LOST], runbooks: { "10m": [PROMOTE] } });
+    expect([ends, run.metrics.find(({ metric }) => metric === "rpo")?.censored]).toEqual([
+      ["noReplica"],
+      true,
+    ]);
+  });
+
+  it("with controllers has what its brokers have", () => {
+    const { metric } = outcomeOf({
+      applications: {
+        rules: [{ ...RAFT, of: [DB, BROKER], roles: { [DB]: "controller", [BROKER]: "replica" } }],
+      },
+      workload: { objects: [...PLAIN.objects, storeOf("broker", 2)] },
+      across: { mode: "sync", lag: "5s" },
+      failures: [MAIN_LOST],
+      runbooks: { "4m": [PROMOTE] },
+    });
+    expect([metric("rpo"), metric("writesStopped")]).toEqual([0, 65]);
   });
 
   it("is promoted by promoteAfter, but not during a failover inside the primary cluster that is shorter", () => {
@@ -299,10 +334,34 @@ describe("a store that is no application", () => {
     expect(outcomeOf({ ...plain, topology, data }).failing()).toEqual([["noCopyThere", 60, null]]);
   });
 
-  it("is named if nothing describes its data", () => {
-    const text = "db serves in every cluster, although nothing replicates its data";
+  it("serves only in the first cluster if nothing describes its data", () => {
+    const { failing } = outcomeOf({ ...plain, data: null, failures: [MAIN_LOST] });
+    expect(
+      failing()
+        .map(([cause, , until]) => [cause, until])
+        .at(-1),
+    ).toEqual(["noCopyThere", null]);
+    const text = "db between the clusters, so it serves only in main";
     expect(assumptionsOf({ ...plain, data: null })).toContain(text);
     expect(assumptionsOf({})).not.toContain(text);
+  });
+
+  it("may be a Deployment with a claim", () => {
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+    const spec = {
+      accessModes: ["ReadWriteOnce"],
+      storageClassName: "disk",
+      resources: { requests: { storage: "1Gi" } },
+    };
+    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec };
+    const objects = [workloadOf("web", 1, { volumes }), serviceOf("web"), claim, DISK];
+    const { failing } = outcomeOf({ ...plain, data: null, workload: { objects, calls: [] }, horizon: "2m" });
+    expect(failing()).toEqual([["noCopyThere", 60, null]]);
+  });
+
+  it("serves in every cluster if it is declared independent", () => {
+    const data = { writes: undefined, acrossClusters: { mode: "independent" } };
+    expect(outcomeOf({ ...plain, data, failures: [MAIN_LOST] }).failing()).toEqual([]);
   });
 });
 

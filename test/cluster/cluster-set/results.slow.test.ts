@@ -6,6 +6,7 @@ import { Workspace } from "../../app/cli/harness.js";
 import { outcomesOf } from "../../outages/trial-support.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
+import { DB, MAIN_LOST, PLAIN, specOf } from "./data-support.js";
 import {
   MAIN,
   metricOf,
@@ -262,5 +263,15 @@ describe("network.standby", () => {
     const text = await output("run", "study.yaml", "--out", "study");
     expect(text).toMatch(/^The node cost is 0\.6 with a mapping with entryPoints\. .* it is unknown\./);
     expect(text).toContain("that of network.standby is unknown");
+  });
+});
+
+describe("the advice on writes that a standby cluster lacks", () => {
+  it.each([
+    ["Patroni", {}, "Set `acrossClusters.mode: sync`"],
+    ["a store without a leader", { rule: { of: DB, serves: "quorum" }, workload: PLAIN }, "Reduce the lag"],
+  ])("fits %s", async (_, kind, advice) => {
+    const file = write("advice", specOf({ ...kind, failures: [MAIN_LOST], horizon: "4m" }));
+    expect(await output("run", file)).toContain(advice);
   });
 });

@@ -10,6 +10,13 @@ import { clustersWithLoss, hasLostData } from "../../../outages/recovery-table.j
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
+const STANDBY_REMEDIES = {
+  off: "Set `acrossClusters.mode: sync`, if the product can wait for another cluster. Writes then stop while no standby is reached.",
+  on: "Only the nearest standby cluster confirms a write, and none does once it is fenced or the replication is relaxed. Keep it outside this failure.",
+  impossible:
+    "It cannot wait for a standby cluster. Reduce the lag between the clusters (`acrossClusters.lag`).",
+};
+
 export function dataFacts(sources: FactSources): Fact[] {
   const { input, results, recovery } = sources;
   const stores =
@@ -47,7 +54,7 @@ export function dataFacts(sources: FactSources): Fact[] {
 function lossCause({ input, results }: FactSources, of: string): Pick<Fact, "cause" | "highlight"> {
   const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
   const rows = (results.run(replication)?.conditions ?? []).filter((one) => one.of === of);
-  const [sentence, remedy] = lossReason(of, censored, rows, input.asyncOnlyStores?.includes(of) === true);
+  const [sentence, remedy] = lossReason(of, censored, rows, input);
   const highlight = { title: "Why writes were lost", rows: [], sentences: [sentence, `Fix: ${remedy}`] };
   return { highlight, cause: { sentence, remedy } };
 }
@@ -56,7 +63,7 @@ function lossReason(
   of: string,
   isTotal: boolean,
   rows: readonly ConditionRow[],
-  isAsyncOnly: boolean,
+  { asyncOnlyStores, standbyStores }: FactSources["input"],
 ): [sentence: string, remedy: string] {
   const name = nameText(of);
   if (isTotal) return [`Every copy of ${name} failed.`, "Keep a copy where this failure does not reach."];
@@ -65,13 +72,16 @@ function lossReason(
       "The members or the backup that were left did not have them.",
       "Place the members so that a quorum survives.",
     ];
+  const standby = standbyStores?.find((one) => one.of === of);
   const rival = rows.find(({ condition }) => condition === "twoWriters");
   if (rival !== undefined)
     return [
       `The old members of ${name} in ${rival.detail} could still accept writes.`,
       rows.some(({ condition, fromUs }) => condition === "intervention" && fromUs <= rival.fromUs)
         ? "Fence them before the promotion."
-        : "Make a primary that is cut off refuse writes, by synchronous replication or a setting such as Redis's min-replicas-to-write.",
+        : standby !== undefined
+          ? "Fence the former primary cluster before a standby takes over, which `promoteAfter` does not do."
+          : "Make a primary that is cut off refuse writes, by synchronous replication or a setting such as Redis's min-replicas-to-write.",
     ];
   const row = rows.find(({ condition }) => condition === "dataLost");
   if (row?.cause === "sinceBackup")
@@ -86,9 +96,11 @@ function lossReason(
     ];
   const copy =
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
+  const sentence = `The primary of ${name} failed or was cut off before ${copy} had them.`;
+  if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
   return [
-    `The primary of ${name} failed or was cut off before ${copy} had them.`,
-    isAsyncOnly
+    sentence,
+    asyncOnlyStores?.includes(of)
       ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
       : "Replicate synchronously to a copy that survives. Unlike semiSync, mode sync stops writes while no replica is left.",
   ];
