@@ -252,15 +252,18 @@ export class DataSteps {
     const all = this.#in(step, members.all);
     const excluded = all.filter(({ standing }) => standing !== "active");
     // A fenced primary that nothing has replaced is only let back in, and so are the members beside it.
-    const keepsData = this.#model.serves === "quorum" || excluded.some((one) => one === leadership.leader);
-    const primary = this.#primary();
+    const isLeaderless = this.#model.serves === "quorum";
+    const keepsData = isLeaderless
+      ? !all.some((one) => members.isStandby(one))
+      : excluded.some((one) => one === leadership.leader);
+    const primary = isLeaderless ? replication.writer : this.#primary();
     const behind = started.filter(
       (one) => !keepsData && one.holdsData && (excluded.includes(one) || !replication.isInStep(one)),
     );
     if (primary === undefined) {
       if (behind.length > 0 && actedUs === undefined) return "noSource";
     } else if (behind.some((one) => replication.transfers.bytesPerSecond(primary, one) === Infinity)) {
-      if (actedUs === undefined) return "noBandwidth";
+      if (actedUs === undefined && !isLeaderless) return "noBandwidth";
     } else if (behind.some((one) => replication.transfers.isOutrun(primary, one))) return "writesOutrunLink";
     for (const member of excluded) {
       members.readmit(member);

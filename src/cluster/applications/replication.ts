@@ -68,6 +68,11 @@ export class Replication {
     return this.#standbys.size > 0 && !this.isRelaxed;
   }
 
+  /** The member that accepts the writes now. Without a leader, it stands for all that do. */
+  get writer(): Member | undefined {
+    return this.#receiving[0];
+  }
+
   get #needed(): number {
     const { confirmations } = this.#model.replication;
     return confirmations === "majority" ? this.#members.primary.quorum - 1 : confirmations;

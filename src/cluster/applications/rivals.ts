@@ -61,7 +61,8 @@ export class Rivals {
     for (const [one, stepsDownUs] of this.#deposed)
       if (now >= stepsDownUs || !this.#staysPrimary(one, leader)) this.#deposed.delete(one);
     for (const cluster of this.#formerClusters.keys())
-      if (!this.#members.separate.has(cluster)) this.#formerClusters.delete(cluster);
+      if (!this.#members.all.some((one) => one.cluster === cluster && one.standing === "detached"))
+        this.#formerClusters.delete(cluster);
     const writer =
       [...this.#deposed.keys()].find((one) => this.#isConfirmed(one, leader)) ??
       this.#secondQuorum() ??

@@ -82,7 +82,7 @@ export const dataItem = z
     backup: optional(backup, "For an application: its regular backup."),
     acrossClusters: optional(
       acrossClusters,
-      "For an application that runs in several clusters: how they share its data. Default: `independent` for a cache, and otherwise `async`.",
+      "For an application that runs in several clusters: how they share its data. Default: `independent` for a cache, and otherwise `async`. Any other workload can only be `independent`, without `writes`.",
     ),
   })
   .refine(

@@ -162,6 +162,31 @@ describe("a former primary cluster", () => {
     expect([fenced.periods("twoWriters"), fenced.metric("writesStranded")]).toEqual([[], 0]);
   });
 
+  it("without a leader copies the store before it takes over again", () => {
+    const { ends, metric } = outcomeOf({
+      rule: { of: DB, serves: "quorum" },
+      workload: PLAIN,
+      data: SIZED,
+      runbooks: {
+        "2m": [step("fence", "main"), PROMOTE],
+        "6m": [step("rebuildReplica", "main"), step("fence", "dr"), step("promoteReplica", "main")],
+      },
+    });
+    expect([ends, metric("writesLost")]).toEqual([[120, 120, 420, 420, 420], 2 * 500]);
+  });
+
+  it("strands writes until the centre of its primary is rebuilt", () => {
+    const { periods } = outcomeOf({
+      topology: { sites: [CITY, REMOTE] },
+      rule: { ...TIMERS, serves: "primary", election: "none", primaryIn: ["a"] },
+      workload: PLAIN,
+      data: { ...SIZED, copyRate: "1MB/s" },
+      failures: [{ name: "cut", kind: "isolate", scope: { site: "remote" }, at: "3m", for: "2m" }],
+      runbooks: { "4m": [PROMOTE], "6m": [step("rebuildReplica", "b")], "9m": [step("rebuildReplica", "a")] },
+    });
+    expect(periods("twoWriters")).toEqual([[240, 540]]);
+  });
+
   it("strands writes until it is rebuilt, and can then take over again without a loss", () => {
     const back = [step("rebuildReplica", "main"), step("switchover", "main")];
     const { periods, ends, metric } = outcomeOf({
