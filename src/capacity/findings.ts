@@ -179,7 +179,8 @@ function lastingCause(
     .find(({ condition, untilUs }) => condition === "noLeader" && untilUs === null);
   if (leaderless !== undefined) {
     const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
-    return `${leaderless.of} has no leader${why}, so no lost pod is replaced`;
+    const where = leaderless.cluster === undefined ? "" : ` in cluster ${leaderless.cluster}`;
+    return `${leaderless.of}${where} has no leader${why}, so no lost pod is replaced`;
   }
   const tolerated = stranded.find(({ cause }) => cause === "tolerated");
   if (tolerated === undefined || capacity.course !== "untilRepair") return undefined;

@@ -22,7 +22,7 @@ export interface ProofResult extends Verification {
   readonly hopeless?: string;
 }
 
-/** The most sets of counts to simulate before one passes. */
+/** The most sets of counts to simulate before one passes, for each part of the plan. */
 const ROUNDS_MAX = 10;
 /** For this many rounds, a search that was exhaustive is repeated instead of adding nodes. */
 const EXACT_ROUNDS = 5;
@@ -38,7 +38,15 @@ export async function prove(
   const { now } = planner.task;
   let counts: Counts = { ...now, ...answer };
   let first: string | undefined;
-  for (let round = 0, raised = 0; ; round++) {
+  const raised = new Map<string, number>();
+  const raise = (counts: Counts, broken: Proof): Counts | null => {
+    // With several clusters, a shortage in some pools says nothing about how many nodes the others lack.
+    const pools = broken.clusters ? planner.poolsFor(broken.workloads ?? [], broken.clusters).join() : "";
+    const times = raised.get(pools) ?? 0;
+    raised.set(pools, times + 1);
+    return withMoreNodes(counts, broken, planner, times);
+  };
+  for (let round = 0; ; round++) {
     const result = { counts, ...(await verifier.verify(counts, first)), settled: true };
     const broken = failureIn(result);
     if (broken === undefined) return shrink(result, planner, verifier);
@@ -53,8 +61,8 @@ export async function prove(
       // The next cheapest counts can have their extra node in another cluster.
       broken.clusters === undefined &&
       round < EXACT_ROUNDS;
-    const next = isExact ? (await planner.search()).counts : withMoreNodes(counts, broken, planner, raised++);
-    if (next !== null && round < ROUNDS_MAX) {
+    const next = isExact ? (await planner.search()).counts : raise(counts, broken);
+    if (next !== null && round < ROUNDS_MAX * planner.cluster.parts.length) {
       counts = { ...counts, ...next };
       continue;
     }

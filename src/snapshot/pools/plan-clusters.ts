@@ -7,6 +7,7 @@ import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isScalable, withSize } from "../../kube/rules/workload-kinds.js";
 import type { KnownOutage, Loss, Survival } from "../../outages/survivals.js";
+import { clusterNames } from "../../topology/topology.js";
 import type { Counts } from "./counts.js";
 import { type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
 
@@ -44,8 +45,17 @@ export class PlanClusters extends PlanCluster {
     return { fits: true, lost: undefined, left: [] };
   }
 
+  /** A replicated application serves from its primary's cluster, and has a copy of its data in the others. */
   override outages(counts: Counts): KnownOutage[] {
-    return this.#parts.flatMap((part) => part.outages(counts));
+    const { applications, topology } = this.#model;
+    return this.#parts.flatMap((one) =>
+      one.outages(counts).filter(({ kind, of }) => {
+        const across = applications?.find(({ name }) => name === of)?.acrossClusters;
+        if (across === undefined) return true;
+        const isPrimary = clusterNames(topology)[across.primary] === one.part?.cluster;
+        return isPrimary && (kind !== "data" || across.mode === "none");
+      }),
+    );
   }
 
   override blockedDrains(counts: Counts): string[] {

@@ -98,6 +98,16 @@ describe("plan", () => {
     expect(counts).toEqual({ "a/app": 2, "b/app": 2, "far/app": 2 });
   });
 
+  it("does not take the loss of a standby's only replica for an outage of the database", async () => {
+    const file = fileOf({
+      clusters: [MAIN, { ...STANDBY, replicas: { "statefulset/default/db": 1 } }],
+      workload: { objects: [workloadOf("db", 3, {}, "StatefulSet")] },
+      applications: { rules: [{ of: "statefulset/default/db", profile: "patroni" }] },
+    });
+    const { outagesAsToday = [] } = await json("plan", file, "--survive", "anyNode", "--no-simulate");
+    expect(outagesAsToday).toEqual([]);
+  });
+
   it("counts the nodes that the runbook adds", async () => {
     const actors = failover(
       { addNodes: { like: "far-app-0", count: 1 }, duration: "1m", cluster: "dr" },
