@@ -260,6 +260,7 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
     scheduler: neededPods,
     controllerManager: neededPods || neededLeaders,
     apiServer: neededPods || neededLeaders,
+    controlPlane: neededPods || neededLeaders,
   };
   const isBystander =
     run.failures.some(({ failure }) => failure !== row.failure) &&

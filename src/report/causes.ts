@@ -132,7 +132,11 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
   const share = failedIn(rows) / total;
   const matters = share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1;
   const periods = periodsOf(worstRows);
-  const others = byObject.slice(1).map((group) => subjectText(mainRow(group).object));
+  const others = byObject
+    .slice(1)
+    .map((group) => mainRow(group).object)
+    .filter((object) => !otherClusters.some((name) => object === `cluster/${name}`))
+    .map((object) => subjectText(object));
   const first = [withCluster(clause(words), main.cluster), EFFECTS[main.effect]]
     .filter((part) => part !== "")
     .join(", so ");

@@ -8,7 +8,6 @@ import {
   kindOfRecorded,
 } from "../base/failures/failure-kinds.js";
 import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
-import type { FailureTarget } from "../base/failures/targets.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
@@ -130,7 +129,7 @@ function distinctTargets(incidents: readonly Incident[], terms: TopologyTerms | 
 }
 
 interface NamedTarget {
-  readonly kind: FailureTarget["kind"];
+  readonly kind: FailureSubject["kinds"][number];
   readonly noun: string;
   readonly name: string;
 }
@@ -141,6 +140,7 @@ const NOUNS: Readonly<Record<Exclude<TargetName["kind"], "nodeOf">, string>> = {
   centre: "centre",
   site: "site",
   cluster: "cluster",
+  controlPlane: "the control plane",
   link: "the link",
   etcdMember: "etcd member",
   apiServer: "API server",
@@ -159,6 +159,7 @@ function namedTargets(targets: readonly TargetName[]): NamedTarget[] {
     const noun = NOUNS[kind];
     if (kind === "containers" || kind === "sandboxes")
       return { kind: "podsOf", noun, name: subjectText(name) };
+    if (kind === "controlPlane") return { kind, noun, name: `of ${placeText("cluster", name)}` };
     if (to === undefined) return { kind, noun, name };
     const isBothWays = targets.some((other) => other.name === to && other.to === name);
     return {

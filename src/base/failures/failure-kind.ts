@@ -63,5 +63,5 @@ export interface FailureSubject {
   readonly text: string;
   readonly isPlural: boolean;
   /** The kind of each target. */
-  readonly kinds: readonly FailureTarget["kind"][];
+  readonly kinds: readonly (FailureTarget["kind"] | "controlPlane")[];
 }

@@ -8,6 +8,7 @@ const PREFIXES = {
   centre: "centre",
   site: "site",
   cluster: "cluster",
+  controlPlane: "control-plane",
   link: "link",
   etcdMember: "etcd",
   apiServer: "kube-apiserver",
@@ -17,7 +18,10 @@ const PREFIXES = {
   nodeOf: "node of",
   containers: "containers of",
   sandboxes: "sandboxes of",
-} satisfies Record<Exclude<FailureTarget["kind"], "podsOf"> | "containers" | "sandboxes", string>;
+} satisfies Record<
+  Exclude<FailureTarget["kind"], "podsOf"> | "containers" | "sandboxes" | "controlPlane",
+  string
+>;
 
 export interface TargetName {
   readonly kind: keyof typeof PREFIXES;

@@ -5,6 +5,7 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { RandomSource } from "../entry-points/rules/host-failures.js";
 import { DelayedViews } from "../traffic/delayed-views.js";
@@ -102,13 +103,14 @@ export class PodRoutes {
 
   /**
    * Returns a centre that can relay traffic between centres `a` and `b`, or -1 if there is none. Only mesh
-   * networks relay traffic.
+   * networks relay traffic, and only through the nodes of their own cluster.
    */
   #detour(a: number, b: number): number {
     const { network, model } = this.#core;
     if (this.#mode?.convergence.kind !== "mesh") return -1;
+    const isOwn = (id: number) => clusterOfCentre(model.topology, id) === clusterOfCentre(model.topology, a);
     const relay = model.topology.centres.find(
-      ({ id }) => network.connected(a, id) && network.connected(id, b),
+      ({ id }) => isOwn(id) && network.connected(a, id) && network.connected(id, b),
     );
     return relay?.id ?? -1;
   }

@@ -4,7 +4,6 @@
  */
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
-import type { Topology } from "../../topology/topology.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
 import { AnnouncingNodes } from "./announcing-nodes.js";
 import type { NoTarget } from "./entry-point.js";
@@ -24,6 +23,7 @@ import {
   refuses,
 } from "./rules/host-failures.js";
 import type { BgpEntryPointModel } from "./rules/model.js";
+import { distance } from "./rules/nearest.js";
 
 type LossCause = HostFailureMode | "checkFailed";
 
@@ -182,10 +182,4 @@ export class BgpEntryPoint implements EntryPoint {
     }
     this.#context.changed({ sinceUs, milestones: [{ stage: "door", atUs }] });
   }
-}
-
-/** Returns 0 for the same centre, 1 for the same site, and 2 otherwise. */
-export function distance({ centres }: Topology, a: number, b: number): number {
-  if (a === b) return 0;
-  return centres[a]?.site === centres[b]?.site ? 1 : 2;
 }

@@ -7,11 +7,11 @@
 
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { Topology } from "../../topology/topology.js";
-import { distance } from "./bgp-entry-point.js";
 import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
 import { answerFor, type Candidates, type CentreStates, weightedAnswer } from "./rules/dns-answer.js";
 import { checkDetectionMs, checkRecoveryMs, checkTimingOf } from "./rules/host-failures.js";
 import type { DnsEntryPointModel, WeightedRecord } from "./rules/model.js";
+import { nearestFirst } from "./rules/nearest.js";
 import { ServiceCheck } from "./service-check.js";
 
 /** The number of steps in which users move to a changed DNS record during one TTL. */
@@ -295,15 +295,14 @@ export class DnsEntryPoint implements EntryPoint {
 
 function candidatesOf(model: DnsEntryPointModel, topology: Topology, home: number): Choices {
   const { centres, prefer = [], whenAllUnhealthy } = model;
-  const nearestFirst = (some: readonly number[]): number[] =>
-    some.toSorted((a, b) => distance(topology, home, a) - distance(topology, home, b) || a - b);
-  const preferred = [...new Set([...prefer, centres].flatMap(nearestFirst))];
-  const weights = model.weights?.map((record) => ({ ...record, centres: nearestFirst(record.centres) }));
+  const sorted = (some: readonly number[]): number[] => nearestFirst(topology, home, some);
+  const preferred = [...new Set([...prefer, centres].flatMap(sorted))];
+  const weights = model.weights?.map((record) => ({ ...record, centres: sorted(record.centres) }));
   if (whenAllUnhealthy === "noAddress") return { preferred, weights, lastResort: [] };
   return {
     preferred,
     weights,
-    lastResort: [...nearestFirst(whenAllUnhealthy?.fallback ?? []), ...preferred],
+    lastResort: [...sorted(whenAllUnhealthy?.fallback ?? []), ...preferred],
   };
 }
 

@@ -11,6 +11,8 @@ export interface FailureModel extends FailureParameters {
   readonly kind: FailureKindName;
   /** All targets fail at the same instant. The two directions of a link are two targets. */
   readonly targets: readonly FailureTarget[];
+  /** The name of a cluster, if the targets are all the processes of its control plane. */
+  readonly controlPlaneOf?: string;
   /**
    * When the failure begins. With `at`, it begins at fixed times. With `random`, it first begins a random time
    * after `notBeforeUs`, and again a random time after each repair.

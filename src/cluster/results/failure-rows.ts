@@ -139,12 +139,16 @@ export function failureRows(
 }
 
 export function describeFailure(model: Model, open: Occurrence): InjectedFailure {
-  const { name, kind } = model.failures[open.failure] as FailureModel;
+  const { name, kind, controlPlaneOf } = model.failures[open.failure] as FailureModel;
   const lostClusters = open.lostClusters.flatMap((cluster) => model.clusters?.[cluster]?.name ?? []);
   return {
     failure: open.occurrence === 0 ? name : `${name}#${open.occurrence + 1}`,
     kind: recordedKind(kind),
-    scope: scopeText(open.targets.map((target) => nameOf(model, target))),
+    scope: scopeText(
+      controlPlaneOf === undefined
+        ? open.targets.map((target) => nameOf(model, target))
+        : [{ kind: "controlPlane", name: controlPlaneOf }],
+    ),
     atUs: open.atUs,
     endedUs: open.endedUs,
     ...(open.repairDueUs === undefined ? {} : { repairDueUs: open.repairDueUs }),

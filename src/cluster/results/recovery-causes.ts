@@ -86,6 +86,9 @@ export class RecoveryCauses {
   /** The causes of each rise in a success rate, by service and then by the time of the rise. */
   readonly #chains = new Map<number, Map<Micros, CauseChain>>();
 
+  /** With several clusters: the syncs that gave a Service its only endpoint in a centre. */
+  readonly #firstEndpoints: { readonly atUs: Micros; readonly pod: number; readonly readyUs: Micros }[] = [];
+
   readonly #failedOverUs = new Map<number, Micros>();
   readonly #resumptions: Resumption[] = [];
 
@@ -101,7 +104,11 @@ export class RecoveryCauses {
   /** Records that the proxies of a centre now send the service's requests to these pods. */
   synced(service: number, centre: number, pods: readonly number[], now: Micros): void {
     const key = service * CENTRES_END + centre;
-    this.#synced.set(service, { before: this.#proxyEndpoints.get(key) ?? [], after: pods, atUs: now });
+    const before = this.#proxyEndpoints.get(key) ?? [];
+    const first = before.length === 0 && pods[0] !== undefined ? this.#store.pod(pods[0]) : undefined;
+    if (first?.cluster !== undefined)
+      this.#firstEndpoints.push({ atUs: now, pod: first.id, readyUs: first.readyChangedUs });
+    this.#synced.set(service, { before, after: pods, atUs: now });
     this.#proxyEndpoints.set(key, pods);
   }
 
@@ -142,7 +149,11 @@ export class RecoveryCauses {
       // A load balancer whose Service had no endpoint left was waiting for a new pod.
       if (path.targetsOf !== undefined && this.#synced.get(path.targetsOf)?.before.length === 0)
         return { ...this.#endpointsChain(path.targetsOf), path };
-      return path.service === undefined ? { path } : this.#endpointsChain(path.service);
+      if (path.service !== undefined) return this.#endpointsChain(path.service);
+      // A standby cannot pass its health checks before it has a pod.
+      const passedUs = path.milestones.find(({ stage }) => stage === "checks")?.atUs ?? -1;
+      const added = this.#firstEndpoints.find(({ atUs }) => atUs >= path.sinceUs && atUs <= passedUs);
+      return { path, ...(added && { added }) };
     }
     return cause === "proxies" || cause === "load" || cause === "names" ? this.#endpointsChain(service) : {};
   }
@@ -250,10 +261,9 @@ function milestonesOf(
     if (path.sinceUs > atUs) add("repaired", endedUs);
     if (added !== undefined && added.readyUs > atUs) add("podsReady", added.readyUs);
     for (const { stage, atUs: at } of path.milestones) add(stage, at);
-    return [
-      ...milestones,
-      { stage: cause === "load" ? "load" : (path.milestones.at(-1)?.stage ?? "clients"), atUs: rtoUs },
-    ];
+    // Without entry points, the last routing change can be a shift from before the fault.
+    const last = path.milestones.findLast((one) => one.atUs >= atUs)?.stage ?? "clients";
+    return [...milestones, { stage: cause === "load" ? "load" : last, atUs: rtoUs }];
   }
   const replaced = added && milestonesOfPod(added.pod);
   if (replaced !== undefined) {

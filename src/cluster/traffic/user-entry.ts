@@ -9,6 +9,7 @@ import type { ClusterCore } from "../core.js";
 import type { CentreFraction } from "../entry-points/entry-point.js";
 import type { EntryLoss } from "../entry-points/entry-point-chain.js";
 import { Machines } from "../entry-points/machines.js";
+import { nearestFirst } from "../entry-points/rules/nearest.js";
 import { DelayedViews } from "./delayed-views.js";
 
 interface Entry {
@@ -40,11 +41,7 @@ export class UserEntries {
     });
     this.#entries = centres.map(({ id }) => ({ at: id, failoverTarget: -1, generation: 0 }));
     this.#allToCentre = centres.map(({ id }) => [{ centre: id, fraction: 1 }]);
-    this.#preferences = centres.map((home) => {
-      const distance = ({ id, site }: (typeof centres)[number]): number =>
-        id === home.id ? 0 : site === home.site ? 1 : 2;
-      return [...centres].sort((a, b) => distance(a) - distance(b) || a.id - b.id).map(({ id }) => id);
-    });
+    this.#preferences = centres.map(({ id }) => nearestFirst(core.model.topology, id, [...centres.keys()]));
   }
 
   /**

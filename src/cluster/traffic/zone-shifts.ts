@@ -42,8 +42,10 @@ export class ZoneShifts {
 
   /** Returns the centres whose entry points the users of `home` use, in equal parts. */
   homesOf(home: number): readonly number[] {
-    if (!this.#avoided.has(home)) return [home];
     const { model, network } = this.#core;
+    // A name that chooses among clusters leaves out the avoided centres itself.
+    const isLeftToName = model.clusters !== undefined && model.network.entryPoints?.[0]?.kind === "dns";
+    if (isLeftToName || !this.#avoided.has(home)) return [home];
     const others = model.topology.centres.filter(
       ({ id }) => !this.#avoided.has(id) && network.isCentrePowered(id),
     );

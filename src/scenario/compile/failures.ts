@@ -36,6 +36,7 @@ const LONG_REPAIR_QUANTILE = 0.99;
 interface TargetGroup {
   readonly name: string;
   readonly targets: readonly FailureTarget[];
+  readonly controlPlaneOf?: string;
 }
 
 /** The parts of the cluster that the `scope` of a failure can refer to. */
@@ -130,6 +131,7 @@ function failureModel(failure: FailureInput, group: TargetGroup): Omit<FailureMo
     targets: withCarrierLoss(group.targets, failure).map((target) =>
       target.kind === "podsOf" && repair !== undefined ? { ...target, untilRepair: true } : target,
     ),
+    ...(group.controlPlaneOf !== undefined && { controlPlaneOf: group.controlPlaneOf }),
     ...(failure.separateRuns === true && { separateRuns: true }),
     occurrence: occurrenceOf(failure, timeToFailureUs),
     ...(repair === undefined ? {} : repairOf(failure, timeToFailureUs, variateUs(repair))),
@@ -365,9 +367,9 @@ export function resolveScope(
     case "controlPlane": {
       const names = clusterNames(topology).map((name, index) => ({ name, index }));
       const found = find(names, scope[key] ?? "", "cluster", [key], place, problems);
-      return found === undefined
-        ? []
-        : [{ name: `control-plane-${found.name}`, targets: processesOf(found.index, cluster) }];
+      if (found === undefined) return [];
+      const { name, index } = found;
+      return [{ name: `control-plane-${name}`, targets: processesOf(index, cluster), controlPlaneOf: name }];
     }
     case "all": {
       const parts = (scope.all ?? []).flatMap((one, nth) =>

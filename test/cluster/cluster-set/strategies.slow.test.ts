@@ -58,4 +58,17 @@ describe("the shipped recovery strategies", () => {
       expect(metricOf(run, "writesLost", "statefulset/shop/pg")).toBe(150 * rpo);
     }
   });
+
+  it("count the start of the pilot light's pods apart from the health checks", () => {
+    const { compiled } = loadScenario("scenarios/recovery-strategies/pilot-light.yaml", fileSource());
+    const { model, policies } = present(compiled, "the scenario is valid");
+    const { failures } = simulate(model, present(policies[0], "a scenario has a policy"), 0);
+    const stages =
+      failures.find(({ workload }) => workload === "deployment/shop/portal")?.users?.slice(-3) ?? [];
+    expect(stages.map(({ stage }) => stage)).toEqual(["podsReady", "checks", "name"]);
+    const [start = 0, checks = 0] = stages.map(({ fromUs, toUs }) => (toUs - fromUs) / SECOND);
+    expect(start).toBeGreaterThanOrEqual(PORTAL_START[0]);
+    expect(checks).toBeGreaterThanOrEqual(CHECKS[0]);
+    expect(checks).toBeLessThanOrEqual(CHECKS[1] + 1);
+  });
 });

@@ -1,0 +1,88 @@
+/** Tests the choices that arise only when the users have more than one other cluster to go to. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { SECOND } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { nodePool } from "../../small-scenario.js";
+import { summaryOfRun } from "../fuzz/combinations/properties.js";
+import { compiledOf } from "../scenarios.js";
+import { CITY, MAIN, REMOTE, runOf, STANDBY, twoClusters, WEB, WORKLOAD } from "./support.js";
+
+/** Cluster `near` comes last in the file, although it is nearer to the city than `dr`. */
+const THREE = {
+  topology: {
+    sites: [CITY, REMOTE, { name: "town", centres: [{ name: "c", nodePools: [nodePool("app", 2)] }] }],
+    links: ["a", "b"].flatMap((centre) => [
+      { between: [centre, "far"], oneWay: "80ms" },
+      { between: [centre, "c"], oneWay: "5ms" },
+    ]),
+  },
+  clusters: [MAIN, STANDBY, { name: "near", centres: ["town"] }],
+};
+const DNS = { network: { entryPoints: [{ name: "gslb", kind: "dns", ttl: "60s" }] } };
+const SHIFT = { actors: [{ name: "move", at: "2m", do: [{ shiftTrafficFrom: "main" }] }] };
+
+function loss(scope: object, at: string): object {
+  return { kind: "power", scope, at };
+}
+
+function usersOf(spec: object) {
+  return runOf({ ...THREE, ...spec }).failures.filter(({ workload }) => workload === WEB);
+}
+
+function summaryOf(spec: object) {
+  const { model, policies } = compiledOf(JSON.stringify(twoClusters({ ...THREE, ...spec })));
+  return summaryOfRun(simulate(model, present(policies[0], "a scenario has a policy"), 0), model);
+}
+
+describe("the users of three clusters", () => {
+  it.each([
+    ["with", DNS],
+    ["without", {}],
+  ])("move to the one with the shortest link %s a DNS name", (_, network) => {
+    const failures = [loss({ cluster: "main" }, "2m"), loss({ cluster: "dr" }, "6m")];
+    const [first, second] = usersOf({ ...network, failures });
+    expect(first?.rtoUs).toBeGreaterThan(0);
+    expect(second?.lostRequests).toBe(0);
+  });
+
+  it("all follow the name after a shift, and wait for its checks and its TTL if that cluster is lost too", () => {
+    const [row] = usersOf({ ...DNS, ...SHIFT, failures: [loss({ site: "town" }, "4m")] });
+    expect(row?.rtoUs).toBeGreaterThan((20 + 59) * SECOND);
+    // All 100 requests per second fail for at least two intervals of the checks and half of the TTL.
+    expect(row?.lostRequests).toBeGreaterThan(100 * (20 + 29));
+  });
+
+  it("do not owe a recovery to a shift from before the failure", () => {
+    const [row] = usersOf({ ...SHIFT, failures: [loss({ cluster: "near" }, "4m")] });
+    expect(row?.users?.map(({ stage }) => stage)).toEqual(["clients"]);
+  });
+});
+
+describe("the summary", () => {
+  it("names a control plane, and not its processes", () => {
+    const { incident } = summaryOf({
+      failures: [{ kind: "crash", scope: { controlPlane: "near" }, at: "2m" }],
+    });
+    expect(incident).toBe("The control plane of cluster near was killed at 2m, permanently.");
+  });
+
+  it("names a second lost cluster once", () => {
+    const { causes } = summaryOf({
+      failures: [loss({ cluster: "main" }, "2m"), loss({ cluster: "near" }, "6m")],
+    });
+    expect(causes[0]?.sentence).toMatch(/^[^.]+ which was down\. It also happened in cluster \w+\.$/);
+  });
+});
+
+describe("a container network that relays packets", () => {
+  it("uses no centre of another cluster", () => {
+    const spec = {
+      network: { container: { plugin: "weave" } },
+      workload: WORKLOAD,
+      failures: [{ kind: "linkDown", scope: { between: ["a", "b"] }, at: "2m" }],
+    };
+    const alone = runOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } });
+    expect(runOf(spec).requests?.[0]?.failed).toBeCloseTo(alone.requests?.[0]?.failed ?? 0);
+  });
+});
