@@ -6,7 +6,8 @@
  * members of a replicated application, whose lost members were copies and need no place to carry the load. A pod with a
  * lower priority than all that serve requests can be preempted, and counts for nothing.
  *
- * With several clusters, cluster-load.ts decides which of them must hold which pods.
+ * With several clusters, cluster-load.ts decides which of them must hold which pods. Any failure can make users leave a
+ * cluster, so the others are measured too, from the moment that this happens.
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
@@ -35,7 +36,7 @@ interface Loss extends RemainingCapacity {
   readonly carriers: ReadonlySet<string>;
   readonly needed: ReadonlySet<string>;
   readonly priorityMin: number;
-  /** The clusters that lost nodes, and those of them whose load is now on the others. */
+  /** The clusters that the failure can affect, and those of them whose load is now on the others. */
   readonly affectedClusters: readonly number[];
   leftClusters: readonly number[];
 }
@@ -70,11 +71,19 @@ export class RemainingCapacities {
   }
 
   begin(failure: number, occurrence: number, targets: readonly FailureTarget[], now: Micros): void {
-    const { failures, topology, load, applications = [] } = this.#model;
+    const { failures, topology, clusters, load, applications = [] } = this.#model;
     const kind = failures[failure]?.kind;
-    if (kind === undefined || !hasTrait(kind, "disruptsPods") || this.#trafficWorkloads.length === 0) return;
-    if (!targets.some(({ kind }) => kind === "centre" || kind === "site" || kind === "cluster")) return;
-    const lostNodes = new Set(targets.flatMap((target) => nodesOf(topology, target)));
+    if (kind === undefined || this.#trafficWorkloads.length === 0) return;
+    const losesPlace =
+      hasTrait(kind, "disruptsPods") &&
+      targets.some(({ kind }) => kind === "centre" || kind === "site" || kind === "cluster");
+    if (!losesPlace && clusters === undefined) return;
+    const lostNodes = new Set(losesPlace ? targets.flatMap((target) => nodesOf(topology, target)) : []);
+    const affectedClusters = losesPlace
+      ? topology.nodes.flatMap(({ id, centre }) =>
+          lostNodes.has(id) || this.#isDown(id) ? clusterOfCentre(topology, centre) : [],
+        )
+      : [...(clusters ?? []).keys()].filter((one) => this.#fractionOf(one) >= IN_USE_FRACTION_MIN);
     const needed = withCallees(this.#model, this.#store, this.#trafficWorkloads);
     const pods = [...this.#store.livePods].filter((pod) => pod.node >= 0 && isActive(pod));
     const priorityMin = pods.reduce(
@@ -88,7 +97,7 @@ export class RemainingCapacities {
     );
     const members = new Set(applications.flatMap((one) => one.members.map(({ workload }) => workload)));
     const affected = replicas.flatMap(({ workload, node }) =>
-      lostNodes.has(node) && !members.has(workload) ? workload : [],
+      (!losesPlace || lostNodes.has(node)) && !members.has(workload) ? workload : [],
     );
     const peersOf = this.#peers(members);
     const carriers = new Set(
@@ -99,9 +108,6 @@ export class RemainingCapacities {
       .map(([workload, pods]) => ({ workload, pods, peers: peersOf(workload) }));
     if (carried.length === 0) return;
     const unlimited = [...needed].filter((workload) => load?.costs.has(workload) !== true);
-    const affectedClusters = topology.nodes.flatMap(({ id, centre }) =>
-      lostNodes.has(id) || this.#isDown(id) ? clusterOfCentre(topology, centre) : [],
-    );
     const loss: Loss = {
       atUs: now,
       fits: [],
@@ -115,9 +121,8 @@ export class RemainingCapacities {
       leftClusters: [],
     };
     loss.leftClusters = this.#leftClusters(loss);
-    this.#losses.push(loss);
     this.#open.set(`${failure}/${occurrence}`, loss);
-    this.#measure(loss, now);
+    if (losesPlace || loss.leftClusters.length > 0) this.#measure(loss, now);
   }
 
   /** Health checks can move the users away from a cluster that has lost only some of its nodes, and back to it. */
@@ -162,7 +167,10 @@ export class RemainingCapacities {
   }
 
   results(): RemainingCapacity[] {
-    return this.#losses.map(({ atUs, fits, unlimited }) => ({ atUs, fits: [...fits], unlimited }));
+    // Of failures that begin together, the last is reported. That must be one that knows the lost nodes.
+    return this.#losses
+      .toSorted((a, b) => Math.sign(a.lostNodes.size) - Math.sign(b.lostNodes.size))
+      .map(({ atUs, fits, unlimited }) => ({ atUs, fits: [...fits], unlimited }));
   }
 
   #measure(loss: Loss, now: Micros): void {
@@ -213,6 +221,7 @@ export class RemainingCapacities {
       fromUs: now,
     };
     const last = loss.fits.at(-1);
+    if (last === undefined) this.#losses.push(loss);
     if (JSON.stringify({ ...last, fromUs: now }) !== JSON.stringify(fit)) loss.fits.push(fit);
   }
 
