@@ -13,6 +13,8 @@ import { directionOf, estimateOf, outcomeOf } from "./estimate.js";
 
 /** The number of workloads or Services for which a metric is shown. */
 const SUBJECTS_MAX = 3;
+/** Equal sums differ by less than this fraction if their terms were added in another order. */
+const ROUNDING_ERROR = 1e-9;
 const LOSS_METRICS = ["requestsLost", "writesLost"];
 
 /**
@@ -91,7 +93,9 @@ function outcomeFor(
     if (never(before) && always(after)) return { outcome: "worse", outcomeText: "no longer reached" };
     return { outcome: "unclear", outcomeText: "cannot be compared" };
   }
-  const outcome = outcomeOf(metric, difference);
+  const noise = ROUNDING_ERROR * Math.max(1, Math.abs(before.mean ?? 0));
+  const isNoise = Math.abs(difference.mean) < noise && (difference.margin ?? 0) < noise;
+  const outcome = isNoise ? "same" : outcomeOf(metric, difference);
   if (outcome === "same") return { outcome, outcomeText: "unchanged" };
   if (outcome !== "unclear") return { outcome, outcomeText: outcome };
   const definition = METRICS.Scenario.find(metric);
