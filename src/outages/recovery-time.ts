@@ -178,6 +178,7 @@ const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
   "noOwner",
   "membersCutOff",
   "noFailover",
+  "notPromoted",
   "fenced",
   "noCopy",
 ];

@@ -1,5 +1,6 @@
 /** Chooses among layouts. They are compared on the failures that all of them have, so that none gains by what its file leaves out. */
 
+import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { SECOND, YEAR } from "../base/units/time.js";
 import {
   type Choice,
@@ -93,6 +94,7 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
     fewest(OUTAGES, (failure) => !rated.includes(failure)),
     measured("availability", downtimeSeconds, 5),
     fewest(OUTAGES),
+    fewest(["noPrimary"]),
     fewest(["noQuorum"]),
     fewest(["manual"]),
     capacity(finished),
@@ -141,14 +143,26 @@ export function withWorstClusterLoss(view: LayoutsView): LayoutsView {
   return { ...view, layouts };
 }
 
-/** The failures under which the layouts fare differently come first, and then those that harm them all. */
+/** The classes of failures that a second cluster is built for. */
+const DISASTERS: readonly FailureClass[] = ["anyCluster", "anySite", "anyCentre", "anyIsolation"];
+
+/**
+ * The failures under which the layouts fare differently come first, and then those that harm them all. With several
+ * clusters, one disaster of each class precedes them, because many similar failures could fill the first screen.
+ */
 export function failuresByInterest({ ranked, shared, unshared }: LayoutRanking): string[] {
+  const cellsOf = (failure: string): LayoutCell[] =>
+    ranked.flatMap((layout) => cellOf(layout, failure) ?? []);
   const interestOf = (failure: string): number => {
-    const cells = ranked.flatMap((layout) => cellOf(layout, failure) ?? []);
-    const ranks = cells.map((cell) => severityOf(cell) + (isMissedIn(cell) ? 0.5 : 0));
+    const ranks = cellsOf(failure).map((cell) => severityOf(cell) + (isMissedIn(cell) ? 0.5 : 0));
     return SHORTFALLS.length * (Math.max(...ranks) - Math.min(...ranks)) + Math.min(...ranks);
   };
-  return [...shared.toSorted((a, b) => interestOf(b) - interestOf(a)), ...unshared];
+  const sorted = shared.toSorted((a, b) => interestOf(b) - interestOf(a));
+  const classOf = (failure: string): FailureClass | undefined => cellsOf(failure).map(outcomeOf)[0]?.class;
+  const disasters = hasClusters(ranked)
+    ? DISASTERS.flatMap((one) => sorted.find((failure) => classOf(failure) === one) ?? [])
+    : [];
+  return [...new Set([...disasters, ...sorted]), ...unshared];
 }
 
 /** It is 0 for a failure that the layout survives unharmed. */
@@ -292,8 +306,9 @@ function rate(
     isFinished: outcomes.length === cells.length,
     outcomes,
     isLessTested: isLessTested(layout, view),
-    recovered: outcomes.filter((one) => one.rto !== null && !isOneOf([...OUTAGES, "noQuorum", "manual"], one))
-      .length,
+    recovered: outcomes.filter(
+      (one) => one.rto !== null && !isOneOf([...OUTAGES, "noPrimary", "noQuorum", "manual"], one),
+    ).length,
     year: worstYear(layout, rated),
     ownYear: worstYear(layout),
   };

@@ -25,6 +25,7 @@ export const SHORTFALLS = [
   "wasDown",
   "untilRepair",
   "unknown",
+  "noPrimary",
   "noQuorum",
   "manual",
   "dataLoss",
@@ -54,12 +55,18 @@ export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | nu
   const course = worstCourse(rows.flatMap((row) => row.rto?.course ?? []));
   if (course !== "recovers") return course;
   const quorum = worstCourse(quorums.map(({ lostFor }) => lostFor.course));
-  if (quorum !== "recovers") return quorum === "unknown" ? quorum : "noQuorum";
+  if (quorum === "unknown") return quorum;
+  if (quorum !== "recovers") return awaitsPromotion(outcome) ? "noPrimary" : "noQuorum";
   if (rto?.end === "operator") return "manual";
   if (lossesOf(outcome).length > 0) return "dataLoss";
   if (capacity.pendingPods > 0) return "pending";
   if (isScaledDown(outcome)) return "scaledDown";
   return rto === null ? "noTraffic" : null;
+}
+
+/** Whether a store has only a standby cluster left, which nothing has promoted. */
+function awaitsPromotion({ quorums }: FailureOutcome): boolean {
+  return quorums.some(({ cause, lostFor }) => cause === "notPromoted" && lostFor.course !== "recovers");
 }
 
 /** Whether the clusters that took over from a lost one kept fewer replicas than the load needs. */
@@ -82,16 +89,22 @@ export function storeName({ store }: Pick<StoreOutcome, "store">): string {
 
 /** The recovery time of the worst run, such as `48s`, `until repair` or `8m (manual)`. */
 export function timeText(outcome: FailureOutcome | undefined): string {
-  if (outcome === undefined || outcome.didNotOccur) return "not run";
+  const [time, remark] = timeParts(outcome);
+  return remark === undefined ? time : `${time} (${remark})`;
+}
+
+export function timeParts(outcome: FailureOutcome | undefined): [time: string, remark?: string] {
+  if (outcome === undefined || outcome.didNotOccur) return ["not run"];
   const shortfall = shortfallOf(outcome);
-  if (shortfall === "wasDown") return "was down";
-  if (shortfall === "untilRepair") return "until repair";
+  if (shortfall === "wasDown") return ["was down"];
+  if (shortfall === "untilRepair") return ["until repair"];
   const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
-  if (outcome.rto?.course === "unknown") return time;
+  if (outcome.rto?.course === "unknown") return [time];
+  if (awaitsPromotion(outcome)) return [time, "no primary"];
   // Of several clusters, quorumText names the one.
-  if (shortfall === "noQuorum" || shortfall === "unknown")
-    return quorumText(outcome) === "" ? `${time} (no quorum)` : time;
-  return shortfall === "manual" ? `${time} (manual)` : time;
+  if ((shortfall === "noQuorum" || shortfall === "unknown") && quorumText(outcome) === "")
+    return [time, "no quorum"];
+  return outcome.rto?.end === "operator" ? [time, "manual"] : [time];
 }
 
 /** Returns `lost in main` if the etcd of one of several clusters has no quorum at the end, or else "". */
@@ -193,10 +206,13 @@ export function isReplicatedDifferently(application: string, layouts: readonly L
 }
 
 /** Returns the columns of the layouts' expected downtime and of their cost, as far as any layout has a value. */
-export function valueColumns(layouts: readonly RatedLayout[]): { header: string; texts: string[] }[] {
+export function valueColumns(
+  layouts: readonly RatedLayout[],
+  clustersLengthMax = CLUSTERS_LENGTH_MAX,
+): { header: string; texts: string[] }[] {
   const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
     "downtime per year": ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
-    clusters: (layout) => (hasClusters(layouts) ? clustersText(layout) : undefined),
+    clusters: (layout) => (hasClusters(layouts) ? clustersText(layout, clustersLengthMax) : undefined),
     nodes: (layout) => {
       const count = centresOf(layout).reduce((sum, { nodes }) => sum + nodes, 0);
       return layout.sketch && (hasStandIn(layout) ? `${count} + standby` : count);
@@ -213,7 +229,7 @@ export function valueColumns(layouts: readonly RatedLayout[]): { header: string;
 }
 
 /** The number of clusters and their centres, such as `2 (a+b, far)`. Long names would crowd out the results. */
-function clustersText(layout: LayoutView): string {
+function clustersText(layout: LayoutView, lengthMax: number): string {
   const [standby, own] = [true, false].map((wanted) =>
     centresOf(layout).flatMap(({ name, isStandby }) => (isStandby === wanted ? name : [])),
   );
@@ -221,7 +237,7 @@ function clustersText(layout: LayoutView): string {
     ? (layout.sketch?.clusters ?? []).map(({ centres }) => centres)
     : [own, standby].flatMap((one) => (one?.length ? [one] : []));
   const text = `${clusters.length} (${clusters.map((centres) => centres.join("+")).join(", ")})`;
-  return text.length <= CLUSTERS_LENGTH_MAX ? text : String(clusters.length);
+  return text.length <= lengthMax ? text : String(clusters.length);
 }
 
 const CLUSTERS_LENGTH_MAX = 24;

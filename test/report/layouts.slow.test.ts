@@ -94,6 +94,13 @@ describe("a failure that a layout does not survive", () => {
     expect(lines().find((line) => line.startsWith("link "))).toContain(cell);
   });
 
+  it("has its remark in the note of a cell that would cut it", () => {
+    const slow = changed(recovers(710), { users: [{ stage: "shifted", fromUs: 0, toUs: 710 * SECOND }] });
+    const runs = [{ ...slow, facts: helped.facts } as Run];
+    const { rows } = compared(layout("a", { link: runs }), layout("b", { link: runs }));
+    expect(rows()[0]?.cells[0]).toMatchObject({ text: "11m 50s", note: "manual" });
+  });
+
   it("counts for more if requests never recover than if a second of data is lost", () => {
     const { text } = compared(
       layout("2-1-0", { a: [repaired], b: [recovers()] }, 3),

@@ -31,6 +31,7 @@ import {
   type Shortfall,
   shortfallOf,
   storeName,
+  timeParts,
   timeText,
   valueColumns,
 } from "../layouts.js";
@@ -165,9 +166,13 @@ const HEALTH: Readonly<Record<Shortfall, Health>> = {
   pending: "degraded",
   scaledDown: "degraded",
   manual: "degraded",
+  noPrimary: "degraded",
   noQuorum: "degraded",
   dataLoss: "degraded",
 };
+
+/** The characters that fit into the first line of a cell. */
+const CELL_LENGTH_MAX = 12;
 
 function heatCell(cell: LayoutCell | undefined): HeatCell {
   if (cell === undefined) return { text: NO_VALUE, note: "not tried" };
@@ -178,7 +183,10 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   const pending = outcome?.capacity.pendingPods ?? 0;
   // The whole text would not fit into a cell.
   const isUnknown = shortfall === "unknown" && outcome?.rto?.course === "unknown";
+  const [time, remark] =
+    timeText(outcome).length > CELL_LENGTH_MAX ? timeParts(outcome) : [timeText(outcome)];
   const notes = [
+    ...(remark === undefined ? [] : [remark]),
     ...(isUnknown ? [`after ${amountText(outcome.rto.value, "s")}`] : []),
     ...(isMissed && health !== "down" ? ["misses an objective"] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
@@ -187,7 +195,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   ];
   const losses = (outcome ? lossesOf(outcome) : []).map((one) => `${storeName(one)} RPO ${rpoCell(one)}`);
   return {
-    text: isUnknown ? "unknown" : timeText(outcome),
+    text: isUnknown ? "unknown" : time,
     value: outcome?.rto?.course === "recovers" ? outcome.rto.value : null,
     note:
       [notes, losses]

@@ -1,6 +1,7 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 import { listText } from "../../base/words.js";
 import { choose } from "../../experiments/statistics/choice.js";
+import type { FailureOutcome } from "../../outages/types.js";
 import { fractionText } from "../disaster-text.js";
 import {
   isMissedIn,
@@ -26,6 +27,7 @@ import {
   SHORTFALLS,
   type Shortfall,
   shortfallOf,
+  timeParts,
 } from "../layouts.js";
 import { availabilityText, horizonText, METRIC_NAMES } from "../recovery-text.js";
 import { chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
@@ -35,6 +37,7 @@ const CLAUSES: Readonly<Record<Shortfall, string>> = {
   wasDown: "a Service was already down",
   untilRepair: "requests fail until the repair",
   unknown: "the run ended before the recovery",
+  noPrimary: "no standby is promoted to primary",
   noQuorum: "a quorum stays lost",
   manual: "the recovery needs manual action",
   dataLoss: "data is lost",
@@ -200,8 +203,11 @@ const SHORTFALLS_MAX = 3;
 
 /** Says what remains wrong with the best layout. */
 function shortfallSentences([best]: readonly RatedLayout[]): string[] {
+  // A runbook can move the users to a standby, and leave the first cluster without its quorum.
+  const has = (outcome: FailureOutcome | undefined, shortfall: Shortfall): boolean =>
+    shortfall === "manual" ? timeParts(outcome)[1] === shortfall : shortfallOf(outcome) === shortfall;
   const sentences = SHORTFALLS.flatMap((shortfall) => {
-    const cells = best?.cells.filter((cell) => shortfallOf(outcomeOf(cell)) === shortfall) ?? [];
+    const cells = best?.cells.filter((cell) => has(outcomeOf(cell), shortfall)) ?? [];
     const failures = cells.map(({ failure }) => failure);
     return failures.length === 0
       ? []

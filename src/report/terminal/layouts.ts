@@ -14,6 +14,7 @@ import {
   latencyText,
   lossesOf,
   outcomeOf,
+  priceText,
   quorumText,
   storeName,
   timeText,
@@ -55,8 +56,9 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
   const legend = hasMisses ? ` ${MISSED} marks a missed objective.` : "";
   const title = wrapped(`Recovery time (RTO) in ${runs}.${legend}`, width);
   const names = ranked.map(({ name }) => name);
-  const rowsOf = (count: number): string[] =>
-    rowPerFigure(names, measured([...valueColumns(ranked), ...latencies, ...failures.slice(0, count)]));
+  const values = valueColumns(ranked);
+  const rowsOf = (first: readonly Figure[], count: number): string[] =>
+    rowPerFigure(names, measured([...first, ...latencies, ...failures.slice(0, count)]));
   const more = (total: number, shown: number, noun: string): string[] =>
     total > shown ? [counted(total - shown, `more ${noun}`)] : [];
   const hidden = (counts: readonly string[]): string[] =>
@@ -67,17 +69,23 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
     further: [],
     caveats: [],
   });
-  // A few layouts fit side by side, which leaves room for many failures.
-  if (rowsOf(failures.length).every(({ length }) => length <= width))
-    return tables(rowsOf(failures.length), (count) => [
-      ...rowsOf(count),
+  // A few layouts fit side by side, which leaves room for many failures. The clusters' centres give way to that.
+  const first = [values, valueColumns(ranked, 0)].find((one) =>
+    rowsOf(one, failures.length).every(({ length }) => length <= width),
+  );
+  if (first !== undefined)
+    return tables(rowsOf(first, failures.length), (count) => [
+      ...rowsOf(first, count),
       ...hidden(more(failures.length, count, "failure")),
     ]);
   // With several clusters, the cells are wide, and the first failure must still fit beside the price.
-  const values = valueColumns(ranked);
-  const late = values.filter(({ header }) => hasClusters(ranked) && ["clusters", "nodes"].includes(header));
+  const isPriced = ranked.some((layout) => priceText(layout) !== "");
+  const late = values.filter(
+    ({ header }) => hasClusters(ranked) && (header === "clusters" || (header === "nodes" && isPriced)),
+  );
   const early = values.filter((one) => !late.includes(one));
-  const columns = measured([...early, ...failures, ...late, ...latencies]);
+  const last = [...late, ...latencies].filter(({ texts }) => !hasClusters(ranked) || new Set(texts).size > 1);
+  const columns = measured([...early, ...failures, ...last]);
   return tables(rowPerLayout(names, columns, width), (rowsMax) => {
     const linesOf = (count: number): string[] =>
       rowPerLayout(names.slice(0, rowsMax), columns.slice(0, count), width);
@@ -149,7 +157,8 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
     ...(hasClusters(layouts) ? [capacity] : []),
     {
       header: "etcd quorum",
-      texts: outcomes.map((one) => (one ? quorumCell(one) : NONE)),
+      // The list of the clusters that kept theirs could be wider than the table.
+      texts: outcomes.map((one) => (one?.noQuorum?.value === 0 ? "kept" : one ? quorumCell(one) : NONE)),
       isHarm: outcomes.map((one) => quorumText(one) !== ""),
     },
   ];

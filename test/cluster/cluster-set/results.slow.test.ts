@@ -150,6 +150,15 @@ describe("the loss of a part of a cluster", () => {
     ]);
   });
 
+  it("does so after any failure, but measures nothing while the users stay", () => {
+    const crash = { ...WARM, failures: [{ kind: "crash", scope: { controlPlane: "main" }, at: "2m" }] };
+    const actors = [{ name: "move", at: ["4m"], do: [{ shiftTrafficFrom: "main" }] }];
+    expect(runOf({ ...crash, actors }).facts?.remainingCapacity).toMatchObject([
+      { fits: [{ bottleneck: { resource: "pods", requested: 4, available: 1 }, clusters: ["dr"] }] },
+    ]);
+    expect(runOf(crash).facts?.remainingCapacity).toEqual([]);
+  });
+
   it("names the cluster whose etcd has no quorum", async () => {
     const text = await output("run", write("part", { ...WARM, failures }), "--out", "part", "--details");
     expect(text).toContain("lost in main");
@@ -232,8 +241,52 @@ describe("a comparison under the standard failures", () => {
     const files = [write("single", { clusters: undefined }), write("pair", { clusters })];
     const text = await output("compare", ...files, "--each-failure", "--out", "standard");
     expect(text).toMatch(/a cluster lost [\dms ]+ until repair/);
+    expect(text).toMatch(
+      /a cluster lost .* site city lost .* centre \w+ lost .* centre \w+ isolated .* link /,
+    );
     expect(text).not.toContain("cluster one lost");
     expect(workspace.read("standard/recovery.csv")).toContain("cluster two lost");
+  });
+});
+
+describe("a comparison with a standby database", () => {
+  const db = "statefulset/default/db";
+  const spec = {
+    ...WARM,
+    workload: { ...WORKLOAD, objects: [...WORKLOAD.objects, workloadOf("db", 2, {}, "StatefulSet")] },
+    applications: { rules: [{ of: db, profile: "patroni" }] },
+  };
+
+  it("says that it is not promoted, and blames neither a quorum nor the horizon", async () => {
+    const data = [{ of: db, acrossClusters: { promoteAfter: "30s" } }];
+    const files = [write("waits", spec), write("promotes", { ...spec, data })];
+    const text = await output("compare", ...files, "--out", "promotion");
+    expect(text).toContain("Avoid waits: under lost, no standby is promoted to primary");
+    expect(text).toContain("(no primary)");
+    expect(text).not.toContain("no quorum");
+  });
+
+  it("calls a recovery manual, also if the first cluster stays without its quorum", async () => {
+    const manual = {
+      ...spec,
+      horizon: "12m",
+      workload: {
+        ...spec.workload,
+        objects: [...spec.workload.objects, serviceOf("db")],
+        calls: [{ from: WEB, to: "default/db" }],
+      },
+      failures: [{ name: "a-lost", kind: "power", scope: { centre: "a" }, at: "2m" }],
+      actors: [
+        {
+          name: "move",
+          at: ["5m"],
+          do: [{ promoteReplica: { of: db, in: "dr" } }, { shiftTrafficFrom: "main" }],
+        },
+      ],
+    };
+    const text = await output("compare", write("one", manual), write("two", manual), "--out", "manual");
+    expect(text).toMatch(/\(manual\) .* etcd quorum lost in main/);
+    expect(text).toContain("the recovery needs manual action under a-lost");
   });
 });
 
