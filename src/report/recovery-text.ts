@@ -155,7 +155,6 @@ export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): stri
   const failing = services.reduce((most, one) => (one.failingAnyway > most.failingAnyway ? one : most));
   const uncertain = services.find(({ downtime }) => downtime.certainty !== "settled");
   const notes = [
-    yearly.omitsClusterLoss === true && "This leaves out the loss of a cluster, which has no rate.",
     uncertain?.downtime.certainty === "lowerBound" && `${nameText(uncertain.of)} stays down after a repair.`,
     uncertain?.downtime.certainty === "unsettled" && "An outage had not settled; raise the horizon.",
     extrapolatedAfterSeconds !== undefined &&
@@ -166,7 +165,9 @@ export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): stri
       `Without any failure, ${percentText(failing.failingAnyway)} of the requests to ${nameText(failing.of)} fail.`,
   ].filter((note) => note !== false);
   const sentence = `Expected availability of ${nameText(worst.of)}: ${availabilityText(worst)}${sourceText(worst)}.`;
-  return [sentence, ...notes];
+  // A short summary has only the first entry, and must not show the value without this limit.
+  const limit = yearly.omitsClusterLoss ? " This leaves out the loss of a cluster, which has no rate." : "";
+  return [sentence + limit, ...notes];
 }
 
 /** At three nines, this many failed requests would be all of the downtime. */

@@ -9,6 +9,7 @@ import { compileWithFailures } from "../../src/outages/compile-failures.js";
 import { nodeKinds } from "../../src/outages/equivalent-machines.js";
 import { settlingUs } from "../../src/outages/settling.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
+import { yearlySentences } from "../../src/report/recovery-text.js";
 import { classifyFailure } from "../../src/scenario/failure-classes.js";
 import { Workspace } from "../app/cli/harness.js";
 import { MAIN, STANDBY, twoClusters } from "../cluster/cluster-set/support.js";
@@ -90,6 +91,18 @@ describe("the loss of a cluster", () => {
       ["power-centre-a", "yes", true],
       ["power-cluster-dr", "no", false],
     ]);
+  });
+});
+
+describe("the yearly availability", () => {
+  it("says in its first sentences that it leaves out the loss of a cluster without a rate", () => {
+    const service = { of: "service/default/web", availability: 1, dominant: null, failingAnyway: 0 };
+    const services = [{ ...service, downtime: { seconds: 0, certainty: "settled" as const } }];
+    const yearly = { services, overlapSeconds: 0, notIncluded: ["cluster dr lost"] };
+    expect(yearlySentences({ yearly: { ...yearly, omitsClusterLoss: true } })[0]).toContain(
+      "loss of a cluster",
+    );
+    expect(yearlySentences({ yearly })[0]).not.toContain("loss of a cluster");
   });
 });
 
