@@ -272,3 +272,15 @@ export interface ConditionFacts {
     readonly isFoundByEnvironment: boolean;
   };
 }
+
+/** Whether an application does not serve because of the role of its cluster, wherever its pods run. */
+export function isOfClusterRole(cause: CauseName | undefined): boolean {
+  const causes: readonly (CauseName | undefined)[] = [
+    "standbyCluster",
+    "notPromoted",
+    "standbyEmpty",
+    "notRestored",
+    "leftOutCluster",
+  ];
+  return causes.includes(cause);
+}

@@ -1,6 +1,6 @@
 /** Keeps the copies of one cluster's objects in the set's store up to date, and translates between their ids. */
 import { present, unreachable } from "../../base/assert.js";
-import type { PodOwner, PodRecord, ServiceRecord, Writable } from "../store/records.js";
+import type { DeploymentRecord, PodOwner, PodRecord, ServiceRecord, Writable } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { StoredPod } from "../store/stored-pod.js";
 import { recordAt, type StoreTables } from "../store/tables.js";
@@ -177,13 +177,11 @@ export class ObjectCopies {
     switch (kind) {
       case "Deployment": {
         const copy = namesake(tables.deployments, { ...store.deployment(own), replicaSets: [] }, ids);
-        copy.replicas = this.#replicasOf(copy.id, kind, ({ deployments }) => deployments);
-        return copy.id;
+        return this.#setReplicas(copy, store.deployment(own).replicas);
       }
       case "StatefulSet": {
         const copy = namesake(tables.statefulSets, { ...store.statefulSet(own), pods: new Set() }, ids);
-        copy.replicas = this.#replicasOf(copy.id, kind, ({ statefulSets }) => statefulSets);
-        return copy.id;
+        return this.#setReplicas(copy, store.statefulSet(own).replicas);
       }
       case "DaemonSet":
         return namesake(tables.daemonSets, { ...store.daemonSet(own), pods: new Set() }, ids).id;
@@ -218,15 +216,17 @@ export class ObjectCopies {
     }
   }
 
-  #replicasOf(
-    id: number,
-    kind: WorkloadKind,
-    tableOf: (store: ClusterStore) => readonly { replicas: number }[],
+  /** Returns the id of the copy. */
+  #setReplicas(
+    copy: Writable<Pick<DeploymentRecord, "id" | "replicas" | "replicasByCluster">>,
+    own: number,
   ): number {
-    return this.#target.clusters.reduce(
-      (sum, other) => sum + (tableOf(other.#store)[other.#workloads[kind].indexOf(id)]?.replicas ?? 0),
-      0,
+    const byCluster = this.#target.clusters.map((_, index) =>
+      index === this.#cluster ? own : (copy.replicasByCluster?.[index] ?? 0),
     );
+    copy.replicasByCluster = byCluster;
+    copy.replicas = byCluster.reduce((sum, replicas) => sum + replicas, 0);
+    return copy.id;
   }
 
   #mergeEndpoints(service: number): void {

@@ -18,7 +18,7 @@ export function workloadsBehind(store: ClusterStore, service: number): string[] 
 /** Returns the live records of the workloads that have `spec.replicas`. */
 export function scalableWorkloads(
   store: ClusterStore,
-): readonly Pick<DeploymentRecord, "workload" | "replicas" | "template">[] {
+): readonly Pick<DeploymentRecord, "workload" | "replicas" | "replicasByCluster" | "template">[] {
   return [
     ...store.deployments,
     ...store.statefulSets,

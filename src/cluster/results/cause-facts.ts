@@ -1,6 +1,7 @@
 /** Adds to the causes of failed requests the facts that do not change during a run. */
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
+import { isOfClusterRole } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { selectsOnePod } from "../../kube/rules/service-clients.js";
@@ -176,6 +177,7 @@ function placementFinder(
   return (row) => {
     const { kind, object, failure, facts } = row;
     if (failure === undefined || !["allReplicasLost", "noQuorum", "noPrimary"].includes(kind)) return {};
+    if (isOfClusterRole(facts?.outage)) return {};
     const key = [kind, object, failure, facts?.outage].join("\n");
     const found = known.get(key) ?? explain(row, nodesOf(failure) ?? new Set());
     known.set(key, found);

@@ -49,14 +49,16 @@ export function replicaBottleneck(
   load: readonly WorkloadLoad[],
   leftClusters: readonly number[],
 ): Bottleneck | null {
-  const replicas = new Map(scalableWorkloads(store).map((one) => [one.workload, one.replicas]));
+  const replicas = new Map(scalableWorkloads(store).map((one) => [one.workload, one.replicasByCluster]));
   const short = load.flatMap(({ workload, pods, peers }) => {
-    const leftPods = countIn(leftClusters, pods);
+    const byCluster = replicas.get(workload);
     // The pods of different workloads cannot be counted against each other.
-    if (leftPods === 0 || peers.length > 0) return [];
+    if (byCluster === undefined || countIn(leftClusters, pods) === 0 || peers.length > 0) return [];
     const needed = neededPods(model, workload, pods);
-    // The store's replicas are those of all clusters together.
-    const kept = Math.max(0, (replicas.get(workload) ?? 0) - leftPods);
+    const kept = byCluster.reduce(
+      (sum, own, cluster) => (leftClusters.includes(cluster) ? sum : sum + own),
+      0,
+    );
     return kept < needed ? { workload, needed, kept } : [];
   });
   if (short.length === 0) return null;

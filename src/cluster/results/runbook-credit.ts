@@ -6,7 +6,7 @@
  * and that thing followed it at once.
  */
 import type { CauseRow } from "../../base/metrics/causes.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { type ConditionRow, isOfClusterRole } from "../../base/metrics/conditions.js";
 import type { UserStage } from "../../base/metrics/recovery-breakdown.js";
 import type { PodRow } from "../../base/metrics/replication.js";
 import { interventionOf, type RunbookStep } from "../../base/metrics/runbooks.js";
@@ -112,9 +112,12 @@ function restoredStore(step: Step, { conditions, causes }: OutageEvidence): bool
   const change = interventionOf(step, conditions);
   if (change === undefined) return false;
   const atUs = step.kind === "rebuildReplica" ? (change.untilUs ?? Infinity) : change.fromUs;
-  // A primary that is only cut off from its clients has no outage of its own.
-  const reconnects = ({ kind, object, fromUs, untilUs }: CauseRow): boolean =>
-    kind === "partition" && object === change.of && fromUs < atUs && follows(untilUs, step, REACTION_US);
+  // A primary that is only cut off from its clients, or is in another cluster, has no outage of its own.
+  const reconnects = ({ kind, facts, object, fromUs, untilUs }: CauseRow): boolean =>
+    (kind === "partition" || isOfClusterRole(facts?.outage)) &&
+    object === change.of &&
+    (kind === "partition" ? fromUs < atUs : fromUs <= atUs) &&
+    follows(untilUs, step, REACTION_US);
   if (step.kind !== "rebuildReplica" && causes.some(reconnects)) return true;
   return conditions.some(
     ({ of, condition, cause, fromUs, untilUs }) =>

@@ -172,6 +172,8 @@ export interface DeploymentRecord {
   /** Identifies the current template. The ReplicaSet with the same revision is the new ReplicaSet. */
   readonly revision: number;
   readonly replicas: number;
+  /** Set only in the view of several clusters, where `replicas` is the sum of these. */
+  readonly replicasByCluster?: readonly number[];
   readonly recreate: boolean;
   /** The Deployment controller resolves a percentage here or in `maxUnavailable` against `replicas`. */
   readonly maxSurge: IntOrPercent;
@@ -211,6 +213,8 @@ export interface StatefulSetRecord {
   readonly template: PodTemplate;
   readonly revision: number;
   readonly replicas: number;
+  /** Set only in the view of several clusters, where `replicas` is the sum of these. */
+  readonly replicasByCluster?: readonly number[];
   /** The pods that have a name and a template of their own, by ordinal. */
   readonly members?: readonly StatefulMember[];
   readonly parallel: boolean;

@@ -6,7 +6,7 @@ import { Workspace } from "../../app/cli/harness.js";
 import { outcomesOf } from "../../outages/trial-support.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
-import { DB, MAIN_LOST, PLAIN, specOf } from "./data-support.js";
+import { DB, MAIN_LOST, PLAIN, specOf, step } from "./data-support.js";
 import {
   MAIN,
   metricOf,
@@ -96,6 +96,40 @@ describe("the loss of a whole cluster", () => {
     expect(text).toContain("only 1 of the 4 replicas of web run in cluster dr (25 %)");
     expect(text).toContain("kept in dr");
     expect(text).not.toMatch(/needs manual action|had no leader|not replaced/);
+  });
+
+  it("does not take the Pending pods of the lost cluster for replicas of the standby", async () => {
+    const clusters = [
+      { ...MAIN, replicas: { [WEB]: 20 } },
+      { ...STANDBY, replicas: "25%" },
+    ];
+    const text = await output(
+      "run",
+      write("pending", { ...WARM, clusters }),
+      "--out",
+      "pending",
+      "--details",
+    );
+    expect(text).toMatch(/only 1 of the \d+ replicas of web run in cluster dr/);
+  });
+
+  it("credits the switchover that users of a former primary cluster wait for, and blames no placement", () => {
+    const run = runOf(
+      specOf({
+        horizon: "20m",
+        data: { size: "10MB" },
+        workload: { traffic: [{ service: "web", from: { a: "10/s" } }] },
+        failures: [{ ...MAIN_LOST, for: "4m" }],
+        runbooks: {
+          "4m": [step("promoteReplica", "dr")],
+          "15m": [step("rebuildReplica", "main"), step("switchover", "main")],
+        },
+      }),
+    );
+    const { users = [] } = run.failures.find(({ workload }) => workload === WEB) ?? {};
+    expect(JSON.stringify(users)).toContain("switch db over to a");
+    const leftOut = run.causes?.filter(({ facts }) => facts?.outage === "leftOutCluster");
+    expect(leftOut?.map(({ facts }) => facts?.placement)).toEqual([undefined]);
   });
 
   it("does not count the quorum of an application of which each cluster has its own", () => {
