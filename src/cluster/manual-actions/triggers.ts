@@ -50,12 +50,14 @@ export class Trigger {
 
   /** Returns the objects that trigger the actor now, or undefined if it is not triggered. */
   poll(): Triggering | undefined {
-    const { sim, store } = this.#core;
+    const { sim, store, model } = this.#core;
     const trigger = this.#model;
     if (trigger.kind === "at") return undefined;
     if (trigger.kind === "outage") {
       // Each outage is an object of its own, identified by its start.
       const id = this.#monitoring.sinceUs(trigger.state);
+      // The pods that start during the warm-up have in reality been running for a long time.
+      if (id === 0 && trigger.state.kind === "serviceDown" && sim.now < model.warmUpUs) return undefined;
       const due = this.#due(id === undefined ? [] : [{ id }], (outage) => outage.id, trigger.forUs);
       return due && NO_OBJECTS;
     }

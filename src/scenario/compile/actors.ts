@@ -3,6 +3,7 @@
  * workloads and etcd members in their steps are resolved here.
  */
 
+import type { FailureTarget } from "../../base/failures/targets.js";
 import { DATA_STEPS } from "../../cluster/applications/rules/model.js";
 import type {
   ActorModel,
@@ -290,10 +291,10 @@ function stepOf(
       } as const;
       if (nodes === "observed") return { ...upgrade, nodes };
       const at = placeBelow(place, key, "nodes");
-      const groups = Array.isArray(nodes)
-        ? nodes.flatMap((scope, nth) => resolveScope(scope, cluster, placeBelow(at, nth), problems))
-        : resolveScope(nodes, cluster, at, problems);
-      return { ...upgrade, nodes: groups.flatMap(({ targets }) => targets) };
+      const targets = Array.isArray(nodes)
+        ? nodes.flatMap((scope, nth) => nodeTargets(scope, cluster, placeBelow(at, nth), problems))
+        : nodeTargets(nodes, cluster, at, problems);
+      return { ...upgrade, nodes: targets };
     }
     case "promote":
     case "removeMember":
@@ -314,10 +315,27 @@ function stepOf(
     default: {
       const scope = step[key];
       if (scope === "observed") return { kind: key, nodes: "observed" };
-      const groups = resolveScope(scope ?? {}, cluster, placeBelow(place, key), problems);
-      return { kind: key, nodes: groups.flatMap(({ targets }) => targets) };
+      return { kind: key, nodes: nodeTargets(scope ?? {}, cluster, placeBelow(place, key), problems) };
     }
   }
+}
+
+/** Every cluster knows all centres, sites and racks, but a step reaches only the nodes of its own. */
+function nodeTargets(...[scope, cluster, place, problems]: Parameters<typeof resolveScope>): FailureTarget[] {
+  const { topology } = cluster;
+  const targets = resolveScope(scope, cluster, place, problems).flatMap((group) => group.targets);
+  const hasNodes = (target: FailureTarget): boolean =>
+    topology.nodes.some(({ centre, rack }) => {
+      if (target.kind === "centre") return centre === target.centre;
+      if (target.kind === "site") return topology.centres[centre]?.site === target.site;
+      return target.kind !== "rack" || rack === target.rack;
+    });
+  if (clusterNames(topology).length > 1 && !targets.every(hasNodes)) {
+    const message =
+      "expected a place with nodes of this step's cluster; another one needs its name in cluster";
+    addProblem(place, [], { message, value: scope.centre ?? scope.site ?? scope.rack }, problems);
+  }
+  return targets;
 }
 
 /** Only a StatefulSet creates its claims again. */
@@ -362,8 +380,10 @@ function awaitedStateOf(
     }
     return { kind: "etcdHasLeader" };
   }
-  const groups = resolveScope(nodesReady, cluster, placeBelow(place, "nodesReady"), problems);
-  return { kind: "nodesReady", nodes: groups.flatMap(({ targets }) => targets) };
+  return {
+    kind: "nodesReady",
+    nodes: nodeTargets(nodesReady, cluster, placeBelow(place, "nodesReady"), problems),
+  };
 }
 
 /** Only a Service with users has a success rate. */

@@ -6,7 +6,7 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { nodePool } from "../../small-scenario.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
-import { CITY, MAIN, REMOTE, runOf, STANDBY, twoClusters, WEB, WORKLOAD } from "./support.js";
+import { CITY, MAIN, problemsOf, REMOTE, runOf, STANDBY, twoClusters, WEB, WORKLOAD } from "./support.js";
 
 /** Cluster `near` comes last in the file, although it is nearer to the city than `dr`. */
 const THREE = {
@@ -56,6 +56,38 @@ describe("the users of three clusters", () => {
   it("do not owe a recovery to a shift from before the failure", () => {
     const [row] = usersOf({ ...SHIFT, failures: [loss({ cluster: "near" }, "4m")] });
     expect(row?.users?.map(({ stage }) => stage)).toEqual(["clients"]);
+  });
+});
+
+describe("a runbook that scales up a pilot light", () => {
+  it.each([
+    { serviceDown: { service: "web", for: "1m" } },
+    { unreachable: { location: "main", for: "1m" } },
+  ])("starts after the loss of the cluster, and not while its pods first start (%j)", (when) => {
+    const { runbooks = [] } = runOf({
+      ...DNS,
+      warmUp: "3m",
+      clusters: [MAIN, { ...STANDBY, replicas: 0 }],
+      workload: { ...WORKLOAD, timings: [{ of: WEB, ready: "90s" }] },
+      failures: [loss({ cluster: "main" }, "4m")],
+      actors: [{ name: "disaster", when, after: "10s", do: [{ scaleUp: "dr" }] }],
+    });
+    expect(runbooks.map(({ triggeredUs }) => triggeredUs / SECOND)).toEqual([300]);
+  });
+});
+
+describe("a step on nodes", () => {
+  it("is an error if they are all in another cluster", () => {
+    const steps = [
+      { drain: { centre: "far" } },
+      { drain: { centre: "a" } },
+      { waitUntil: { nodesReady: { site: "city" } } },
+    ];
+    const { problems } = problemsOf({ actors: [{ name: "move", at: "2m", cluster: "dr", do: steps }] });
+    expect(problems).toEqual([
+      expect.stringMatching(/do\[1\]\.drain: expected a place with nodes of this step's cluster.*"a"/),
+      expect.stringMatching(/do\[2\]\.waitUntil\.nodesReady: expected a place with nodes.*"city"/),
+    ]);
   });
 });
 
