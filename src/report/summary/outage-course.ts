@@ -75,7 +75,7 @@ export function scalingSentence({ series, conditions = [] }: Run, row: FailureRo
   const replicas = courseOf(series, (column) => column === `replicas/${row.workload}`, row);
   const nodes = courseOf(series, isPool, row);
   const nodeChange = nodes && nodeClause(nodes, removedAfter(conditions, row.atUs));
-  const replicaChange = replicas && replicaClause(replicas);
+  const replicaChange = replicas && replicaClause(replicas, row);
   if (nodeChange === undefined && replicaChange === undefined) return "";
   const own = replicas && (replicaChange ?? keptClause(replicas));
   const clauses = [
@@ -89,7 +89,13 @@ export function scalingSentence({ series, conditions = [] }: Run, row: FailureRo
   return `${opening} ${clauses.filter((clause) => clause !== undefined).join(", and ")}.`;
 }
 
-function replicaClause({ before, lowest, highest }: Course): string | undefined {
+function replicaClause(
+  { before, lowest, highest }: Course,
+  { lostClusters }: FailureRow,
+): string | undefined {
+  // The series still counts the replicas that the lost cluster wants.
+  if (lostClusters !== undefined && highest > before)
+    return `was scaled up by ${countText(highest - before, "replica")}`;
   if (lowest < before) return `was scaled down from ${before} to ${countText(lowest, "replica")}`;
   return highest > before ? `was scaled up from ${before} to ${highest} replicas` : undefined;
 }

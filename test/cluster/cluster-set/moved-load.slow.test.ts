@@ -1,8 +1,10 @@
 /** Tests that the users who move to a cluster load its pods, and that its own autoscalers react. */
 import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { rankCauses } from "../../../src/report/causes.js";
+import { scalingSentence } from "../../../src/report/summary/outage-course.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
 import { CITY, MAIN, runOf, STANDBY, serviceOf, WEB } from "./support.js";
 
@@ -68,6 +70,8 @@ describe("the users of a lost cluster", () => {
     const [overload] = run.causes?.filter(({ kind }) => kind === "overloaded") ?? [];
     expect(overload?.note).toContain("raised the replicas from 1 to 2");
     expect(overload?.untilUs).toBeLessThan(6 * MINUTE);
+    const row = present(run.failures[0], "the failure has a row");
+    expect(scalingSentence(run, row)).toMatch(/^Meanwhile, web was scaled up by [2-5] replicas/);
   });
 });
 
