@@ -1,5 +1,5 @@
 /** Reads what matters to a capacity plan from the outcome of one loss, or of the runs without a loss. */
-import { CAUSES } from "../base/metrics/conditions.js";
+import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
 import { parseNamespacedName, qualifiedName } from "../base/metrics/subject.js";
@@ -36,6 +36,8 @@ export interface Findings {
   readonly stranded: readonly (readonly [workload: string, pods: number])[];
   /** With several clusters: those that have such pods, or else those that are not lost. */
   readonly clusters?: readonly string[];
+  /** The clusters that count as lost, because they have no control plane and their users have moved to another. */
+  readonly abandoned?: readonly string[];
   /** The run that has the Pending or the stranded pods. */
   readonly replication: number | undefined;
   readonly harms: readonly Harm[];
@@ -59,9 +61,13 @@ export interface PodRules {
 }
 
 export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, rules: PodRules): Findings {
-  const lost = result.replications
+  const down = result.replications
     .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
     .flatMap(({ lostClusters = [] }) => lostClusters);
+  const abandoned = (model.clusters ?? [])
+    .map(({ name }) => name)
+    .filter((name) => !down.includes(name) && result.replications.every((run) => isAbandoned(run, name)));
+  const lost = [...down, ...abandoned];
   const runs = result.replications.map((run) => withoutClusters(run, lost));
   const [policy = ""] = result.header.policies;
   const outcome = recoveryTable({ ...trialFactsOf(model), runs, verdicts }, policy)?.failures[0];
@@ -93,6 +99,7 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
     steps: runs.reduce((sum, { steps }) => sum + steps, 0),
     left,
     ...(clusters && { clusters }),
+    ...(abandoned.length > 0 && { abandoned }),
     stranded,
     replication: failing?.replication,
     harms: [...missesIn(verdicts), ...(outcome ? outagesIn(outcome) : [])],
@@ -103,6 +110,16 @@ export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, ru
     layouts,
     arrangement: layouts.map((layout) => arrangementOf(layout, model)).join(),
   };
+}
+
+function isAbandoned({ conditions = [], facts }: Replication, cluster: string): boolean {
+  const carriers = facts?.remainingCapacity?.at(-1)?.fits.at(-1)?.clusters ?? [];
+  const hasNoLeader = conditions.some((row) => row.cluster === cluster && staysLeaderless(row));
+  return hasNoLeader && carriers.length > 0 && !carriers.includes(cluster);
+}
+
+function staysLeaderless({ condition, untilUs }: ConditionRow): boolean {
+  return condition === "noLeader" && untilUs === null;
 }
 
 function withoutClusters(run: Replication, names: readonly string[]): Replication {
@@ -174,13 +191,13 @@ function lastingCause(
   { capacity }: FailureOutcome,
   stranded: readonly Shortfall[],
 ): string | undefined {
-  const leaderless = runs
-    .flatMap(({ conditions = [] }) => conditions)
-    .find(({ condition, untilUs }) => condition === "noLeader" && untilUs === null);
+  const leaderless = runs.flatMap(({ conditions = [] }) => conditions).find(staysLeaderless);
   if (leaderless !== undefined) {
     const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
-    const where = leaderless.cluster === undefined ? "" : ` in cluster ${leaderless.cluster}`;
-    return `${leaderless.of}${where} has no leader${why}, so no lost pod is replaced`;
+    const cause = `has no leader${why}, so no lost pod is replaced`;
+    return leaderless.cluster === undefined
+      ? `${leaderless.of} ${cause}`
+      : `${leaderless.of} in cluster ${leaderless.cluster} ${cause}, and no other cluster takes over`;
   }
   const tolerated = stranded.find(({ cause }) => cause === "tolerated");
   if (tolerated === undefined || capacity.course !== "untilRepair") return undefined;

@@ -7,7 +7,9 @@
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
+import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
+import { controlPlanePricePerHour } from "../cluster/model/prices.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
@@ -18,6 +20,7 @@ import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
+import { clusterAssumptions } from "./cluster-assumptions.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
 import { projectionOf } from "./months/projection.js";
@@ -164,7 +167,7 @@ export async function planMultiPool(
       ? { obstacle: planner.obstacle() ?? planner.largestFailure() }
       : {}),
     autoscaled: setup.sizing.autoscaled,
-    assumptions: assumptionsOf(setup, search),
+    assumptions: assumptionsOf(setup, search, verification.proofs),
     ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };
@@ -302,7 +305,7 @@ async function alternativesOf(
   return found;
 }
 
-function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
+function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: readonly Proof[]): string[] {
   const { pools, task, sizing, opened, cluster } = setup;
   const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
   const unpriced = [
@@ -329,6 +332,9 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
       ? ["costs are in the currency of the prices, which is not named (--currency)"]
       : []),
     ...controlPlaneAssumptions(setup),
+    ...(clustersOf(setup.model).some(({ model }) => controlPlanePricePerHour(model) > 0)
+      ? ["costs leave out controlPlane.price, which is the same for any number of nodes"]
+      : []),
     ...(isKept ? ["no zone is left without nodes (spec.plan.pools)"] : []),
     ...(utilisation === undefined
       ? []
@@ -338,23 +344,11 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult): string[] {
     ...([spec, ...(spec.clusters ?? [])].some(({ autoscaling }) => autoscaling?.nodes !== undefined)
       ? ["the node autoscaler adds no nodes"]
       : []),
-    ...clusterAssumptions(setup),
+    ...clusterAssumptions(setup, proofs),
     ...new Set(cluster.parts.flatMap(kueueAssumptions)),
     ...podAssumptions(setup),
     ...sizing.assumptions,
   ];
-}
-
-function clusterAssumptions({ model, cluster: { parts, survive } }: PlanSetup): string[] {
-  if (model.clusters === undefined) return [];
-  const scaled = parts.flatMap(({ part }) => (part?.isScaledUp ? part.cluster : []));
-  const hasAutoscaler = model.objects.some(({ kind }) => kind === "HorizontalPodAutoscaler");
-  return [
-    scaled.length > 0 && `the nodes of ${listText(scaled)} also hold the replicas that a runbook adds`,
-    hasAutoscaler &&
-      "autoscaled workloads need the replicas that they reach in the trials, not their maximum",
-    !survive.includes("anyCluster") && "no cluster is lost while its centres work (--survive anyCluster)",
-  ].filter((text) => text !== false);
 }
 
 function podAssumptions({ cluster: { objects, survive }, opened }: PlanSetup): string[] {

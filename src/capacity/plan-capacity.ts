@@ -100,11 +100,9 @@ const ONE_CLUSTER_OPTIONS = [
 function refuseOptionsForOneCluster({ file, options, parsed }: OpenedScenario<PlanOptions>): void {
   const given = ONE_CLUSTER_OPTIONS.filter((option) => options[option] !== undefined);
   if (given.length > 0 && hasSeveralClusters(parsed.scenario))
-    throw new BadInput(
-      given.map(
-        (option) => `${flagOf(option)}: expected a scenario with one cluster, but ${file} has several`,
-      ),
-    );
+    throw new BadInput([
+      `${given.map(flagOf).join(", ")}: expected a scenario with one cluster, but ${file} has several; plan one cluster from its snapshot or a scenario of its own, or set the replicas and requests to plan for in spec.workload.overrides`,
+    ]);
 }
 
 function flagOf(option: string): string {

@@ -47,6 +47,8 @@ export interface Proof {
   readonly workloads?: readonly string[];
   /** With several clusters: those in which more nodes could help. */
   readonly clusters?: readonly string[];
+  /** See {@link Findings.abandoned}. */
+  readonly abandoned?: readonly string[];
 }
 
 export interface Verification {
@@ -202,13 +204,14 @@ function outageOf({ kind, of }: Outage): Outage {
   return { kind, of };
 }
 
-function passed({ counts, loss }: Case, { replications, detail }: Findings): Proof {
+function passed({ counts, loss }: Case, { replications, detail, abandoned }: Findings): Proof {
   const standsFor = loss?.failure.standsFor;
   const lost = loss?.name;
   return {
     counts,
     lost,
     ...(standsFor && { standsFor }),
+    ...(abandoned && { abandoned }),
     met: true,
     expected: true,
     replications,

@@ -37,6 +37,18 @@ describe("the errors of a scenario with several clusters", () => {
       '"name": "main",',
     ],
     [
+      "the name of another cluster's centre",
+      standby({ name: "a" }),
+      "spec.clusters[1].name: expected a name that no centre has",
+      '"name": "a",',
+    ],
+    [
+      "a number of replicas that reduces nothing",
+      standby({ replicas: 20 }),
+      "spec.clusters[1].replicas: this has no effect",
+      '"replicas": 20',
+    ],
+    [
       "an unknown centre",
       standby({ centres: ["fra"] }),
       "spec.clusters[1].centres[0]: expected a centre or a site",

@@ -65,7 +65,8 @@ export function checkCluster(
     ...scheduler.instances,
   ].find((one) => isForeign(model, one));
   if (location !== undefined) {
-    const message = `expected the control plane in the cluster's own centres, but ${ownerOf(location)}; place it under clusters[].controlPlane`;
+    const hint = input.controlPlane === undefined ? "; place it under clusters[].controlPlane" : "";
+    const message = `expected the control plane in the cluster's own centres, but ${ownerOf(location)}${hint}`;
     addProblem(place, ["controlPlane"], { message }, problems);
   }
   if (controlPlane.mode === "ideal") {

@@ -11,7 +11,7 @@ import { findApplications } from "../applications/find.js";
 import { fullReference } from "../scalars.js";
 import type { ClusterInput } from "../schema/clusters.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
-import { addUnknown, type Place } from "../shape.js";
+import { addProblem, addUnknown, type Place } from "../shape.js";
 import type { ObjectContext, WrittenObjects } from "./objects.js";
 
 type Resize = (replicas: number) => number;
@@ -66,6 +66,11 @@ export function withClusterReplicas(
       name,
       replicas,
     }));
+  if (typeof replicas === "number" && fullSizes.length === 0 && written.complete) {
+    const message =
+      "this has no effect, because no Deployment that it applies to has more replicas; to add replicas, name the workloads";
+    addProblem(place, ["replicas"], { message, severity: "warning" }, context.problems);
+  }
   return { objects, fullSizes };
 }
 

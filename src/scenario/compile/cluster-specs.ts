@@ -56,6 +56,21 @@ export function assignCentres(spec: ScenarioSpec, place: Place, problems: Proble
       }
     }
   }
+  for (const [index, { name: value }] of clusters.entries()) {
+    // Steps and entry points accept all three kinds of names, and look for a centre or a site first.
+    const isCentre = centres.some(({ name }) => name === value);
+    const isNamed = centres.map(({ name, site }) => (isCentre ? name : site) === value);
+    const isAssigned = !owners.includes(-1);
+    if (
+      isAssigned &&
+      clusters.length > 1 &&
+      isNamed.includes(true) &&
+      isNamed.some((named, id) => named !== (owners[id] === index))
+    ) {
+      const message = `expected a name that no ${isCentre ? "centre" : "site"} has, unless that is the whole cluster`;
+      addProblem(place, ["clusters", index, "name"], { message, value }, problems);
+    }
+  }
   const unassigned = centres.filter((_, id) => owners[id] === -1).map(({ name }) => name);
   if (unassigned.length > 0 && problems.errorCount === before) {
     const message = `expected every centre in a cluster, but none has ${unassigned.join(", ")}`;

@@ -98,6 +98,39 @@ describe("plan", () => {
     expect(counts).toEqual({ "a/app": 2, "b/app": 2, "far/app": 2 });
   });
 
+  it("survives a lost etcd quorum only if the users move to another cluster", async () => {
+    const network = { entryPoints: [{ name: "gslb", kind: "dns", prefer: ["main"] }] };
+    const stay = await workspace.inFolder("plan", fileOf({ network }), "--survive", "anyCentre");
+    expect(stay.stdout.replace(/\s+/g, " ")).toMatch(/^No number of nodes .* no other cluster takes over/);
+
+    // Patroni demotes its primary without the API, so the health check of the web pods that call it fails.
+    const file = fileOf({
+      network: { entryPoints: [{ ...network.entryPoints[0], check: { service: "default/web" } }] },
+      workload: {
+        ...WORKLOAD,
+        objects: [...manifestsOf(2), workloadOf("db", 2, {}, "StatefulSet"), serviceOf("db")],
+        calls: [{ from: "deployment/default/web", to: "default/db" }],
+      },
+      applications: { rules: [{ of: "statefulset/default/db", profile: "patroni" }] },
+      data: [{ of: "statefulset/default/db", acrossClusters: { mode: "independent" } }],
+    });
+    const { plan, assumptions } = await json("plan", file, "--survive", "anyCentre", "--out", "quorum");
+    expect(plan.search.counts).toEqual({ "a/app": 1, "b/app": 1, "far/app": 1 });
+    expect(assumptions.join()).toContain("with centre a lost, cluster main has no control plane");
+    expect((await workspace.inFolder("run", "quorum/planned.yaml")).code).toBe(0);
+  });
+
+  it("names the objectives and the price that it leaves out", async () => {
+    const objectives = [{ metric: "availability", atLeast: 0.5, under: { site: "city" } }];
+    const file = fileOf({ objectives, controlPlane: { price: 1 } });
+    expect((await json("plan", file, "--no-simulate")).assumptions).toEqual(
+      expect.arrayContaining([
+        "the objectives under site city are not tested (--survive anyCluster anySite)",
+        expect.stringContaining("costs leave out controlPlane.price"),
+      ]),
+    );
+  });
+
   it("does not take the loss of a standby's only replica for an outage of the database", async () => {
     const file = fileOf({
       clusters: [MAIN, { ...STANDBY, replicas: { "statefulset/default/db": 1 } }],
