@@ -11,20 +11,35 @@ import { findApplications } from "../applications/find.js";
 import { fullReference } from "../scalars.js";
 import type { ClusterInput } from "../schema/clusters.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
+import type { OverrideInput } from "../schema/workload.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
+import { hasOwnObjects } from "./cluster-specs.js";
 import type { ObjectContext, WrittenObjects } from "./objects.js";
 
 type Resize = (replicas: number) => number;
 
-/** `place` is that of the cluster. `fullSizes` has the workloads that have fewer replicas than in the manifests. */
+export interface Resized {
+  readonly objects: readonly KubernetesObject[];
+  /** The workloads that have fewer replicas than in the manifests. */
+  readonly fullSizes: readonly WorkloadSize[];
+  /** If set, these replace the cluster's `workload.overrides`. */
+  readonly overrides?: readonly OverrideInput[];
+}
+
+/** `place` is that of the cluster. The replicas in `spec.workload.overrides` count as those of the manifests. */
 export function withClusterReplicas(
-  { replicas }: ClusterInput,
-  { applications }: ScenarioSpec,
+  input: ClusterInput,
+  { applications, workload }: ScenarioSpec,
   written: WrittenObjects,
   place: Place,
   context: ObjectContext,
-): { readonly objects: readonly KubernetesObject[]; readonly fullSizes: readonly WorkloadSize[] } {
+): Resized {
+  const { replicas } = input;
   if (replicas === undefined) return { objects: written.objects, fullSizes: [] };
+  const inherited = hasOwnObjects(input) ? [] : (workload?.overrides ?? []);
+  const fullOf = (one: KubernetesObject & { readonly replicas: number }): number =>
+    inherited.findLast(({ of, replicas }) => replicas !== undefined && fullReference(of) === subjectOf(one))
+      ?.replicas ?? one.replicas;
   const scalable = written.objects.filter(isScalable);
   const known = scalable.map(subjectOf);
   const resizes = new Map<string | undefined, Resize>();
@@ -53,25 +68,26 @@ export function withClusterReplicas(
     const resize = resizes.get(scaleTargetOf(object) ?? subjectOf(object));
     if (resize === undefined) return object;
     if (object.kind !== "HorizontalPodAutoscaler")
-      return isScalable(object) ? withSize(object, resize(object.replicas)) : object;
+      return isScalable(object) ? withSize(object, resize(fullOf(object))) : object;
     // An autoscaler leaves a workload without replicas alone, and has its full minimum after a scale-up.
     const minReplicas = Math.min(object.spec.minReplicas, resize(object.spec.minReplicas) || Infinity);
     return { ...object, spec: { ...object.spec, minReplicas } };
   });
   const fullSizes = scalable
-    .filter((one) => (resizes.get(subjectOf(one))?.(one.replicas) ?? Infinity) < one.replicas)
-    .map(({ kind, metadata: { namespace, name }, replicas }) => ({
-      workload: kind,
-      namespace,
-      name,
-      replicas,
-    }));
+    .filter((one) => (resizes.get(subjectOf(one))?.(fullOf(one)) ?? Infinity) < fullOf(one))
+    .map((one) => {
+      const { namespace, name } = one.metadata;
+      return { workload: one.kind, namespace, name, replicas: fullOf(one) };
+    });
   if (typeof replicas === "number" && fullSizes.length === 0 && written.complete) {
     const message =
       "this has no effect, because no Deployment that it applies to has more replicas; to add replicas, name the workloads";
     addProblem(place, ["replicas"], { message, severity: "warning" }, context.problems);
   }
-  return { objects, fullSizes };
+  const kept = inherited.map((one) =>
+    resizes.has(fullReference(one.of)) ? { ...one, replicas: undefined } : one,
+  );
+  return { objects, fullSizes, overrides: [...kept, ...(input.workload?.overrides ?? [])] };
 }
 
 /** `objects` and `fullSizes` come from {@link withClusterReplicas}. */

@@ -1,9 +1,7 @@
 /** Compiles the model of one cluster: that of a scenario, or one entry of its `spec.clusters`. */
 
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
-import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
 import type { Model } from "../../cluster/model/model.js";
-import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Job } from "../../kube/api/workloads.js";
 import { type Topology, withSurgeNodes } from "../../topology/topology.js";
 import { topologyTermsOf } from "../aliases.js";
@@ -30,6 +28,7 @@ import type { OperatedCluster } from "./actors.js";
 import { compileActors, type PolicyLookup } from "./actors.js";
 import { withAddedNodes } from "./added-nodes.js";
 import { compileAutoscaling } from "./autoscaling.js";
+import type { Resized } from "./cluster-replicas.js";
 import type { CompileOverrides } from "./compile.js";
 import {
   compileControlPlane,
@@ -80,10 +79,7 @@ interface Entry {
   readonly names: readonly string[];
   /** The index of each centre's cluster. */
   readonly owners: readonly number[];
-  resize(written: WrittenObjects): {
-    objects: readonly KubernetesObject[];
-    fullSizes: readonly WorkloadSize[];
-  };
+  resize(written: WrittenObjects): Resized;
 }
 
 export interface CompiledCluster {
@@ -122,8 +118,12 @@ export function compileCluster(
     spec,
     compileObjects(workload.manifests ?? [], workload.objects ?? [], context),
   );
-  const { objects: resized, fullSizes } = entry?.resize(written) ?? { ...written, fullSizes: [] };
-  const { found, resolved, users, loaded } = compileServices(spec, { ...written, objects: resized }, context);
+  const resized: Resized = entry?.resize(written) ?? { objects: written.objects, fullSizes: [] };
+  const { found, resolved, users, loaded } = compileServices(
+    spec,
+    { ...written, objects: resized.objects },
+    context,
+  );
   const { objects, nodes } = loaded;
   if (overrides.kubernetesVersion === undefined) checkNodeVersions(spec, nodes, place, problems);
   const traces = compileTraces(workload.traces ?? [], overrides.tracesFolder, givenHorizonUs, context);
@@ -193,7 +193,7 @@ export function compileCluster(
     entryPointHosts: hostsOf(network.entryPoints),
     traffic,
     addedNodes: added.byStep,
-    fullSizes,
+    fullSizes: resized.fullSizes,
     policyOf: (name: string, at: Place) => {
       const policy = policyOf(name, at);
       return policy && withTypicalPods([policy], isolated.arrivals)[0];
@@ -212,7 +212,11 @@ export function compileCluster(
     ...(spec.finishJobs === true && { finishJobs: true }),
     ...compileProvider(spec),
     ...isolated,
-    objects: withOverrides(workload.overrides ?? [], { ...loaded, objects: isolated.objects }, context),
+    objects: withOverrides(
+      resized.overrides ?? workload.overrides ?? [],
+      { ...loaded, objects: isolated.objects },
+      context,
+    ),
     ...compilePlacement(workload.placement ?? [], loaded, topology, context),
     ...compileDownNodes(nodes, topology, controlPlane.mode, context),
     controlPlane,

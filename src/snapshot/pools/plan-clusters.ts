@@ -31,7 +31,9 @@ export class PlanClusters extends PlanCluster {
   override with({ objects, ...change }: Parameters<PlanCluster["with"]>[0]): PlanCluster {
     assert(objects === undefined, "each cluster has objects of its own");
     const options = { ...this.#options, ...change };
-    const parts = this.#parts.map((part) =>
+    // Without a loss, no runbook scales a cluster up.
+    const needed = this.#parts.filter(({ part }) => change.survive?.length !== 0 || !part?.isScaledUp);
+    const parts = needed.map((part) =>
       part.with({ ...change, survive: part.survive.filter((loss) => options.survive.includes(loss)) }),
     );
     return new PlanClusters(this.#model, options, parts);

@@ -93,6 +93,17 @@ describe("plan", () => {
     expect((await workspace.inFolder("run", "plan/planned.yaml")).code).toBe(0);
   });
 
+  it("counts the nodes for the scale-up as the cost of surviving the loss", async () => {
+    expect((await json("plan", warm, "--no-simulate")).withoutLosses.nodes).toBe(3);
+  });
+
+  it("applies a standby's percentage to the replicas of an override", async () => {
+    const workload = { ...WARM.workload, overrides: [{ of: "deployment/default/web", replicas: 16 }] };
+    const standbyNodes = async (actors: object[]) =>
+      (await countsOf(fileOf({ ...WARM, workload, actors }), "--no-simulate"))["far/app"];
+    expect([await standbyNodes([]), await standbyNodes(WARM.actors)]).toEqual([1, 4]);
+  });
+
   it("makes up for a lost centre only within its cluster", async () => {
     const counts = await countsOf(warm, "--survive", "anyCentre", "--no-simulate");
     expect(counts).toEqual({ "a/app": 2, "b/app": 2, "far/app": 2 });
