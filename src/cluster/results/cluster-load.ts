@@ -7,6 +7,8 @@
  */
 import type { Bottleneck } from "../../base/metrics/remaining-capacity.js";
 import { groupedBy } from "../../base/units/lists.js";
+import type { PodSpec } from "../../kube/api/pods.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Model } from "../model/model.js";
 import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { DeploymentRecord, PodRecord } from "../store/records.js";
@@ -40,6 +42,14 @@ export function sharesOf(
     !leftClusters.includes(cluster) && names.some((name) => sizes?.has(name)) ? cluster : [],
   );
   return [{ pods: pods.slice(0, neededPods(model, workload, pods)), clusters }];
+}
+
+/** A cluster with manifests of its own can select other nodes for the workload than the cluster that is lost. */
+export function specsIn(model: Model, workload: string, clusters: readonly number[] = []): PodSpec[] {
+  return clusters.flatMap((cluster) => {
+    const own = model.clusters?.[cluster]?.model.objects.find((one) => subjectOf(one) === workload);
+    return (own && podSpecOf(own)) ?? [];
+  });
 }
 
 /** Compares the pods that the load needs with the replicas of the remaining clusters, for the workloads with too few. */

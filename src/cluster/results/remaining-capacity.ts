@@ -24,7 +24,7 @@ import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { type Amounts, capacityFit, type Demand, type FreeNode } from "./capacity-fit.js";
-import { replicaBottleneck, sharesOf, type WorkloadLoad } from "./cluster-load.js";
+import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./cluster-load.js";
 import { backendsInUse, withCallees } from "./dependencies.js";
 import { lostClustersOf } from "./lost-clusters.js";
 
@@ -183,7 +183,10 @@ export class RemainingCapacities {
           ([spec, alike]): Demand => ({
             workload: one.workload,
             spec,
-            peers: one.peers.map(({ template }) => template.spec),
+            peers: [
+              ...one.peers.map(({ template }) => template.spec),
+              ...specsIn(this.#model, one.workload, where.clusters),
+            ],
             ...where,
             requests: this.#totalOf(alike),
           }),

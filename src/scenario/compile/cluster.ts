@@ -152,6 +152,7 @@ export function compileCluster(
     machines,
     context,
     entry?.index,
+    resized.fullSizes,
   );
   const { topology } = nodeGroups;
   const listed = compileTraffic(users, loaded, topology, place, problems);

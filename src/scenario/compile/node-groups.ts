@@ -1,5 +1,6 @@
 /** Finds the node groups that the scenario does not spell out as pools, and gives them to its node autoscaler. */
 import type { KarpenterModel, NodeGroupModel } from "../../cluster/autoscaling/rules/model.js";
+import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { clusterOfCentre, type Topology, type TopologyNode } from "../../topology/topology.js";
@@ -27,6 +28,7 @@ export function compileNodeGroups(
   declared: Topology,
   context: ObjectContext,
   cluster = 0,
+  fullSizes: readonly WorkloadSize[] = [],
 ): CompiledNodeGroups {
   const input = spec.autoscaling?.nodes;
   const listed = withListedPools(spec, objects, declared, context);
@@ -39,7 +41,7 @@ export function compileNodeGroups(
     nodes: listed.topology.nodes.filter(
       (node) => node.joinsAtUs === undefined && (poolOf(node)?.min ?? poolOf(node)?.max) === undefined,
     ),
-    pods: podDemandsOf(spec, objects, arrivals),
+    pods: podDemandsOf(spec, objects, arrivals, fullSizes),
     prices: loadPrices(spec, context),
     priceOfNode: (node: TopologyNode) => poolOf(node)?.price,
     avoidsFailedZones: input.avoidFailedZones ?? true,

@@ -1,5 +1,6 @@
 /** The pods for which a node autoscaler may have to launch nodes in a run. */
 import { podRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/pods.js";
+import type { WorkloadSize } from "../../cluster/model/manual-actions.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";
@@ -38,14 +39,18 @@ export function podDemandsOf(
   { actors = [] }: ScenarioSpec,
   objects: readonly KubernetesObject[],
   arrivals: readonly ArrivalModel[],
+  fullSizes: readonly WorkloadSize[],
 ): PodDemands {
   const peaks = new Map<string, number>();
   const raise = (of: string, count: number) => peaks.set(of, Math.max(peaks.get(of) ?? 0, count));
   for (const object of objects)
     if (object.kind === "HorizontalPodAutoscaler")
       raise(scaleTargetOf(object) ?? "", object.spec.maxReplicas);
-  for (const { scale } of actors.flatMap((actor) => actor.do))
+  for (const { scale, scaleUp } of actors.flatMap((actor) => actor.do)) {
     if (scale !== undefined) raise(fullReference(scale.of), scale.replicas);
+    for (const { workload, namespace, name, replicas } of scaleUp === undefined ? [] : fullSizes)
+      raise(`${workload.toLowerCase()}/${namespace}/${name}`, replicas);
+  }
   const daemons: PodSpec[] = [];
   const demands: Demand[] = [];
   for (const object of topLevelObjects(objects)) {

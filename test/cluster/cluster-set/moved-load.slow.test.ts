@@ -52,6 +52,33 @@ describe("the users of a lost cluster", () => {
     });
   });
 
+  it("get all the nodes for a scale-up from a node group without a maximum", () => {
+    const groups = [{ name: "burst", template: { allocatable: { cpu: "1", memory: "4Gi" } } }];
+    const run = runOf({
+      ...FAILOVER,
+      clusters: [MAIN, { ...STANDBY, replicas: 1, autoscaling: { nodes: { groups } } }],
+      workload: {
+        ...WORKLOAD,
+        objects: [workloadOf("web", 30, { containers: [CONTAINER] }), serviceOf("web")],
+      },
+      actors: [{ name: "disaster", at: "2m", do: [{ scaleUp: "dr" }] }],
+    });
+    expect(podsAtEnd(run, "dr")).toBe(30);
+  });
+
+  it("can use the nodes that the standby's own manifests select", () => {
+    const inZone = (zone: string) => [
+      workloadOf("web", 4, { nodeSelector: { "topology.kubernetes.io/zone": zone } }),
+      serviceOf("web"),
+    ];
+    const { facts } = runOf({
+      ...FAILOVER,
+      clusters: [MAIN, { ...STANDBY, workload: { objects: inZone("far") } }],
+      workload: { objects: inZone("a"), traffic: WORKLOAD.traffic },
+    });
+    expect(facts?.remainingCapacity?.[0]?.fits.at(-1)).toMatchObject({ withoutNodes: [], clusters: ["dr"] });
+  });
+
   it("make the standby's own autoscalers add pods and a node", () => {
     const target = { type: "Utilization", averageUtilization: 55 };
     const remote = {
