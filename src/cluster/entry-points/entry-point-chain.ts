@@ -206,7 +206,7 @@ export class EntryPointChain {
     if (this.#isSkipped(position, centre, service))
       return this.#losses(position + 1, centre, service, fraction);
     // Nothing behind the choice of a cluster is to blame if that whole cluster is down.
-    if (instance.cluster !== undefined && !isPowered) return [{ kind: "centre", centre, fraction }];
+    if (this.#isClusterDown(instance)) return [{ kind: "centre", centre, fraction }];
     const { name } = model;
     const target = this.#paths.nextService(position, service);
     const forwarded = entryPoint.forward(centre, target);
@@ -421,7 +421,7 @@ export class EntryPointChain {
     const instance = this.#at(position, centre);
     if (instance === undefined) return this.answersAt(centre) ? [{ centre, fraction: 1 }] : [];
     if (this.#isSkipped(position, centre, service)) return this.#route(position + 1, centre, service);
-    if (instance.cluster !== undefined && !this.answersAt(centre)) return [];
+    if (this.#isClusterDown(instance)) return [];
     const sums = new Map<number, number>();
     const withinCapacity = this.#withinCapacity(instance);
     for (const { centre: next, fraction: sent } of instance.entryPoint.forward(
@@ -434,6 +434,10 @@ export class EntryPointChain {
       }
     }
     return [...sums].sort(([a], [b]) => a - b).map(([at, fraction]) => ({ centre: at, fraction }));
+  }
+
+  #isClusterDown({ cluster }: Instance): boolean {
+    return cluster?.centres.every((centre) => !this.answersAt(centre)) === true;
   }
 
   /** All clients go through the outermost entry point. An inner one is skipped in centres where it is not deployed. */

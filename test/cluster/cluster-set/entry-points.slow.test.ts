@@ -6,7 +6,7 @@ import { SECOND } from "../../../src/base/units/time.js";
 import { runModel } from "../../../src/cluster/simulate.js";
 import { workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
-import { MAIN, problemsOf, runOf, STANDBY, serviceOf, twoClusters, WEB, WORKLOAD } from "./support.js";
+import { CITY, MAIN, problemsOf, runOf, STANDBY, serviceOf, twoClusters, WEB, WORKLOAD } from "./support.js";
 
 const DNS = { name: "gslb", kind: "dns", ttl: "60s", check: { every: "10s", failures: 3 } };
 const DEEP_DNS = { ...DNS, check: { ...DNS.check, service: "web" }, prefer: ["main"] };
@@ -113,6 +113,16 @@ describe("the entry points behind a DNS name", () => {
     expect(entriesAtEnd({ ...to("main"), horizon: "90s" })).not.toHaveProperty("far");
     expect(failedIn(runOf({ ...to("dr"), failures: [LOSE_MAIN], horizon: "4m" }))).toBe(0);
     expect(entriesAtEnd({ ...to("main"), failures: [LOSE_MAIN], horizon: "5m" })).toEqual({ far: 100 });
+  });
+
+  it("keep an anycast address up as long as one centre of its cluster is, as in a single cluster", () => {
+    const spec = {
+      ...behind({ ...DNS, prefer: ["a"] }, { name: "anycast", kind: "bgp", nodes: ["a-app-0", "b-app-0"] }),
+      failures: [{ kind: "power", scope: { centre: "a" }, at: "2m" }],
+      horizon: "6m",
+    };
+    const alone = runOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } });
+    expect(failedIn(runOf(spec))).toBeCloseTo(failedIn(alone));
   });
 
   it("compare the capacity of a cluster's hosts with the requests that it gets", () => {
