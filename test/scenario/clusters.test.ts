@@ -241,6 +241,24 @@ describe("each of several clusters", () => {
     expect(subjects).toEqual([["deployment/default/web"], []]);
   });
 
+  it("needs neither the other workloads nor the pools of a rule that only another cluster can apply", () => {
+    const objects = [...WORKLOAD.objects, workloadOf("batch", 1)];
+    const errorsOf = (rule: object) =>
+      problemsOf({
+        clusters: [{ ...MAIN, workload: { objects } }, STANDBY],
+        isolation: [{ name: "rule", ...rule }],
+      }).problems;
+    const [web, batch] = ["deployment/default/web", "deployment/default/batch"];
+    expect(errorsOf({ of: web, apartFrom: batch })).toEqual([]);
+    expect(errorsOf({ of: batch, only: { node: "a-app-0" } })).toEqual([]);
+    expect(errorsOf({ of: web, only: { node: "a-app-0" } }).join()).toContain(
+      "in cluster dr: expected a node",
+    );
+    expect(errorsOf({ of: web, apartFrom: "deployment/default/none" }).join()).toContain(
+      "expected a workload",
+    );
+  });
+
   it("accepts zones for centres, and a managed beside a stacked control plane", () => {
     const clusters = [
       { name: "main", zones: ["city"], controlPlane: { nodes: ["a-app-0", "a-app-1", "b-app-0"] } },

@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isForeign, locationName } from "../../cluster/network/rules/locations.js";
-import { formatProblem, type Problems } from "../../kube/read/problems.js";
+import { formatProblem, type Problem, type Problems } from "../../kube/read/problems.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
@@ -13,9 +13,6 @@ import type { ClusterSpec } from "./cluster-specs.js";
 /** These fields can name what another cluster has, so only their check against all clusters counts. */
 const SHARED_PATH =
   /^spec\.(applications|data|network|workload\.(traffic|defaultTraffic|calls|load|timings|initContainers))\b/;
-
-/** An isolation rule applies in the clusters that have its workloads. */
-const RULE_SUBJECT_PATH = /^spec\.isolation\[\d+\]\.of\b/;
 
 /** `place` is the location of `spec`. */
 export function checkSharedFields(spec: ScenarioSpec, place: Place, problems: Problems): void {
@@ -119,21 +116,25 @@ export function checkTotals(models: readonly Model[], place: Place, problems: Pr
     );
 }
 
+interface ClusterResult {
+  readonly name: string;
+  readonly problems: Problems;
+  readonly compiled: { readonly model: Model } | undefined;
+}
+
 /** Reports each problem of the clusters once. One that only some have in a shared part of the file names them. */
-export function addClusterProblems(
-  clusters: readonly { readonly name: string; readonly problems: Problems }[],
-  problems: Problems,
-): void {
-  const texts = clusters.map((one) => new Set(one.problems.list().map(formatProblem)));
+export function addClusterProblems(clusters: readonly ClusterResult[], problems: Problems): void {
+  const isEverywhere = ({ path }: Problem): boolean =>
+    clusters.every((one) => one.problems.list().some((other) => other.path === path));
+  const lists = clusters.map((one) =>
+    one.problems.list().filter((problem) => !isOfAbsentWorkload(problem, one) || isEverywhere(problem)),
+  );
+  const texts = lists.map((list) => new Set(list.map(formatProblem)));
   const seen = new Set<string>();
-  for (const problem of clusters.flatMap((one) => one.problems.list())) {
+  for (const problem of lists.flat()) {
     const text = formatProblem(problem);
     if (SHARED_PATH.test(problem.path) || seen.has(text)) continue;
     seen.add(text);
-    const isEverywhere = clusters.every((one) =>
-      one.problems.list().some(({ path }) => path === problem.path),
-    );
-    if (RULE_SUBJECT_PATH.test(problem.path) && !isEverywhere) continue;
     const names = clusters.filter((_, index) => texts[index]?.has(text)).map(({ name }) => name);
     const isClear = names.length === clusters.length || problem.path.startsWith("spec.clusters");
     problems.add(
@@ -141,4 +142,12 @@ export function addClusterProblems(
     );
   }
   for (const assumption of clusters.flatMap((one) => one.problems.assumptions())) problems.assume(assumption);
+}
+
+/** An isolation rule applies only to the workloads that a cluster has. Without any, it needs none of its pools either. */
+function isOfAbsentWorkload({ path, message }: Problem, { compiled }: ClusterResult): boolean {
+  const [, index] = /^spec\.isolation\[(\d+)\]/.exec(path) ?? [];
+  if (index === undefined) return false;
+  const isUnused = compiled?.model.isolation?.rules[Number(index)]?.of.length === 0;
+  return isUnused || /^expected (a workload|labels that match)/.test(message);
 }
