@@ -353,6 +353,14 @@ describe("a store that is no application", () => {
     expect([failing(), metric("rpo")]).toEqual([[], 2]);
   });
 
+  it("is assumed to take over at once in a cluster that has a copy", () => {
+    const text = "db in another cluster takes over at once, without a promotion";
+    const data = { copies: { from: "a", to: "far", mode: "async" } };
+    expect(assumptionsOf({ ...plain, data })).toContain(text);
+    expect(assumptionsOf({ ...plain, data, clusters: undefined })).not.toContain(text);
+    expect(assumptionsOf({})).not.toContain(text);
+  });
+
   it("does not serve in a cluster that has none", () => {
     const topology = { sites: [CITY, REMOTE] };
     const data = { copies: { from: "a", to: "b", mode: "sync" } };
