@@ -121,9 +121,10 @@ export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
 
 /**
  * Returns the course of a harm that lasts at the end of the run. It waits for the repair if the run has outlasted the
- * time to settle. If `isStuck`, Kubernetes cannot end it, so that only a runbook or the provider is waited for.
+ * time to settle. If `isStuck`, Kubernetes cannot end it, so that only a runbook or the provider is waited for. If
+ * `needsStep`, it outlasts the repair, although users may still be moved away from it.
  */
-export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean): Course {
+export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean, needsStep = false): Course {
   const injected = [...run.failures, ...(run.unfelt ?? [])];
   const endUs = run.endUs ?? facts.horizonUs;
   const isSettled = injected.every((failure) => {
@@ -132,7 +133,7 @@ export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean)
     return own !== undefined && endUs >= own.settledUs;
   });
   // After the repair, nothing is left to wait for, and the simulation cannot tell when the harm will end.
-  const awaitsRepair = isStuck || injected.some(({ endedUs }) => endedUs === null);
+  const awaitsRepair = isStuck || needsStep || injected.some(({ endedUs }) => endedUs === null);
   return isSettled && awaitsRepair ? "untilRepair" : "unknown";
 }
 
@@ -169,8 +170,12 @@ function prospectOf(
 function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Course {
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";
-  return courseAtEnd(run, facts, isStuckWithoutHelp(run, service, facts));
+  const needsStep = causes.some((one) => AWAITING_STEP.includes(one.facts?.outage));
+  return courseAtEnd(run, facts, isStuckWithoutHelp(run, service, facts), needsStep);
 }
+
+/** A cluster's store refuses requests for these reasons until a runbook promotes, rebuilds or restores it. */
+const AWAITING_STEP: readonly (CauseName | undefined)[] = ["standbyCluster", "leftOutCluster", "notRestored"];
 
 /** These states last until someone repairs the failure or intervenes, however long the run is. */
 const LASTING_CONDITIONS: readonly (CauseName | null)[] = [

@@ -6,6 +6,7 @@ import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
+import { SECOND } from "../base/units/time.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { policyRankings } from "../experiments/results/rankings.js";
@@ -76,6 +77,8 @@ export interface ReportInput {
   readonly asyncOnlyStores?: readonly string[];
   /** The applications that have standby clusters, each with the centres of those at the start. */
   readonly standbyStores?: readonly StandbyStore[];
+  /** The Services whose users have no timeout, each with the response time that only a backlog can explain. */
+  readonly untimedServices?: readonly { readonly of: string; readonly slowSeconds: number }[];
   readonly assumptions?: readonly Assumption[];
   readonly outageDefaults?: readonly OutageDefault[];
   readonly unmodelled?: readonly Unmodelled[];
@@ -137,6 +140,7 @@ export function reportInputOf(
     placeholders,
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
     ...(model.clusters && { standbyStores: standbyStoresOf(model) }),
+    ...(model.load && { untimedServices: untimedServicesOf(model) }),
     assumptions,
     outageDefaults,
     ...(unmodelled && { unmodelled }),
@@ -176,6 +180,20 @@ function withConstantsSignificant(comparison: readonly ComparisonRow[]): Compari
     ...row,
     difference: { ...difference, significant: difference.constant || difference.significant },
   }));
+}
+
+/** Few users wait this long. A workload that is slow by nature gets ten times its service time. */
+const SLOW_RESPONSE_US = 5 * SECOND;
+
+function untimedServicesOf({ load, traffic }: Model): NonNullable<ReportInput["untimedServices"]> {
+  const slowUs = [...(load?.costs.values() ?? [])].reduce(
+    (max, { serviceUs }) => Math.max(max, 10 * serviceUs),
+    SLOW_RESPONSE_US,
+  );
+  return traffic
+    .map(({ namespace, service }) => `${namespace}/${service}`)
+    .filter((name) => !Number.isFinite(load?.users.get(name)?.timeoutUs))
+    .map((name) => ({ of: `service/${name}`, slowSeconds: slowUs / SECOND }));
 }
 
 function standbyStoresOf({ applications = [], topology }: Model): StandbyStore[] {

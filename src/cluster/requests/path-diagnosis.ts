@@ -98,7 +98,7 @@ export class PathDiagnosis {
   }
 
   /** Explains requests that fail before they enter the cluster. */
-  ofEntry(loss: EntryLoss, canFailOver = true): Blame {
+  ofEntry(loss: EntryLoss, canFailOver: boolean): Blame {
     const blame = this.#whyNoEntry(loss, canFailOver);
     return loss.inClusterOf === undefined ? blame : this.#around(loss.inClusterOf, blame);
   }
@@ -108,11 +108,8 @@ export class PathDiagnosis {
     switch (loss.kind) {
       case "centre": {
         const { model, network } = this.#core;
-        const { centres, nodes } = model.topology;
-        const isAnyLeft = model.clusters
-          ? nodes.some(({ id }) => this.#core.store.node(id).exists && network.nodeOnNetwork(id))
-          : centres.some(({ id }) => network.isCentrePowered(id));
-        const kind = canFailOver && isAnyLeft ? "entryFailover" : "noCentreLeft";
+        const { centres } = model.topology;
+        const kind = canFailOver ? "entryFailover" : "noCentreLeft";
         const detail = centres[loss.centre]?.name;
         const cause = { kind, object: `centre/${detail}`, effect: "direct", detail, failure } as const;
         // In a centre that has power, it is the cluster that is down.

@@ -117,11 +117,12 @@ export class FlowDiagnosis {
   ): Blame {
     const blame = new Blame();
     const client = this.#clients.of(service);
+    const canFailOver = rates.some((_, centre) => this.#entries.answersAt(centre));
     for (const [home, rate] of rates.entries()) {
       if (rate === 0) continue;
       const homes = this.#clients.externalHomes(home, service);
       for (const loss of homes.flatMap((centre) => this.#entries.lossesOf(centre, service)))
-        blame.addAll(diagnosis.ofEntry(loss), (rate * loss.fraction) / homes.length);
+        blame.addAll(diagnosis.ofEntry(loss, canFailOver), (rate * loss.fraction) / homes.length);
       for (const { centre, fraction } of this.#clients.entriesOf(home, service)) {
         const hung = keepAliveFraction * this.#clients.hungFraction(service, centre);
         if (hung > 0) blame.addAll(diagnosis.ofHung(service, centre, USERS), rate * fraction * hung);

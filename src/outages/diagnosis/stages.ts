@@ -21,6 +21,7 @@ export const OUTAGE_STAGES = {
   step: "the runbook's steps are done",
   restarted: "the provider restarts the node",
   terminated: "the provider terminates the node",
+  clusterUp: "a lost cluster is repaired and has booted",
   tainted: "the lost nodes get the NoExecute taint",
   evicted: "the lost pods are evicted (tolerationSeconds)",
   created: "new pods are created",
@@ -135,7 +136,7 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
   const steps = [
     ...replacementSteps(lost, rows),
     ...rows.flatMap((row) => {
-      const stage = waitOf(row);
+      const stage = run.clusters && row.kind === "noCentreLeft" ? "clusterUp" : waitOf(row);
       return stage === undefined ? [] : [{ stage, atUs: row.untilUs }];
     }),
   ]
@@ -155,7 +156,10 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
     // A load balancer that has lost all its pods can only switch to their replacements.
     const waitsForPods =
       stage === "podsReady" || (stage === "balancer" && within.some((one) => one.stage === "evicted"));
-    return [...(waitsForPods ? inOrder(within) : []), { stage, atUs: endUs }];
+    return [
+      ...inOrder(within.filter((one) => waitsForPods || one.stage === "clusterUp")),
+      { stage, atUs: endUs },
+    ];
   });
   // One of a workload's Services can recover before the workload does, between two events of the breakdown.
   const last = milestones.findLast(({ atUs }) => Math.abs(atUs - untilUs) <= SAME_TIME_US);

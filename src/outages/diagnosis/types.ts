@@ -8,7 +8,9 @@ import type { Binding } from "./binding.js";
 import type { Stage } from "./stages.js";
 
 /** The tables of a run that a diagnosis reads. */
-export type DiagnosedRun = Partial<Pick<Replication, "causes" | "conditions" | "failures" | "backends">>;
+export type DiagnosedRun = Partial<
+  Pick<Replication, "causes" | "conditions" | "failures" | "backends" | "clusters">
+>;
 
 export interface Period {
   readonly fromUs: Micros;

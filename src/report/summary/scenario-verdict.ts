@@ -134,8 +134,8 @@ function countStatements(failures: readonly FailureOutcome[]): Statement[] {
   ];
 }
 
-/** These facts come from the recovery table, and are the answer if they are the reason for the label. */
-const LEADING_KINDS: readonly RankedFact["kind"][] = ["data", "manualAction"];
+/** These facts are the answer if they are the reason for the label. */
+const LEADING_KINDS: readonly RankedFact["kind"][] = ["data", "manualAction", "slowResponses"];
 
 /** Says why no objective is missed and the label is WARN, unless the headline does. A `lead` becomes the headline. */
 function reasonForWarning(

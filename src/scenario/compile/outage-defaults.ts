@@ -41,7 +41,7 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
   const areClientsInside = model.traffic.every(({ inCluster }) => inCluster);
   const canMoveUsers = !shiftsTraffic && !areClientsInside;
   const all: (Omit<OutageDefault, "file"> | false)[] = [
-    network?.entryFailover === undefined && {
+    (network?.entryFailover ?? model.network.entryPoints) === undefined && {
       decides: "entryFailover",
       text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
       field: "network.entryFailover",

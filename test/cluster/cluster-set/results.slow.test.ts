@@ -362,3 +362,53 @@ describe("the advice on writes that a standby cluster lacks", () => {
     expect(await output("run", file)).toContain(advice);
   });
 });
+
+describe("the summary", () => {
+  it("warns of a standby whose slow responses succeed only for want of a timeout", async () => {
+    const containers = [{ name: "web", image: "web", resources: { limits: { cpu: "1" } } }];
+    const summaryWith = (users: object): Promise<string> => {
+      const workload = {
+        objects: [workloadOf("web", 4, { containers }), serviceOf("web")],
+        traffic: [{ service: "web", from: { city: "105/s" }, ...users }],
+        load: [{ of: WEB, cpu: "10ms" }],
+      };
+      const objectives = [{ metric: "rto", of: WEB, atMost: "5m" }];
+      return output("run", write("slow", { ...WARM, workload, objectives }));
+    };
+    expect(await summaryWith({})).toMatch(
+      /^WARN web was overloaded: responses took up to 2\ds, .* no timeout/,
+    );
+    expect(await summaryWith({ timeout: "2m" })).toMatch(/^PASS/);
+    expect(await summaryWith({ from: { city: "90/s" } })).toMatch(/^PASS/);
+  });
+
+  it.each([
+    ["a DNS name", FAILOVER],
+    ["no entry point", {}],
+  ])("names the repair and the boot as the wait when all clusters are lost, with %s", async (_, network) => {
+    const failures = [MAIN_LOST, { kind: "power", scope: { cluster: "dr" }, at: "3m", for: "3m" }];
+    const text = await output(
+      "run",
+      write("all-lost", { network, failures, kubelet: { boot: "1m" }, horizon: "12m" }),
+    );
+    expect(text).toContain("4m until a lost cluster is repaired and has booted");
+    expect(text.includes("after 1m (network.entryFailover)")).toBe(network !== FAILOVER);
+  });
+
+  it("asks for no longer run once only a step can end the outage of a former primary cluster", () => {
+    const outcomeAt = (horizon: string) => {
+      const spec = specOf({
+        horizon,
+        workload: { traffic: [{ service: "web", from: { a: "10/s" } }] },
+        failures: [{ ...MAIN_LOST, for: "3m" }],
+        runbooks: { "4m": [step("promoteReplica", "dr")] },
+      });
+      return outcomesOf(compiledOf(JSON.stringify(twoClusters(spec))))[0];
+    };
+    const { settlingHorizon } = outcomeAt("12m") ?? {};
+    expect(outcomeAt(`${settlingHorizon}s`)).toMatchObject({
+      rto: { course: "untilRepair" },
+      manualAction: "yes",
+    });
+  });
+});

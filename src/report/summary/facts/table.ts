@@ -19,6 +19,7 @@ import { preemptionFacts } from "./queues.js";
 import { recoveryStageFacts, replicaFacts } from "./recovery.js";
 import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
 import { reroutingFacts } from "./rerouting.js";
+import { slowResponseFacts } from "./slow-responses.js";
 import { underEachFailure } from "./under-each-failure.js";
 
 /** Among facts of equal severity, those of an earlier line rank higher. */
@@ -28,6 +29,7 @@ const FACT_KINDS = {
   requests: underEachFailure(requestFacts),
   usualMetric: usualMetricFacts,
   manualAction: manualActionFacts,
+  slowResponses: underEachFailure(slowResponseFacts),
   entryPoint: underEachFailure(entryPointFacts),
   isolation: underEachFailure(isolationFacts),
   missedTarget: underEachFailure(missedTargetFacts),
