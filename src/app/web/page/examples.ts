@@ -81,6 +81,8 @@ const LAYOUT_QUESTIONS: Readonly<Record<string, string>> = {
   layouts: "Which arrangement of centres and etcd members survives which failure?",
   "postgres-layouts":
     "Which replication mode loses writes in which failure, and how long does a failover take?",
+  "recovery-strategies":
+    "How much must a second cluster keep running, to take over in time when the first is lost?",
 };
 
 /** `shipped` holds all files in scenarios/. */
