@@ -93,14 +93,15 @@ describe("the proof of a plan", () => {
   async function proofOf(
     start: string,
     passes: (counts: string) => boolean,
-    failure: Partly<Proof> = {},
+    failure: Partly<Proof> | ((counts: string) => Partly<Proof>) = {},
     planner = plannerOf(),
     proven = false,
   ) {
     const tried: string[] = [];
     const verify: Verifier["verify"] = async (counts, _, isQuick) => {
       tried.push(`${textOf(counts)}${isQuick ? " quickly" : ""}`);
-      const proof = partly<Proof>({ met: passes(textOf(counts)), left: [{ pod: "p" }], ...failure });
+      const details = typeof failure === "function" ? failure(textOf(counts)) : failure;
+      const proof = partly<Proof>({ met: passes(textOf(counts)), left: [{ pod: "p" }], ...details });
       return { proofs: [proof], otherSeeds: 0, setAside: [], outagesAsToday: [] };
     };
     const result = await prove(
@@ -141,6 +142,14 @@ describe("the proof of a plan", () => {
   it("adds twice as many nodes each time, to the smallest pools in use, and then shrinks again", async () => {
     const { tried, counts } = await proofOf("110", atLeast(9));
     expect([tried.slice(0, 5), counts]).toEqual([["110", "210", "220", "330", "550"], "450"]);
+  });
+
+  it("starts again with one node when another cluster lacks nodes", async () => {
+    const planner = plannerOf();
+    planner.poolsFor = (_, clusters) => (clusters?.includes("main") ? [1, 0, 0] : [0, 1, 0]);
+    const failure = (counts: string) => ({ clusters: [counts.startsWith("5") ? "dr" : "main"] });
+    const { tried } = await proofOf("110", atLeast(7), failure, planner);
+    expect(tried.slice(0, 5)).toEqual(["110", "210", "310", "510", "520"]);
   });
 
   it.each<[string, Partly<Proof>, Planner, string[]]>([
