@@ -1,6 +1,6 @@
 /** Decides what each cluster runs of an application, and compiles `acrossClusters` of `spec.data`. */
 import { present } from "../../base/assert.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
+import { qualifiedName, withNamespace } from "../../base/metrics/subject.js";
 import { formatDuration } from "../../base/units/time.js";
 import { type ApplicationModel, hasPods, type Instance } from "../../cluster/applications/rules/model.js";
 import type { ClusterModel } from "../../cluster/model/clusters.js";
@@ -15,7 +15,6 @@ import type { DataInput } from "../schema/data.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { type DataContext, noteMissingVolume, ownerOf } from "./data-steps.js";
-import { serviceNameOf } from "./global-services.js";
 
 /** `applications` are compiled from `found`, at the sizes in the manifests. Each cluster may have changed these. */
 export function withInstances(
@@ -92,7 +91,7 @@ export function withAcrossClusters(
       problems,
     );
   if (application.recovery === undefined) noteMissingVolume(application, at, context);
-  const global = network?.globalServices?.map(serviceNameOf) ?? [];
+  const global = network?.globalServices?.map(withNamespace) ?? [];
   const movesClients = services.some(
     (one) => one.needs !== "running" && global.includes(`${one.namespace}/${one.name}`),
   );

@@ -2,6 +2,7 @@
  * Derives from `spec.clusters` an ordinary `spec` for each cluster, which the compiler then reads like that of a scenario
  * with one cluster. Its errors point to the line from which each value came.
  */
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import type { ClusterInput } from "../schema/clusters.js";
@@ -169,15 +170,4 @@ function withSettings<Settings extends object>(
     ];
   });
   return { ...shared, ...Object.fromEntries(merged) };
-}
-
-function valueAt(data: unknown, path: YamlPath): unknown {
-  return path.reduce(
-    (value, key) => (typeof value === "object" && value !== null ? Reflect.get(value, key) : undefined),
-    data,
-  );
-}
-
-function isMapping(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

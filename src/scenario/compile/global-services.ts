@@ -1,5 +1,5 @@
 /** Compiles `network.globalServices`, and checks that each cluster has what its pods call. */
-import { qualifiedName } from "../../base/metrics/subject.js";
+import { qualifiedName, withNamespace } from "../../base/metrics/subject.js";
 import type { CallModel } from "../../cluster/discovery/rules/model.js";
 import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { NetworkModel } from "../../cluster/model/network.js";
@@ -21,9 +21,9 @@ export function compileGlobalServices(
   );
   const globalServices = network?.globalServices?.map((value, index) => {
     const unknown = { what: "a Service in the manifests", value, known };
-    if (loaded.complete && !known.includes(serviceNameOf(value)))
+    if (loaded.complete && !known.includes(withNamespace(value)))
       addUnknown(place, ["network", "globalServices", index], unknown, problems);
-    return serviceNameOf(value);
+    return withNamespace(value);
   });
   const subjects = clusters.map(({ model }) => new Set(model.objects.map(subjectOf)));
   for (const [index, call] of calls.entries()) {
@@ -40,8 +40,4 @@ export function compileGlobalServices(
     addProblem(place, ["workload", "calls", index, "to"], { message, value, severity: "warning" }, problems);
   }
   return globalServices === undefined ? {} : { globalServices };
-}
-
-export function serviceNameOf(reference: string): string {
-  return reference.includes("/") ? reference : `default/${reference}`;
 }
