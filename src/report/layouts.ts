@@ -93,7 +93,9 @@ export function timeText(outcome: FailureOutcome | undefined): string {
   return remark === undefined ? time : `${time} (${remark})`;
 }
 
-export function timeParts(outcome: FailureOutcome | undefined): [time: string, remark?: string] {
+export function timeParts(
+  outcome: FailureOutcome | undefined,
+): [time: string, remark?: "manual" | "no primary" | "no quorum"] {
   if (outcome === undefined || outcome.didNotOccur) return ["not run"];
   const shortfall = shortfallOf(outcome);
   if (shortfall === "wasDown") return ["was down"];

@@ -2,7 +2,6 @@
 import { etcdLanes } from "../playback/lanes.js";
 import { failureEvents, type PlaybackEvent, playbackEvents } from "../playback/moments.js";
 import type { Playback } from "../playback/playback.js";
-import { ETCD_LANE } from "./timeline-run.js";
 import type { Mark, RunTimeline } from "./timeline-types.js";
 
 /** Events within this time of the first are one mark, so that "Next event" does not step by microseconds. */
@@ -11,7 +10,7 @@ const TEXTS_MAX = 3;
 
 export function withReplay({ focus, ownExtent, lanes }: RunTimeline, playback: Playback): RunTimeline {
   const etcd = etcdLanes(playback);
-  const others = etcd.length === 0 ? lanes : lanes.filter(({ label }) => !label.startsWith(ETCD_LANE));
+  const others = lanes.filter(({ label }) => etcd.every((one) => one.label !== label));
   return { focus, ownExtent, lanes: [...etcd, ...others], marks: marksOf(playback) };
 }
 

@@ -5,6 +5,7 @@ import { type InjectedFailure, outageStartUs, type Replication } from "../../bas
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
+import { textIn } from "../playback/clusters.js";
 import { causeLanes, conditionLanes } from "./timeline-conditions.js";
 import { recoveryLanes } from "./timeline-recovery.js";
 import type { Lane, Mark, RunTimeline, Segment, TimeRange } from "./timeline-types.js";
@@ -13,9 +14,6 @@ export type TimelineRun = Pick<Replication, "policy" | "replication" | "failures
   Partial<
     Pick<Replication, "series" | "unfelt" | "conditions" | "backends" | "causes" | "endUs" | "isSettled">
   >;
-
-/** The lanes of a replay replace those whose labels start with this, which know less. */
-export const ETCD_LANE = "etcd";
 
 /** A shorter opening range would not show the state before and after the incident. */
 const FOCUS_SECONDS_MIN = 40;
@@ -56,13 +54,16 @@ function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
   ];
 }
 
-/** The periods in which etcd had no leader. They are known even for a run without an event log. */
+/**
+ * The periods in which etcd had no leader. They are known even for a run without an event log. A replay knows more, and
+ * its lane of the same label replaces this one.
+ */
 function leaderlessLane({ conditions = [] }: TimelineRun, endSeconds: number): Lane[] {
   const rows = conditions.filter(({ of, condition }) => of === "etcd" && condition === "noLeader");
   return Array.from(
     groupedBy(rows, ({ cluster }) => cluster),
     ([cluster, own]) => ({
-      label: cluster === undefined ? ETCD_LANE : `${ETCD_LANE} in ${cluster}`,
+      label: textIn("etcd", cluster),
       segments: own
         .map(
           ({ fromUs, untilUs, amount, cause }): Segment => ({
