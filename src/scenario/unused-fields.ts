@@ -73,7 +73,6 @@ function needsWorkload(
   return { at, fields, when, reason: `without \`workload.${list}\`` };
 }
 
-/** A rule for the settings of parts that an ideal control plane leaves out. */
 function needsClusters(at: string, fields: readonly string[]): Rule {
   return {
     at,
@@ -83,6 +82,7 @@ function needsClusters(at: string, fields: readonly string[]): Rule {
   };
 }
 
+/** A rule for the settings of parts that an ideal control plane leaves out. */
 function unlessIdeal(at: string, fields: readonly string[]): Rule {
   const when: Rule["when"] = (_, { controlPlane }) => controlPlane?.mode === "ideal";
   return { at, fields, when, reason: "with `mode: ideal`" };

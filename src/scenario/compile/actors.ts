@@ -332,7 +332,7 @@ function nodeTargets(...[scope, cluster, place, problems]: Parameters<typeof res
     });
   if (clusterNames(topology).length > 1 && !targets.every(hasNodes)) {
     const message =
-      "expected a place with nodes of this step's cluster; another one needs its name in cluster";
+      "expected a place that has nodes of this step's cluster; to act on another cluster, set the step's field cluster";
     addProblem(place, [], { message, value: scope.centre ?? scope.site ?? scope.rack }, problems);
   }
   return targets;

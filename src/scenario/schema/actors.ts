@@ -88,7 +88,7 @@ const actions = {
     .optional(),
   scaleUp: name
     .describe(
-      "Gives the workloads that the `replicas` of this cluster has reduced the replicas of their manifests.",
+      "Undoes the `replicas` of this cluster: each workload that it reduced gets the number of replicas in its manifest.",
     )
     .optional(),
   rolloutUndo: workload

@@ -85,8 +85,8 @@ describe("a step on nodes", () => {
     ];
     const { problems } = problemsOf({ actors: [{ name: "move", at: "2m", cluster: "dr", do: steps }] });
     expect(problems).toEqual([
-      expect.stringMatching(/do\[1\]\.drain: expected a place with nodes of this step's cluster.*"a"/),
-      expect.stringMatching(/do\[2\]\.waitUntil\.nodesReady: expected a place with nodes.*"city"/),
+      expect.stringMatching(/do\[1\]\.drain: expected a place that has nodes of this step's cluster.*"a"/),
+      expect.stringMatching(/do\[2\]\.waitUntil\.nodesReady: expected a place that has nodes.*"city"/),
     ]);
   });
 });

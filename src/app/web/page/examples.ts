@@ -29,7 +29,7 @@ const TITLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "dns-zone-lost": "CoreDNS is in the failed zone",
     layouts: "One, two or three centres",
     "postgres-layouts": "PostgreSQL across centres",
-    "recovery-strategies": "Four ways to a second cluster",
+    "recovery-strategies": "Four disaster recovery strategies",
   },
   "etcd and the control plane": {
     "etcd-quorum-loss": "etcd loses its quorum",
