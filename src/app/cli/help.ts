@@ -17,7 +17,7 @@ const OPTION_GROUPS: Groups = [
   ["Execution options:", ["--workers", "--heap", "--resume", "--shard", "--check", "--reference-scan"]],
   [
     "Output options:",
-    ["--out", "--output", "--format", "--json", "--quiet", "--details", "--events", "--force"],
+    ["--out", "--open", "--output", "--format", "--json", "--quiet", "--details", "--events", "--force"],
   ],
 ];
 

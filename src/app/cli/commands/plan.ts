@@ -68,9 +68,7 @@ export function addPlanCommand(program: Command, run: Run): void {
       "Finds the smallest node count of one pool that meets every objective of the scenario, or the cheapest node counts of all pools that survive a failure.",
     )
     .argument("<file>", "a scenario with objectives, or a cluster snapshot (kubectl get -o yaml)")
-    .option("--pool <centre/pool>", "the node pool to size (default: spec.plan.pool)")
-    .addOption(wholeNumber("--min <n>", "fewest nodes to consider (default: spec.plan.min)", 0))
-    .addOption(wholeNumber("--max <n>", "most nodes to consider (default: spec.plan.max)", 0))
+    .optionsGroup("What to survive:")
     .addOption(
       new Option(
         "--survive <loss...>",
@@ -85,11 +83,11 @@ export function addPlanCommand(program: Command, run: Run): void {
       parseWholeNumber,
     )
     .option(
-      "--types <type...>",
-      "choose among these machine types, such as m6i.2xlarge or 'm6i.*'; needs prices",
+      "--utilisation <percent>",
+      "keep CPU and memory requests below this part of allocatable, also after a loss, e.g. 80%",
+      parseUtilisation,
     )
-    .option("--prices <file>", "a CSV file with the columns type, price and unit (default unit: hour)")
-    .option("--currency <code>", "the currency of the prices, such as EUR (default: that of the price file)")
+    .optionsGroup("Which load to plan for:")
     .option("--hpa-max", "size for every HorizontalPodAutoscaler at its maxReplicas")
     .addOption(
       new Option(
@@ -101,14 +99,10 @@ export function addPlanCommand(program: Command, run: Run): void {
     )
     .option("--scale-fixed", "with --load: also scale the workloads without a HorizontalPodAutoscaler")
     .option(
-      "--utilisation <percent>",
-      "keep CPU and memory requests below this part of allocatable, also after a loss, e.g. 80%",
-      parseUtilisation,
-    )
-    .option(
       "--usage <file...>",
       "size by measured use instead of requests: kubectl top pods, PodMetrics, or a Prometheus or Grafana export",
     )
+    .optionsGroup("Months and growth:")
     .option(
       "--growth <percent>",
       "the monthly growth of the workloads, e.g. 4%; without --months, show how long the current nodes last",
@@ -133,6 +127,14 @@ export function addPlanCommand(program: Command, run: Run): void {
     )
     .option("--start <month>", "with --months: the first month, e.g. 2027-01 (default: months are numbered)")
     .option("--lead-time <time>", "with --months: the time until ordered nodes arrive, e.g. 45d, 6w or 2mo")
+    .optionsGroup("Prices and machine types:")
+    .option(
+      "--types <type...>",
+      "choose among these machine types, such as m6i.2xlarge or 'm6i.*'; needs prices",
+    )
+    .option("--prices <file>", "a CSV file with the columns type, price and unit (default unit: hour)")
+    .option("--currency <code>", "the currency of the prices, such as EUR (default: that of the price file)")
+    .optionsGroup("Further questions:")
     .option("--fit <workload...>", "show how many more pods of a workload fit, now and after each loss")
     .option(
       "--sizes",
@@ -143,11 +145,16 @@ export function addPlanCommand(program: Command, run: Run): void {
       "--without-rules <workload...>",
       "show the cost without a workload's required spread and pod affinity rules",
     )
+    .optionsGroup("One pool, sized for the scenario's objectives:")
+    .option("--pool <centre/pool>", "the node pool to size (default: spec.plan.pool)")
+    .addOption(wholeNumber("--min <n>", "fewest nodes to consider (default: spec.plan.min)", 0))
+    .addOption(wholeNumber("--max <n>", "most nodes to consider (default: spec.plan.max)", 0))
     .option(
       "--until <percent>",
       "add replications while a confidence interval contains an objective's target and its relative half-width is above this value, e.g. 5%",
       parseFraction,
     )
+    .optionsGroup("Simulation options:")
     .option(
       "--no-simulate",
       "when sizing all pools: use placement only and skip the verification by simulation",
