@@ -112,7 +112,8 @@ export async function planMultiPool(
   const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
   const setup = await setUpPlan(opened);
-  const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line));
+  const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth };
+  const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line), own);
   const folder = planFolder.claim(name, opened.read);
   for (const line of setup.warnings) execution.onWarning?.(line);
   const isStopped = (): boolean => isAborted(execution);

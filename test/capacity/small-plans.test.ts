@@ -463,6 +463,34 @@ describe("a plan for growth", () => {
     });
   });
 
+  describe("with spec.plan.growth", () => {
+    const objects = [...EIGHT_PODS, workloadOf("api", 2)];
+    const spec = { plan: { growth: { load: "50%", "default/api": "0%" } } };
+
+    it("plans the months at the scenario's rates, and ignores them in a plan for today", async () => {
+      // The 8 pods of web become 12 and 18, beside the 2 of api.
+      const { byMonth } = await planOf(THREE_NODES, objects, { months: 2 }, spec);
+      expect(countsIn(present(byMonth, "a plan by month"))).toBe("3 4 5");
+      expect(byMonth?.projection).toMatchObject({ rate: 0.5, rateOf: { "default/api": 0 } });
+      expect((await planOf(THREE_NODES, objects, {}, spec)).growth).toBeUndefined();
+    });
+
+    it.each([
+      [{ growth: 0.1 }, {}, ["load", "default/api"]],
+      [{ growthOf: { default: 0.1 } }, { load: 0.5 }, ["default/api"]],
+      [{ growthOf: { "default/web": 0.1 } }, { load: 0.5, "default/api": 0 }, []],
+    ])("lets %j replace the rates of the workloads that it covers", async (options, rates, replaced) => {
+      const { byMonth } = await planOf(THREE_NODES, objects, { ...options, months: 1 }, spec);
+      expect(byMonth?.projection.ofScenario).toEqual({ rates, replaced });
+    });
+
+    it("refuses an unknown name, and a rate without a % sign", async () => {
+      const planWith = (growth: object) => planOf(THREE_NODES, objects, { months: 1 }, { plan: { growth } });
+      await expect(planWith({ "default/apy": "1%" })).rejects.toThrow(/spec.plan.growth: .*default\/api/);
+      await expect(planWith({ load: 4 })).rejects.toThrow("expected a percentage above -100%");
+    });
+  });
+
   it("follows a forecast, and tests its peak", async () => {
     const forecast = `${workspace.folder}/${workspace.write("load.csv", "month,load\n2027-01,100\n2027-02,125\n2027-03,200\n2027-04,100\n")}`;
     const plan = await planOf(THREE_NODES, EIGHT_PODS, { forecast, start: "2027-02" });

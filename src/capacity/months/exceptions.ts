@@ -7,13 +7,14 @@ import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../kube/r
 import { isDaemonPod } from "../../snapshot/nodes.js";
 import type { PlanOptions } from "../plan-options.js";
 import { SYSTEM_NAMESPACE, scalingsOf } from "../scaling.js";
-import { factorsFor } from "./projection.js";
+import { ALL, factorsFor, type Projection } from "./projection.js";
 import type { Timeline } from "./timeline.js";
 
 export interface ProjectionReport {
   readonly rate: number | undefined;
   readonly rateOf: Readonly<Record<string, number>>;
   readonly hasForecast: boolean;
+  readonly ofScenario?: Projection["ofScenario"];
   readonly exceptions: GrowthExceptions;
 }
 
@@ -42,9 +43,12 @@ export function projectionReport(
   options: PlanOptions,
   last: number,
 ): ProjectionReport {
+  const { ofScenario } = timeline.projection;
+  const { [ALL]: rate, ...rateOf } = ofScenario?.rates ?? {};
   return {
-    rate: options.growth,
-    rateOf: options.growthOf ?? {},
+    rate: options.growth ?? rate,
+    rateOf: { ...options.growthOf, ...rateOf },
+    ...(ofScenario && { ofScenario }),
     hasForecast: options.forecast !== undefined,
     exceptions: exceptionsOf(timeline, model, last),
   };

@@ -80,7 +80,7 @@ export function growthAnswer(
 ): GrowthAnswer {
   const own = timeline.monthsLeft({});
   return {
-    rate: opened.options.growth ?? 0,
+    rate: opened.options.growth ?? timeline.projection.ofScenario?.rates.load ?? 0,
     ...own,
     alive: timeline.withoutLosses().monthsLeft({}),
     ...(planned !== null && { planned: timeline.monthsLeft(planned) }),

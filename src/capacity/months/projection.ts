@@ -10,6 +10,7 @@ import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { type Forecast, readForecast } from "../../kube/read/forecast.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { fractionOf } from "../../scenario/scalars.js";
 import type { PlanOptions } from "../plan-options.js";
 import { SYSTEM_NAMESPACE } from "../scaling.js";
 
@@ -17,7 +18,7 @@ import { SYSTEM_NAMESPACE } from "../scaling.js";
 export const MONTHS_MAX = 120;
 
 /** The name that stands for all workloads, as in a forecast's header. */
-const ALL = "load";
+export const ALL = "load";
 
 export interface Projection {
   /** The number of months to plan. It is undefined if the question is only how long the nodes last. */
@@ -27,6 +28,11 @@ export interface Projection {
   readonly leadMonths: number | undefined;
   /** By `namespace/name`, namespace or {@link ALL}: the load of each month as a multiple of today's. */
   readonly factors: ReadonlyMap<string, readonly number[]>;
+  /** The rates of `spec.plan.growth` that apply, and the names whose rates the options replace. */
+  readonly ofScenario?: {
+    readonly rates: Readonly<Record<string, number>>;
+    readonly replaced: readonly string[];
+  };
 }
 
 /** Returns undefined if the options give no growth. Throws {@link BadInput} with all errors. */
@@ -34,6 +40,7 @@ export function projectionOf(
   options: PlanOptions,
   objects: readonly KubernetesObject[],
   warn: Warn,
+  scenario?: { readonly file: string; readonly growth: Readonly<Record<string, string>> | undefined },
 ): Projection | undefined {
   const errors: string[] = [];
   const forecast = options.forecast === undefined ? undefined : loadForecast(options.forecast, warn);
@@ -51,13 +58,29 @@ export function projectionOf(
   for (const [name, series] of forecast?.factors ?? [])
     add(`${options.forecast}:${forecast?.headerLine}`, name, series, `"${ALL}" for all workloads, `);
   const months = options.months ?? forecast?.months;
+  const asksForGrowth = months !== undefined || factors.size > 0;
+  const ofScenario = asksForGrowth && scenario?.growth ? scenarioRates(scenario.growth, factors) : undefined;
+  for (const [name, rate] of Object.entries(ofScenario?.rates ?? {}))
+    add(`${scenario?.file}: spec.plan.growth`, name, compounded(rate), `"${ALL}" for all workloads, `);
   if (months !== undefined) errors.push(...monthErrors(months, factors.size > 0, forecast));
   else if ((options.start ?? options.leadTime) !== undefined)
     errors.push(`${options.start === undefined ? "--lead-time" : "--start"}: expected --months too`);
   const start = startOf(options.start, forecast, errors);
   const leadMonths = options.leadTime === undefined ? undefined : leadMonthsOf(options.leadTime, errors);
   if (errors.length > 0) throw new BadInput(errors);
-  return factors.size === 0 ? undefined : { months, start, leadMonths, factors };
+  return factors.size === 0
+    ? undefined
+    : { months, start, leadMonths, factors, ...(ofScenario && { ofScenario }) };
+}
+
+/** An option replaces the scenario's rates for all workloads that it covers, even the more specific ones. */
+function scenarioRates(growth: Readonly<Record<string, string>>, given: Projection["factors"]) {
+  const replaced = Object.keys(growth).filter((name) => {
+    const [namespace = ""] = name.split("/");
+    return given.has(name) || given.has(namespace) || (given.has(ALL) && namespace !== SYSTEM_NAMESPACE);
+  });
+  const kept = Object.entries(growth).filter(([name]) => !replaced.includes(name));
+  return { rates: Object.fromEntries(kept.map(([name, rate]) => [name, fractionOf(rate)])), replaced };
 }
 
 /** The most specific name decides. Returns undefined if no growth is given for the workload. */
@@ -90,7 +113,7 @@ function loadForecast(path: string, warn: Warn): Forecast | undefined {
 }
 
 function monthErrors(months: number, hasGrowth: boolean, forecast: Forecast | undefined): string[] {
-  if (!hasGrowth) return ["--months: expected --growth, --growth-of or --forecast too"];
+  if (!hasGrowth) return ["--months: expected --growth, --growth-of or --forecast too, or spec.plan.growth"];
   if (!Number.isInteger(months) || months < 1 || months > MONTHS_MAX)
     return [`--months: expected a whole number from 1 to ${MONTHS_MAX}, got ${months}`];
   if (forecast === undefined || months <= forecast.months) return [];

@@ -30,11 +30,18 @@ export function assumptionsOf({ growth, byMonth, assumptions }: MultiPoolReport)
 }
 
 /** A plan over months warns of the pods without a workload instead. */
-function growthAssumptions({ exceptions }: ProjectionReport, isMonthly: boolean): string[] {
+function growthAssumptions(
+  { exceptions, ofScenario, hasForecast }: ProjectionReport,
+  isMonthly: boolean,
+): string[] {
+  const { rates = {}, replaced = [] } = ofScenario ?? {};
+  const option = hasForecast ? "the forecast" : "the command line";
   const { larger, withoutGrowth, roundedAway, unmanaged, aboveMaxReplicas, quotas, hasArrivals } = exceptions;
   const about = (names: readonly string[], text: (list: string) => string): string[] =>
     names.length === 0 ? [] : [text(listText(names, 2))];
   return [
+    ...about(Object.keys(rates), (list) => `spec.plan.growth gives the growth of ${list}`),
+    ...about(replaced, (list) => `${option} replaces spec.plan.growth for ${list}`),
     ...about(aboveMaxReplicas, (list) => `maxReplicas is raised for ${list}`),
     ...about(quotas, (list) => `the ResourceQuota ${list} is raised`),
     ...about(larger, (list) => `larger pods, not more, for ${list} (stateful)`),

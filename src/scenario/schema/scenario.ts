@@ -197,6 +197,12 @@ const machine = z.strictObject({
   price: optional(positiveNumber(), "The price of one node, in any unit.", "1"),
 });
 
+const GROWTH_EXPECTED = 'expected a percentage above -100%, such as "4%"';
+const monthlyGrowth = z
+  .string({ error: GROWTH_EXPECTED })
+  .regex(/^(\+?[0-9]+|-[0-9]{1,2})(\.[0-9]+)?%$/, { error: GROWTH_EXPECTED })
+  .meta({ title: "percentage" });
+
 const plan = z
   .strictObject({
     pool: optional(
@@ -228,6 +234,11 @@ const plan = z
       z.array(z.string().min(1)),
       "The pods that may stay Pending, as `namespace/name`, where `*` matches any characters. Pods of Jobs that have a duration may always stay Pending. Those of a Service with traffic may wait only after a loss, if they all run on today's nodes.",
       [],
+    ),
+    growth: optional(
+      z.record(z.string().min(1), monthlyGrowth),
+      "The monthly growth for `seatrial plan --months`, by `namespace/name`, namespace, or `load` for all workloads. The most specific rate applies. `--growth`, `--growth-of` and `--forecast` replace these rates for the workloads that they cover.",
+      {},
     ),
   })
   .refine(

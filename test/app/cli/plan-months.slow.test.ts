@@ -171,7 +171,7 @@ describe("a plan over months", () => {
   });
 
   it.each([
-    ["--months 12", "--months: expected --growth, --growth-of or --forecast too"],
+    ["--months 12", "--months: expected --growth, --growth-of or --forecast too, or spec.plan.growth"],
     ["--growth 4% --lead-time 6w", "--lead-time: expected --months too"],
     [
       "--growth 4% --months 2 --lead-time 2m",
