@@ -15,7 +15,7 @@ import { type SetAside, setAsideFields } from "../set-aside.js";
 import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import { peakMonth, type ResourceUse, scarcestResource, useOf } from "./resources.js";
+import { peakMonth, type ResourceUse, type ScarceResource, scarcestResource, useOf } from "./resources.js";
 import { cheapestSchedule, follow, poolsFrom, type Schedule, type Step } from "./schedule.js";
 import type { Growth, Timeline } from "./timeline.js";
 
@@ -28,7 +28,7 @@ export interface PlannedMonth extends Step, ResourceUse {
   readonly cost: number;
 }
 
-export interface MonthlyPlan extends Omit<Simulation, "schedule" | "failure"> {
+export interface MonthlyPlan extends Omit<Simulation, "schedule" | "failure">, ScarceResource {
   /** The number of months that were asked for. */
   readonly length: number;
   /** The calendar month of month 1, as `12 * year + index`, where January has the index 0. */
@@ -39,8 +39,6 @@ export interface MonthlyPlan extends Omit<Simulation, "schedule" | "failure"> {
   readonly lasts: number;
   /** The pools that grow to their maximum size, in the order in which they reach it. */
   readonly atMaximum: readonly { readonly pool: string; readonly max: number; readonly month: number }[];
-  /** The resource of the months' `requested` and `capacity`. */
-  readonly resource: string;
   readonly months: readonly PlannedMonth[];
   /** Why no nodes are enough for the month after the last of `months`. */
   readonly obstacle?: string | FitResult;
@@ -102,7 +100,7 @@ export async function planMonths(
     : unsimulated(timeline, chosen);
   const steps = [{ counts: today.task.now }, ...schedule.steps];
   const cost = ({ counts }: Step): number => costOf(today.space, pointOf(today.space, counts));
-  const resource = scarcestResource(timeline.plannerIn(steps.length - 1), steps.at(-1)?.counts ?? {});
+  const scarce = scarcestResource(timeline, { ...today.task.now, ...steps.at(-1)?.counts });
   const months = steps.map((step, month): PlannedMonth => {
     const planner = timeline.plannerIn(month);
     return {
@@ -110,7 +108,7 @@ export async function planMonths(
       ...step,
       pods: planner.podCount,
       cost: cost(step),
-      ...useOf(planner, step.counts, resource),
+      ...useOf(planner, { ...today.task.now, ...step.counts }, scarce),
     };
   });
   const short = steps.length <= length ? timeline.plannerIn(steps.length) : undefined;
@@ -131,7 +129,7 @@ export async function planMonths(
         return month === undefined ? [] : [{ pool: name, max, month }];
       })
       .sort((a, b) => a.month - b.month),
-    resource,
+    ...scarce,
     months,
     ...(short && { obstacle: failure ?? short.obstacle() ?? short.largestFailure() }),
     ...(replacesIn !== undefined && { replacesIn }),

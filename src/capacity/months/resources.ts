@@ -1,26 +1,73 @@
 /** Sums what the pods of a month request, and what its nodes offer after the worst loss. */
 
+import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
-import type { Demand } from "../../snapshot/pools/demand.js";
+import { confinedTo, type NodeSet, poolsOfClass, totalRequests } from "../node-sets.js";
 import type { Planner } from "../plan.js";
 import type { Timeline } from "./timeline.js";
 
-/** In the units of {@link Demand}. DaemonSet pods are subtracted from the capacity instead of being requested. */
+/** In the units of `Demand`. DaemonSet pods are subtracted from the capacity instead of being requested. */
 export interface ResourceUse {
   readonly requested: number;
   readonly capacity: number;
 }
 
-export function totalRequests({ classes }: Demand): Map<string, number> {
-  const totals = new Map<string, number>();
-  for (const { requests, pods } of classes)
-    for (const [name, amount] of requests) totals.set(name, (totals.get(name) ?? 0) + amount * pods.length);
-  return totals;
+/** What limits a plan. */
+export interface ScarceResource {
+  /** The resource of the months' `requested` and `capacity`. */
+  readonly resource: string;
+  /** `capacity` counts only the nodes of these pools, and `requested` only the pods that can run nowhere else. */
+  readonly resourcePools: readonly string[];
 }
 
-/** Only the nodes that a pod with such a request may use are counted. */
-export function useOf({ demand, cluster }: Planner, counts: Counts, resource: string): ResourceUse {
-  const users = demand.classes.filter(({ requests }) => requests.has(resource));
+export function useOf(planner: Planner, counts: Counts, scarce: ScarceResource): ResourceUse {
+  const set = confinedTo(planner.demand, scarce.resourcePools);
+  return {
+    requested: totalRequests(set).get(scarce.resource) ?? 0,
+    capacity: capacityOf(planner, counts, set, scarce.resource).afterLoss,
+  };
+}
+
+/**
+ * Returns the pools and the resource of which the pods request the largest fraction, in the first month for which
+ * today's nodes are not enough. If pods are then Pending, only their pools are considered. The `planned` counts
+ * decide if those pools have no capacity today.
+ */
+export function scarcestResource(timeline: Timeline, planned: Counts): ScarceResource {
+  const { months, isShortNow, after } = timeline.monthsLeft({});
+  const planner = timeline.plannerIn(after === undefined || isShortNow ? months : months + 1);
+  const { demand, task } = planner;
+  const pending = new Set(after?.left.map(({ pod }) => pod));
+  const own = demand.classes.map((one) => poolsOfClass(demand, one));
+  const sets = [...groupedBy([...own, [...new Set(own.flat())]], String).values()].map(([pools = []]) =>
+    confinedTo(demand, pools),
+  );
+  const short = sets.filter(({ classes }) =>
+    classes.some(({ pods }) => pods.some((pod) => pending.has(pod))),
+  );
+  const [scarcest] = (short.length > 0 ? short : sets)
+    .flatMap((set) =>
+      [...totalRequests(set).keys()].map((resource) => ({
+        scarce: { resource, resourcePools: set.pools },
+        size: set.pools.length,
+        fraction: fractionOf(planner, task.now, set, resource) || fractionOf(planner, planned, set, resource),
+      })),
+    )
+    .sort((a, b) => b.fraction - a.fraction || a.size - b.size);
+  return scarcest?.scarce ?? { resource: "cpu", resourcePools: demand.suppliers.map(({ name }) => name) };
+}
+
+/** Pods that are not replaced need no capacity on the nodes that a loss leaves. It is 0 if it leaves none. */
+function fractionOf(planner: Planner, counts: Counts, set: NodeSet, resource: string): number {
+  const { intact, afterLoss } = capacityOf(planner, counts, set, resource);
+  const sum = (isReplaced: boolean): number =>
+    totalRequests({ classes: set.classes.filter((one) => one.isReplaced === isReplaced) }).get(resource) ?? 0;
+  return afterLoss === 0 ? 0 : sum(true) / afterLoss + sum(false) / intact;
+}
+
+/** Only the nodes on which a pod with such a request fits are counted. */
+function capacityOf({ demand, cluster }: Planner, counts: Counts, { classes }: NodeSet, resource: string) {
+  const users = classes.filter(({ requests }) => requests.has(resource));
   const offers = new Map<string, number>();
   for (const [index, { name, free }] of demand.suppliers.entries()) {
     const amount = users.some(({ slots }) => slots[index] !== 0) ? (free.get(resource) ?? 0) : 0;
@@ -31,16 +78,8 @@ export function useOf({ demand, cluster }: Planner, counts: Counts, resource: st
   const sum = (nodes: Iterable<string>): number =>
     [...nodes].reduce((total, node) => total + (offers.get(node) ?? 0), 0);
   const lost = cluster.losses(counts).reduce((most, { nodes }) => Math.max(most, sum(nodes)), 0);
-  return { requested: totalRequests(demand).get(resource) ?? 0, capacity: sum(offers.keys()) - lost };
-}
-
-/** Returns the resource of which the pods request the largest fraction. */
-export function scarcestResource(planner: Planner, counts: Counts): string {
-  const fractions = [...totalRequests(planner.demand).keys()].map((resource) => {
-    const { requested, capacity } = useOf(planner, counts, resource);
-    return { resource, fraction: requested / Math.max(1, capacity) };
-  });
-  return fractions.sort((a, b) => b.fraction - a.fraction)[0]?.resource ?? "cpu";
+  const intact = sum(offers.keys());
+  return { intact, afterLoss: intact - lost };
 }
 
 /** Returns the month that needs most, from 1 to `length`. Each resource counts alike, and the last of equal months wins. */

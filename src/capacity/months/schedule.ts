@@ -9,9 +9,9 @@
 
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import { totalRequests } from "../node-sets.js";
 import type { Planner } from "../plan.js";
 import { costOf, pointOf, type SearchPool } from "../search/space.js";
-import { totalRequests } from "./resources.js";
 import type { Timeline } from "./timeline.js";
 
 /** Replacing nodes is work and risk, so it must save this fraction of the total cost. */

@@ -1,0 +1,90 @@
+/** The charts of a plan over several months. */
+
+import { counted } from "../../base/text-table.js";
+import { capitalised, listText } from "../../base/words.js";
+import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
+import { workersIn } from "../../capacity/pools.js";
+import { costToday, type Money } from "../plan/money.js";
+import { monthName } from "../plan/months.js";
+import { nodesText } from "../plan/multi-pool.js";
+import { poolNames, resourceName, unitOf } from "../plan/resources.js";
+import { lossesText, shortfallText } from "../plan/words.js";
+import type { AnyChart, ResponseLine } from "./chart-types.js";
+import { exactEstimate } from "./estimate.js";
+
+export function chartsOf(found: MultiPoolPlan, plan: MonthlyPlan, money: Money): AnyChart[] {
+  const { report, terms } = found;
+  const { months, resource } = plan;
+  if (months.length < 2) return [];
+  const line = (name: string, valueIn: (month: PlannedMonth) => number | null): ResponseLine => ({
+    name,
+    isJoined: true,
+    points: months.map((month) => ({
+      x: month.month,
+      estimate: exactEstimate(valueIn(month)),
+      details: [`${counted(month.pods, "pod")} on ${nodesText(report, month.counts, terms)}`],
+    })),
+  });
+  const common = {
+    type: "response",
+    hasSteps: true,
+    xTitle: "month",
+    categories: months.map(({ month }) =>
+      plan.start === undefined && month > 0 ? String(month) : monthName(plan, month, "short"),
+    ),
+    covers: [0],
+  } as const;
+  const { unit, amount } = unitOf(resource);
+  const capacity = report.survive.length === 0 ? "capacity" : "capacity after a loss";
+  const pools = listText(limitingPools(found, plan));
+  const nodes = line("nodes", ({ counts }) => workersIn(report.pools, counts));
+  const cost = line("cost", ({ month, cost }) =>
+    isCostKnown(report, month, money) ? money.shown(cost) : null,
+  );
+  return [
+    {
+      ...common,
+      title: `Demand and ${capacity}: ${resourceName(resource)} (${unit})${pools && ` of ${pools}`}`,
+      note: demandNote(found, plan),
+      unit,
+      lines: [
+        line(capacity, (month) => amount(month.capacity)),
+        line("demand", (month) => amount(month.requested)),
+      ],
+    },
+    {
+      ...common,
+      title: money.isMonthly ? "Monthly cost" : capitalised(money.isPriced ? cost.name : nodes.name),
+      note: "Nodes count from the start of the month that needs them.",
+      ...(money.isPriced
+        ? { unit: "money", currency: money.prefix, lines: [cost] }
+        : { unit: "nodes", lines: [nodes] }),
+    },
+  ];
+}
+
+export function isCostKnown(report: MultiPoolPlan["report"], month: number, money: Money): boolean {
+  return money.isPriced && (month > 0 || costToday(report) !== undefined);
+}
+
+/** Names the pools of `requested` and `capacity` that have nodes in some month. */
+export function limitingPools({ report }: MultiPoolPlan, { months, resourcePools }: MonthlyPlan): string[] {
+  const isUsed = (name: string): boolean => months.some(({ counts }) => counts[name] !== 0);
+  return poolNames(
+    report.pools.filter(({ name }) => isUsed(name)),
+    resourcePools.filter(isUsed),
+  );
+}
+
+/** A sum of capacity can look ample while pods stay Pending, so the note says what the sum leaves out. */
+function demandNote({ report, terms }: MultiPoolPlan, { months: [today] }: MonthlyPlan): string {
+  const { survive, drained = 0, plan } = report;
+  const loss = survive.length === 0 ? "" : `, after the worst loss of ${lossesText(survive, terms)}`;
+  const looksEnough = today !== undefined && today.requested <= today.capacity;
+  return [
+    `What the pods that need these nodes request, and what the nodes have left beside their DaemonSets${loss}.`,
+    `Pods cannot use all of it, because of fragmentation${drained > 0 ? ", the drain" : ""} and placement rules.`,
+    ...(looksEnough && !plan.now.fits ? [`Today, ${shortfallText(plan.now, terms)}.`] : []),
+  ].join(" ");
+}
