@@ -1,4 +1,4 @@
-/** Replaces the CPU and memory requests of workloads with the highest use that was measured for any of their pods. */
+/** Replaces the CPU and memory requests of workloads with their measured use, and says what that saves. */
 import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { fromMilli, fromWhole, type Quantity } from "../base/units/quantity.js";
@@ -9,7 +9,10 @@ import type { KubernetesObject } from "../kube/api/objects.js";
 import { isSidecar, type PodSpec } from "../kube/api/pods.js";
 import { Problems } from "../kube/read/problems.js";
 import { type PodUsage, readUsage } from "../kube/read/usage.js";
-import { podSpecOf } from "../kube/rules/workload-kinds.js";
+import { amountsOf } from "../kube/rules/limit-ranges.js";
+import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.js";
+import { isWorkload, podSpecOf, workloadSize } from "../kube/rules/workload-kinds.js";
+import { type MeasuredUse, measuredUse } from "./percentile.js";
 
 export function loadUsage(paths: readonly string[]): PodUsage[] {
   const problems = new Problems();
@@ -20,12 +23,44 @@ export function loadUsage(paths: readonly string[]): PodUsage[] {
     return text === undefined ? [] : readUsage(text, path, problems);
   });
   stopOnErrors(problems);
-  return usage;
+  return usage.filter(({ samples }) => samples.length > 0);
+}
+
+export const RESOURCES = ["cpu", "memory"] as const;
+export type Resource = PodUsage["resource"];
+
+/** In cores or bytes. */
+interface ResourceChange extends MeasuredUse {
+  /** Today's request of one pod. */
+  readonly request: number;
+  /** The request that the plan gives it. It is above `use` if an init container requests more. */
+  readonly planned: number;
+}
+
+/** A resource is absent if it was not measured, and then keeps its request. */
+type Changes = Partial<Record<Resource, ResourceChange>>;
+
+export interface WorkloadUsage extends Changes {
+  /** `namespace/name` */
+  readonly workload: string;
+  readonly kind: string;
+  readonly pods: number;
+  /** Of all its pods together. It is negative if they use more than they request. */
+  readonly saving: Readonly<Record<Resource, number>>;
+}
+
+export interface UsageReport extends Omit<MeasuredSpecs, "specs" | "changes"> {
+  /** The largest saving of CPU comes first, and that of memory breaks ties. */
+  readonly workloads: readonly WorkloadUsage[];
 }
 
 export interface MeasuredSpecs {
+  readonly percentile: number | undefined;
+  /** The measured pods that belong to no workload. */
+  readonly unknownPods: readonly string[];
   /** The changed pod specs, by the `Kind/namespace/name` of their workload. */
   readonly specs: ReadonlyMap<string, PodSpec>;
+  readonly changes: ReadonlyMap<string, Changes>;
   /** The `namespace/name` of the workloads without a measurement. */
   readonly unmeasured: readonly string[];
 }
@@ -37,12 +72,14 @@ export interface MeasuredSpecs {
 export function measuredSpecs(
   objects: readonly KubernetesObject[],
   usage: readonly PodUsage[],
+  percentile?: number,
 ): MeasuredSpecs {
   const workloads = objects.filter((object) => podSpecOf(object) !== undefined);
   const byName = groupedBy(workloads, ({ metadata }) => metadata.name);
-  const specs = new Map<string, PodSpec>();
-  const peaks = new Map<KubernetesObject, Map<PodUsage["resource"], number>>();
-  for (const { namespace, pod, resource, amount } of usage) {
+  const measured = new Map<KubernetesObject, PodUsage[]>(workloads.map((object) => [object, []]));
+  const unknownPods = new Set<string>();
+  for (const one of usage) {
+    const { namespace, pod } = one;
     const parts = pod.split("-");
     const owners = parts
       .map((_, cut) => byName.get(parts.slice(0, parts.length - cut).join("-")) ?? [])
@@ -54,26 +91,59 @@ export function measuredSpecs(
       throw new BadInput([
         `--usage: expected a namespace for the pod ${pod}, because several namespaces have its workload (use kubectl top pods -A)`,
       ]);
-    for (const owner of owners ?? []) {
-      const peak = peaks.get(owner) ?? new Map<PodUsage["resource"], number>();
-      peaks.set(owner, peak.set(resource, Math.max(amount, peak.get(resource) ?? 0)));
-    }
+    if (owners === undefined) unknownPods.add(namespace === undefined ? pod : `${namespace}/${pod}`);
+    for (const owner of owners ?? []) measured.get(owner)?.push(one);
   }
-  if (peaks.size === 0)
+  const unmeasured = workloads.filter((object) => measured.get(object)?.length === 0).map(nameOf);
+  if (unmeasured.length === workloads.length)
     throw new BadInput([
       `--usage: expected measurements of this cluster's pods, but ${usage[0]?.pod} and the others belong to none of its workloads`,
     ]);
-  for (const [object, peak] of peaks) {
-    let spec = present(podSpecOf(object), "a workload has a pod spec");
-    for (const [resource, amount] of peak) spec = withRequest(spec, resource, amount);
-    specs.set(`${object.kind}/${object.metadata.namespace}/${object.metadata.name}`, spec);
-  }
-  const unmeasured = workloads.filter((object) => !peaks.has(object));
-  return { specs, unmeasured: unmeasured.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`) };
+  const [specs, changes] = [new Map<string, PodSpec>(), new Map<string, Changes>()];
+  for (const [object, own] of measured)
+    for (const [resource, ofResource] of groupedBy(own, (one) => one.resource)) {
+      const key = keyOf(object);
+      const before = specs.get(key) ?? present(podSpecOf(object), "a workload has a pod spec");
+      const use = measuredUse(ofResource, resource === "cpu" ? percentile : undefined);
+      const after = withRequest(before, resource, use.use);
+      const change = { request: requestOf(before, resource), planned: requestOf(after, resource), ...use };
+      specs.set(key, after);
+      changes.set(key, { ...changes.get(key), [resource]: change });
+    }
+  return { percentile, specs, changes, unmeasured, unknownPods: [...unknownPods] };
+}
+
+/** `objects` has the replicas that the plan is for, and `expanded` the pods that DaemonSets have on today's nodes. */
+export function usageReport(
+  { specs, changes, ...rest }: MeasuredSpecs,
+  objects: readonly KubernetesObject[],
+  expanded: readonly KubernetesObject[],
+): UsageReport {
+  const owned = groupedBy(expanded, ({ kind, metadata }) => kind === "Pod" && controllerKeyOf(metadata));
+  const workloads = objects
+    .filter((object) => changes.has(keyOf(object)))
+    .map((object) => {
+      const pods = isWorkload(object) ? (workloadSize(object) ?? owned.get(keyOf(object))?.length ?? 0) : 1;
+      const own = changes.get(keyOf(object));
+      const saved = (change?: ResourceChange): number =>
+        change ? pods * (change.request - change.planned) : 0;
+      const saving = { cpu: saved(own?.cpu), memory: saved(own?.memory) };
+      return { workload: nameOf(object), kind: object.kind, pods, ...own, saving };
+    })
+    .sort((a, b) => b.saving.cpu - a.saving.cpu || b.saving.memory - a.saving.memory);
+  return { ...rest, workloads };
+}
+
+function nameOf({ metadata }: KubernetesObject): string {
+  return `${metadata.namespace}/${metadata.name}`;
+}
+
+function requestOf(spec: PodSpec, resource: Resource): number {
+  return Number(amountsOf(spec, "requests")[resource] ?? 0n) / 1e9;
 }
 
 /** The scheduler adds up the containers, so the first one gets the pod's whole amount. */
-function withRequest(spec: PodSpec, resource: PodUsage["resource"], amount: number): PodSpec {
+function withRequest(spec: PodSpec, resource: Resource, amount: number): PodSpec {
   const total =
     resource === "cpu" ? fromMilli(Math.ceil(amount * 1000 - 1e-6)) : fromWhole(Math.ceil(amount));
   const set = <Own extends Pick<Container, "resources">>(own: Own, request: Quantity): Own => {

@@ -22,6 +22,7 @@ import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
+import { type UsageReport, usageReport } from "./measured-use.js";
 import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
 import { projectionOf } from "./months/projection.js";
 import { peakMonth } from "./months/resources.js";
@@ -85,6 +86,9 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   readonly atHpaMax?: Alternative;
   /** The nodes that the requests need, if the plan is for measured use. */
   readonly byRequests?: Alternative;
+  /** The same for a plan by month, by placement only. */
+  readonly monthsByRequests?: MonthlyPlan;
+  readonly usage?: UsageReport;
   readonly growth?: GrowthAnswer;
   /** The plan of each month, if months were asked for. The other fields describe today's load, by placement only. */
   readonly byMonth?: MonthlyPlan;
@@ -168,6 +172,13 @@ export async function planMultiPool(
       ? { obstacle: planner.obstacle() ?? planner.largestFailure() }
       : {}),
     autoscaled: setup.sizing.autoscaled,
+    ...(setup.sizing.measured && {
+      usage: usageReport(
+        setup.sizing.measured,
+        setup.cluster.objects,
+        setup.cluster.expand(setup.task.now).objects,
+      ),
+    }),
     assumptions: assumptionsOf(setup, search, verification.proofs),
     ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
@@ -228,11 +239,15 @@ async function overTime(
   { counts }: SearchResult,
   setup: PlanSetup,
   input: SimulatorSetup | undefined,
-): Promise<Pick<MultiPoolReport, "growth" | "byMonth">> {
+): Promise<Pick<MultiPoolReport, "growth" | "byMonth" | "monthsByRequests">> {
   const { months } = timeline.projection;
   if (months === undefined) return { growth: growthAnswer(timeline, counts, setup) };
   try {
-    return { byMonth: await planMonths(timeline, months, setup, input) };
+    const byMonth = await planMonths(timeline, months, setup, input);
+    if (setup.sizing.measured === undefined) return { byMonth };
+    const planner = new Planner(setup.resized({ usage: undefined }), timeline.today.task);
+    const byRequests = new Timeline(planner, setup.model, timeline.projection);
+    return { byMonth, monthsByRequests: await planMonths(byRequests, months, setup, undefined) };
   } catch (error) {
     if (error instanceof PlanStopped && input !== undefined && isAborted(input.execution)) return {};
     throw error;
@@ -300,7 +315,8 @@ async function alternativesOf(
   for (const [key, other] of others) {
     const planner = new Planner(other, task);
     if (!planner.isLarge) planner.fits(counts);
-    const search = await planner.search(ALTERNATIVE_EFFORT);
+    // The saving is an answer, and a shorter search for the requests would overstate it.
+    const search = await planner.search(key === "byRequests" ? 1 : ALTERNATIVE_EFFORT);
     if (search.counts !== null) found[key] = { nodes: workersIn(pools, search.counts), cost: search.cost };
   }
   return found;

@@ -80,6 +80,7 @@ const ALL_POOLS_OPTIONS = [
   "load",
   "utilisation",
   "usage",
+  "percentile",
 ] as const;
 
 /** These options change or count the replicas of a workload, which differ between clusters. */

@@ -54,6 +54,8 @@ export interface PlanOptions extends ScenarioOptions {
   readonly utilisation?: number;
   /** The paths of files with the pods' measured use, which then replaces their CPU and memory requests. */
   readonly usage?: readonly string[];
+  /** With `usage`: the percentile of each pod's CPU use, from 50 to 100, that counts instead of its peak. */
+  readonly percentile?: number;
   /**
    * For each of these workloads, the plan also reports the cost of the nodes that would be needed without its
    * required pod affinity, anti-affinity and topology spread constraints.

@@ -73,6 +73,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     load: options.load,
     scaleFixed: options.scaleFixed,
     usage: options.usage && loadUsage(options.usage),
+    percentile: percentileOf(options),
   };
   const sizing = sizingOf(model.objects, policy.profiles, sizingOptions);
   if (options.scaleFixed === true && options.load === undefined)
@@ -124,6 +125,14 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
     warnings: base.warnings,
   };
+}
+
+/** A value such as 0.95 is refused, because it would size the pods for almost no load. */
+function percentileOf({ percentile, usage }: PlanOptions): number | undefined {
+  if (percentile === undefined) return undefined;
+  if (usage === undefined) throw new BadInput(["--percentile: expected --usage too"]);
+  if (percentile >= 50 && percentile <= 100) return percentile;
+  throw new BadInput([`--percentile: expected a number from 50 to 100, such as 95, got ${percentile}`]);
 }
 
 /** `model` has the workloads that the plan is for, and `today` those that run on the counts `now`. */

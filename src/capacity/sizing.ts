@@ -10,7 +10,7 @@ import type { PodUsage } from "../kube/read/usage.js";
 import { keyOf } from "../kube/rules/snapshot/controllers.js";
 import { isScalable, podSpecOf, withPodSpec } from "../kube/rules/workload-kinds.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { measuredSpecs } from "./measured-use.js";
+import { type MeasuredSpecs, measuredSpecs } from "./measured-use.js";
 import { SYSTEM_NAMESPACE, scaleWorkloads } from "./scaling.js";
 
 export interface SizingOptions {
@@ -18,6 +18,7 @@ export interface SizingOptions {
   readonly load?: number | undefined;
   readonly scaleFixed?: boolean | undefined;
   readonly usage?: readonly PodUsage[] | undefined;
+  readonly percentile?: number | undefined;
 }
 
 /** A workload with a HorizontalPodAutoscaler. */
@@ -31,6 +32,7 @@ export interface Autoscaled {
 export interface Sizing {
   readonly isChanged: boolean;
   readonly autoscaled: readonly Autoscaled[];
+  readonly measured?: MeasuredSpecs | undefined;
   /** What was changed, as phrases for the plan's list of assumptions. */
   readonly assumptions: readonly string[];
   /** Changes the objects of a model that was compiled from the same manifests. */
@@ -43,7 +45,7 @@ export function sizingOf(
   options: SizingOptions,
 ): Sizing {
   const autoscaled = autoscaledOf(objects, options);
-  const measured = options.usage && measuredSpecs(objects, options.usage);
+  const measured = options.usage && measuredSpecs(objects, options.usage, options.percentile);
   const known = profiles.map(({ schedulerName }) => schedulerName);
   const [schedulerName = ""] = known;
   const foreign = new Set(objects.flatMap((object) => podSpecOf(object)?.schedulerName ?? []));
@@ -69,11 +71,10 @@ export function sizingOf(
     ),
   });
   const isChanged = isPinned || fixedLoad !== undefined || measured !== undefined || foreign.size > 0;
-  const unmeasured = measured?.unmeasured ?? [];
-  const examples = unmeasured.slice(0, 3).join(", ") + (unmeasured.length > 3 ? ", ..." : "");
   return {
     isChanged,
     autoscaled: [...autoscaled.values()],
+    measured,
     assumptions: [
       ...(options.load === undefined
         ? []
@@ -85,17 +86,28 @@ export function sizingOf(
       ...[...foreign].map(
         (name) => `pods of the scheduler ${name} are placed by the rules of ${schedulerName}`,
       ),
-      ...(measured === undefined
-        ? []
-        : [
-            `${counted(measured.specs.size, "workload")} sized by the highest measured use of a pod (--usage)`,
-          ]),
-      ...(unmeasured.length === 0
-        ? []
-        : [`${counted(unmeasured.length, "workload")} without measurements sized by requests (${examples})`]),
+      ...(measured === undefined ? [] : usageAssumptions(measured, autoscaled)),
     ],
     applyTo: (model) => (isChanged ? applyTo(model) : model),
   };
+}
+
+function usageAssumptions(
+  { percentile, specs, unmeasured, unknownPods }: MeasuredSpecs,
+  autoscaled: ReadonlyMap<string, Autoscaled>,
+): string[] {
+  const examples = (names: readonly string[]): string =>
+    names.slice(0, 3).join(", ") + (names.length > 3 ? ", ..." : "");
+  const scaled = [...autoscaled].flatMap(([key, { workload }]) => (specs.has(key) ? workload : []));
+  return [
+    `${counted(specs.size, "workload")} sized by the ${percentile === undefined ? "highest " : ""}measured use of a pod (--usage)`,
+    unmeasured.length > 0 &&
+      `${counted(unmeasured.length, "workload")} without measurements sized by requests (${examples(unmeasured)})`,
+    unknownPods.length > 0 &&
+      `no capacity for ${counted(unknownPods.length, "measured pod")} without a workload (${examples(unknownPods)})`,
+    scaled.length > 0 &&
+      `the HorizontalPodAutoscaler targets are adjusted to the new requests (${examples(scaled)})`,
+  ].filter((text) => text !== false);
 }
 
 function autoscaledOf(

@@ -134,7 +134,7 @@ describe("the sizing of a plan", () => {
   });
 
   it("names three of the workloads without a measurement", () => {
-    const usage = [{ namespace: "shop", pod: "web-1", resource: "cpu", amount: 1 }] as const;
+    const usage = [{ namespace: "shop", pod: "web-1", resource: "cpu", amount: 1, samples: [1] }] as const;
     expect(sizing({ usage }).assumptions.join()).toMatch(
       /^1 workload sized .*,3 workloads .* \(shop\/api, shop\/off, kube-system\/dns\)$/,
     );
@@ -148,7 +148,7 @@ describe("measured use", () => {
     amount: number,
     resource: PodUsage["resource"] = "cpu",
     namespace?: string,
-  ): PodUsage => ({ namespace, pod, resource, amount });
+  ): PodUsage => ({ namespace, pod, resource, amount, samples: [amount] });
 
   it("gives the first container the peak of the workload with the longest matching name, and drops that limit", () => {
     const sidecars = {

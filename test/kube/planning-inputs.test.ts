@@ -16,8 +16,42 @@ describe("measured use", () => {
   ])("is read from %j", (text) => {
     const problems = new Problems();
     const cpu = { namespace: "shop", pod: "web-0", resource: "cpu", amount: 0.25 };
-    expect(readUsage(text, "use", problems)).toContainEqual(cpu);
+    expect(readUsage(text, "use", problems)).toContainEqual(expect.objectContaining(cpu));
     expect(problems.list()).toEqual([]);
+  });
+
+  const matrix = (...series: [container: string, values: string][]): string =>
+    `{"data":{"result":[${series.map(([container, values]) => `{"metric":{"pod":"p","container":"${container}"},"values":${values}}`)}]}}`;
+
+  it.each([
+    [
+      "adds the containers of one instant",
+      matrix(["a", '[[1,"3"],[2,"1"]]'], ["b", '[[2,"4"],[1,"1"]]']),
+      [4, 5],
+      7,
+    ],
+    [
+      "does not add a pod to its containers",
+      matrix(["", '[[1,"3"]]'], ["a", '[[1,"1"]]'], ["b", '[[1,"1"]]']),
+      [3],
+      3,
+    ],
+    [
+      "counts a restarted container once",
+      matrix(["a", '[[1,"1"],[2,"2"]]'], ["a", '[[2,"1"],[3,"1"]]']),
+      [1, 2, 1],
+      2,
+    ],
+    ["leaves out NaN", matrix(["a", '[[1,"NaN"],[2,"2"]]']), [2], 2],
+    ["leaves out an empty cell", "Time,p\n1772438400,\n1772438460,2\n", [2], 2],
+    [
+      "takes each run of kubectl top as an instant",
+      "POD NAME CPU(cores) MEMORY(bytes)\np a 1 1Mi\np b 2 1Mi\np a 3 1Mi\np b 1 1Mi",
+      [3, 4],
+      5,
+    ],
+  ])("%s", (_, text, samples, amount) => {
+    expect(readUsage(text, "use", new Problems())[0]).toMatchObject({ resource: "cpu", samples, amount });
   });
 });
 

@@ -9,6 +9,7 @@ import type { ResultsFolder } from "../../experiments/results/results-folder.js"
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
 import { monthsCsv } from "../../report/data/plan-months.js";
+import { usageCsv } from "../../report/data/plan-usage.js";
 import { plannedComment } from "../../report/plan/planned.js";
 import { reportFile } from "./report-page.js";
 
@@ -27,6 +28,7 @@ function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
     [PLAN_FILES.json]: `${planJson(plan)}\n`,
     [PLAN_FILES.report]: [...reportFile(planReport(plan)).chunks].join(""),
     [PLAN_FILES.months]: months,
+    [PLAN_FILES.usage]: plan.kind === "multiPool" && plan.report.usage && usageCsv(plan.report.usage),
     [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
   };
   folder.writeTexts(Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])));

@@ -11,51 +11,75 @@ import type { Problems } from "./problems.js";
 import { isTimeTable, readTimeTable } from "./time-table.js";
 import { readYaml } from "./yaml-reader.js";
 
-/** The highest measured use of one resource by one pod. */
+/** The measured use of one resource by one pod, in cores or bytes. */
 export interface PodUsage {
   /** It is undefined if the file does not name namespaces. */
   readonly namespace: string | undefined;
   readonly pod: string;
   readonly resource: "cpu" | "memory";
-  /** In cores or bytes. */
+  /** The sum of the containers' peaks, which may have been at different times. */
   readonly amount: number;
+  /** The use at each measured instant, summed over the containers. */
+  readonly samples: readonly number[];
 }
 
-/** A measurement of one container, or of the whole pod if `container` is "". */
-type Sample = PodUsage & { readonly container: string };
+/** The measurements of one container, or of the whole pod if `container` is "". */
+interface Measurements extends Pick<PodUsage, "namespace" | "pod" | "resource"> {
+  readonly container: string;
+  /** A gap is NaN. */
+  readonly values: readonly number[];
+  /** Without times, the nth value of each container of a pod is taken to be from the same instant. */
+  readonly times?: readonly number[];
+}
 
 export function readUsage(content: string, file: string, problems: Problems): PodUsage[] {
   const text = withoutFence(content.replace(/^\uFEFF/, ""));
   const before = problems.errorCount;
-  const samples = /^\s*(?:\{|---|apiVersion:|kind:|items:)/.test(text)
+  const all = /^\s*(?:\{|---|apiVersion:|kind:|items:)/.test(text)
     ? readYaml(text, file, problems).flatMap((document) =>
         readDocument(Field.root(document, problems), problems),
       )
     : isTimeTable(text)
       ? readPanel(text, file, problems)
       : readTop(text, file, problems);
-  if (samples.length === 0 && problems.errorCount === before)
+  if (all.length === 0 && problems.errorCount === before)
     problems.addFileError(
       file,
       "expected the use of pods from kubectl top pods, PodMetrics, Prometheus or Grafana, found none",
     );
-  return [
-    ...groupedBy(samples, ({ namespace, pod, resource }) => `${namespace}/${pod}/${resource}`).values(),
-  ].flatMap((ofPod) =>
-    ofPod.slice(0, 1).map(({ container, ...usage }) => ({ ...usage, amount: totalOf(ofPod) })),
+  const byPod = groupedBy(all, ({ namespace, pod, resource }) => `${namespace}/${pod}/${resource}`);
+  return [...byPod.values()].flatMap((ofPod) =>
+    ofPod
+      .slice(0, 1)
+      .map(({ namespace, pod, resource }) => ({ namespace, pod, resource, ...totalOf(ofPod) })),
   );
 }
 
 /** cAdvisor reports a pod both as a whole and by container, so the two must not be added. */
-function totalOf(samples: readonly Sample[]): number {
-  let whole = 0;
-  let sum = 0;
-  for (const [container, same] of groupedBy(samples, (sample) => sample.container)) {
-    const peak = peakOf(same.map(({ amount }) => amount));
-    if (container === "") whole = peak;
-    else sum += peak;
+function totalOf(ofPod: readonly Measurements[]): Pick<PodUsage, "amount" | "samples"> {
+  const containers = groupedBy(ofPod, ({ container }) => container);
+  const whole = byTime(containers.get("") ?? []);
+  containers.delete("");
+  const totals = new Map<number, number>();
+  let sumOfPeaks = 0;
+  for (const own of [...containers.values()].map(byTime)) {
+    sumOfPeaks += peakOf([...own.values()]);
+    for (const [time, value] of own) totals.set(time, value + (totals.get(time) ?? 0));
   }
-  return Math.max(whole, sum);
+  for (const [time, value] of whole) totals.set(time, Math.max(value, totals.get(time) ?? 0));
+  const samples = [...totals.values()];
+  return { amount: Math.max(sumOfPeaks, peakOf(samples)), samples };
+}
+
+/** A restarted container has several series. Where they overlap, the highest value counts. */
+function byTime(ofContainer: readonly Measurements[]): Map<number, number> {
+  const found = new Map<number, number>();
+  for (const { values, times } of ofContainer)
+    for (const [index, value] of values.entries()) {
+      const time = times?.[index] ?? found.size;
+      if (!Number.isNaN(value)) found.set(time, Math.max(value, found.get(time) ?? 0));
+    }
+  return found;
 }
 
 function peakOf(values: readonly number[]): number {
@@ -67,7 +91,7 @@ function amountOf(text: string): number | undefined {
   return quantity === undefined || quantity < 0n ? undefined : Number(quantity) / 1e9;
 }
 
-function readTop(text: string, file: string, problems: Problems): Sample[] {
+function readTop(text: string, file: string, problems: Problems): Measurements[] {
   // Without a header, the columns are [NAMESPACE] NAME CPU MEMORY.
   let header: string[] | undefined;
   return text.split(/\r\n|\n|\r/).flatMap((row, index) => {
@@ -97,13 +121,13 @@ function readTop(text: string, file: string, problems: Problems): Sample[] {
       container: cell("POD") === undefined ? "" : name,
     };
     return [
-      { ...of, resource: "cpu", amount: cpu },
-      { ...of, resource: "memory", amount: memory },
+      { ...of, resource: "cpu", values: [cpu] },
+      { ...of, resource: "memory", values: [memory] },
     ];
   });
 }
 
-function readDocument(root: Field, problems: Problems): Sample[] {
+function readDocument(root: Field, problems: Problems): Measurements[] {
   if (root.at("data").present) {
     const series = root
       .in("data", "result")
@@ -111,9 +135,10 @@ function readDocument(root: Field, problems: Problems): Sample[] {
       .map((result): Series => {
         const points = result.at("values").present ? result.at("values").list() : [result.at("value")];
         const label = (name: string) => result.in("metric", name).optionalString();
-        return { label, peak: peakOf(points.map((point) => Number(point.list()[1]?.value))) };
+        const column = (index: number) => points.map((point) => Number(point.list()[index]?.value));
+        return { label, times: column(0), values: column(1) };
       });
-    return samplesOf(series, root.file, problems);
+    return measurementsOf(series, root.file, problems);
   }
   return (root.at("items").present ? root.at("items").list() : [root]).flatMap((item) => {
     const of = {
@@ -128,35 +153,38 @@ function readDocument(root: Field, problems: Problems): Sample[] {
           const field = container.in("usage", resource);
           const amount = amountOf(String(field.value));
           if (amount === undefined) field.problem('expected a quantity such as "250m" or "300Mi"');
-          return { ...of, container: container.at("name").string(), resource, amount: amount ?? 0 };
+          return { ...of, container: container.at("name").string(), resource, values: [amount ?? 0] };
         }),
       );
   });
 }
 
-interface Series {
+interface Series extends Pick<Measurements, "values" | "times"> {
   readonly label: (name: string) => string | undefined;
-  readonly peak: number;
 }
 
 /** A column is named by its labels, as in `{namespace="shop", pod="web-0"}`, or `shop/web-0`, or `web-0`. */
-function readPanel(text: string, file: string, problems: Problems): Sample[] {
+function readPanel(text: string, file: string, problems: Problems): Measurements[] {
   const table = readTimeTable(text, file, problems);
   const series = (table?.columns ?? []).map(({ name, values }): Series => {
     const labels = new Map([...name.matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key, value]));
     const [, namespace, pod] = /^(?:([a-z0-9-]+)\/)?([a-z0-9.-]+)$/.exec(name) ?? [];
     if (pod !== undefined) labels.set("pod", pod).set("namespace", namespace);
     labels.set("__name__", labels.get("__name__") ?? /^(\w+)\{/.exec(name)?.[1]);
-    return { label: (key) => labels.get(key), peak: peakOf(values.map((value) => value ?? 0)) };
+    return {
+      label: (key) => labels.get(key),
+      times: table?.seconds ?? [],
+      values: values.map((value) => value ?? Number.NaN),
+    };
   });
-  return samplesOf(series, file, problems);
+  return measurementsOf(series, file, problems);
 }
 
 /** No pod uses this many cores, and none runs in fewer bytes, so the values tell which resource a file holds. */
 const [CORES_MAX, BYTES_MIN] = [128, 500_000];
 
-function samplesOf(series: readonly Series[], file: string, problems: Problems): Sample[] {
-  const peak = peakOf(series.map((one) => one.peak));
+function measurementsOf(series: readonly Series[], file: string, problems: Problems): Measurements[] {
+  const peak = peakOf(series.map(({ values }) => peakOf(values)));
   const error = series.some(({ label }) => label("pod") === undefined)
     ? "expected a pod label on every series, as from sum by (namespace, pod) (...)"
     : series.some(({ label }) => label("__name__")?.endsWith("_total"))
@@ -168,11 +196,11 @@ function samplesOf(series: readonly Series[], file: string, problems: Problems):
     problems.addFileError(file, error);
     return [];
   }
-  return series.map(({ label, peak: amount }) => ({
+  return series.map(({ label, ...points }) => ({
     namespace: label("namespace"),
     pod: label("pod") ?? "",
     container: label("container") ?? "",
     resource: peak > CORES_MAX ? "memory" : "cpu",
-    amount,
+    ...points,
   }));
 }

@@ -23,19 +23,16 @@ export interface PlanFigures {
 }
 
 export function planReport(plan: CapacityPlan): PlanReport {
-  const { verdict, warnings, table, confirmation, checks, reasons, context, questions, ...heading } =
+  const { verdict, warnings, table, confirmation, checks, reasons, context, questions, usage, ...heading } =
     planAnswer(plan);
   const { numbers, charts } = figuresOf(plan);
   const [headline = "", detail = ""] = verdict;
   const top = [...warnings.map((text): Note => ({ text, health: "degraded" })), ...checks];
   const blocks = [
-    {
-      title: table?.title ?? "",
-      notes:
-        table === undefined
-          ? []
-          : [{ text: "", table }, ...(table.footnotes ?? []).map((text) => ({ text }))],
-    },
+    ...[table ?? [], usage ?? []].flat().map((own) => ({
+      title: own.title,
+      notes: [{ text: "", table: own }, ...(own.footnotes ?? []).map((text) => ({ text }))],
+    })),
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },
     ...questions,
   ].filter(({ notes }) => notes.length > 0);

@@ -9,6 +9,7 @@ import { todayAnswer } from "./multi-pool.js";
 import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
 import { singlePoolAnswer } from "./single-pool.js";
+import { usageTable, usageWarnings } from "./usage.js";
 
 export interface PlanTable extends TextTable {
   readonly title: string;
@@ -38,6 +39,7 @@ export interface PlanAnswer
   /** Whether the plan was confirmed, and the command that tests it. */
   readonly checks: readonly Note[];
   readonly questions: readonly PlanBlock[];
+  readonly usage: PlanTable | undefined;
 }
 
 const NOT_SIMULATED =
@@ -55,6 +57,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
       ? `Which nodes ${goalText(plan)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
     checks: [...(plan.isFeasible ? [check] : []), ...(plan.planned ? [plannedNote(plan, plan.planned)] : [])],
+    usage: isOfPools && plan.report.usage ? usageTable(plan.report.usage) : undefined,
     questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
     assumptions: isOfPools ? assumptionsOf(plan.report) : [],
   };
@@ -63,7 +66,12 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
 function searchAnswer(plan: CapacityPlan): SearchAnswer {
   if (plan.kind === "singlePool") return singlePoolAnswer(plan);
   const { report, terms } = plan;
-  return report.byMonth ? monthsAnswer(report, report.byMonth, terms) : todayAnswer(report, terms);
+  const answer = report.byMonth ? monthsAnswer(report, report.byMonth, terms) : todayAnswer(report, terms);
+  if (report.usage === undefined) return answer;
+  return {
+    ...answer,
+    warnings: [...usageWarnings(report, report.usage, plan.isFeasible), ...answer.warnings],
+  };
 }
 
 function statusOf(

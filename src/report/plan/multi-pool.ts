@@ -85,7 +85,7 @@ export function claimText({ survive, drained = 0 }: MultiPoolReport, subjects: n
 
 /** The warnings that a plan for today and a plan by month have in common. */
 export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
-  const { uncounted = [], blockedDrains: [blocked, ...others] = [], byRequests } = report;
+  const { uncounted = [], blockedDrains: [blocked, ...others] = [] } = report;
   const { setAside = [], outagesAsToday = [] } = report.byMonth ?? report;
   const outages = [...groupedBy(outagesAsToday, ({ lost }) => lost)].map(
     ([lost, own]) =>
@@ -99,8 +99,6 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
       `The plan misses ${setAsideText(setAside, terms)}. Today's nodes and twice the nodes miss it too; seatrial run --each-failure shows why.`,
     blocked !== undefined &&
       `However, kubectl drain would never finish on some nodes, whatever their number: ${blocked}${more}.`,
-    byRequests !== undefined &&
-      `The plan holds only if the requests are lowered to the measured use. Today's requests take ${alternativeText(byRequests, moneyOf(report))}.`,
   ].filter((line) => line !== false);
 }
 

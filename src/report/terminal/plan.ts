@@ -33,7 +33,8 @@ const RANKS = {
 const ROWS_PER_FORM = 4;
 
 export function planLines(plan: CapacityPlan, program?: string): Line[] {
-  const { verdict, warnings, table, checks, reasons, context, questions, assumptions } = planAnswer(plan);
+  const { verdict, warnings, table, checks, reasons, context, questions, usage, assumptions } =
+    planAnswer(plan);
   const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
     growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
   const months =
@@ -50,6 +51,7 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
       warnings.map((text) => ({ text })),
     ),
     table === undefined ? [] : tableSection(table),
+    usage === undefined ? [] : tableSection(usage),
     whole(0, paragraphLines(checks, program)),
     notes(RANKS.reasons, reasons),
     notes(RANKS.context, context),
@@ -88,7 +90,13 @@ function tableSection({ kept, footnotes = [], ...table }: PlanTable): Section {
     const cut = (row: readonly string[]): string[] => row.slice(0, header.length - 1);
     const narrow = { ...full, header: cut(header), rows: shown.map(cut), endsWithText: false };
     const isWide = endsWithText === true && tableLines(full).some(({ length }) => length > WIDTH);
-    return { rank, lines: [...headedBlocks(isWide ? narrow : full, WIDTH), ...footnotes] };
+    return {
+      rank,
+      lines: [
+        ...headedBlocks(isWide ? narrow : full, WIDTH),
+        ...footnotes.flatMap((text) => wrapped(text, WIDTH)),
+      ],
+    };
   });
 }
 

@@ -102,6 +102,11 @@ export function addPlanCommand(program: Command, run: Run): void {
       "--usage <file...>",
       "size by measured use instead of requests: kubectl top pods, PodMetrics, or a Prometheus or Grafana export",
     )
+    .option(
+      "--percentile <n>",
+      "with --usage: size CPU by this percentile of the busiest pod, e.g. 95 (default: the peak); memory stays at its peak",
+      parsePercentile,
+    )
     .optionsGroup("Months and growth:")
     .option(
       "--growth <percent>",
@@ -182,6 +187,12 @@ function survivals(text: string, before: readonly Survival[] = []): readonly Sur
 function parseWholeNumber(text: string): number {
   if (/^[0-9]{1,6}$/.test(text)) return Number(text);
   throw new InvalidArgumentError("Expected a whole number.");
+}
+
+function parsePercentile(text: string): number {
+  const [, digits] = /^p?([0-9]+(?:\.[0-9]+)?)%?$/i.exec(text) ?? [];
+  if (digits !== undefined) return Number(digits);
+  throw new InvalidArgumentError("Expected a number from 50 to 100, such as 95.");
 }
 
 function parseGrowth(text: string): number {

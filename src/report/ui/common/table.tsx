@@ -34,8 +34,8 @@ export function DataTable<Row>({ label, columns, rows, limit = 25 }: DataTablePr
         <table aria-label={label}>
           <thead>
             <tr>
-              {columns.map(({ title, numeric }) => (
-                <th key={title} scope="col" data-numeric={numeric}>
+              {columns.map(({ title, numeric }, column) => (
+                <th key={column} scope="col" data-numeric={numeric}>
                   {title}
                 </th>
               ))}
@@ -44,8 +44,8 @@ export function DataTable<Row>({ label, columns, rows, limit = 25 }: DataTablePr
           <tbody>
             {shown.map((row, index) => (
               <tr key={index}>
-                {columns.map(({ title, cell, numeric }) => (
-                  <td key={title} data-numeric={numeric}>
+                {columns.map(({ cell, numeric }, column) => (
+                  <td key={column} data-numeric={numeric}>
                     {cell(row)}
                   </td>
                 ))}

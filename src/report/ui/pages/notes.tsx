@@ -46,7 +46,7 @@ function NoteTable({ header, rows, labelColumns = 1, endsWithText }: TextTable) 
   const columns = header.map((title, index) => ({
     // The terminal's headers are in capitals.
     title: /^[A-Z /]+$/.test(title)
-      ? capitalised(title.toLowerCase())
+      ? capitalised(title.toLowerCase().replace("cpu", "CPU"))
       : title.replace(/(?<=\d[dhm]?) (?=[\d%])/g, "\u00a0"),
     numeric: index >= labelColumns && !(endsWithText && index === header.length - 1),
     cell: (row: readonly string[]) => row[index],
