@@ -16,7 +16,8 @@ const GENERIC = /^(?:\.|-|k8s|kubernetes|manifests?|deploy(?:ment)?s?|release|ya
 
 /** The name of the first input file or folder, or of its nearest parent if that name is generic. */
 export function projectName([first = "."]: readonly string[], out: string): string {
-  const path = first === "-" ? resolve(out) : resolve(first.replace(/\.(?:ya?ml|json)(?:\.gz)?$/, ""));
+  const path =
+    first === "-" ? resolve(out) : resolve(first.replace(/\.(?:ya?ml|json|[ct]sv|txt)(?:\.gz)?$/, ""));
   const segments = path.split(/[/\\]/).filter((segment) => segment !== "");
   return nameOfPath(segments.findLast((segment) => !GENERIC.test(segment) && !/[*?]/.test(segment)) ?? out);
 }

@@ -16,15 +16,15 @@ export class CsvRow {
   #invalidColumns: Set<string> | undefined;
   readonly #cells: readonly string[];
   readonly #table: Table;
-  readonly #file: string;
-  readonly #line: number;
+  readonly file: string;
+  readonly line: number;
   readonly #problems: Problems;
 
   constructor(cells: readonly string[], table: Table, file: string, line: number, problems: Problems) {
     this.#cells = cells;
     this.#table = table;
-    this.#file = file;
-    this.#line = line;
+    this.file = file;
+    this.line = line;
     this.#problems = problems;
   }
 
@@ -39,8 +39,8 @@ export class CsvRow {
     this.#invalidColumns.add(column);
     const value = this.optionalText(column);
     this.#problems.add({
-      file: this.#file,
-      line: this.#line,
+      file: this.file,
+      line: this.line,
       path: column,
       value,
       message,
@@ -57,6 +57,10 @@ export class CsvRow {
   optionalText(column: string): string {
     const { columns } = this.#table;
     return this.#cells[columns.get(column) ?? columns.get(normaliseName(column)) ?? -1] ?? "";
+  }
+
+  textAt(index: number): string {
+    return this.#cells[index] ?? "";
   }
 
   /** Like {@link optionalText}, for a column in which an empty cell has a meaning of its own. */
@@ -130,6 +134,19 @@ interface Header {
 
 type Table = Header & NumberFormat;
 
+interface CsvOptions {
+  /** Gives the cells of the header the names by which the columns are read. */
+  readonly columnNames?: (cells: readonly string[]) => readonly string[];
+  /** If set, it gets the line of each totals row, which is otherwise an error. */
+  readonly onTotals?: (line: number) => void;
+}
+
+/** Returns the line that comes closest to a header, and the required columns that it lacks. */
+export function missingColumns(text: string, required: readonly string[], options: CsvOptions) {
+  const { header, missing } = findHeader(withoutFence(text).split(/\r\n|\n|\r/), required, options);
+  return { line: header.line, names: header.names, missing };
+}
+
 /** Returns the rows below the header. The header must contain the `required` columns, in any order. */
 export function readCsv(
   text: string,
@@ -159,6 +176,7 @@ export function* csvRows(
   file: string,
   required: readonly string[],
   problems: Problems,
+  options: CsvOptions = {},
 ): Generator<CsvRow, void, undefined> {
   let linesBefore = 0;
   const add = (line: number, message: string): void =>
@@ -171,7 +189,7 @@ export function* csvRows(
     if (stray !== undefined)
       return add(lineAndColumn(clean, stray.offset).line, invalidByteMessage(stray.byte));
     const lines = clean.split(/\r\n|\n|\r/);
-    match ??= findHeader(lines, required);
+    match ??= findHeader(lines, required, options);
     if (match.missing.length > 0) return reportMissing(match, add);
     const { header, record } = match;
     const headerLine = record.line - linesBefore;
@@ -183,7 +201,7 @@ export function* csvRows(
     if (!isPlain) provenMark ??= decimalMarkOf(body());
     const table = { ...header, decimalMark: isPlain ? "." : provenMark };
     for (const one of body())
-      if (isDataRow(one, header, add))
+      if (isDataRow(one, header, add, options))
         yield new CsvRow(one.cells, table, file, linesBefore + one.line, problems);
     linesBefore += lines.length - 1;
   }
@@ -203,12 +221,18 @@ function reportMissing({ record, missing }: HeaderMatch, add: AddError): void {
 }
 
 /** Returns false for a blank record, and for an invalid one, which it reports. */
-function isDataRow({ cells, line, hasUnclosedQuote }: CsvRecord, { width }: Header, add: AddError): boolean {
+function isDataRow(
+  { cells, line, hasUnclosedQuote }: CsvRecord,
+  { width }: Header,
+  add: AddError,
+  { onTotals }: CsvOptions,
+): boolean {
   if (hasUnclosedQuote) add(line, "expected a closing quote for a quoted cell");
   const last = cells.findLastIndex((cell) => cell !== "");
   if (last < 0) return false;
   if (TOTALS.test(cells.find((cell) => cell !== "") ?? "")) {
-    add(line, "expected a data row, found a totals row: remove it");
+    if (onTotals === undefined) add(line, "expected a data row, found a totals row: remove it");
+    else onTotals(line);
     return false;
   }
   if (cells.length >= width && last < width) return true;
@@ -216,8 +240,8 @@ function isDataRow({ cells, line, hasUnclosedQuote }: CsvRecord, { width }: Head
   return false;
 }
 
-/** Common labels of a spreadsheet's totals row. */
-const TOTALS = /^(?:grand )?total\b|^(?:sum|summe|gesamt|totaal|totale?)$/i;
+/** Common labels of a spreadsheet's totals row. A name such as total-price is not one. */
+const TOTALS = /^(?:grand )?total\b(?!-)|^(?:sum|summe|gesamt|totaal|total[es]?|subtotal):?$/i;
 
 /** The table's separator is the first of these that splits some line into all the required columns. */
 const SEPARATORS = [",", ";", "\t", "|"] as const;
@@ -228,7 +252,11 @@ const HEADER_LINE_MAX = 20;
  * Finds the header, which may be below a title. If no line has all required columns, returns the line that
  * has the most.
  */
-function findHeader(lines: readonly string[], required: readonly string[]): HeaderMatch {
+function findHeader(
+  lines: readonly string[],
+  required: readonly string[],
+  { columnNames }: CsvOptions,
+): HeaderMatch {
   let best: HeaderMatch | undefined;
   for (const separator of SEPARATORS) {
     let count = 0;
@@ -238,7 +266,7 @@ function findHeader(lines: readonly string[], required: readonly string[]): Head
         separator,
         names: record.cells,
         line: record.line,
-        columns: columnsOf(record.cells),
+        columns: columnsOf(columnNames?.(record.cells) ?? record.cells),
         width,
       };
       const missing = required.filter((name) => !header.columns.has(normaliseName(name)));

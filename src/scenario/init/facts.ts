@@ -19,6 +19,7 @@ import { type FoundApplications, findApplications } from "../applications/find.j
 import type { ScenarioFields } from "../schema/scenario.js";
 import { type ClusterLayout, estimateLayout } from "./nodes.js";
 import { zonesOfGroups } from "./parts/node-groups.js";
+import type { TableService } from "./table/table.js";
 
 export interface ClusterInput {
   readonly objects: readonly KubernetesObject[];
@@ -30,6 +31,8 @@ export interface ClusterInput {
   readonly nodeGroups?: readonly NodeGroup[];
   /** The provider that an eksctl file gives. */
   readonly describedProvider?: ProviderName | undefined;
+  /** The rows of a table of services, whose manifests are among the objects. */
+  readonly table?: readonly TableService[] | undefined;
 }
 
 /** What the user has said about the cluster, in seatrial.yaml or in a scenario. */
@@ -71,14 +74,22 @@ const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } 
 
 /** `estimate` chooses the nodes for the workloads if neither the input nor the user's settings have any. */
 export function clusterFacts(
-  { objects: given, configuration, isCopied = false, nodeGroups = [], describedProvider }: ClusterInput,
+  input: ClusterInput,
   own = ONLY_DETECTION,
   estimate: (objects: readonly KubernetesObject[]) => ClusterLayout = estimateLayout,
 ): ClusterFacts {
+  const {
+    objects: given,
+    configuration,
+    isCopied = false,
+    nodeGroups = [],
+    describedProvider,
+    table,
+  } = input;
   const { objects } = completeSnapshot(given);
   const nodes = objects.filter((object) => object.kind === "Node");
   const applications = applicationsIn(objects, configuration, own);
-  const read = { objects, given, configuration, isCopied, isSnapshot: isSnapshot(given), nodes };
+  const read = { objects, given, configuration, isCopied, isSnapshot: isSnapshot(given), nodes, table };
   const nodePools = objects.filter((object) => object.kind === "NodePool");
   const groups = nodeGroups.map(({ labels }) => labels);
   const provider =

@@ -10,7 +10,7 @@ import type { PodSpec } from "../../kube/api/pods.js";
 import { isZoneLabel } from "../../kube/api/provisioners.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
+import { LABEL_HOSTNAME, LABEL_POOL, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 import type { TopologyInput } from "../schema/topology.js";
 
 export interface NodePool {
@@ -23,6 +23,7 @@ export interface NodePool {
   readonly labels: Labels;
   /** The labels whose value is the name of the node's zone. */
   readonly zoneLabels?: readonly string[];
+  readonly taints?: { key: string; effect: "NoSchedule" }[];
 }
 
 export interface ClusterLayout {
@@ -70,13 +71,17 @@ export function estimateLayout(objects: readonly KubernetesObject[], scale = 1):
   }
   if (byLabels.size === 0) byLabels.set("", { labels: {}, groups: [] });
   const daemonGroups = groups.filter(({ replicas }) => replicas === 0);
+  const named = [...byLabels.values()].map(({ labels }) => labels[LABEL_POOL]);
+  const names = named.map((_, index) => (index === 0 ? "nodes" : `nodes-${index + 1}`));
+  const unused = names.filter((name) => !named.includes(name));
   return {
     region: namedValues(objects, LABEL_REGION).find(isName) ?? "region",
     zones: zonesOf(objects),
-    pools: [...byLabels.values()].map(({ labels, groups: poolGroups }, index) => ({
-      name: index === 0 ? "nodes" : `nodes-${index + 1}`,
+    pools: [...byLabels.values()].map(({ labels, groups: poolGroups }) => ({
+      name: labels[LABEL_POOL] ?? unused.shift() ?? "nodes",
       labels,
       ...sizeOf(poolGroups, daemonGroups, scale),
+      ...dedicatedTo(poolGroups, labels[LABEL_POOL]),
     })),
   };
 }
@@ -123,7 +128,15 @@ function requiredLabels({ nodeSelector, affinity }: PodSpec): Record<string, str
   );
 }
 
+/** Pods that select a pool and tolerate a taint of its name, as those of a table of services do, have it to themselves. */
+function dedicatedTo(groups: readonly PodGroup[], key: string | undefined): Pick<NodePool, "taints"> {
+  const isTolerated = groups.every(({ spec }) => spec.tolerations.some((one) => one.key === key));
+  return key !== undefined && isTolerated ? { taints: [{ key, effect: "NoSchedule" }] } : {};
+}
+
 function areCompatible(labels: Labels, wanted: Labels): boolean {
+  // A pool that pods select by its name is sized for those pods alone.
+  if (labels[LABEL_POOL] !== wanted[LABEL_POOL]) return false;
   return Object.entries(wanted).every(([key, value]) => labels[key] === undefined || labels[key] === value);
 }
 

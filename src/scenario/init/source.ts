@@ -1,9 +1,9 @@
-/** Reads the input of a starter scenario: a project's manifests or a cluster snapshot. */
-import { relative } from "node:path";
+/** Reads the input of a starter scenario: a project's manifests, a cluster snapshot or a table of services. */
+import { posix, relative } from "node:path";
 import { Field } from "../../kube/read/field.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { NodeGroupReader } from "../../kube/read/node-groups.js";
-import { Problems } from "../../kube/read/problems.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
@@ -13,6 +13,8 @@ import { type FoundManifests, findManifests, shortestPaths } from "./manifests.j
 import type { Guess } from "./part.js";
 import { reducedCopy } from "./piped.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "./snapshot.js";
+import { tableManifests } from "./table/manifests.js";
+import { isTable, readTables } from "./table/table.js";
 import { unreadAssumptions } from "./unread.js";
 
 export interface Source extends ClusterInput {
@@ -49,6 +51,34 @@ export interface InitRequest {
  * that are left out.
  */
 export function readSource(
+  request: InitRequest,
+  from: FileSource,
+  warn: (line: string) => void,
+): Source | InputErrors {
+  const tables = [...new Set(request.paths)].filter((path) => isTable(path, from));
+  if (tables.length === 0) return readManifests(request, from, warn);
+  const paths = request.paths.filter((path) => !tables.includes(path));
+  const found = findManifests(paths, from);
+  const problems = new Problems();
+  const table = readTables(tables, from, found.objects, problems);
+  if (request.strict === true) problems.rejectTolerated();
+  const lines = problems.list().map(formatProblem);
+  // A manifest that is left out or missing may be the reason why a call is unknown.
+  if (problems.hasErrors || (table.length > 0 && found.pathErrors.length > 0))
+    return { errors: [...found.pathErrors, ...found.errors, ...lines] };
+  for (const line of lines) warn(line);
+  if (table.length === 0) return readManifests({ ...request, paths }, from, warn);
+  const isTaken = found.files.some((path) => posix.basename(path) === "services.yaml");
+  const file = { path: isTaken ? "table-services.yaml" : "services.yaml", text: tableManifests(table) };
+  const all = [posix.join(request.out, file.path), ...paths];
+  const source = readManifests({ ...request, paths: all }, withTexts(from, request.out, [file]), warn);
+  if ("errors" in source) return source;
+  // The copy of a snapshot has the table's manifests too.
+  const files = source.manifests.includes(file.path) ? [file, ...source.files] : source.files;
+  return { ...source, table, files };
+}
+
+function readManifests(
   { paths, name, out, strict }: InitRequest,
   from: FileSource,
   warn: (line: string) => void,

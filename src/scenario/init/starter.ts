@@ -25,6 +25,7 @@ import { outagePart, settlingOf } from "./parts/outage.js";
 import { placeholdersPart } from "./parts/placeholders.js";
 import { providerPart } from "./parts/provider.js";
 import { routingPart } from "./parts/routing.js";
+import { tablePart } from "./parts/table.js";
 import { timingsPart } from "./parts/timings.js";
 import { topologyPart } from "./parts/topology.js";
 import { objectivePart } from "./parts/traffic.js";
@@ -51,6 +52,7 @@ export const CLUSTER_PARTS: readonly Part[] = [
   timingsPart,
   applicationsPart,
   dependenciesPart,
+  tablePart,
   transientDataPart,
   entryPointsPart,
   routingPart,
@@ -104,11 +106,14 @@ export function starterScenario(
   };
   let facts = clusterFacts({ ...options, objects: given });
   const { objects } = facts;
-  if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : WARM_UP_MIN_US });
+  // A snapshot has no trial, and a start-up can outlast one.
+  const slowestUs = Math.max(0, ...(facts.table ?? []).map(({ startupUs = 0 }) => startupUs));
+  const leastUs = Math.max(WARM_UP_MIN_US, warmUpFor(slowestUs));
+  if (facts.isSnapshot) return starter({ ...facts, warmUpUs: hasAllPods(objects) ? 0 : leastUs });
   for (let attempt = 1, growth = GROWTH; ; attempt++, growth *= GROWTH) {
     const trial = runTrial(compiledOf(facts));
     if (!trial.lacksCapacity || facts.layout === undefined || attempt === ATTEMPTS_MAX) {
-      const warmUpUs = Math.max(WARM_UP_MIN_US, warmUpFor(trial.readyUs));
+      const warmUpUs = Math.max(leastUs, warmUpFor(trial.readyUs));
       return starter({ ...facts, warmUpUs }, trial.warnings);
     }
     facts = { ...facts, layout: estimateLayout(topLevelObjects(objects), growth) };

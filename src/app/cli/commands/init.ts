@@ -1,4 +1,4 @@
-/** `seatrial init`: creates a first scenario from existing manifests or a snapshot. */
+/** `seatrial init`: creates a first scenario from manifests, a snapshot or a table of services. */
 
 import type { Command } from "commander";
 import { counted } from "../../../base/text-table.js";
@@ -22,7 +22,17 @@ Examples:
 
   # Use rendered manifests
   helm template shop charts/shop | seatrial init -
-  kubectl kustomize overlays/production | seatrial init -`;
+  kubectl kustomize overlays/production | seatrial init -
+
+  # Use a spreadsheet of services, with the manifests of the databases
+  seatrial init services.csv data.yaml
+
+A table of services has a row for each service, like this:
+  name,replicas,cpu,memory,startup,calls,profile,pool,growth
+  web,6,500m,1Gi,20s,api:70% db,,,4% per month
+  api,4,2,4Gi,60s,db,,,30% per year
+  db,3,4,16Gi,,,patroni,data,
+The first four columns are required. You can also add a column namespace.`;
 
 interface Options {
   readonly out: string;
@@ -32,11 +42,14 @@ interface Options {
 export function addInitCommand(program: Command, run: Run): void {
   const command = program
     .command("init")
-    .summary("create a scenario from your manifests")
+    .summary("create a scenario from manifests or a spreadsheet")
     .description(
       "Creates a scenario that is ready to run. It contains your manifests, enough nodes for them, traffic for every Service, an outage of each zone in turn, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The assumptions are listed. Existing files are never overwritten.",
     )
-    .argument("[file...]", "manifests or a snapshot (files, folders, glob patterns, or - for standard input)")
+    .argument(
+      "[file...]",
+      "manifests, a snapshot or a CSV table of services (files, folders, glob patterns, or - for standard input)",
+    )
     .addOption(strictOption())
     .option("--out <dir>", "folder to write the scenario to", ".");
   addWorkerOptions(command)

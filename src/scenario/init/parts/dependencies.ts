@@ -22,12 +22,14 @@ const PROXY_NAME = /(?:^|-)(?:proxy|gateway)$/;
 
 const FIELD = "workload.calls";
 
-export function dependenciesPart({ objects, configuration, applications }: ClusterFacts): Contribution {
+export function dependenciesPart(facts: ClusterFacts): Contribution {
+  const { objects, configuration, applications, table = [] } = facts;
   if (configuration === undefined) return {};
   const graph = serviceGraph(objects, configuration, applications);
   const inferred = inferCalls(graph);
   const { calls } = inferred;
-  const unknown = assumedAbsent(graph, inferred, configuration);
+  const inTable = table.flatMap((row) => [row.key, ...row.calls.map(({ to }) => to)]);
+  const unknown = assumedAbsent(graph, inferred, configuration, inTable);
   if (calls.length === 0) return { assumptions: unknown };
   const byCaller = groupedBy(calls, ({ from }) => from);
   const items = calls.map(({ from, to }) => {
@@ -56,6 +58,7 @@ function assumedAbsent(
   graph: ServiceGraph,
   inferred: InferredCalls,
   configuration: PodConfiguration,
+  withKnownCallers: readonly string[],
 ): Guess[] {
   const { leftOut } = inferred;
   const stated = (
@@ -71,7 +74,9 @@ function assumedAbsent(
         `no request depends on ${counted(leftOut.length, "optional, uncertain or cyclic call")} to ${list}`,
     ),
     ...stated(
-      uncalledServices(graph, inferred).map(nameOf),
+      uncalledServices(graph, inferred)
+        .map(nameOf)
+        .filter((name) => !withKnownCallers.includes(name)),
       FIELD,
       (list) =>
         `no other Service calls ${list} (the manifests show no such call, but an address can be built into an image)`,

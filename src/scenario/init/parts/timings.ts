@@ -19,7 +19,7 @@ const PLAUSIBLE_SECONDS_MAX = 600;
 /** The simulation adds the time to attach a volume, which a pod's timestamps already include. */
 const ATTACH_SECONDS = durationUs(CONTROLLER_MANAGER_DEFAULTS.attach.logNormal.median) / SECOND;
 
-export function timingsPart({ objects, given }: ClusterFacts): Contribution {
+export function timingsPart({ objects, given, table = [] }: ClusterFacts): Contribution {
   const controllerAbove = topControllers(objects);
   const { adopt } = missingControllers(given);
   const started = given
@@ -37,10 +37,10 @@ export function timingsPart({ objects, given }: ClusterFacts): Contribution {
       : [{ of: subjectOf(workload), ...(start && { start }), ...(ready && { ready }) }];
   });
   const hasPods = objects.some((object) => podSpecOf(object) !== undefined);
-  if (timings.length === 0)
-    return hasPods
-      ? { assumptions: [{ text: "pods start and stop in seconds", field: "workload.timings" }] }
-      : {};
+  const text = table.some(({ startupUs }) => startupUs !== undefined)
+    ? "pods stop in seconds, and start in seconds unless the table has a time"
+    : "pods start and stop in seconds";
+  if (timings.length === 0) return hasPods ? { assumptions: [{ text, field: "workload.timings" }] } : {};
   return {
     spec: { workload: { timings } },
     comments: {

@@ -1,0 +1,147 @@
+/** Reads the rows of a table of services. Each cell is checked by itself; table.ts checks the names that refer to others. */
+import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
+import { DNS_LABEL } from "../../../kube/read/api-rules/names.js";
+import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
+import { closestOf, type Problems } from "../../../kube/read/problems.js";
+import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.js";
+import { BUILT_IN_PROFILES } from "../../applications/registry.js";
+import { COLUMNS, type ColumnName, columnNames, unitIn } from "./columns.js";
+
+export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
+
+/** An optional text is "" if the row does not have it. */
+export interface ServiceRow {
+  readonly cells: CsvRow;
+  readonly name: string;
+  readonly namespace: string;
+  readonly replicas: number;
+  readonly millicores: number;
+  readonly memoryBytes: number;
+  readonly startupUs: Micros | undefined;
+  readonly calls: string;
+  readonly profile: string;
+  readonly pool: string;
+  /** `months` is the period of the rate, if the table states it. */
+  readonly growth: { readonly percent: number; readonly months: number | undefined } | undefined;
+}
+
+export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
+  const onTotals = (line: number): void =>
+    problems.add({ file, line, path: "", message: "a row of totals is left out", severity: "warning" });
+  const errorsBefore = problems.errorCount;
+  const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { columnNames, onTotals })];
+  if (rows.length === 0 && problems.errorCount === errorsBefore)
+    problems.addFileError(file, "expected a row for each service below the header, found none");
+  checkColumns(rows, file, problems);
+  return rows.map(readRow);
+}
+
+function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems): void {
+  const { names = [], line = 1 } = rows[0]?.header ?? {};
+  const columns = columnNames(names);
+  for (const [index, column] of columns.entries()) {
+    const name = names[index];
+    const first = columns.indexOf(column);
+    if (column !== "" && first < index) {
+      const message = `expected one column for ${column}, got "${names[first]}" and "${name}"`;
+      problems.add({ file, line, path: "", message, severity: "error" });
+    }
+    if (column !== "" || (name === "" && rows.every((row) => row.textAt(index) === ""))) continue;
+    const message = `the column ${name ? JSON.stringify(name) : index + 1} is not used; the known ones are ${Object.keys(COLUMNS).join(", ")}`;
+    problems.add({ file, line, path: "", message, severity: "warning", isTolerated: true });
+  }
+}
+
+function readRow(cells: CsvRow): ServiceRow {
+  const replicas = cells.count("replicas");
+  if (replicas > SIMULATION_LIMITS.podsPerWorkload)
+    cells.problem("replicas", `expected at most ${SIMULATION_LIMITS.podsPerWorkload}`);
+  const memory = measured(cells, "memory", 'an amount such as "512Mi" or "4 GB"');
+  if (memory.unit === undefined && memory.amount > 0)
+    cells.problem("memory", 'expected a unit, in the cell ("4Gi") or in the header ("Memory (GiB)")');
+  if (given(cells, "name") === "") cells.problem("name", "expected the name of a service");
+  return {
+    cells,
+    name: nameIn(cells, "name"),
+    namespace: nameIn(cells, "namespace"),
+    replicas,
+    millicores: millicoresIn(cells),
+    memoryBytes: Math.round(memory.amount * (memory.unit ?? 0)),
+    startupUs: startupIn(cells),
+    calls: given(cells, "calls"),
+    profile: profileIn(cells),
+    pool: nameIn(cells, "pool"),
+    growth: growthIn(cells),
+  };
+}
+
+/** People fill a cell that does not apply with a dash or the like. */
+function given(cells: CsvRow, column: ColumnName): string {
+  return cells.optionalText(column).replace(/^(?:[-–—]|n\/a|none)$/i, "");
+}
+
+/** "Payment Service" becomes `payment-service`. */
+export function kubernetesName(text: string): string {
+  return text.toLowerCase().replace(/[\s_]+/g, "-");
+}
+
+function nameIn(cells: CsvRow, column: ColumnName): string {
+  const name = kubernetesName(given(cells, column));
+  if (name !== "" && !DNS_LABEL.fits(name)) cells.problem(column, `expected ${DNS_LABEL.expected}`);
+  return name;
+}
+
+/** Reads a number without its sign. The unit is the cell's own, or else that of the header. */
+function measured(cells: CsvRow, column: ColumnName, expected: string) {
+  const text = cells.optionalText(column);
+  const suffix = /\D*$/.exec(text)?.[0] ?? "";
+  const own = unitIn(suffix, COLUMNS[column]);
+  if (suffix === text || text.includes(":") || Number.isNaN(own))
+    cells.problem(column, `expected ${expected}`);
+  const header = cells.header.names[columnNames(cells.header.names).indexOf(column)] ?? "";
+  const amount = cells.amount(column, column === "growth" ? /^[-+−]\s*|\D*$/g : /\D*$/);
+  return { amount, unit: own ?? unitIn(header, COLUMNS[column]), header };
+}
+
+/** Without a unit, a number of at least this size is more likely to be millicores than cores. */
+const BARE_CORES_MAX = 100;
+
+function millicoresIn(cells: CsvRow): number {
+  const { amount, unit } = measured(cells, "cpu", 'an amount such as "2", "0.5" or "500m"');
+  if (unit === undefined && amount >= BARE_CORES_MAX)
+    cells.problem(
+      "cpu",
+      'expected a unit for so large a number, in the cell ("500m") or in the header ("CPU (m)")',
+    );
+  return Math.round(amount * (unit ?? 1000));
+}
+
+function startupIn(cells: CsvRow): Micros | undefined {
+  const text = given(cells, "startup").toLowerCase();
+  if (text === "") return undefined;
+  if (/^\d+m ?\d+s$/.test(text)) return parseDuration(text.replace(" ", ""));
+  const { amount, unit } = measured(cells, "startup", 'a time such as "45s" or "2 min"');
+  if (unit === undefined && amount > 0)
+    cells.problem("startup", 'expected a unit, in the cell ("45s") or in the header ("Start-up (s)")');
+  return Math.round(amount * (unit ?? 0) * SECOND);
+}
+
+function profileIn(cells: CsvRow): string {
+  const name = kubernetesName(given(cells, "profile")).replace(/^stateless$/, "");
+  const known = BUILT_IN_PROFILES.map((profile) => profile.name);
+  if (name === "" || known.includes(name)) return name;
+  const choices = closestOf(name, known) ?? known.toSorted().join(", ");
+  cells.problem("profile", `expected an application profile (${choices})`);
+  return "";
+}
+
+function growthIn(cells: CsvRow): ServiceRow["growth"] {
+  const text = given(cells, "growth");
+  if (text === "") return undefined;
+  const { amount, unit, header } = measured(cells, "growth", 'a rate such as "4%" or "30% per year"');
+  const percent = /^[-−]/.test(text) ? -amount : amount;
+  if (amount > 0 && !/%|percent|pct/i.test(header + text))
+    cells.problem("growth", 'expected a % sign, in the cell ("4%") or in the header ("Growth (%)")');
+  if (percent <= -100) cells.problem("growth", "expected a rate above -100%");
+  return { percent, months: unit };
+}

@@ -1,0 +1,123 @@
+/** Finds the tables of services among the inputs of `init`, and joins their rows with the manifests beside them. */
+import { listText } from "../../../base/words.js";
+import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.js";
+import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
+import type { Problems } from "../../../kube/read/problems.js";
+import { isWorkload } from "../../../kube/rules/workload-kinds.js";
+import { LABEL_POOL } from "../../../topology/topology.js";
+import { nameOf } from "../dependencies/service-graph.js";
+import { columnNames } from "./columns.js";
+import { kubernetesName, REQUIRED_COLUMNS, readRows, type ServiceRow } from "./rows.js";
+
+export interface TableService extends Omit<ServiceRow, "calls"> {
+  /** `namespace/name` */
+  readonly key: string;
+  readonly isNamespaceAssumed: boolean;
+  readonly calls: readonly { readonly to: string; readonly fraction?: string }[];
+  /** The node label whose value is the name of the pool. */
+  readonly poolLabel: string;
+}
+
+const WORKBOOK = /\.(?:xls[xmb]?|ods|numbers)$/i;
+
+/** Spreadsheets save "Unicode text" as .txt, so such a file and standard input are recognised by their header. */
+export function isTable(path: string, from: FileSource): boolean {
+  if (!WORKBOOK.test(path) && !/^-$|\.(?:[ct]sv|txt)$/i.test(path)) return false;
+  const text = from.readFile(path);
+  if (text === undefined) return false;
+  return !/^-$|\.txt$/i.test(path) || headerOf(text).missing.length === 0;
+}
+
+function headerOf(text: string): ReturnType<typeof missingColumns> {
+  return missingColumns(text.slice(0, HEAD_LENGTH), REQUIRED_COLUMNS, { columnNames });
+}
+
+/** `objects` are those of the manifests. */
+export function readTables(
+  paths: readonly string[],
+  from: FileSource,
+  objects: readonly KubernetesObject[],
+  problems: Problems,
+): TableService[] {
+  const deployed = objects.filter((one) => one.kind === "Service" || isWorkload(one));
+  const namespaces = new Set(deployed.map(({ metadata }) => metadata.namespace));
+  namespaces.delete("kube-system");
+  const [usual = "default"] = namespaces.size === 1 ? namespaces : [];
+  const rows = paths
+    .flatMap((path) => rowsOf(path, from.readFile(path) ?? "", objects.length > 0, problems))
+    .map((row) => {
+      const namespace = row.namespace || usual;
+      return { ...row, namespace, key: `${namespace}/${row.name}`, isNamespaceAssumed: row.namespace === "" };
+    });
+  const owners = new Map(deployed.map((one) => [nameOf(one), `a ${one.kind} of the manifests`]));
+  for (const { key, cells } of rows) {
+    if (owners.has(key)) cells.problem("name", `expected a new name, but ${key} is also ${owners.get(key)}`);
+    else owners.set(key, `on line ${cells.line}${paths.length > 1 ? ` of ${cells.file}` : ""}`);
+  }
+  const services = [
+    ...rows.map(({ key }) => key),
+    ...deployed.filter(({ kind }) => kind === "Service").map(nameOf),
+  ];
+  return rows.map((row) => ({ ...row, calls: callsOf(row, services), poolLabel: poolLabelOf(row, objects) }));
+}
+
+function rowsOf(file: string, text: string, hasManifests: boolean, problems: Problems): ServiceRow[] {
+  // An .xlsx or .ods file is a ZIP archive, whatever its name.
+  if (WORKBOOK.test(file) || text.startsWith("PK\x03\x04")) {
+    problems.addFileError(file, "expected CSV, found a workbook: save the sheet of services as CSV");
+    return [];
+  }
+  const { line, names, missing } = headerOf(text);
+  if (missing.length === 0) return readRows(text, file, problems);
+  const header = JSON.stringify(names.filter(Boolean).join(", ").slice(0, 100));
+  const message = `expected a table of services, but the header ${header} has no column for ${listText(missing, 4)}`;
+  // A pattern such as `*` also matches the forecasts and prices beside the manifests.
+  const isOther = hasManifests && REQUIRED_COLUMNS.every((name) => name === "name" || missing.includes(name));
+  const at = { file, line, path: "" };
+  if (isOther)
+    problems.add({ ...at, message: `skipped: ${message}`, severity: "warning", isTolerated: true });
+  else problems.add({ ...at, message, severity: "error" });
+  return [];
+}
+
+/** A share follows its name as in `portal:70%`, `portal 70 %` or `portal (12,5%)`. */
+const SHARE = /(?:\s*[:=(]\s*|\s+)(\d+)(?:[.,](\d+))?\s*%\)?/g;
+
+function callsOf({ cells, calls, namespace }: ServiceRow, services: readonly string[]) {
+  const matching = (item: string): string[] => {
+    const name = kubernetesName(item.replace(/:.*/, ""));
+    const exact = services.filter((key) => key === name || key === `${namespace}/${name}`);
+    return [...new Set(exact.length > 0 ? exact : services.filter((key) => key.endsWith(`/${name}`)))];
+  };
+  // A space separates two calls, unless it is part of a name such as "Payment Service".
+  const items = calls
+    .replace(SHARE, (_, whole, decimals = "0") => `:${Number(`${whole}.${decimals}`)}%,`)
+    .split(/\s*[,;|\n]\s*/)
+    .flatMap((item) => (matching(item).length > 0 ? item : item.split(/\s+/)))
+    .filter((item) => item !== "");
+  const errors: string[] = [];
+  const found = new Map<string, number>();
+  for (const item of items) {
+    const [name = "", share = "100%"] = item.split(":");
+    const percent = share.endsWith("%") ? Number(share.slice(0, -1)) : Number.NaN;
+    const [to, ...others] = matching(item);
+    if (to === undefined) errors.push(`a row or a Service of the manifests in place of "${name}"`);
+    else if (others.length > 0) errors.push(`${[to, ...others].join(" or ")} in place of "${name}"`);
+    else if (!(percent <= 100)) errors.push(`a share up to 100%, such as ${name}:70%`);
+    else if (found.has(to)) errors.push(`one call to ${to}`);
+    else found.set(to, percent);
+  }
+  if (errors.length > 0) cells.problem("calls", `expected ${errors.join(", and ")}`);
+  return [...found].map(([to, percent]) => ({ to, ...(percent < 100 && { fraction: `${percent}%` }) }));
+}
+
+/** The nodes of a scenario's topology have Seatrial's label, and Node objects have that of their provider. */
+function poolLabelOf({ cells, pool }: ServiceRow, objects: readonly KubernetesObject[]): string {
+  const nodes = objects.filter(({ kind }) => kind === "Node");
+  if (pool === "" || nodes.length === 0) return LABEL_POOL;
+  const label = NODE_GROUP_LABELS.find((key) => nodes.some(({ metadata }) => metadata.labels[key] === pool));
+  if (label === undefined) cells.problem("pool", "expected a node pool of the Nodes in the manifests");
+  return label ?? LABEL_POOL;
+}

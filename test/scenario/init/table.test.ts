@@ -1,0 +1,156 @@
+import { describe, expect, it } from "vitest";
+import { decodeText } from "../../../src/base/units/text.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { readSource } from "../../../src/scenario/init/source.js";
+
+function read(texts: Readonly<Record<string, string>>, strict = false) {
+  const files = Object.entries(texts).map(([path, text]) => ({ path, text }));
+  const warnings: string[] = [];
+  const request = { paths: Object.keys(texts), name: "test", out: "", strict };
+  const source = readSource(request, withTexts(NO_FILES, "", files), (line) => warnings.push(line));
+  if ("errors" in source) return { errors: source.errors, warnings };
+  return { rows: source.table?.map(({ cells: _, ...row }) => row), files: source.files, warnings };
+}
+
+const PLAIN = `name,replicas,cpu,memory,startup,calls,growth
+web-shop,3,500m,1536Mi,30s,api:12.5% total-price,2.5% per month
+api,2,2,4Gi,1m30s,,
+total-price,1,1,1Gi,,api,
+`;
+const GERMAN = `Service;Pods;vCPU;RAM (GB);Start-up (min);Depends on;Monthly growth (%)
+Web Shop;3;0,5;1,5;0,5;API (12,5 %), Total_Price;2,5
+API;2;2;4;1,5;-;
+Total-Price;1;1;1;;API;n/a
+`;
+
+const deployment = (namespace: string, name: string): string =>
+  JSON.stringify({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, namespace },
+    spec: {
+      selector: { matchLabels: { app: name } },
+      template: { metadata: { labels: { app: name } }, spec: { containers: [{ name, image: name }] } },
+    },
+  });
+
+describe("A table of services", () => {
+  const plain = read({ "t.csv": PLAIN });
+
+  it("is read in millicores, bytes and microseconds", () => {
+    expect(plain.rows?.[0]).toMatchObject({
+      key: "default/web-shop",
+      replicas: 3,
+      millicores: 500,
+      memoryBytes: 1536 * 2 ** 20,
+      startupUs: 30_000_000,
+      calls: [{ to: "default/api", fraction: "12.5%" }, { to: "default/total-price" }],
+      growth: { percent: 2.5, months: 1 },
+    });
+    expect(plain.rows).toHaveLength(3);
+  });
+
+  it.each([
+    ["semicolons, decimal commas, other headers and other letter case", "t.csv", GERMAN],
+    ["capitals", "T.CSV", PLAIN.toUpperCase()],
+    [
+      "a title, empty rows and a sep= line",
+      "t.csv",
+      `sep=;\nServices 2027;;\n;;\n${GERMAN.replace("\nAPI", "\n;;;\nAPI")}`,
+    ],
+    ["empty columns and CRLF", "t.csv", `\uFEFF${PLAIN.replace(/^(.+)\n/gm, ",$1,,\r\n")}`],
+    ["tabs in UTF-16", "t.txt", decodeText(Buffer.from(`\uFEFF${GERMAN.replaceAll(";", "\t")}`, "utf16le"))],
+    ["quoted cells", "t.csv", PLAIN.replace(/[^,\n]+/g, '"$&"')],
+    [
+      "units with spaces",
+      "t.csv",
+      PLAIN.replace("4Gi", "4 GB").replace("1m30s", "90 sec").replace("2,2,", "2,2 cores,"),
+    ],
+    ["standard input", "-", PLAIN],
+  ])("gives the same result with %s", (_, path, text) => {
+    expect(read({ [path]: text })).toEqual(plain);
+  });
+
+  it.each([
+    ["CPU (m),Memory GB", "250,2", { millicores: 250, memoryBytes: 2 * 2 ** 30 }],
+    ["Cores per pod,memoryMiB", "128,64", { millicores: 128_000, memoryBytes: 64 * 2 ** 20 }],
+    ["CPU(s),Mem,Startup(s)", "2,0.1GB,45", { millicores: 2000, startupUs: 45_000_000 }],
+    ["cpu_request,Memory (GiB)", "1,500M", { millicores: 1000, memoryBytes: 500_000_000 }],
+    ["cpu,memory,Growth p.a.", "1,1Gi,30%", { growth: { percent: 30, months: 12 } }],
+    ["cpu,memory,Growth", "1,1Gi,-5 %/yr", { growth: { percent: -5, months: 12 } }],
+    ["cpu,memory,Annual growth", "1,1Gi,1% a month", { growth: { percent: 1, months: 1 } }],
+    ["cpu,memory,Application", "1,1Gi,Redis Sentinel", { profile: "redis-sentinel" }],
+  ])("reads the columns %s", (header, cells, expected) => {
+    expect(read({ "t.csv": `name,replicas,${header}\na,1,${cells}` }).rows).toMatchObject([expected]);
+  });
+
+  it("names a row of totals and an unknown column, which --strict refuses", () => {
+    const table = { "t.csv": "name,replicas,CPU limit,cpu,memory\na,1,4,1,1Gi\nTotal,1,4,1,1Gi\n" };
+    const { rows, warnings } = read(table);
+    expect(rows).toMatchObject([{ millicores: 1000 }]);
+    expect(warnings).toEqual([
+      expect.stringContaining('t.csv:1: warning: the column "CPU limit" is not used'),
+      "t.csv:3: warning: a row of totals is left out",
+    ]);
+    expect(read(table, true).errors?.[0]).toContain('t.csv:1: the column "CPU limit"');
+  });
+
+  it("has all its errors reported at once, with their lines", () => {
+    const text = `name,replicas,cpu,memory,startup,calls,profile,growth
+a,1,500,4,30,,,0.04
+a,2.5,1,4 XB,1:30,b c,kafak,3% per week
+b!,1,1,1Gi,,a:170%,,-100%
+`;
+    expect(
+      read({ "t.csv": text }).errors?.map((line) => line.replace(/, (?:in the cell|got).*/, "")),
+    ).toEqual([
+      "t.csv:2: memory: expected a unit",
+      "t.csv:2: cpu: expected a unit for so large a number",
+      "t.csv:2: startup: expected a unit",
+      "t.csv:2: growth: expected a % sign",
+      "t.csv:3: replicas: expected a whole number of at least 0",
+      't.csv:3: memory: expected an amount such as "512Mi" or "4 GB"',
+      't.csv:3: startup: expected a time such as "45s" or "2 min"',
+      "t.csv:3: profile: expected an application profile (kafka)",
+      't.csv:3: growth: expected a rate such as "4%" or "30% per year"',
+      "t.csv:3: name: expected a new name, but default/a is also on line 2",
+      't.csv:3: calls: expected a row or a Service of the manifests in place of "b", and a row or a Service of the manifests in place of "c"',
+      "t.csv:4: name: expected a name of lower-case letters, digits and '-', at most 63 characters long",
+      "t.csv:4: growth: expected a rate above -100%",
+      "t.csv:4: calls: expected a share up to 100%, such as a:70%",
+    ]);
+  });
+
+  it.each([
+    ["t.xlsx", "PK\x03\x04", "t.xlsx: expected CSV, found a workbook"],
+    ["t.csv", "month,load\n0,1\n", 't.csv:1: expected a table of services, but the header "month, load" has'],
+    ["t.csv", "Title\nname,replicas,cpu,Total memory\n", "t.csv:2: expected a table of services"],
+    ["t.csv", "name,replicas,cpu,memory\n", "t.csv: expected a row for each service"],
+    ["t.csv", "name,pods,cpu,memory,RAM\na,1,1,1Gi,2Gi", 'one column for memory, got "memory" and "RAM"'],
+  ])("refuses %s with %j", (path, text, message) => {
+    expect(read({ [path]: text }).errors).toEqual([expect.stringContaining(message)]);
+  });
+
+  it("takes the namespace of the manifests only if they have exactly one", () => {
+    const one = { "t.csv": PLAIN, "a.json": deployment("shop", "db") };
+    expect(read(one).rows?.[1]?.key).toBe("shop/api");
+    expect(read({ ...one, "b.json": deployment("bank", "db") }).rows?.[1]?.key).toBe("default/api");
+  });
+
+  it("does not repeat a workload of the manifests, or take the name of their file", () => {
+    expect(read({ "t.csv": PLAIN, "a.json": deployment("shop", "api") }).errors).toEqual([
+      expect.stringContaining("t.csv:3: name: expected a new name, but shop/api is also a Deployment"),
+    ]);
+    const { files } = read({ "t.csv": PLAIN, "services.yaml": deployment("shop", "db") });
+    expect(files?.map(({ path }) => path)).toEqual(["table-services.yaml"]);
+  });
+
+  it("is not required of another CSV file beside manifests", () => {
+    const { files, warnings } = read({
+      "prices.csv": "type,price\nm,1\n",
+      "a.json": deployment("shop", "db"),
+    });
+    expect(files).toEqual([]);
+    expect(warnings).toEqual([expect.stringContaining("prices.csv:1: warning: skipped")]);
+  });
+});
