@@ -11,6 +11,8 @@ export interface TextTable {
   readonly endsWithText?: boolean;
   /** The number of spaces between columns. */
   readonly gap?: number;
+  /** The indices of the rows that stay if the table has to be shortened. */
+  readonly kept?: readonly number[];
 }
 
 const GAP = 3;
@@ -26,6 +28,12 @@ export function tableLines({
   const isLeft = (column: number): boolean =>
     column < labelColumns || (endsWithText && column === header.length - 1);
   return alignedLines([header, ...rows], header.length, isLeft, gap);
+}
+
+/** Returns the first `count` rows and the kept ones, with `...` in place of the others. */
+export function shortenedRows({ rows, kept = [] }: TextTable, count: number): Row[] {
+  const isShown = (index: number): boolean => index < count || kept.includes(index);
+  return rows.flatMap((row, index) => (isShown(index) ? [row] : isShown(index - 1) ? [["..."]] : []));
 }
 
 /** Formats rows as lines of left-aligned columns, without a header. */

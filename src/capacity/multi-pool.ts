@@ -21,6 +21,7 @@ import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
+import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type UsageReport, usageReport } from "./measured-use.js";
 import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
@@ -192,6 +193,7 @@ export async function planMultiPool(
     isFeasible,
     folder: folder.path,
     report,
+    inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
     terms: setup.model.terms,
     planned: hasFile

@@ -7,6 +7,7 @@ import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Evaluation } from "./bisection.js";
+import type { PlanInputs } from "./inputs.js";
 import type { PlannedFile } from "./planned.js";
 
 /** The options of a capacity plan. They are named after the flags of `seatrial plan`. */
@@ -83,6 +84,7 @@ export interface PlanResult<Kind, Report> {
   readonly isFeasible: boolean;
   readonly folder: string;
   readonly report: Report;
+  readonly inputs: PlanInputs;
   readonly terms: TopologyTerms | undefined;
   /** It is undefined if the plan is not feasible, or was interrupted. */
   readonly planned: PlannedFile | undefined;

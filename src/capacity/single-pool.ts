@@ -32,6 +32,7 @@ import { simulateCounts } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
+import { inputsOf } from "./inputs.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PlanFolder } from "./plan-folder.js";
@@ -147,6 +148,7 @@ export async function planSinglePool(
     isFeasible: found.count !== null,
     folder,
     report: { name, ...range, policy: opened.policies[0]?.name, ...found },
+    inputs: inputsOf(opened, priced.now, seed),
     terms,
     priced,
     results,

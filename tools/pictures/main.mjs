@@ -44,7 +44,7 @@ try {
   seatrial(["plan", join(root, "docs/examples/budget.yaml"), ...PLAN_FLAGS.split(" "), "--out", "plan"]);
   await page.goto(pathToFileURL(join(folder, "plan/report.html")).href);
   await page.waitForSelector(".chart svg");
-  await save(page, "plan.png", ".chart-cards >> nth=-1");
+  await save(page, "plan.png", ".plan-main");
   await page.goto(pathToFileURL(join(root, "dist/seatrial.html")).href + WEB_PAGE_ADDRESS);
   await page.waitForSelector(".screen-timeline svg", { timeout: 600_000 });
   await save(page, "web-page.png");

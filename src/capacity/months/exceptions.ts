@@ -14,6 +14,8 @@ export interface ProjectionReport {
   readonly rate: number | undefined;
   readonly rateOf: Readonly<Record<string, number>>;
   readonly hasForecast: boolean;
+  /** By the names of the rates and the forecast's columns: the lowest and highest multiple of today's load. */
+  readonly factors: readonly { readonly name: string; readonly min: number; readonly max: number }[];
   readonly ofScenario?: Projection["ofScenario"];
   readonly exceptions: GrowthExceptions;
 }
@@ -50,6 +52,10 @@ export function projectionReport(
     rateOf: { ...options.growthOf, ...rateOf },
     ...(ofScenario && { ofScenario }),
     hasForecast: options.forecast !== undefined,
+    factors: [...timeline.projection.factors].map(([name, all]) => {
+      const planned = all.slice(0, last + 1);
+      return { name, min: Math.min(...planned), max: Math.max(...planned) };
+    }),
     exceptions: exceptionsOf(timeline, model, last),
   };
 }

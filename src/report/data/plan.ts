@@ -1,6 +1,7 @@
 /** The data of the report of `seatrial plan`. */
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { planAnswer } from "../plan/answer.js";
+import { inputNotes } from "../plan/inputs.js";
 import type { PlanBlock } from "../plan/questions.js";
 import type { AnyChart } from "./chart-types.js";
 import { monthsFigures } from "./plan-months.js";
@@ -14,7 +15,7 @@ export interface PlanReport extends ReportBase {
   readonly checks: readonly Note[];
   readonly charts: readonly AnyChart[];
   readonly blocks: readonly PlanBlock[];
-  readonly method: string;
+  readonly inputs: readonly Note[];
 }
 
 export interface PlanFigures {
@@ -36,16 +37,15 @@ export function planReport(plan: CapacityPlan): PlanReport {
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },
     ...questions,
   ].filter(({ notes }) => notes.length > 0);
-  const { name, policy = "default" } = plan.report;
   return {
     kind: "plan",
-    name,
+    name: plan.report.name,
     verdict: { ...heading, headline, detail, numbers },
     text: [...top, ...blocks.flatMap(({ notes }) => notes)].flatMap(({ text }) => text || []),
     checks: top,
     charts,
     blocks,
-    method: `Pods were scheduled with policy ${policy}, as in Kubernetes ${plan.kubernetesVersion}.`,
+    inputs: inputNotes(plan),
   };
 }
 

@@ -13,8 +13,6 @@ import { usageTable, usageWarnings } from "./usage.js";
 
 export interface PlanTable extends TextTable {
   readonly title: string;
-  /** The indices of the rows that stay if the table has to be shortened. */
-  readonly kept: readonly number[];
   readonly footnotes?: readonly string[];
 }
 

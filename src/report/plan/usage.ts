@@ -117,7 +117,7 @@ function isAboveRequest({ saving }: WorkloadUsage): boolean {
 }
 
 /** In cores, or in Mi or Gi. */
-function amountText(value: number, resource: Resource): string {
+export function amountText(value: number, resource: Resource): string {
   const [size, unit] =
     resource === "cpu" ? [1, ""] : Math.abs(value) < 2 ** 30 ? [2 ** 20, "Mi"] : [2 ** 30, "Gi"];
   const scaled = value / size;

@@ -1,7 +1,7 @@
 /** The terminal output of `seatrial plan`. */
 
 import { withProgram } from "../../base/command-line.js";
-import { counted, tableLines } from "../../base/text-table.js";
+import { counted, shortenedRows, tableLines } from "../../base/text-table.js";
 import type { Evaluation } from "../../capacity/bisection.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
@@ -79,13 +79,10 @@ export function bestSoFarLine({ nodes, cost, bound }: BestSoFar): string {
 }
 
 /** A last column of text is left out if the table is too wide with it. */
-function tableSection({ kept, footnotes = [], ...table }: PlanTable): Section {
-  const { header, rows, endsWithText } = table;
+function tableSection({ footnotes = [], ...table }: PlanTable): Section {
+  const { header, endsWithText } = table;
   return RANKS.table.map((rank, form) => {
-    const isShown = (index: number): boolean => index < (form + 1) * ROWS_PER_FORM || kept.includes(index);
-    const shown = rows.flatMap((row, index) =>
-      isShown(index) ? [row] : isShown(index - 1) ? [["..."]] : [],
-    );
+    const shown = shortenedRows(table, (form + 1) * ROWS_PER_FORM);
     const full = { ...table, rows: shown };
     const cut = (row: readonly string[]): string[] => row.slice(0, header.length - 1);
     const narrow = { ...full, header: cut(header), rows: shown.map(cut), endsWithText: false };

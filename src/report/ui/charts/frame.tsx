@@ -1,7 +1,7 @@
 /** The card around every chart: its title, the tooltip, the table of its numbers and the downloads. */
 import "./charts.css";
-import type { ComponentChildren } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { type ComponentChildren, createContext } from "preact";
+import { useContext, useMemo, useState } from "preact/hooks";
 import type { ChartTable } from "../../data/chart-tables.js";
 import type { Chart } from "../../data/chart-types.js";
 import { type CsvCell, csvText } from "../../data/csv.js";
@@ -23,6 +23,9 @@ interface ChartFrameProps {
 
 const WIDTH_MIN = 280;
 
+/** Replaces the measured width. A browser does not report the sizes of a printed page in time to draw for them. */
+export const FixedChartWidth = createContext<number | undefined>(undefined);
+
 interface Hover {
   readonly x: number;
   readonly y: number;
@@ -31,6 +34,7 @@ interface Hover {
 
 export function ChartFrame({ chart: { title, note }, table, controls, children }: ChartFrameProps) {
   const [ref, { width }] = useSize();
+  const fixedWidth = useContext(FixedChartWidth);
   const [hover, setHover] = useState<Hover>();
   const [showsTable, setShowsTable] = useState(false);
   const follow = ({ target, clientX: x, clientY: y }: PointerEvent): void => {
@@ -63,7 +67,7 @@ export function ChartFrame({ chart: { title, note }, table, controls, children }
         onPointerDown={follow}
         onPointerLeave={() => setHover(undefined)}
       >
-        <Drawing width={width} draw={children} />
+        <Drawing width={fixedWidth ?? width} draw={children} />
       </div>
       {hover && (
         <Tooltip x={hover.x} y={hover.y}>

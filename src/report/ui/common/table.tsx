@@ -1,7 +1,8 @@
 import "./table.css";
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { Button } from "./controls.js";
+import { useIsPrinting } from "./use-printing.js";
 
 export interface Column<Row> {
   readonly title: string;
@@ -21,12 +22,7 @@ interface DataTableProps<Row> {
 
 export function DataTable<Row>({ label, columns, rows, limit = 25 }: DataTableProps<Row>) {
   const [showsAll, setShowsAll] = useState(false);
-  useEffect(() => {
-    const showAll = (): void => setShowsAll(true);
-    addEventListener("beforeprint", showAll);
-    return () => removeEventListener("beforeprint", showAll);
-  }, []);
-  const shown = showsAll ? rows : rows.slice(0, limit);
+  const shown = useIsPrinting() || showsAll ? rows : rows.slice(0, limit);
   return (
     <div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard */}
