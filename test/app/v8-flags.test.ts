@@ -26,8 +26,11 @@ describe("the V8 flags of the command line", () => {
     "--interrupt-budget=1000",
     "--enable-source-maps -interrupt_budget=1000",
   ])("give way to the user's %s", (options) => {
-    expect(v8FlagsFor(NODE_20, "")).toHaveLength(2);
-    expect(v8FlagsFor(NODE_20, options)).toEqual(["--max-inlined-bytecode-size-cumulative=300"]);
+    expect(v8FlagsFor(NODE_20, "")).toHaveLength(3);
+    expect(v8FlagsFor(NODE_20, options)).toEqual([
+      "--max-inlined-bytecode-size-cumulative=300",
+      "--wasm-tiering-budget=1000000000",
+    ]);
   });
 
   it("are not set if the user has frozen the flags", () => {

@@ -11,7 +11,12 @@ import { setFlagsFromString } from "node:v8";
  */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   // Node.js 20. Half as much inlining and a budget of 250,000 save 4 % more in `check`, but cost a long run 10 %.
-  "11.3": ["--max-inlined-bytecode-size-cumulative=300", "--interrupt-budget=150000"],
+  "11.3": [
+    "--max-inlined-bytecode-size-cumulative=300",
+    "--interrupt-budget=150000",
+    // A plan's integer programs are so small that optimising the solver would take several times as long as they do.
+    "--wasm-tiering-budget=1000000000",
+  ],
 };
 
 export function tuneV8(): void {
