@@ -22,6 +22,8 @@ export interface BoundInput {
   /** The counts of the pools that are not searched. */
   readonly now: Counts;
   readonly survive: readonly Survival[];
+  /** The number of nodes that are drained when a loss happens. */
+  readonly drained?: number;
   /** How today's nodes spread the replicas. */
   readonly today?: readonly Exposure[];
   /** The number of racks of each zone. */
@@ -55,12 +57,34 @@ interface Outage {
 const SIZES_MAX = 6;
 
 export function requirementsOf(input: BoundInput): Requirement[] {
+  const spread = (input.today ?? []).flatMap((one) => spreadOf(input, one));
+  return [...capacitiesOf(input, outagesOf(input)), ...drainedOf(input), ...withoutImplied(spread)];
+}
+
+function capacitiesOf(input: BoundInput, outages: readonly Outage[]): Requirement[] {
   const measures = measuresOf(input);
-  const capacities = outagesOf(input).flatMap((outage) =>
+  return outages.flatMap((outage) =>
     withoutImplied(measures.map((measure) => requirementOf(input, measure, outage))),
   );
-  return [...capacities, ...withoutImplied((input.today ?? []).flatMap((one) => spreadOf(input, one)))];
 }
+
+/**
+ * Each pool is drained in turn, so the pods that a drain moves must fit without the node that supplies most. That also
+ * holds after the loss of a centre or site, whereas a lost rack can contain that node. Only one drained node is counted.
+ */
+function drainedOf(input: BoundInput): Requirement[] {
+  const { demand, drained = 0 } = input;
+  if (drained === 0) return [];
+  const classes = demand.classes.filter(({ isMovedByDrain }) => isMovedByDrain);
+  const survive = input.survive.filter((loss) => loss === "anyCentre" || loss === "anySite");
+  const moved = { ...input, demand: { ...demand, classes }, survive, utilisation: undefined };
+  return capacitiesOf(
+    moved,
+    outagesOf(moved).map((outage) => ({ ...outage, text: outage.text + DRAINED, losesNode: true })),
+  );
+}
+
+const DRAINED = " with a node drained";
 
 /** With more sets of domains than this, only the number of nodes is required. */
 const DOMAIN_SETS_MAX = 40;
@@ -74,16 +98,18 @@ function spreadOf(input: BoundInput, exposure: Exposure): Requirement[] {
   const { rule, scope, isDrained } = exposure;
   const own = classes.filter(({ workload }) => rule.workloads.map(qualifiedName).includes(workload));
   const pods = own.reduce((sum, one) => sum + one.pods.length, 0);
-  const count = isDrained ? 0 : Math.min(pods, domainsNeeded(exposure));
-  if (count < 2) return [];
+  const count = Math.min(pods, domainsNeeded(exposure));
+  if (count < 2 || (isDrained && !own.every(({ isMovedByDrain }) => isMovedByDrain))) return [];
   const capacities = suppliers.map((_, index) => Number(own.some(({ slots }) => slots[index] !== 0)));
-  const text = `${count} ${scope}s that keep the replicas of ${qualifiedName(rule.of)} apart, as today`;
-  const atLeast = (replaced: number, remaining: number[]): Requirement =>
-    requirementOf(
+  const text = `${count} ${scope}s that keep the replicas of ${qualifiedName(rule.of)} apart${isDrained ? DRAINED : ""}, as today`;
+  const atLeast = (replaced: number, remaining: number[]): Requirement => ({
+    ...requirementOf(
       input,
       { text, capacities, replaced, notReplaced: 0 },
-      { text: "", remaining, losesNode: false, keeps: 0 },
-    );
+      { text: "", remaining, losesNode: isDrained, keeps: 0 },
+    ),
+    isSpread: true,
+  });
   const label = scope === "site" ? LABEL_REGION : LABEL_ZONE;
   const domains = suppliers.map(({ node }) => node.metadata.labels[label]);
   let sets: number[][] = scope === "centre" || scope === "site" ? [[]] : [];
@@ -250,6 +276,7 @@ function requirementOf({ demand, pools, now }: BoundInput, measure: Measure, out
 function withoutImplied(requirements: readonly Requirement[]): Requirement[] {
   const implies = (strict: Requirement, loose: Requirement): boolean =>
     strict.isRule === loose.isRule &&
+    (strict.losesNode || !loose.losesNode) &&
     strict.perNode.every((amount, index) => amount * loose.need <= (loose.perNode[index] ?? 0) * strict.need);
   let kept: Requirement[] = [];
   for (const next of requirements) {

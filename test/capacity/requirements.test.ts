@@ -100,6 +100,17 @@ describe("the requirements", () => {
     expect(losses.map((text) => text.replace(`${ROOM} after the loss of `, ""))).toEqual(expected);
   });
 
+  it.each<[BoundInput["survive"], Partial<PodClass>, string[]]>([
+    [["anyNode", "anyRack"], {}, ["4+4 less one >= 10"]],
+    [["anyCentre"], {}, ["4+4", "0+4", "4+0", "2+2"].map((supply) => `${supply} less one >= 10`)],
+    [["anyCentre"], { isReplaced: false }, ["4+4 less one >= 10", "2+2 less one >= 5"]],
+    [["anyCentre"], { isMovedByDrain: false }, []],
+  ])("for %j with a drain, and pods that are %j, add %j", (survive, traits, expected) => {
+    const input = inputOf([{ ...WEB_PODS, isMovedByDrain: true, ...traits }], { survive, drained: 1 });
+    const drained = textsOf(requirementsOf(input)).filter((text) => text.endsWith("with a node drained"));
+    expect(drained.map((text) => text.split(":")[0])).toEqual(expected);
+  });
+
   it("add up all pods over the pools that any of them may use, even if none may use all those", () => {
     const classes = [podsOf("web", 3, 2, [4, 4, 0, 0]), podsOf("api", 3, 2, [0, 4, 4, 0])];
     const input = inputOf(classes, { utilisation: 0.6255 }, ["a/web", "b/web", "c/web", "d/web"]);
@@ -116,7 +127,7 @@ describe("the requirements", () => {
     ["node", 3, false, ["1+1+0 >= 3"]],
     ["centre", 2, false, ["0+1+0 >= 1", "1+0+0 >= 1", "1+1+0 >= 2"]],
     ["centre", 1, false, []],
-    ["centre", 2, true, []],
+    ["centre", 2, true, ["0+1+0 less one >= 1", "1+0+0 less one >= 1", "1+1+0 less one >= 2"]],
   ])("keep replicas that use so many domains today apart: %s, %d, drained %s", (scope, size, isDrained, expected) => {
     const today = [
       partly<Exposure>({
@@ -126,7 +137,11 @@ describe("the requirements", () => {
         samples: [{ severity: 0 }],
       }),
     ];
-    const input = inputOf([podsOf("web", 3, 2, [4, 4, 0])], { today }, ["a/web", "b/web", "c/web"]);
+    const input = inputOf([{ ...podsOf("web", 3, 2, [4, 4, 0]), isMovedByDrain: true }], { today }, [
+      "a/web",
+      "b/web",
+      "c/web",
+    ]);
     const apart = textsOf(requirementsOf(input)).filter((text) => text.includes("apart"));
     expect(apart.map((text) => text.split(":")[0]).sort()).toEqual(expected);
   });

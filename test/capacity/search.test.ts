@@ -91,16 +91,27 @@ describe("the cheaper candidates", () => {
     expect([allCheaper(space, 5, 10), allCheaper(space, 7, 2)]).toEqual([[], undefined]);
   });
 
+  it("are those that a check of every point finds, also if a node is lost", () => {
+    const pools = [pool("a/small", 1, 5), pool("a/large", 2.5, 5, 1), pool("b/large", 3, 5)];
+    const lossy = spaceOf(pools, [needs([1, 4, 4], 9, { losesNode: true }), needs([2, 0, 3], 4)]);
+    const counts = [0, 1, 2, 3, 4, 5];
+    const all = counts.flatMap((a) => counts.flatMap((b) => counts.map((c) => [a, b, c])));
+    const cheaper = all.filter((point) => admits(lossy, point) && costOf(lossy, point) < 14);
+    expect(cheaper.length).toBeGreaterThan(10);
+    expect(allCheaper(lossy, 14, 1000)).toEqual(cheaper);
+  });
+
   it("include the trades of one size for the other that save money", () => {
     expect(trades(space, [8, 1]).join(" ")).toBe("4,2 10,0");
     expect([trades(space, [0, 2]), trades(space, [2, 1])]).toEqual([[[2, 1]], []]);
   });
 
-  it("are ordered by their tightest requirement, which is never a rule", () => {
+  it("are ordered by their tightest requirement, which is never a rule or a spread", () => {
     const requirements = [
       needs([1, 0], 1),
       needs([0, 1], 2),
       needs([0, 1], 100, { isRule: true }),
+      needs([1, 0], 100, { isSpread: true }),
       needs([-1, 0], 0),
     ];
     expect(

@@ -1,5 +1,15 @@
 /** Lists the node counts that are cheaper than an answer and that the requirements do not rule out. */
-import { admits, costOf, EPSILON, groupsOf, type Point, type Space, supplyOf } from "./space.js";
+import {
+  admits,
+  costOf,
+  EPSILON,
+  groupsOf,
+  type Point,
+  type Requirement,
+  type SearchPool,
+  type Space,
+  supplyOf,
+} from "./space.js";
 
 /** The enumeration gives up after this many steps. */
 const STEPS_MAX = 400_000;
@@ -11,28 +21,13 @@ const STEPS_MAX = 400_000;
  */
 export function allCheaper(space: Space, cost: number, countMax: number): Point[] | undefined {
   const { pools, requirements } = space;
-  const rests = requirements.map(({ perNode }) =>
-    Array.from({ length: pools.length + 1 }, (_, from) => {
-      const rest = pools
-        .map((pool, index) => ({ ...pool, amount: Math.max(0, perNode[index] ?? 0) }))
-        .slice(from);
-      return {
-        most: rest.reduce((sum, { amount, max }) => sum + amount * max, 0),
-        perPrice: Math.max(0, ...rest.map(({ amount, price }) => (amount === 0 ? 0 : amount / price))),
-      };
-    }),
-  );
+  const tests = requirements.map((requirement) => hopelessFor(requirement, pools));
   const found: Point[] = [];
   const point: number[] = [];
   let steps = 0;
   const visit = (money: number): boolean => {
     if (++steps > STEPS_MAX || found.length > countMax) return false;
-    const isHopeless = requirements.some((requirement, row) => {
-      const { most = 0, perPrice = 0 } = rests[row]?.[point.length] ?? {};
-      const more = perPrice === 0 ? 0 : Math.min(most, perPrice * money);
-      return supplyOf(requirement, point) + more < requirement.need - EPSILON * Math.abs(requirement.need);
-    });
-    if (isHopeless) return true;
+    for (const isHopeless of tests) if (isHopeless(point, money)) return true;
     const pool = pools[point.length];
     if (pool === undefined) {
       if (admits(space, point)) found.push([...point]);
@@ -47,6 +42,30 @@ export function allCheaper(space: Space, cost: number, countMax: number): Point[
     return true;
   };
   return visit(cost * (1 - EPSILON)) ? found : undefined;
+}
+
+/** Returns a test of partial points. It keeps running sums, so it must have seen the point without its last pool. */
+function hopelessFor({ perNode, need, losesNode }: Requirement, pools: readonly SearchPool[]) {
+  const all = pools.map(({ max, price }, index) => ({ max, price, amount: perNode[index] ?? 0 }));
+  // By the number of pools chosen: what the others supply at most, within their limits and for one unit of money.
+  const rests = [...pools.keys(), pools.length].map((from) => {
+    const rest = all.slice(from).filter(({ amount }) => amount > 0);
+    const most = rest.reduce((sum, { amount, max }) => sum + amount * max, 0);
+    return { most, perPrice: Math.max(0, ...rest.map(({ amount, price }) => amount / price)) };
+  });
+  const [sums, largest] = [new Float64Array(rests.length), new Float64Array(rests.length)];
+  return (point: Point, money: number): boolean => {
+    const depth = point.length;
+    if (depth > 0) {
+      const count = point[depth - 1] ?? 0;
+      const amount = count === 0 ? 0 : (perNode[depth - 1] ?? 0);
+      sums[depth] = (sums[depth - 1] ?? 0) + amount * count;
+      if (losesNode) largest[depth] = Math.max(largest[depth - 1] ?? 0, amount);
+    }
+    const { most = 0, perPrice = 0 } = rests[depth] ?? {};
+    const more = perPrice === 0 ? 0 : Math.min(most, perPrice * money);
+    return (sums[depth] ?? 0) - (largest[depth] ?? 0) + more < need - EPSILON * Math.abs(need);
+  };
 }
 
 /** A set of pools that change together, with the number of nodes by which each changes in one step. */
@@ -89,9 +108,9 @@ export function trades(space: Space, point: Point): Point[] {
   return bySpareCapacity(space, [...found.values()]);
 }
 
-/** Sorts points by the ratio of supply to need in their tightest requirement, largest first. */
+/** Sorts points by the ratio of supply to need in their tightest requirement of capacity, largest first. */
 export function bySpareCapacity({ requirements }: Space, points: readonly Point[]): Point[] {
-  const capacities = requirements.filter(({ need, isRule }) => need > 0 && isRule !== true);
+  const capacities = requirements.filter(({ need, isRule, isSpread }) => need > 0 && !isRule && !isSpread);
   const spare = (point: Point): number =>
     capacities.reduce((least, one) => Math.min(least, supplyOf(one, point) / one.need), Number.MAX_VALUE);
   return points

@@ -145,15 +145,18 @@ class Search {
     const task = this.#task;
     const all = allCheaper(task, this.#cost, LISTED_MAX);
     if (all === undefined) return false;
-    const open = (): Point[] =>
-      all.filter((point) => costOf(task, point) < this.#cost && !this.#checked.has(point.join()));
+    const isOpen = (point: Point): boolean =>
+      !this.#checked.has(point.join()) && costOf(task, point) < this.#cost;
     // If there are too many to check, the most promising come first: each success shortens the list.
-    for (let failures = 0; open().length > this.#limit - this.#checked.size; ) {
-      const point = bySpareCapacity(task, open()).find((one) => !this.#isBelowFailure(one));
+    let open = bySpareCapacity(task, all.filter(isOpen));
+    for (let failures = 0; open.length > this.#limit - this.#checked.size; ) {
+      const point = open.find((one) => !this.#isBelowFailure(one));
       if (point === undefined || failures === TRADES_MAX || this.#isSpent()) return false;
       failures = (await this.#check(point)) ? 0 : failures + 1;
+      open = failures === 0 ? open.filter(isOpen) : open.filter((one) => one !== point);
     }
-    for (const point of open().sort((a, b) => comparePoints(task, a, b))) if (await this.#check(point)) break;
+    for (const point of all.filter(isOpen).sort((a, b) => comparePoints(task, a, b)))
+      if (await this.#check(point)) break;
     return !this.#isStopped;
   }
 

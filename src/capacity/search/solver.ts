@@ -45,7 +45,7 @@ export async function solve(space: Space): Promise<Solution | undefined> {
 
 /**
  * Writes the program in the CPLEX LP format. `nI` is the size of pool I, `uI` is 1 if the pool has nodes, `sI` is
- * the number of steps of ratio I, and `lI` is what the lost node supplies to requirement I.
+ * the number of steps of ratio I, and `lI` is how much more than the smallest node the lost one supplies to requirement I.
  */
 function programOf({ pools, ratios, requirements }: Space, isInteger: boolean): string {
   const rows: string[] = [];
@@ -53,10 +53,12 @@ function programOf({ pools, ratios, requirements }: Space, isInteger: boolean): 
     // Memory is counted in bytes, so rows are scaled to keep the solver's tolerances meaningful.
     const scale = Math.max(...perNode.map(Math.abs)) || 1;
     const amounts = perNode.map((amount) => amount / scale);
-    rows.push(`${sumText(amounts)}${losesNode ? ` - l${row}` : ""} >= ${need / scale}`);
+    // Some node is needed, so at least the smallest is lost. Stating that makes the program several times quicker.
+    const least = losesNode && need > 0 ? Math.min(...amounts.filter((amount) => amount > 0)) : 0;
+    rows.push(`${sumText(amounts)}${losesNode ? ` - l${row}` : ""} >= ${need / scale + least}`);
     if (!losesNode) continue;
     for (const [index, amount] of amounts.entries())
-      if (amount > 0) rows.push(`l${row} - ${amount} u${index} >= 0`);
+      if (amount > least) rows.push(`l${row} - ${amount - least} u${index} >= 0`);
   }
   const used = requirements.some(({ losesNode }) => losesNode) ? pools : [];
   rows.push(...used.map(({ max }, index) => `n${index} - ${max} u${index} <= 0`));

@@ -24,6 +24,8 @@ export interface Requirement {
   readonly text: string;
   /** True for a rule of the plan, such as a target utilisation, which scheduling the pods does not check. */
   readonly isRule?: boolean;
+  /** True if it counts the nodes that keep replicas apart. Meeting it by a margin makes no room for other pods. */
+  readonly isSpread?: boolean;
 }
 
 export interface Space {
@@ -61,7 +63,9 @@ export function supplyOf(
 ): number {
   let sum = 0;
   let largest = 0;
-  for (const [index, count] of point.entries()) {
+  // A search calls this for many thousand points, and `entries()` would take most of that time.
+  for (let index = 0; index < point.length; index++) {
+    const count = point[index] ?? 0;
     if (count === 0) continue;
     const amount = perNode[index] ?? 0;
     sum += amount * count;

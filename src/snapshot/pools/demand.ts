@@ -7,7 +7,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { formatQuantity, fromMilli, fromWhole } from "../../base/units/quantity.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { Pod } from "../../kube/api/pods.js";
-import { untoleratedTaints } from "../../kube/api/tolerations.js";
+import { isTolerated, untoleratedTaints } from "../../kube/api/tolerations.js";
 import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
 import { targetNodeOf } from "../../kube/rules/daemon-pods.js";
 import { compileNode } from "../../policies/framework/node.js";
@@ -15,8 +15,10 @@ import type { PodShape } from "../../policies/framework/pod-info.js";
 import type { NodeInfo } from "../../policies/framework/view.js";
 import { LABEL_HOSTNAME, LABEL_RACK } from "../../topology/topology.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
+import { CORDON } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";
 import { DeviceDemand } from "./device-demand.js";
+import { drainable } from "./drains.js";
 
 /** Amounts by resource name, in millicores for CPU and in whole units otherwise. `pods` counts pod slots. */
 export type Amounts = ReadonlyMap<string, number>;
@@ -39,6 +41,8 @@ export interface PodClass {
   readonly requests: Amounts;
   /** False for pods that are not replaced when their node is lost, such as those of a StatefulSet. */
   readonly isReplaced: boolean;
+  /** True if the pods certainly need another node when theirs is drained, and each of their pools is drained in turn. */
+  readonly isMovedByDrain: boolean;
   /** For each supplier, whether the pods' node affinity and tolerations allow it. */
   readonly isAllowed: readonly boolean[];
   /** For each supplier, how many of the pods fit on one empty node. */
@@ -53,6 +57,7 @@ export interface Demand {
 export interface PodRules {
   readonly mayStayPending: (pod: PlacedPod) => boolean;
   readonly isReplaced: (pod: PlacedPod) => boolean;
+  readonly isReplacedInDrain: (pod: PlacedPod) => boolean;
 }
 
 /** `cluster` holds the pods before scheduling, and `nodes` has one of its nodes for each supplier. */
@@ -97,7 +102,11 @@ export function demandOf(
     return { name, node, info, allocatable, free };
   });
   const needed = daemons.get(undefined) ?? [];
-  const byClass = groupedBy(needed, (pod) => `${pod.info.shape.id} ${rules.isReplaced(pod)}`);
+  const isDrainable = drainable([...nodes.values()]);
+  const byClass = groupedBy(
+    needed,
+    (pod) => `${pod.info.shape.id} ${rules.isReplaced(pod)} ${rules.isReplacedInDrain(pod)}`,
+  );
   const classes = [...byClass.values()].flatMap((pods) =>
     pods.slice(0, 1).map((first): PodClass => {
       const { shape } = first.info;
@@ -114,6 +123,11 @@ export function demandOf(
         pods: keys,
         requests,
         isReplaced: rules.isReplaced(first),
+        isMovedByDrain:
+          rules.isReplacedInDrain(first) &&
+          filters.has("NodeUnschedulable") &&
+          !isTolerated(shape.tolerations, CORDON) &&
+          slots.every((count, index) => count === 0 || isDrainable[index]),
         isAllowed,
         slots,
       };

@@ -16,21 +16,37 @@ import { scheduleAfterChanges } from "../schedule-after-changes.js";
  * pods of each of its worker pools, whose pods may be unable to run in another pool.
  */
 export function drainSets(placed: PlacementCluster, count: number, lost: readonly string[] = []): string[][] {
-  const cpuOf = (node: Node): number => Number(node.allocatable.cpu ?? 0n);
-  const podsOf = (node: Node): number => placed.podsOn(node.metadata.name).length;
   const alive = placed.nodes
     .filter(({ metadata }) => !lost.includes(metadata.name))
-    .sort((a, b) => cpuOf(b) - cpuOf(a) || podsOf(b) - podsOf(a));
+    .map(({ metadata, allocatable }) => ({
+      metadata,
+      cpu: Number(allocatable.cpu ?? 0n),
+      pods: placed.cache.podCount(placed.nodeId(metadata.name)),
+    }))
+    .sort((a, b) => b.cpu - a.cpu || b.pods - a.pods);
   // If the loss leaves no node, it must still be checked.
   if (alive.length === 0) return [[]];
   const sets = [...groupedBy(alive, ({ metadata }) => metadata.labels[LABEL_ZONE]).values()].flatMap(
     (zone) => {
-      const workers = zone.filter(({ metadata }) => !Object.keys(metadata.labels).some(isControlPlaneRole));
-      const pools = groupedBy(workers, ({ metadata }) => metadata.labels[LABEL_POOL]).values();
+      const pools = groupedBy(zone.filter(isWorker), ({ metadata }) => metadata.labels[LABEL_POOL]).values();
       return [zone, ...pools].map((nodes) => nodes.slice(0, count).map(({ metadata }) => metadata.name));
     },
   );
   return [...new Map(sets.map((names) => [names.join(), names])).values()];
+}
+
+/**
+ * Given one node of each pool, says for which pools `drainSets` certainly drains a node. The machine types that may
+ * replace a pool share its label, and only the largest of them is drained.
+ */
+export function drainable(nodes: readonly Node[]): boolean[] {
+  const poolOf = ({ metadata: { labels } }: Node): string => `${labels[LABEL_ZONE]}/${labels[LABEL_POOL]}`;
+  const pools = groupedBy(nodes, poolOf);
+  return nodes.map((node) => isWorker(node) && pools.get(poolOf(node))?.length === 1);
+}
+
+function isWorker({ metadata }: Pick<Node, "metadata">): boolean {
+  return !Object.keys(metadata.labels).some(isControlPlaneRole);
 }
 
 /** Returns why the eviction API refuses pods even if every pod is Ready. No number of nodes changes that. */

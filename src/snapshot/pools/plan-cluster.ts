@@ -15,7 +15,6 @@ import type { Pod } from "../../kube/api/pods.js";
 import type { Service } from "../../kube/api/services.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
 import {
   type KnownOutage,
@@ -29,6 +28,7 @@ import { withObstacles } from "../../policies/framework/obstacles.js";
 import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
 import { Displacement, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
+import { isDrained } from "../nodes.js";
 import { schedulePending } from "../schedule.js";
 import { scheduleAfterChanges } from "../schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../what-if.js";
@@ -40,11 +40,11 @@ import {
   exposuresOf,
   type Gathering,
   gatheringOf,
-  type Layout,
   outagesOf,
   type Sample,
 } from "./gathering.js";
 import type { ReplicaRule } from "./replica-rules.js";
+import { Sampler } from "./sampler.js";
 import { withVolumeLimits } from "./volume-limits.js";
 
 /** A pod that stays Pending. */
@@ -114,11 +114,6 @@ interface Today {
   readonly samples: number;
 }
 
-interface Placed {
-  readonly placed: PlacementCluster;
-  readonly objects: readonly KubernetesObject[];
-}
-
 /** The replicas are placed several times, within a budget of placements times pods. */
 const [SAMPLES_MAX, SAMPLED_PODS_MAX] = [12, 600];
 /** Today's nodes are placed only once in a plan, so they can afford this many times the samples. */
@@ -161,6 +156,10 @@ export class PlanCluster {
     return this.#options.survive;
   }
 
+  get drained(): number {
+    return this.#options.drained ?? 0;
+  }
+
   get part(): ClusterPart | undefined {
     return this.#options.part;
   }
@@ -201,7 +200,7 @@ export class PlanCluster {
   ): PlanCluster {
     if (rules.length === 0 || this.survive.length === 0) return this;
     let today = this.with({ objects });
-    const { placed } = today.#place(now);
+    const placed = today.place(now);
     const members = new Set(rules.flatMap(({ workloads }) => workloads));
     // On nodes that are too full, the replicas that run today would compete with the pods that do not.
     if (today.left(placed).length > 0)
@@ -209,7 +208,7 @@ export class PlanCluster {
         objects: objects.filter((one) => !isWorkload(one) || members.has(subjectOf(one))),
       });
     const samples = Math.max(1, Math.min(SAMPLES_MAX, Math.floor(SAMPLED_PODS_MAX / placed.podCount)));
-    const placements = today.#samples(now, TODAY_FACTOR * samples);
+    const placements = today.#samples(now, TODAY_FACTOR * samples, rules);
     return this.with({
       today: { rules, exposures: exposuresOf(rules, this.losses(now), placements), samples },
     });
@@ -242,8 +241,13 @@ export class PlanCluster {
     return outagesOf(this.exposures(counts, this.#samples(counts, length)));
   }
 
-  #samples(counts: Counts, length: number): Sample[] {
-    return Array.from({ length }, (_, index) => this.#sampleOf(this.#reshuffled(index).#place(counts)));
+  #samples(counts: Counts, length: number, rules = this.#options.today?.rules ?? []): Sample[] {
+    if (length === 0) return [];
+    const expanded = this.expand(counts);
+    return Array.from({ length }, (_, index) => {
+      const placed = this.#place(expanded, index);
+      return this.#sampleOf(placed, new Sampler(placed, expanded.objects, rules));
+    });
   }
 
   get objects(): readonly KubernetesObject[] {
@@ -291,14 +295,20 @@ export class PlanCluster {
 
   /** Schedules all pods on a cluster with these node counts. */
   place(counts: Counts): PlacementCluster {
-    return this.#place(counts).placed;
+    return this.#place(this.expand(counts));
   }
 
-  #place(counts: Counts): Placed {
-    const changed = this.expand(counts);
-    const cluster = PlacementCluster.of(changed.objects, { ...this.#options, volumes: changed.volumes });
-    keepingBarePods(cluster, () => scheduleAfterChanges(cluster, changed));
-    return { placed: cluster, objects: changed.objects };
+  /** From the index 1, ties between nodes fall at random. */
+  #place(expanded: ChangedSnapshot, index = 0): PlacementCluster {
+    const { profiles, seed } = this.#options;
+    const reshuffled = index > 0 && {
+      profiles: profiles.map((profile) => ({ ...profile, tieBreak: "random" as const })),
+      seed: `${seed}/${index - 1}`,
+    };
+    const { objects, volumes } = expanded;
+    const cluster = PlacementCluster.of(objects, { ...this.#options, ...reshuffled, volumes });
+    keepingBarePods(cluster, () => scheduleAfterChanges(cluster, expanded));
+    return cluster;
   }
 
   /** Returns what the pods need and what the nodes of each pool offer. */
@@ -313,6 +323,10 @@ export class PlanCluster {
       mayStayPending: ({ key, object }) => this.#mayStayPending(key, object) && !this.#isServed(object),
       isReplaced: ({ key, object }) =>
         !this.#mayStayPending(key, object) && fateOnFailedNode(object, this.#objectAt) === "replaced",
+      isReplacedInDrain: ({ key, object }) =>
+        !this.#mayStayPending(key, object) &&
+        isDrained(object) &&
+        controllerOf(object.metadata) !== undefined,
     });
   }
 
@@ -350,8 +364,8 @@ export class PlanCluster {
 
   /** Returns the refusals of budgets that keep a drain from ending, whatever the number of nodes. */
   blockedDrains(counts: Counts): string[] {
-    const { placed, objects } = this.#place(counts);
-    return permanentRefusals(placed, objects);
+    const expanded = this.expand(counts);
+    return permanentRefusals(this.#place(expanded), expanded.objects);
   }
 
   /**
@@ -363,12 +377,16 @@ export class PlanCluster {
     const { reshuffles = 0, today } = this.#options;
     const wanted = this.today.length === 0 ? 0 : (today?.samples ?? 0);
     const samples: Sample[] = [];
+    const expanded = this.expand(counts);
     for (let index = 0; index <= reshuffles || index < wanted; index++) {
-      const placement = this.#reshuffled(index).#place(counts);
-      const shortfall = index <= reshuffles && this.#shortfall(counts, placement, first);
+      const placed = this.#place(expanded, index);
+      const sampler = wanted > 0 ? new Sampler(placed, expanded.objects, today?.rules ?? []) : undefined;
+      const shortfall =
+        index <= reshuffles &&
+        (this.#shortfall(placed, expanded.objects, sampler) ?? this.#lossShortfall(counts, placed, first));
       if (shortfall) return shortfall;
-      if (wanted === 0) continue;
-      if (this.left(placement.placed).length === 0) samples.push(this.#sampleOf(placement));
+      if (sampler === undefined) continue;
+      if (this.left(placed).length === 0) samples.push(this.#sampleOf(placed, sampler));
       // Most counts that gather replicas do so in the first placement.
       const isDue = index === 0 || index === Math.max(reshuffles, wanted - 1);
       const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
@@ -377,42 +395,34 @@ export class PlanCluster {
     return { fits: true, lost: undefined, left: [] };
   }
 
-  /** From the index 1, ties between nodes fall at random. */
-  #reshuffled(index: number): PlanCluster {
-    if (index === 0) return this;
-    const profiles = this.#options.profiles.map((profile) => ({ ...profile, tieBreak: "random" as const }));
-    return this.with({ profiles, seed: `${this.#options.seed}/${index - 1}` });
+  #sampleOf(placed: PlacementCluster, sampler: Sampler): Sample {
+    const drains = this.drained === 0 ? [] : drainSets(placed, this.drained);
+    return sampler.sample(drains, (nodes) => this.lose(placed, [], nodes));
   }
 
-  #sampleOf({ placed, objects }: Placed): Sample {
-    const controllerAbove = topControllers(objects);
-    const layoutOf = ({ pods }: PlacementCluster): Layout =>
-      [...pods].flatMap(({ object, node }) => {
-        const owner = controllerAbove(object);
-        return owner && node !== undefined
-          ? { pod: object.metadata.name, workload: subjectOf(owner), node }
-          : [];
-      });
-    const { drained: count = 0 } = this.#options;
-    const drains = count === 0 ? [] : drainSets(placed, count);
-    return {
-      layout: layoutOf(placed),
-      drained: drains.map((nodes) => layoutOf(this.lose(placed, [], nodes))),
-    };
-  }
-
-  /** Returns the first state in which pods stay Pending. */
-  #shortfall(counts: Counts, { placed, objects }: Placed, first: string | undefined): FitResult | undefined {
+  /** Returns the first state without a failure in which pods stay Pending. */
+  #shortfall(
+    placed: PlacementCluster,
+    objects: readonly KubernetesObject[],
+    sampler: Sampler | undefined,
+  ): FitResult | undefined {
     const now = this.left(placed, true);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };
-    const { drained: count = 0 } = this.#options;
-    for (const nodes of count === 0 ? [] : drainSets(placed, count)) {
-      const { cluster, awaited } = drainOf(placed, objects, nodes);
-      const isHeld = awaited.length > 0;
+    const hasBudgets = objects.some(({ kind }) => kind === "PodDisruptionBudget");
+    for (const nodes of this.drained === 0 ? [] : drainSets(placed, this.drained)) {
+      const drain = hasBudgets ? drainOf(placed, objects, nodes) : undefined;
+      const isHeld = drain !== undefined && drain.awaited.length > 0;
       // A budget that blocks the drain for good has to be changed, and its pods then need a node too.
-      const left = isHeld ? pendingPods(cluster, awaited) : this.left(this.lose(placed, [], nodes));
+      const cluster = isHeld ? drain.cluster : this.lose(placed, [], nodes);
+      const left = isHeld ? pendingPods(cluster, drain.awaited) : this.left(cluster);
       if (left.length > 0) return { fits: false, lost: undefined, left, drain: { nodes, isHeld } };
+      sampler?.record(nodes, cluster);
     }
+    return undefined;
+  }
+
+  #lossShortfall(counts: Counts, placed: PlacementCluster, first: string | undefined): FitResult | undefined {
+    const count = this.drained;
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode = losses.length > COPIED_LOSSES_MAX ? this.#nodeLossCheck(placed) : undefined;
     for (const loss of losses) {
@@ -434,7 +444,7 @@ export class PlanCluster {
    * the caller then repeats the loss on a fresh copy.
    */
   #nodeLossCheck(placed: PlacementCluster): ((name: string) => boolean) | undefined {
-    if ((this.#options.drained ?? 0) > 0) return undefined;
+    if (this.drained > 0) return undefined;
     const scratch = placed.copy();
     return (name) => {
       const node = present(scratch.node(name), "a lost node is in the cluster");
