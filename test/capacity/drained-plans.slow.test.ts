@@ -1,6 +1,6 @@
 /**
  * Tests the shortcuts of a plan with drained nodes against the simple forms, on random clusters with priorities,
- * tolerations and pools that are not drained. `SEATRIAL_CASES=200` runs more cases.
+ * tolerations and pools that are not drained. `SEATRIAL_CASES=200` runs more cases, as `npm run nightly` does.
  */
 import { expect, it } from "vitest";
 import { Planner } from "../../src/capacity/plan.js";
