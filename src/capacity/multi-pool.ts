@@ -20,6 +20,7 @@ import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
+import { type Breakdown, breakdownOf } from "./breakdown.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
 import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
@@ -93,6 +94,8 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   readonly growth?: GrowthAnswer;
   /** The plan of each month, if months were asked for. The other fields describe today's load, by placement only. */
   readonly byMonth?: MonthlyPlan;
+  /** The steps from the sum of the requests to the planned nodes. */
+  readonly breakdown?: Breakdown;
   readonly assumptions: readonly string[];
   /** What will need capacity, but is not counted. It is absent if there is nothing. */
   readonly uncounted?: readonly string[];
@@ -188,11 +191,12 @@ export async function planMultiPool(
     ? report.byMonth.obstacle === undefined
     : search.counts !== null && report.settled;
   const hasFile = isFeasible && !isStopped();
+  const breakdown = hasFile ? explained(report, planner, timeline) : undefined;
   return {
     kind: "multiPool",
     isFeasible,
     folder: folder.path,
-    report,
+    report: breakdown ? { ...report, breakdown } : report,
     inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
     terms: setup.model.terms,
@@ -200,6 +204,20 @@ export async function planMultiPool(
       ? await unlessInvalid(plannedOf(report, setup, timeline, folder.path), execution)
       : undefined,
   };
+}
+
+/** A peak month that new nodes cannot reach in time has too few nodes, which no steps add up to. */
+function explained(
+  { plan, byMonth, pools }: MultiPoolReport,
+  today: Planner,
+  timeline: Timeline | undefined,
+): Breakdown | undefined {
+  if (byMonth === undefined || timeline === undefined)
+    return breakdownOf(today, pools, plan.search.counts ?? {});
+  const month = peakMonth(timeline, byMonth.length);
+  const [planner, counts = {}] = [timeline.plannerIn(month), byMonth.months[month]?.counts];
+  const breakdown = planner.fits(counts) ? breakdownOf(planner, pools, counts) : undefined;
+  return breakdown && { month, ...breakdown };
 }
 
 async function plannedOf(

@@ -1,6 +1,5 @@
 /**
- * Removes a workload's required pod affinity, anti-affinity and topology spread constraints, so that a
- * capacity plan can show how much they cost in nodes.
+ * Removes the placement rules of workloads, so that a capacity plan can show how much they cost in nodes.
  */
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { PodSpec } from "../kube/api/pods.js";
@@ -28,6 +27,24 @@ export function withoutRules(
     return hard ? { ...object, template: { ...object.template, spec: softened(spec) } } : object;
   });
   return found ? changed : undefined;
+}
+
+/** Relaxes all workloads, and drops their host ports. Those in `pinned` also lose their node selector and affinity. */
+export function withoutAnyRules(
+  objects: readonly KubernetesObject[],
+  pinned: ReadonlySet<string>,
+): KubernetesObject[] {
+  return objects.map((object): KubernetesObject => {
+    if (!isWorkload(object) || object.kind === "DaemonSet") return object;
+    const containers = object.template.spec.containers.map((one) => ({ ...one, ports: [] }));
+    const isPinned = pinned.has(`${object.metadata.namespace}/${object.metadata.name}`);
+    const spec = {
+      ...softened(object.template.spec),
+      containers,
+      ...(isPinned && { nodeSelector: {}, affinity: {} }),
+    };
+    return { ...object, template: { ...object.template, spec } };
+  });
 }
 
 function softened(spec: PodSpec): PodSpec {

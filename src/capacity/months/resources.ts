@@ -2,7 +2,7 @@
 
 import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
-import { confinedTo, type NodeSet, poolsOfClass, totalRequests } from "../node-sets.js";
+import { capacityOf, confinedTo, type NodeSet, poolsOfClass, totalRequests } from "../node-sets.js";
 import type { Planner } from "../plan.js";
 import type { Timeline } from "./timeline.js";
 
@@ -63,23 +63,6 @@ function fractionOf(planner: Planner, counts: Counts, set: NodeSet, resource: st
   const sum = (isReplaced: boolean): number =>
     totalRequests({ classes: set.classes.filter((one) => one.isReplaced === isReplaced) }).get(resource) ?? 0;
   return afterLoss === 0 ? 0 : sum(true) / afterLoss + sum(false) / intact;
-}
-
-/** Only the nodes on which a pod with such a request fits are counted. */
-function capacityOf({ demand, cluster }: Planner, counts: Counts, { classes }: NodeSet, resource: string) {
-  const users = classes.filter(({ requests }) => requests.has(resource));
-  const offers = new Map<string, number>();
-  for (const [index, { name, free }] of demand.suppliers.entries()) {
-    const amount = users.some(({ slots }) => slots[index] !== 0) ? (free.get(resource) ?? 0) : 0;
-    if (counts[name] === undefined) offers.set(name, amount);
-    for (let ordinal = 0; ordinal < (counts[name] ?? 0); ordinal++)
-      offers.set(`${name.replace("/", "-")}-${ordinal}`, amount);
-  }
-  const sum = (nodes: Iterable<string>): number =>
-    [...nodes].reduce((total, node) => total + (offers.get(node) ?? 0), 0);
-  const lost = cluster.losses(counts).reduce((most, { nodes }) => Math.max(most, sum(nodes)), 0);
-  const intact = sum(offers.keys());
-  return { intact, afterLoss: intact - lost };
 }
 
 /** Returns the month that needs most, from 1 to `length`. Each resource counts alike, and the last of equal months wins. */

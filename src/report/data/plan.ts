@@ -24,8 +24,19 @@ export interface PlanFigures {
 }
 
 export function planReport(plan: CapacityPlan): PlanReport {
-  const { verdict, warnings, table, confirmation, checks, reasons, context, questions, usage, ...heading } =
-    planAnswer(plan);
+  const {
+    verdict,
+    warnings,
+    table,
+    confirmation,
+    checks,
+    reasons,
+    context,
+    questions,
+    usage,
+    why,
+    ...heading
+  } = planAnswer(plan);
   const { numbers, charts } = figuresOf(plan);
   const [headline = "", detail = ""] = verdict;
   const top = [...warnings.map((text): Note => ({ text, health: "degraded" })), ...checks];
@@ -34,6 +45,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
       title: own.title,
       notes: [{ text: "", table: own }, ...(own.footnotes ?? []).map((text) => ({ text }))],
     })),
+    ...(why ? [{ title: why.title, notes: [{ text: "", table: why.table }] }] : []),
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },
     ...questions,
   ].filter(({ notes }) => notes.length > 0);

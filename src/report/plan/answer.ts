@@ -3,6 +3,7 @@
 import type { TextTable } from "../../base/text-table.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { Note, VerdictData } from "../data/report.js";
+import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
 import { assumptionsOf } from "./growth.js";
 import { monthsAnswer } from "./months.js";
 import { todayAnswer } from "./multi-pool.js";
@@ -37,6 +38,7 @@ export interface PlanAnswer
   /** Whether the plan was confirmed, and the command that tests it. */
   readonly checks: readonly Note[];
   readonly questions: readonly PlanBlock[];
+  readonly why: BreakdownAnswer | undefined;
   readonly usage: PlanTable | undefined;
 }
 
@@ -55,6 +57,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
       ? `Which nodes ${goalText(plan)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
     checks: [...(plan.isFeasible ? [check] : []), ...(plan.planned ? [plannedNote(plan, plan.planned)] : [])],
+    why: isOfPools ? breakdownAnswer(plan.report, plan.terms) : undefined,
     usage: isOfPools && plan.report.usage ? usageTable(plan.report.usage) : undefined,
     questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
     assumptions: isOfPools ? assumptionsOf(plan.report) : [],

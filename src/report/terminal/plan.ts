@@ -23,6 +23,7 @@ const PARAGRAPH_LINES_MAX = 3;
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {
   warnings: [0, 0, 1, 1, 2, 2, 3, 3],
+  why: [0, 1, 1],
   reasons: [1, 3, 5, 6],
   context: [3, 4, 5, 7, 7],
   question: [0, 1, 2, 2, 4, 4, 4, 4, 4, 4],
@@ -33,7 +34,7 @@ const RANKS = {
 const ROWS_PER_FORM = 4;
 
 export function planLines(plan: CapacityPlan, program?: string): Line[] {
-  const { verdict, warnings, table, checks, reasons, context, questions, usage, assumptions } =
+  const { verdict, warnings, table, checks, reasons, context, questions, usage, why, assumptions } =
     planAnswer(plan);
   const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
     growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
@@ -52,6 +53,7 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
     ),
     table === undefined ? [] : tableSection(table),
     usage === undefined ? [] : tableSection(usage),
+    notes(RANKS.why, why?.sentences.map((text) => ({ text })) ?? []),
     whole(0, paragraphLines(checks, program)),
     notes(RANKS.reasons, reasons),
     notes(RANKS.context, context),

@@ -1,0 +1,207 @@
+/** Why a plan has this many nodes. Each node has 4 CPUs, and each pod requests one, unless stated. */
+import { afterAll, describe, expect, it } from "vitest";
+import { breakdownOf } from "../../src/capacity/breakdown.js";
+import { Planner } from "../../src/capacity/plan.js";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { setUpPlan } from "../../src/capacity/setup.js";
+import { RandomStreams } from "../../src/engine/random.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import { planReport } from "../../src/report/data/plan.js";
+import { planAnswer } from "../../src/report/plan/answer.js";
+import { Workspace } from "../app/cli/harness.js";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+type Pools = Parameters<typeof writeScenario>[1];
+
+async function whyOf(pools: Pools, objects: readonly object[], options: PlanOptions = {}, spec: object = {}) {
+  const file = writeScenario(workspace, pools, objects, spec);
+  const plan = await findPlan(file, { simulate: false, out: `${file}-plan`, ...options }, { workers: 0 });
+  if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
+  const { sets = [], ...breakdown } = plan.report.breakdown ?? {};
+  const steps = sets.map((set) => set.steps);
+  return { ...breakdown, plan, sets, steps, sentences: planAnswer(plan).why?.sentences };
+}
+
+const requesting = (requests: object) => ({
+  containers: [{ name: "main", image: "main", resources: { requests } }],
+});
+const ONE_ZONE = { a: [nodePool("web", 3)] };
+const inThreeZones = (...pools: object[]) => ({ a: pools, b: pools, c: pools });
+const DATA_POOL = nodePool("data", 1, {
+  labels: { role: "data" },
+  taints: [{ key: "data", effect: "NoSchedule" }],
+});
+const TOLERANT = { tolerations: [{ operator: "Exists" }] };
+const ON_DATA = { ...TOLERANT, nodeSelector: { role: "data" } };
+const APART = {
+  affinity: {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [
+        { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "web" } } },
+      ],
+    },
+  },
+};
+
+describe("the steps from the requests to the plan", () => {
+  it("count DaemonSets, the loss and the drain as a calculation by hand does", async () => {
+    const agent = { ...workloadOf("agent", 1, {}, "DaemonSet") } as { spec: { replicas?: number } };
+    delete agent.spec.replicas;
+    // 24 / 4 = 6 and 24 / 3 = 8. Two of three zones hold 8 nodes if there are 12, and 9 if there are 14.
+    const why = await whyOf(inThreeZones(nodePool("web", 2)), [workloadOf("web", 24), agent], {
+      survive: ["anyCentre"],
+      drained: 1,
+    });
+    expect(why.steps).toEqual([{ requests: 6, daemonSets: 2, loss: 4, drain: 2 }]);
+    expect(why.sentences).toEqual([
+      "Why 14 nodes: 6 for requests, 2 for DaemonSets, 4 for the loss of any centre and 2 for the drain.",
+      "Requests: 24 cores / 4 a node = 6.",
+    ]);
+    const table = planReport(why.plan).blocks.find(({ title }) => title === "Why 14 nodes")?.notes[0]?.table;
+    expect(table?.rows.map((row) => row[1])).toEqual(["6", "2", "4", "2", "14"]);
+  });
+
+  it("count what is left beside large pods as fragmentation", async () => {
+    const why = await whyOf(ONE_ZONE, [workloadOf("web", 8, requesting({ cpu: "2500m" }))]);
+    expect(why.steps).toEqual([{ requests: 5, packing: 3 }]);
+    expect(why.sentences?.[2]).toContain("gaps too small for pods of up to 2.5 cores");
+  });
+
+  it("separate the capacity that a loss takes from the gaps that spreading leaves", async () => {
+    // 3 nodes hold the 11 cores. Of 4 or 5 nodes, each has a small pod, so none has 4 free cores for the large one.
+    const large = workloadOf("large", 1, { ...requesting({ cpu: "4" }), priorityClassName: "first" });
+    const first = {
+      apiVersion: "scheduling.k8s.io/v1",
+      kind: "PriorityClass",
+      metadata: { name: "first" },
+      value: 1,
+      preemptionPolicy: "Never",
+    };
+    const why = await whyOf(ONE_ZONE, [first, large, workloadOf("small", 5)], { survive: ["anyNode"] });
+    expect(why.steps).toEqual([{ requests: 3, loss: 1, lossPacking: 3 }]);
+  });
+
+  it.each([
+    ["anti-affinity", APART],
+    [
+      "a host port",
+      { containers: [{ name: "a", image: "a", ports: [{ containerPort: 80, hostPort: 80 }] }] },
+    ],
+  ])("count %s as a placement rule", async (_, pod) => {
+    const why = await whyOf(ONE_ZONE, [workloadOf("web", 4, pod)], { survive: ["anyNode"] });
+    expect(why.steps).toEqual([{ requests: 1, rules: 3, loss: 1 }]);
+  });
+
+  it("count the nodes that keep replicas apart under the loss", async () => {
+    const db = workloadOf("db", 3, {}, "StatefulSet");
+    const why = await whyOf(inThreeZones(nodePool("web", 1)), [db], { survive: ["anyCentre"] });
+    expect(why.steps).toEqual([{ requests: 1, loss: 2 }]);
+  });
+
+  it("count a node selector as a placement rule", async () => {
+    const pools = { a: [nodePool("web", 1)], b: [nodePool("web", 1)] };
+    const inZone = (zone: string) =>
+      workloadOf(zone, 1, { nodeSelector: { "topology.kubernetes.io/zone": zone } });
+    const why = await whyOf(pools, [inZone("a"), inZone("b"), workloadOf("web", 1)]);
+    expect(why.steps).toEqual([{ requests: 1, rules: 1 }]);
+  });
+
+  it("count the headroom, and leave a pool's minimum as the rest", async () => {
+    const limits = { plan: { pools: { "a/web": { min: 7, max: 9 } } } };
+    const why = await whyOf(ONE_ZONE, [workloadOf("web", 8)], { utilisation: 0.5 }, limits);
+    expect(why.steps).toEqual([{ requests: 2, headroom: 2, rest: 3 }]);
+    expect(why.sentences?.[0]).toContain("3 for pool limits");
+  });
+
+  it("divide each set of nodes by its own scarcest resource, also if an add-on tolerates every taint", async () => {
+    const cache = workloadOf("cache", 4, { ...ON_DATA, ...requesting({ memory: "8Gi" }) });
+    const addOn = workloadOf("dns", 1, TOLERANT);
+    const why = await whyOf({ a: [nodePool("web", 1), DATA_POOL] }, [workloadOf("web", 10), cache, addOn]);
+    expect(why.sentences?.[1]).toBe(
+      "Requests: 11 cores / 4 a node = 3 (web); 32 GiB of memory / 16 a node = 2 (data).",
+    );
+  });
+
+  it("treat tainted nodes as part of one set if other pods fill them", async () => {
+    const limits = { plan: { pools: { "a/web": { min: 1, max: 1 }, "a/data": { max: 9 } } } };
+    const why = await whyOf(
+      { a: [nodePool("web", 1), DATA_POOL] },
+      [workloadOf("web", 12, TOLERANT)],
+      {},
+      limits,
+    );
+    expect(why.sets).toMatchObject([{ pools: ["a/data", "a/web"], steps: { requests: 3 } }]);
+  });
+
+  it("subtract the nodes that the plan does not size", async () => {
+    const limits = { plan: { pools: { "a/web": { max: 9 } } } };
+    const why = await whyOf(
+      { a: [nodePool("web", 1), nodePool("old", 2)] },
+      [workloadOf("web", 20)],
+      {},
+      limits,
+    );
+    expect(why.sentences?.[1]).toBe("Requests: (20 cores - 8 on other nodes) / 4 a node = 3.");
+  });
+
+  it("describe the peak month of a plan by month", async () => {
+    const why = await whyOf(ONE_ZONE, [workloadOf("web", 8)], { growth: 1, months: 2, survive: ["anyNode"] });
+    expect(why.sentences?.[0]).toBe("Why 9 nodes in month 2: 8 for requests and 1 for the loss of any node.");
+  });
+
+  it("come from sums alone in a large cluster", async () => {
+    const pools = { a: [nodePool("web", 20, { allocatable: { cpu: "100", memory: "16Gi" } })] };
+    const why = await whyOf(pools, [workloadOf("web", 2_000)], { utilisation: 0.8 });
+    expect(why).toMatchObject({ isBySums: true, steps: [{ requests: 20, headroom: 5 }] });
+  });
+
+  it("are whole, never negative, and add up to the plan, for generated clusters", async () => {
+    for (let seed = 1; seed <= 6; seed++) {
+      const random = new RandomStreams(String(seed)).stream("breakdown");
+      const pick = <T>(...values: T[]): T => values[random.below(values.length)] as T;
+      const big = nodePool("big", 1, { allocatable: { cpu: "7", memory: "12Gi" }, price: 1.6 });
+      const objects = ["web", "api", "db"].map((name) =>
+        workloadOf(
+          name,
+          1 + random.below(5),
+          {
+            ...requesting({ cpu: `${500 * (1 + random.below(6))}m`, memory: `${1 + random.below(8)}Gi` }),
+            ...pick({}, {}, TOLERANT, ON_DATA, name === "web" ? APART : {}),
+          },
+          pick("Deployment", "Deployment", "StatefulSet"),
+        ),
+      );
+      const pools = [nodePool("web", 2, { price: 1 }), { ...DATA_POOL, price: 1 }, ...pick([], [big])];
+      const options: PlanOptions = {
+        survive: pick([], ["anyNode"], ["anyCentre"]),
+        drained: random.below(2),
+        utilisation: pick(undefined, 0.7),
+      };
+      const file = writeScenario(workspace, { a: pools, b: pools }, objects);
+      const setup = await setUpPlan(await openScenario(file, options, "first"));
+      const planner = new Planner(setup.cluster, setup.task);
+      // A search would take most of the time, so the nodes are added at random until they are enough.
+      const counts = { ...setup.task.now };
+      while (!planner.fits(counts)) {
+        const { name } = pick(...setup.pools);
+        counts[name] = (counts[name] ?? 0) + 1;
+      }
+      const sets = breakdownOf(planner, setup.pools, counts)?.sets ?? [];
+      const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
+      const steps = sets.flatMap((set) => Object.values(set.steps));
+      expect(
+        steps.every((nodes) => Number.isInteger(nodes) && nodes > 0),
+        `seed ${seed}`,
+      ).toBe(true);
+      expect(sum(steps), `seed ${seed}`).toBe(sum(Object.values(counts)));
+      for (const { division, steps: own } of sets)
+        expect(own.requests ?? 0, `seed ${seed}`).toBe(
+          division ? Math.ceil(division.requested / division.perNode - 1e-9) : 0,
+        );
+    }
+  });
+});
