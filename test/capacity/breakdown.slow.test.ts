@@ -122,7 +122,7 @@ describe("the steps from the requests to the plan", () => {
     const addOn = workloadOf("dns", 1, TOLERANT);
     const why = await whyOf({ a: [nodePool("web", 1), DATA_POOL] }, [workloadOf("web", 10), cache, addOn]);
     expect(why.sentences?.[1]).toBe(
-      "Requests: 11 cores / 4 a node = 3 (web); 32 GiB of memory / 16 a node = 2 (data).",
+      "Requests: 11 cores / 4 a node = 3 web; 32 GiB of memory / 16 a node = 2 data.",
     );
   });
 
@@ -170,7 +170,7 @@ describe("the steps from the requests to the plan", () => {
           1 + random.below(5),
           {
             ...requesting({ cpu: `${500 * (1 + random.below(6))}m`, memory: `${1 + random.below(8)}Gi` }),
-            ...pick({}, {}, TOLERANT, ON_DATA, name === "web" ? APART : {}),
+            ...pick<object>({}, {}, TOLERANT, ON_DATA, name === "web" ? APART : {}),
           },
           pick("Deployment", "Deployment", "StatefulSet"),
         ),
@@ -179,7 +179,7 @@ describe("the steps from the requests to the plan", () => {
       const options: PlanOptions = {
         survive: pick([], ["anyNode"], ["anyCentre"]),
         drained: random.below(2),
-        utilisation: pick(undefined, 0.7),
+        ...pick({}, { utilisation: 0.7 }),
       };
       const file = writeScenario(workspace, { a: pools, b: pools }, objects);
       const setup = await setUpPlan(await openScenario(file, options, "first"));

@@ -25,16 +25,24 @@ export function breakdownAnswer(report: MultiPoolReport, terms: Terms): Breakdow
   const nameOf = ({ pools }: SetBreakdown): string => listText(poolNames(used, pools), 2);
   const sum = (of: (set: SetBreakdown) => number): number => sets.reduce((all, set) => all + of(set), 0);
   const nodesFor = (step: StepName): number => sum(({ steps }) => steps[step] ?? 0);
-  const divisions = sets.flatMap((set) => divisionText(set, sets.length > 1 ? ` (${nameOf(set)})` : ""));
+  const divisions = sets.flatMap((set) => divisionText(set, sets.length > 1 ? ` ${nameOf(set)}` : ""));
   const gaps = gapsText(sets);
   const loss = `the loss of ${lossesText(report.survive, terms)}`;
   const all: [step: StepName, name: string, explanation: string][] = [
     ["requests", "requests", divisions.join("; ")],
     ["daemonSets", "DaemonSets", "Their pods take a part of every node."],
-    ["packing", "fragmentation", `Free capacity is split into ${gaps}.`],
+    [
+      "packing",
+      "fragmentation",
+      `Free capacity is split into ${gaps}. Larger nodes or smaller pods may help.`,
+    ],
     ["rules", "placement rules", "Required spread and affinity, node selectors and host ports."],
     ["loss", loss, "They replace the lost nodes, and keep replicas apart."],
-    ["lossPacking", "fragmentation after the loss", "The lost pods must fit between the spread-out others."],
+    [
+      "lossPacking",
+      "fragmentation after the loss",
+      "The scheduler spreads pods, which leaves only small gaps.",
+    ],
     ["drain", "the drain", "The evicted pods need other nodes, also those of StatefulSets."],
     ["headroom", "headroom", "The requests stay within --utilisation."],
     ["rest", ...restOf(report)],
