@@ -96,10 +96,24 @@ describe("the steps from the requests to the plan", () => {
     expect(why.steps).toEqual([{ requests: 1, rules: 3, loss: 1 }]);
   });
 
-  it("count the nodes that keep replicas apart under the loss", async () => {
-    const db = workloadOf("db", 3, {}, "StatefulSet");
-    const why = await whyOf(inThreeZones(nodePool("web", 1)), [db], { survive: ["anyCentre"] });
-    expect(why.steps).toEqual([{ requests: 1, loss: 2 }]);
+  it("count the nodes that keep replicas apart under the loss, and those that do so in a drain", async () => {
+    const db = workloadOf(
+      "db",
+      3,
+      {
+        topologySpreadConstraints: [
+          {
+            maxSkew: 1,
+            topologyKey: "topology.kubernetes.io/zone",
+            whenUnsatisfiable: "DoNotSchedule",
+            labelSelector: { matchLabels: { app: "db" } },
+          },
+        ],
+      },
+      "StatefulSet",
+    );
+    const why = await whyOf(inThreeZones(nodePool("web", 2)), [db], { survive: ["anyCentre"], drained: 1 });
+    expect(why.steps).toEqual([{ requests: 1, loss: 2, drain: 3 }]);
   });
 
   it("count a node selector as a placement rule", async () => {

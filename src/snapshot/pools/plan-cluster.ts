@@ -187,9 +187,10 @@ export class PlanCluster {
     return new PlanCluster({ topology: this.#topology, objects }, { ...this.#options, ...options });
   }
 
-  /** How well today's nodes keep the rules for replicas, under the losses to survive. */
+  /** How well today's nodes keep the rules for replicas, under the losses to survive and in the drain, if there is one. */
   get today(): readonly Exposure[] {
-    return this.survive.length === 0 ? [] : (this.#options.today?.exposures ?? []);
+    const exposures = this.survive.length === 0 ? [] : (this.#options.today?.exposures ?? []);
+    return exposures.filter(({ isDrained }) => !isDrained || this.drained > 0);
   }
 
   /** Returns a copy on which counts fit only if they keep the rules as well as `now` does with today's `objects`. */
