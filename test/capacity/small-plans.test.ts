@@ -451,6 +451,12 @@ describe("a plan for growth", () => {
     expect(projection).toEqual({
       rateOf: growthOf,
       hasForecast: false,
+      factors: [
+        { name: "default/web", min: 1, max: expect.closeTo(1.69) },
+        { name: "default/db", min: 1, max: expect.closeTo(1.21) },
+        { name: "default/single", min: 1, max: expect.closeTo(1.21) },
+        { name: "default/flat", min: 1, max: 1 },
+      ],
       exceptions: {
         larger: ["default/db"],
         withoutGrowth: ["default/fixed"],
