@@ -25,9 +25,10 @@ import { clusterAssumptions } from "./cluster-assumptions.js";
 import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type UsageReport, usageReport } from "./measured-use.js";
-import { type GrowthAnswer, growthAnswer, type MonthlyPlan, planMonths } from "./months/plan-months.js";
+import { type GrowthAnswer, growthAnswer } from "./months/growth.js";
+import { type MonthlyPlan, planMonths } from "./months/plan-months.js";
+import { type SupplyPool, supplyPools } from "./months/procurement.js";
 import { projectionOf } from "./months/projection.js";
-import { peakMonth } from "./months/resources.js";
 import { Timeline } from "./months/timeline.js";
 import { Planner, type StaticPlan, type Trial } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
@@ -108,6 +109,9 @@ export interface MultiPoolPlan extends PlanResult<"multiPool", MultiPoolReport> 
   readonly trials: readonly Trial[];
 }
 
+/** In a plan by month, the cheapest nodes for today are only context, and get this part of the search budget. */
+const CONTEXT_EFFORT = 0.05;
+
 /**
  * Finds the cheapest node counts for several pools. For each simulation that fails, a scenario that
  * reproduces the failure is written to the results folder.
@@ -122,6 +126,7 @@ export async function planMultiPool(
   const setup = await setUpPlan(opened);
   const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth };
   const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line), own);
+  const supply = projection?.months === undefined ? [] : supplyPools(setup, projection);
   const folder = planFolder.claim(name, opened.read);
   for (const line of setup.warnings) execution.onWarning?.(line);
   const isStopped = (): boolean => isAborted(execution);
@@ -138,7 +143,7 @@ export async function planMultiPool(
   const timeline = projection && new Timeline(planner, setup.model, projection);
   const isMonthly = projection?.months !== undefined;
   const now = planner.answer({});
-  const first = await planner.search(1, { proceed });
+  const first = await (isMonthly ? planner.search(CONTEXT_EFFORT) : planner.search(1, { proceed }));
   if (isStopped() && first.counts === null) throw new PlanStopped(folder.path);
   if (first.counts !== null && setup.cluster.nodes(first.counts).length === 0) rejectOnlyJobs(setup);
   const hasSizes = !isStopped() && (options.sizes === true || options.types !== undefined);
@@ -155,7 +160,8 @@ export async function planMultiPool(
     : {
         ...(isMonthly ? {} : await alternativesOf(planner, search, setup)),
         ...(await answerQuestions(planner, search, options)),
-        ...(timeline && (await overTime(timeline, search, setup, simulatorInput(setup, folder, execution)))),
+        ...(timeline &&
+          (await overTime(timeline, supply, search, setup, simulatorInput(setup, folder, execution)))),
       };
   const report: MultiPoolReport = {
     name,
@@ -214,7 +220,8 @@ function explained(
 ): Breakdown | undefined {
   if (byMonth === undefined || timeline === undefined)
     return breakdownOf(today, pools, plan.search.counts ?? {});
-  const month = peakMonth(timeline, byMonth.length);
+  const month = byMonth.peak;
+  if (month === undefined) return undefined;
   const [planner, counts = {}] = [timeline.plannerIn(month), byMonth.months[month]?.counts];
   const breakdown = planner.fits(counts) ? breakdownOf(planner, pools, counts) : undefined;
   return breakdown && { month, ...breakdown };
@@ -228,9 +235,10 @@ async function plannedOf(
 ): Promise<PlannedFile | undefined> {
   const { applyTo } = setup.sizing;
   const { counts } = plan.search;
-  const peak = timeline && byMonth?.months[peakMonth(timeline, byMonth.length)];
-  if (byMonth === undefined || timeline === undefined || peak === undefined)
+  if (byMonth === undefined || timeline === undefined)
     return counts === null ? undefined : plannedPools(setup, { counts, setAside }, folder, applyTo);
+  const peak = byMonth.months.find(({ month }) => month === byMonth.peak);
+  if (peak === undefined) return undefined;
   const grown = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
   return { ...(await plannedPools(setup, { ...byMonth, ...peak }, folder, grown)), month: peak.month };
 }
@@ -256,6 +264,7 @@ function simulatorInput(
 
 async function overTime(
   timeline: Timeline,
+  pools: readonly SupplyPool[],
   { counts }: SearchResult,
   setup: PlanSetup,
   input: SimulatorSetup | undefined,
@@ -263,11 +272,19 @@ async function overTime(
   const { months } = timeline.projection;
   if (months === undefined) return { growth: growthAnswer(timeline, counts, setup) };
   try {
-    const byMonth = await planMonths(timeline, months, setup, input);
+    const byMonth = await planMonths(
+      { timeline, pools, length: months },
+      setup,
+      input,
+      setup.opened.options.range,
+    );
     if (setup.sizing.measured === undefined) return { byMonth };
     const planner = new Planner(setup.resized({ usage: undefined }), timeline.today.task);
     const byRequests = new Timeline(planner, setup.model, timeline.projection);
-    return { byMonth, monthsByRequests: await planMonths(byRequests, months, setup, undefined) };
+    return {
+      byMonth,
+      monthsByRequests: await planMonths({ timeline: byRequests, pools, length: months }, setup),
+    };
   } catch (error) {
     if (error instanceof PlanStopped && input !== undefined && isAborted(input.execution)) return {};
     throw error;
@@ -354,6 +371,7 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
   const isEqual = sized.every(({ priced }) => priced === "none");
   const hasPriceFile = (opened.options.prices ?? opened.parsed.scenario.spec.topology?.prices) !== undefined;
   const { utilisation } = task;
+  const isMonthly = (opened.options.months ?? opened.options.forecast) !== undefined;
   const { spec } = opened.parsed.scenario;
   return [
     ...(isEqual && hasPriceFile && unpriced.length > 0
@@ -379,7 +397,7 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
           `requests stay within ${Number((utilisation * 100).toFixed(1))}% of allocatable, also after a loss (--utilisation)`,
         ]),
     ...([spec, ...(spec.clusters ?? [])].some(({ autoscaling }) => autoscaling?.nodes !== undefined)
-      ? ["the node autoscaler adds no nodes"]
+      ? [`the node autoscaler adds no nodes${isMonthly ? " during a failure" : ""}`]
       : []),
     ...clusterAssumptions(setup, proofs),
     ...new Set(cluster.parts.flatMap(kueueAssumptions)),

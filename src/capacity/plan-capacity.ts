@@ -67,6 +67,7 @@ const ALL_POOLS_OPTIONS = [
   "months",
   "start",
   "leadTime",
+  "range",
   "scaleFixed",
   "fit",
   "sizes",

@@ -18,6 +18,7 @@ export const PLAN_FILES = {
   report: "report.html",
   months: "plan.csv",
   usage: "usage.csv",
+  orders: "orders.csv",
   planned: "planned.yaml",
 } as const;
 /** The sub-folder for the scenario and the manifests that are made from a running cluster. */
@@ -47,7 +48,7 @@ export class PlanFolder {
         PLAN_FILES.json,
         PLAN_FILES.report,
         PLAN_FILES.planned,
-        ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months]),
+        ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months, PLAN_FILES.orders]),
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.
         ...(simulate === false ? [] : existing.filter((file) => COUNTER_EXAMPLE.test(file))),

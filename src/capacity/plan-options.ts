@@ -36,6 +36,8 @@ export interface PlanOptions extends ScenarioOptions {
   readonly start?: string;
   /** The time from ordering a node to its arrival, such as `45d`, `6w` or `2mo`. */
   readonly leadTime?: string;
+  /** Also plans for growth that is lower and higher by this fraction of itself (0.25 means a quarter). */
+  readonly range?: number;
   /** Workloads for which to count how many more pods fit. */
   readonly fit?: readonly string[];
   readonly sizes?: boolean;

@@ -6,6 +6,7 @@ import { isControlPlaneRole } from "../kube/api/well-known.js";
 import type { PriceList } from "../kube/machines/prices.js";
 import type { Survival } from "../outages/survivals.js";
 import { priceOfPool, typeOfPool } from "../scenario/compile/machines.js";
+import { ownPriceOf } from "../scenario/procurement.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../scenario/schema/topology.js";
 import type { Counts } from "../snapshot/pools/counts.js";
@@ -87,7 +88,7 @@ export function searchPools(
   prices?: PriceList,
 ): PlanPool[] {
   const { scenario } = opened.parsed;
-  const { plan } = scenario.spec;
+  const { plan, topology } = scenario.spec;
   const located = new Map(poolsOf(scenario).map((pool) => [pool.name, pool]));
   const configured = Object.keys(plan?.pools ?? {});
   const all = configured.length > 0 ? configured : [...located.keys()];
@@ -98,7 +99,10 @@ export function searchPools(
     const own = located.get(name);
     const limits = options.pool === undefined ? plan?.pools?.[name] : options;
     const relative = plan?.pools?.[name]?.price ?? machineOf(plan, name)?.price;
-    const hourly = own?.pool.price || (own && prices && priceOfPool(prices, own.pool, own.zone, own.region));
+    const hourly =
+      own &&
+      (ownPriceOf(own.pool, topology?.procurement) ||
+        (prices && priceOfPool(prices, own.pool, own.zone, own.region)));
     const priced = relative !== undefined ? "relative" : hourly === undefined ? "none" : "hourly";
     const type = plan?.pools?.[name]?.machine ?? (own && typeOfPool(own.pool));
     const common = { name, group: groupOf(name), priced, ...(type === undefined ? {} : { type }) } as const;

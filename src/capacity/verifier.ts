@@ -70,10 +70,12 @@ export class Verifier {
   readonly simulator: LossSimulator;
   readonly #planner: Planner;
   readonly #baseline: Baseline;
+  readonly #effort: number;
 
-  /** `accepted` is the memory of {@link Baseline}. */
-  constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>) {
+  /** `accepted` is the memory of {@link Baseline}. `effort` scales the budget for other seeds. */
+  constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>, effort = 1) {
     this.#planner = planner;
+    this.#effort = effort;
     const { workloads: mustRun, podCount, cluster } = planner;
     this.simulator = new LossSimulator({ ...input, mustRun, podCount, survive: cluster.survive });
     this.#baseline = new Baseline(this.simulator, planner.task, accepted);
@@ -130,7 +132,7 @@ export class Verifier {
     const { steps, replications } = await this.simulator.findings({ counts, seed: 0, loss: undefined });
     const losses = await this.simulator.losses({ counts, seed: 0 });
     const runs = losses.reduce((sum, { rounds }) => sum + rounds, replications);
-    const affordable = (OTHER_STEPS_MAX * replications) / (Math.max(1, steps) * runs);
+    const affordable = (this.#effort * OTHER_STEPS_MAX * replications) / (Math.max(1, steps) * runs);
     return Math.floor(Math.max(0, Math.min(ROUNDS_MAX / replications - 1, affordable)));
   }
 

@@ -16,6 +16,7 @@ import { keysGiven } from "./fields.js";
 import { checkIsolation } from "./isolation-checks.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { checkMetricName, checkObjectiveFields } from "./objectives.js";
+import { checkProcurement } from "./procurement.js";
 import { durationUs, variateUs } from "./scalars.js";
 import type { FailureInput, ScopeInput } from "./schema/failures.js";
 import type { Scenario, ScenarioSpec } from "./schema/scenario.js";
@@ -51,6 +52,7 @@ export function checkScenario(
     report(["isolation", ...path], message, details),
   );
   checkPolicies(spec, report);
+  checkProcurement(spec.topology, report);
   for (const { path, reason } of unusedFields(spec))
     report(path, `this has no effect ${reason}`, { severity: "warning" });
   const { plan } = spec;

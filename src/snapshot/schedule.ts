@@ -46,10 +46,11 @@ const PREEMPTIONS_MAX = 5;
 
 /**
  * Binds pods in the given cluster, and removes preemption victims immediately. Unschedulable pods are retried
- * as long as other pods were placed in the meantime, because they may depend on those pods.
+ * as long as other pods were placed in the meantime, because they may depend on those pods. The order of `pending`
+ * decides between pods that the queue ranks alike.
  */
-export function schedulePending(cluster: PlacementCluster): ScheduleResult {
-  return new Scheduling(cluster).run();
+export function schedulePending(cluster: PlacementCluster, pending = pendingPods(cluster)): ScheduleResult {
+  return new Scheduling(cluster).run(pending);
 }
 
 class Scheduling {
@@ -73,8 +74,8 @@ class Scheduling {
     this.#cluster = cluster;
   }
 
-  run(): ScheduleResult {
-    let waiting = pendingPods(this.#cluster).map(({ key }) => key);
+  run(pending: readonly PlacedPod[]): ScheduleResult {
+    let waiting = pending.map(({ key }) => key);
     for (const key of waiting) {
       const { info } = this.#cluster.pod(key);
       this.#cluster.framework(info)?.preEnqueue(info);

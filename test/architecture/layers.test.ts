@@ -101,7 +101,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** The files and folders that may import each dependency and each module of Node.js. */
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
-  "d3-array": ["experiments/statistics/statistics.ts"],
+  "d3-array": [
+    "experiments/statistics/statistics.ts",
+    "capacity/months",
+    "report/plan",
+    "report/data/plan-months.ts",
+  ],
   "csv-stringify": ["experiments/results/csv.ts"],
   "csv-stringify/sync": ["experiments/results/csv.ts"],
   "node:worker_threads": [

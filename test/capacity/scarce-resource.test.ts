@@ -44,7 +44,7 @@ describe("the demand and capacity of a month", () => {
       today: { requested: 10_000, capacity: 8_000 },
     });
     expect(plan.chart?.title).toBe("Demand and capacity after a loss: CPU (cores) of web");
-    expect(plan.csv).toContain(",cpu,cores,10,8,web,");
+    expect(plan.csv).toContain(",cpu,cores,10,8,2,1,2,1,web,");
   });
 
   it("are those of the tainted nodes if their pods do not fit", async () => {

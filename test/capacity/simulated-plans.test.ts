@@ -163,7 +163,7 @@ describe("a plan for all pools", () => {
   });
 
   it.each([
-    [1, [1, 3], [3, 3, 3, 3]],
+    [1, [3], [3, 3, 3, 3]],
     [0.8, [1, 2, 3], [3, 3, 4, 4]],
   ])("with a utilisation of at most %d simulates the months %j", async (atMost, simulated, counts) => {
     // The 8 pods become 9, 10 and 11.

@@ -413,13 +413,16 @@ describe("a plan for growth", () => {
   });
 
   it.each([
-    [1.1, undefined, "3+0 3+0 4+0 4+0 5+0", undefined],
-    [1.2, undefined, "3+0 0+3 0+4 0+4 0+5", 1],
-    [9, "2mo", "3+0 3+0 4+0 0+4 0+5", 3],
-    [9, "4mo", "3+0 3+0 4+0 4+0 5+0", undefined],
-  ])("replaces nodes that cost %d instead of 1, with a lead time of %s, only if that saves a tenth: %s", async (price, leadTime, expected, replacesIn) => {
-    const pools = { a: [nodePool("old", 3, { price }), nodePool("new", 0, { price: 1 })] };
-    const plan = await monthsOf(pools, EIGHT_PODS, { ...GROWTH, ...(leadTime && { leadTime }) });
+    ["owned", undefined, "3+0 3+0 3+1 3+1 3+2", undefined],
+    ["owned", "2mo", "3+0 3+0 3+0 3+1 3+2", undefined],
+    ["rented", undefined, "3+0 0+3 0+4 0+4 0+5", 1],
+    ["rented", "2mo", "3+0 3+0 3+0 0+4 0+5", 3],
+  ])("turns to a cheaper kind of %s node, with a lead time of %s: %s", async (ownership, leadTime, expected, replacesIn) => {
+    const procurement = { ownership, leadTime };
+    const pools = {
+      a: [nodePool("old", 3, { price: 2, procurement }), nodePool("new", 0, { price: 1, procurement })],
+    };
+    const plan = await monthsOf(pools, EIGHT_PODS, GROWTH);
     expect([countsIn(plan), plan.replacesIn, plan.costsIfKept?.length, plan.lasts]).toEqual([
       expected,
       replacesIn,

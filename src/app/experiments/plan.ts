@@ -1,4 +1,4 @@
-/** Plans a cluster's capacity, and writes `plan.json`, `planned.yaml`, the report and, for several months, `plan.csv`. */
+/** Plans a cluster's capacity, and writes `plan.json`, `planned.yaml`, the report and its CSV files. */
 
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
@@ -9,6 +9,7 @@ import type { ResultsFolder } from "../../experiments/results/results-folder.js"
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
 import { monthsCsv } from "../../report/data/plan-months.js";
+import { ordersCsv } from "../../report/data/plan-orders.js";
 import { usageCsv } from "../../report/data/plan-usage.js";
 import { plannedComment } from "../../report/plan/planned.js";
 import { reportFile } from "./report-page.js";
@@ -23,12 +24,13 @@ export function planCapacity(
 }
 
 function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
-  const months = plan.kind === "multiPool" && plan.report.byMonth && monthsCsv(plan, plan.report.byMonth);
+  const isOfPools = plan.kind === "multiPool";
   const texts = {
     [PLAN_FILES.json]: `${planJson(plan)}\n`,
     [PLAN_FILES.report]: [...reportFile(planReport(plan)).chunks].join(""),
-    [PLAN_FILES.months]: months,
-    [PLAN_FILES.usage]: plan.kind === "multiPool" && plan.report.usage && usageCsv(plan.report.usage),
+    [PLAN_FILES.months]: isOfPools && plan.report.byMonth && monthsCsv(plan, plan.report.byMonth),
+    [PLAN_FILES.orders]: isOfPools && plan.report.byMonth && ordersCsv(plan, plan.report.byMonth),
+    [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage),
     [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
   };
   folder.writeTexts(Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])));

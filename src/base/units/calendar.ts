@@ -72,3 +72,15 @@ function monthsNamed(word: string): number[] {
       : [],
   );
 }
+
+export const PERIOD_EXPECTED = "expected a time such as 45d, 6w, 2mo or 5y";
+
+const DAYS_PER_MONTH = 30;
+const DAYS_PER: Readonly<Record<string, number>> = { d: 1, w: 7, m: DAYS_PER_MONTH, y: 12 * DAYS_PER_MONTH };
+
+/** Rounds a period up to whole months. `2m` is not accepted, because elsewhere it means two minutes. */
+export function monthsIn(period: string): number | undefined {
+  const [, count, unit = ""] = /^(\d{1,3}) ?(d|days?|w|weeks?|mo|months?|y|years?)$/.exec(period) ?? [];
+  const days = DAYS_PER[unit.charAt(0)];
+  return days && Math.ceil((Number(count) * days) / DAYS_PER_MONTH);
+}

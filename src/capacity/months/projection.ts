@@ -2,7 +2,14 @@
  * Turns the growth options of a plan into the load of each workload in each month. Month 0 is today. At a monthly
  * rate r, month k has (1 + r)^k times today's load, which is the load at the end of that month.
  */
-import { type CalendarMonth, hasYear, isoMonthText, monthReadings } from "../../base/units/calendar.js";
+import {
+  type CalendarMonth,
+  hasYear,
+  isoMonthText,
+  monthReadings,
+  monthsIn,
+  PERIOD_EXPECTED,
+} from "../../base/units/calendar.js";
 import { BadInput, stopOrWarn, unknownName, type Warn } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -28,6 +35,8 @@ export interface Projection {
   readonly leadMonths: number | undefined;
   /** By `namespace/name`, namespace or {@link ALL}: the load of each month as a multiple of today's. */
   readonly factors: ReadonlyMap<string, readonly number[]>;
+  /** The names whose factors come from the forecast, and not from a rate. */
+  readonly forecastNames: readonly string[];
   /** The rates of `spec.plan.growth` that apply, and the names whose rates the options replace. */
   readonly ofScenario?: {
     readonly rates: Readonly<Record<string, number>>;
@@ -63,14 +72,35 @@ export function projectionOf(
   for (const [name, rate] of Object.entries(ofScenario?.rates ?? {}))
     add(`${scenario?.file}: spec.plan.growth`, name, compounded(rate), `"${ALL}" for all workloads, `);
   if (months !== undefined) errors.push(...monthErrors(months, factors.size > 0, forecast));
-  else if ((options.start ?? options.leadTime) !== undefined)
-    errors.push(`${options.start === undefined ? "--lead-time" : "--start"}: expected --months too`);
+  else {
+    const flags = { "--start": options.start, "--lead-time": options.leadTime, "--range": options.range };
+    for (const [flag, value] of Object.entries(flags))
+      if (value !== undefined) errors.push(`${flag}: expected --months too`);
+  }
+  if (options.range !== undefined && !(options.range > 0 && options.range <= 1))
+    errors.push(`--range: expected a percentage above 0% and up to 100%, got ${100 * options.range}%`);
   const start = startOf(options.start, forecast, errors);
-  const leadMonths = options.leadTime === undefined ? undefined : leadMonthsOf(options.leadTime, errors);
+  const leadMonths = options.leadTime === undefined ? undefined : monthsIn(options.leadTime);
+  if (options.leadTime !== undefined && leadMonths === undefined)
+    errors.push(`--lead-time: ${PERIOD_EXPECTED}, got "${options.leadTime}"`);
   if (errors.length > 0) throw new BadInput(errors);
+  const forecastNames = [...(forecast?.factors.keys() ?? [])];
   return factors.size === 0
     ? undefined
-    : { months, start, leadMonths, factors, ...(ofScenario && { ofScenario }) };
+    : { months, start, leadMonths, factors, forecastNames, ...(ofScenario && { ofScenario }) };
+}
+
+/**
+ * Returns the projection with more or less growth. A `change` of 0.25 turns a monthly rate of 4 % into 5 %, and a
+ * forecast of 40 % above today into 50 %. It also makes a decline a quarter smaller, so that the load is never lower.
+ */
+export function withGrowthChanged(projection: Projection, change: number): Projection {
+  const changed = (factor: number): number => Math.max(0, factor + change * Math.abs(factor - 1));
+  const factors = [...projection.factors].map(([name, series]): [string, number[]] => [
+    name,
+    projection.forecastNames.includes(name) ? series.map(changed) : compounded(changed(series[1] ?? 1) - 1),
+  ]);
+  return { ...projection, factors: new Map(factors) };
 }
 
 /** An option replaces the scenario's rates for all workloads that it covers, even the more specific ones. */
@@ -130,14 +160,4 @@ function startOf(text: string | undefined, forecast: Forecast | undefined, error
   else if (own !== undefined && !(hasYear(own) ? start === own : start % 12 === own % 12))
     errors.push(`--start: expected ${isoMonthText(own)}, the forecast's second row, got "${text}"`);
   return start;
-}
-
-const DAYS_PER_MONTH = 30;
-
-/** Rounds up to whole months. `2m` is not accepted, because elsewhere it means two minutes. */
-function leadMonthsOf(text: string, errors: string[]): number {
-  const [, count, unit = ""] = /^(\d{1,3}) ?(d|days?|w|weeks?|mo|months?)$/.exec(text) ?? [];
-  if (count === undefined) errors.push(`--lead-time: expected a time such as 45d, 6w or 2mo, got "${text}"`);
-  const days = unit.startsWith("d") ? 1 : unit.startsWith("w") ? 7 : DAYS_PER_MONTH;
-  return Math.ceil((Number(count) * days) / DAYS_PER_MONTH);
 }

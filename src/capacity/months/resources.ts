@@ -65,10 +65,10 @@ function fractionOf(planner: Planner, counts: Counts, set: NodeSet, resource: st
   return afterLoss === 0 ? 0 : sum(true) / afterLoss + sum(false) / intact;
 }
 
-/** Returns the month that needs most, from 1 to `length`. Each resource counts alike, and the last of equal months wins. */
-export function peakMonth(timeline: Timeline, length: number): number {
-  const totals = Array.from({ length }, (_, index) => totalRequests(timeline.plannerIn(index + 1).demand));
+/** Returns the one of these months that needs most. Each resource counts alike, and the last of equal months wins. */
+export function peakMonth(timeline: Timeline, months: readonly number[]): number | undefined {
+  const totals = months.map((month) => totalRequests(timeline.plannerIn(month).demand));
   const most = (resource: string): number => Math.max(1, ...totals.map((own) => own.get(resource) ?? 0));
   const loads = totals.map((own) => [...own].reduce((sum, [name, amount]) => sum + amount / most(name), 0));
-  return 1 + loads.lastIndexOf(Math.max(...loads));
+  return months[loads.lastIndexOf(Math.max(...loads))];
 }

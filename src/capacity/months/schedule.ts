@@ -1,135 +1,212 @@
 /**
- * Chooses the nodes of each month. A month keeps the nodes of the month before while its pods fit on them, and
- * otherwise adds the cheapest nodes that are enough.
+ * Chooses the nodes of each month. A month starts from the owned machines that still run, and adds the cheapest nodes
+ * that are enough and can arrive in time.
  *
  * The cheapest addition for one month can be useless in the next. The nodes of the busiest month are therefore found
- * first, as the target, and the months before it add only nodes of the target. A second schedule replaces today's
- * nodes once, and is chosen only if it is clearly cheaper.
+ * first, as the target, and the other months prefer nodes of the target. A program over all months (program.ts) then
+ * gives a lower bound on the total cost, and a second schedule that starts from its solution.
  */
 
+import { range } from "d3-array";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
-import { totalRequests } from "../node-sets.js";
 import type { Planner } from "../plan.js";
-import { costOf, pointOf, type SearchPool } from "../search/space.js";
+import { solve } from "../search/solver.js";
+import { countsOf, EPSILON, type SearchPool } from "../search/space.js";
+import { costsOf } from "./costs.js";
+import type { SupplyPool } from "./procurement.js";
+import { solveMonths } from "./program.js";
+import { peakMonth } from "./resources.js";
+import { availableIn, countsBy, heldAfter, isOwned, leftOfToday, minimumOf, stillRuns } from "./supply.js";
 import type { Timeline } from "./timeline.js";
-
-/** Replacing nodes is work and risk, so it must save this fraction of the total cost. */
-export const SAVING_MIN = 0.1;
 
 export interface Step {
   readonly counts: Counts;
-  /** Why the nodes of the month before are not enough. */
+  /** The nodes that arrive at the start of the month. */
+  readonly added?: Counts;
+  /** The nodes that the month needs too, but that cannot arrive in time. */
+  readonly missing?: Counts;
+  /** Why the nodes are not enough without those that are added or missing. */
   readonly limit?: FitResult;
 }
 
-/** Where a schedule leads. From the month `replacesIn`, it gives up the nodes that the target does not have. */
-export interface Route {
-  readonly target: Counts | undefined;
-  readonly replacesIn?: number;
-  /** The target of the months before `replacesIn`. */
-  readonly before?: Counts | undefined;
+export interface Months {
+  readonly timeline: Timeline;
+  readonly pools: readonly SupplyPool[];
+  readonly length: number;
 }
 
 export interface Schedule {
-  readonly route: Route;
   /** From month 1. It ends early if no nodes are enough for a month. */
   readonly steps: readonly Step[];
+  /** No schedule has a lower total cost. */
+  readonly bound?: number | undefined;
+}
+
+/** What guides the choice in each month. */
+interface Route {
+  readonly target?: Counts | undefined;
+  /** The counts from which each month starts, from month 1. */
+  readonly least?: readonly Counts[];
 }
 
 /** Checks a month's counts further. It returns them, larger ones, or undefined if none pass. */
-export type Confirm = (month: number, step: Step) => Promise<Step | undefined>;
+export type Confirm = (month: number, counts: Counts) => Promise<Counts | undefined>;
 
-/** `kept` is the schedule that only adds nodes, if it is complete and was not chosen. */
-export async function cheapestSchedule(
-  timeline: Timeline,
-  months: number,
-): Promise<{ readonly chosen: Schedule; readonly kept?: Schedule }> {
-  const { today, projection } = timeline;
-  const busiest = Array.from({ length: months }, (_, index) => timeline.plannerIn(months - index)).reduce(
-    (most, planner) => (isBusier(planner, most) ? planner : most),
-  );
-  const before = (await stepFrom(busiest, today.task.now, undefined))?.counts;
-  const kept = await follow(timeline, months, { target: before });
-  const replacesIn = 1 + (projection.leadMonths ?? 0);
-  if (replacesIn > months) return { chosen: kept };
-  const target = (await busiest.search()).counts;
-  const cost = (counts: Counts): number => costOf(today.space, pointOf(today.space, counts));
-  if (target === null || (before !== undefined && cost(target) >= cost(before))) return { chosen: kept };
-  const replaced = await follow(timeline, months, { target, replacesIn, before });
-  if (replaced.steps.length < months) return { chosen: kept };
-  if (kept.steps.length < months) return { chosen: replaced };
-  const total = ({ steps }: Schedule): number => steps.reduce((sum, { counts }) => sum + cost(counts), 0);
-  return total(replaced) <= (1 - SAVING_MIN) * total(kept) ? { chosen: replaced, kept } : { chosen: kept };
+/** Up to this number of pods times months, a second schedule is tried even if the linear requirements are not exact. */
+const SECOND_WORK_MAX = 1_000;
+/** A step has few choices, so a part of the usual search budget is enough. */
+const STEP_EFFORT = 0.3;
+
+export async function cheapestSchedule(months: Months): Promise<Schedule> {
+  const { timeline, pools, length } = months;
+  const peak = peakMonth(timeline, range(1, length + 1)) ?? length;
+  const busiest = timeline.plannerIn(peak);
+  const today = countsBy(pools, (pool) => Math.max(minimumOf(pool), leftOfToday(pool, peak)));
+  // With both kinds, what is cheapest for the peak says little about the other months.
+  const target = isMixed(pools) ? undefined : await cheapestFrom(busiest, poolsFrom(busiest, today));
+  const steps = await follow(months, { target });
+  if (steps.length < length) return { steps };
+  const relaxed = (await solve(busiest.space))?.point;
+  const isPromising =
+    busiest.podCount * length <= SECOND_WORK_MAX ||
+    (relaxed !== undefined && busiest.fits(countsOf(busiest.space, relaxed)));
+  const { bound, least } = (await solveMonths(months, steps, isPromising)) ?? {};
+  const { total } = costsOf(pools, steps);
+  if (least === undefined || total <= (bound ?? 0) * (1 + EPSILON)) return { steps, bound };
+  const other = await follow(months, { target, least });
+  const isBetter =
+    other.length === length &&
+    other.every(({ missing }, index) => missing === undefined || steps[index]?.missing !== undefined) &&
+    costsOf(pools, other).total < total;
+  return { steps: isBetter ? other : steps, bound };
 }
 
-export async function follow(
-  timeline: Timeline,
-  months: number,
-  route: Route,
-  confirm?: Confirm,
-): Promise<Schedule> {
-  const { replacesIn = 0 } = route;
+export async function follow(months: Months, route: Route, confirm?: Confirm): Promise<Step[]> {
+  const { timeline, pools, length } = months;
   const steps: Step[] = [];
-  for (let month = 1; month <= months; month++) {
+  for (let month = 1; month <= length; month++) {
     const planner = timeline.plannerIn(month);
     if ((await planner.task.proceed?.()) === false) break;
+    const isLate = (counts: Counts) => excessOf(counts, availableOf(pools, counts, month));
+    const placed = await neededAfter(steps, months, route);
+    const needed = placed && confirm && !isLate(placed) ? await confirm(month, placed) : placed;
+    if (needed === undefined) break;
+    const counts = { ...planner.task.now, ...availableOf(pools, needed, month) };
     const previous = steps.at(-1)?.counts ?? planner.task.now;
-    const target = month < replacesIn ? route.before : route.target;
-    const start = month === replacesIn ? within(previous, target) : previous;
-    const placed = await stepFrom(planner, start, target);
-    const limit = placed && !planner.fits(previous) && { limit: planner.answer(previous) };
-    const step = placed && { counts: placed.counts, ...limit };
-    const confirmed = step && confirm ? await confirm(month, step) : step;
-    if (confirmed === undefined) break;
-    steps.push(confirmed);
+    const before = countsBy(pools, (pool) =>
+      isOwned(pool) ? heldAfter(pool, steps) : (previous[pool.name] ?? 0),
+    );
+    const [added, missing] = [excessOf(counts, before), isLate(needed)];
+    const limit = (added ?? missing) && planner.answer(missing ? counts : before);
+    steps.push({
+      counts,
+      ...(added && { added }),
+      ...(missing && { missing }),
+      ...(limit?.fits === false && { limit }),
+    });
   }
-  return { route, steps };
+  return steps;
 }
 
-/** Prefers nodes of the target, then the kinds of node that are in use, and then any kind. */
-async function stepFrom(
+/** Returns counts that are enough for the month after `earlier`. They are available in time if any such counts are. */
+async function neededAfter(
+  earlier: readonly Step[],
+  months: Months,
+  route: Route,
+): Promise<Counts | undefined> {
+  const { timeline, pools } = months;
+  const month = earlier.length + 1;
+  const planner = timeline.plannerIn(month);
+  const least = route.least?.[month - 1] ?? lighterMonth(earlier, months) ?? {};
+  const floor = (countOf: (pool: SupplyPool) => number | undefined): Counts =>
+    countsBy(pools, (pool) => Math.max(minimumOf(pool), heldAfter(pool, earlier), countOf(pool) ?? 0));
+  const rented = floor((pool) => (isOwned(pool) ? 0 : least[pool.name]));
+  const withoutPurchase = availableOf(pools, rented, month);
+  if (planner.fits(withoutPurchase)) return withoutPurchase;
+  const priced = pricesIn(month, months);
+  const most = countsBy(pools, (pool) => availableIn(pool, month));
+  const start = floor(({ name }) => least[name]);
+  const counts = await cheapestFrom(planner, poolsFrom(planner, start, most).map(priced), route.target);
+  if (counts !== undefined || pools.every(({ name, max }) => most[name] === max)) return counts;
+  // The lead time is in the way, so the month gives up none of today's nodes.
+  const kept = floor((pool) => (isOwned(pool) ? 0 : pool.now));
+  return cheapestFrom(planner, poolsFrom(planner, kept).map(priced), route.target);
+}
+
+function availableOf(pools: readonly SupplyPool[], counts: Counts, month: number): Counts {
+  return countsBy(pools, (pool) => Math.min(counts[pool.name] ?? 0, availableIn(pool, month)));
+}
+
+/** Rented nodes start from the last month with no more load, which is quicker and keeps the kinds of node steady. */
+function lighterMonth(earlier: readonly Step[], { timeline, pools }: Months): Counts | undefined {
+  if (isMixed(pools)) return undefined;
+  const leadMonths = Math.max(0, ...pools.map(({ procurement }) => procurement.leadMonths ?? 0));
+  return earlier.findLast(
+    (_, index) => index >= leadMonths && timeline.isWithin(index + 1, earlier.length + 1),
+  )?.counts;
+}
+
+/**
+ * An owned machine is paid for in all later months, and a rented one only in those that need it. With both kinds, the
+ * search therefore compares these sums.
+ */
+function pricesIn(month: number, { timeline, pools, length }: Months): (pool: SearchPool) => SearchPool {
+  const later = range(month, length + 1);
+  const paid = countsBy(
+    pools,
+    (pool) =>
+      later.filter((other) =>
+        isOwned(pool) ? stillRuns(pool, month, other) : timeline.isWithin(month, other),
+      ).length,
+  );
+  return (pool) => (isMixed(pools) ? { ...pool, price: pool.price * (paid[pool.name] ?? 1) } : pool);
+}
+
+function isMixed(pools: readonly SupplyPool[]): boolean {
+  return new Set(pools.filter(({ min, max }) => min < max).map(isOwned)).size > 1;
+}
+
+/** With a target, it prefers nodes of the target, then the kinds of node that are in use, and then any kind. */
+async function cheapestFrom(
   planner: Planner,
-  start: Counts,
-  target: Counts | undefined,
-): Promise<Step | undefined> {
-  const pools = poolsFrom(planner, start);
-  const least = { ...start, ...Object.fromEntries(pools.map(({ name, min }) => [name, min])) };
-  if (planner.fits(least)) return { counts: least };
-  const inUse = new Set(pools.filter(({ min }) => min > 0).map(({ group }) => group));
-  const limits: ((pool: SearchPool) => number)[] = [
-    ...(target === undefined ? [] : [({ name }: SearchPool) => target[name] ?? 0]),
+  pools: readonly SearchPool[],
+  target?: Counts,
+): Promise<Counts | undefined> {
+  const least = Object.fromEntries(pools.map(({ name, min }) => [name, min]));
+  if (planner.fits(least)) return least;
+  if (pools.every(({ min, max }) => min === max)) return undefined;
+  const inUse = new Set(pools.filter(({ name, min }) => min > 0 || target?.[name]).map(({ group }) => group));
+  const preferred: ((pool: SearchPool) => number)[] = [
+    ({ name }) => target?.[name] ?? 0,
     ...(pools.every(({ group }) => inUse.has(group))
       ? []
       : [({ group, max }: SearchPool) => (inUse.has(group) ? max : 0)]),
-    ({ max }) => max,
   ];
-  for (const maxOf of limits) {
-    const limited = pools.map((pool) => ({ ...pool, max: Math.max(pool.min, maxOf(pool)) }));
+  for (const maxOf of [...(target === undefined ? [] : preferred), ({ max }: SearchPool) => max]) {
+    const limited = pools.map((pool) => ({
+      ...pool,
+      max: Math.max(pool.min, Math.min(pool.max, maxOf(pool))),
+    }));
     const { counts } = await planner.search(STEP_EFFORT, { pools: limited });
-    if (counts !== null) return { counts: { ...start, ...counts } };
+    if (counts !== null) return counts;
   }
   return undefined;
 }
 
-/** A step has few choices, so a part of the usual search budget is enough. */
-const STEP_EFFORT = 0.3;
-
-/** Returns the planner's pools, with the given counts as their minimum as far as their limits allow. */
-export function poolsFrom({ task, space }: Planner, counts: Counts): SearchPool[] {
+/** Returns the planner's pools, with `least` as their minimum as far as their limits and `most` allow. */
+export function poolsFrom({ task, space }: Planner, least: Counts, most: Counts = {}): SearchPool[] {
   return space.pools.map((pool, index) => {
-    const min = Math.max(pool.min, Math.min(counts[pool.name] ?? 0, task.pools[index]?.max ?? pool.max));
-    return { ...pool, min, max: Math.max(min, pool.max) };
+    const limit = Math.min(task.pools[index]?.max ?? pool.max, most[pool.name] ?? Number.POSITIVE_INFINITY);
+    const min = Math.min(limit, Math.max(pool.min, least[pool.name] ?? 0));
+    return { ...pool, min, max: Math.max(min, Math.min(limit, pool.max)) };
   });
 }
 
-function within(counts: Counts, target: Counts = {}): Counts {
-  return Object.fromEntries(
-    Object.entries(counts).map(([name, count]) => [name, Math.min(count, target[name] ?? count)]),
+/** Returns undefined if no pool has more nodes than in `base`. */
+function excessOf(counts: Counts, base: Counts): Counts | undefined {
+  const more = Object.entries(base).flatMap(([name, count]) =>
+    (counts[name] ?? 0) > count ? [[name, (counts[name] ?? 0) - count] as const] : [],
   );
-}
-
-function isBusier(planner: Planner, other: Planner): boolean {
-  const [own, others] = [totalRequests(planner.demand), totalRequests(other.demand)];
-  return ((own.get("cpu") ?? 0) - (others.get("cpu") ?? 0) || planner.podCount - other.podCount) > 0;
+  return more.length === 0 ? undefined : Object.fromEntries(more);
 }

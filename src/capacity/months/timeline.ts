@@ -14,7 +14,8 @@ const PODS_MAX = 150_000;
 
 /**
  * Growth fills the nodes until the pods only just fit, and pods of different sizes may then fit by a lucky choice among
- * equal nodes. Each month is therefore placed several times, within a budget of placements times pods.
+ * equal nodes, or by a lucky order of the lost pods. Each month is therefore placed at least once more, within a budget of
+ * placements times pods.
  */
 const [RESHUFFLES_MAX, RESHUFFLED_PODS_MAX] = [8, 400];
 
@@ -74,7 +75,7 @@ export class Timeline {
   #newPlanner(month: number): Planner {
     const { cluster, task, demand } = this.today;
     const objects = this.objectsIn(month);
-    const affordable = Math.min(RESHUFFLES_MAX, Math.floor(RESHUFFLED_PODS_MAX / podsIn(objects)));
+    const affordable = Math.min(RESHUFFLES_MAX, Math.floor(RESHUFFLED_PODS_MAX / podsIn(objects))) || 1;
     return new Planner(
       cluster.with({ objects, reshuffles: demand.classes.length > 1 ? affordable : 0 }),
       task,
@@ -95,6 +96,17 @@ export class Timeline {
       };
     }
     return { months: last, limited: true, after: undefined };
+  }
+
+  /** Whether no workload has more load in the month than in the other one. */
+  isWithin(month: number, other: number): boolean {
+    return [...this.projection.factors.values()].every(
+      (series) => (series[month] ?? 1) <= (series[other] ?? 1),
+    );
+  }
+
+  with(projection: Projection): Timeline {
+    return new Timeline(this.today, this.#workloads, projection);
   }
 
   withoutLosses(): Timeline {

@@ -26,28 +26,56 @@ async function loadHighs(): Promise<Highs> {
 
 let loaded: Promise<Highs> | undefined;
 
+/** A linear program to minimise. Its rows and bounds are in the CPLEX LP format, where variables are at least 0. */
+export interface Program {
+  readonly costs: ReadonlyMap<string, number>;
+  readonly rows: readonly string[];
+  readonly bounds: readonly string[];
+  readonly integers: readonly string[];
+}
+
+interface ProgramSolution {
+  readonly isOptimal: boolean;
+  readonly bound: number;
+  /** Rounds a variable of the best solution. It is undefined if the solver reached its limit without one. */
+  readonly countOf: ((variable: string) => number) | undefined;
+}
+
 /** Returns undefined if no point meets the requirements. */
 export async function solve(space: Space): Promise<Solution | undefined> {
   if (space.requirements.some(({ perNode, need }) => need > 0 && perNode.every((amount) => amount <= 0)))
     return undefined;
+  const solution = await solveProgram(programOf(space));
+  if (solution === undefined) return undefined;
+  const { isOptimal, bound, countOf } = solution;
+  const point = countOf && space.pools.map((_, index) => countOf(`n${index}`));
+  return { point, bound: isOptimal && point ? costOf(space, point) : bound };
+}
+
+/** Returns undefined if the program is infeasible. */
+export async function solveProgram(program: Program): Promise<ProgramSolution | undefined> {
   loaded ??= loadHighs();
   const highs = await loaded;
-  const result = highs.solve(programOf(space, true), OPTIONS);
-  if (/infeasible/i.test(result.Status)) return undefined;
-  const point = space.pools.map((_, index) => {
-    const column = result.Columns[`n${index}`];
+  const { Status, ObjectiveValue, Columns } = highs.solve(programText(program), OPTIONS);
+  if (/infeasible/i.test(Status)) return undefined;
+  const countOf = (variable: string): number => {
+    const column = Columns[variable];
     return column !== undefined && "Primal" in column ? Math.abs(Math.round(column.Primal)) : 0;
-  });
-  if (result.Status === "Optimal") return { point, bound: costOf(space, point) };
-  const bound = highs.solve(programOf(space, false), OPTIONS).ObjectiveValue;
-  return { point: Number.isFinite(result.ObjectiveValue) ? point : undefined, bound };
+  };
+  if (Status === "Optimal") return { isOptimal: true, bound: ObjectiveValue, countOf };
+  const bound = highs.solve(programText({ ...program, integers: [] }), OPTIONS).ObjectiveValue;
+  return { isOptimal: false, bound, countOf: Number.isFinite(ObjectiveValue) ? countOf : undefined };
 }
 
 /**
- * Writes the program in the CPLEX LP format. `nI` is the size of pool I, `uI` is 1 if the pool has nodes, `sI` is
- * the number of steps of ratio I, and `lI` is how much more than the smallest node the lost one supplies to requirement I.
+ * `nI` is the size of pool I, `uI` is 1 if the pool has nodes, `sI` is the number of steps of ratio I, and `lI` is how much
+ * more than the smallest node the lost one supplies to requirement I. Each name begins with `prefix`, so that programs can
+ * be joined.
  */
-function programOf({ pools, ratios, requirements }: Space, isInteger: boolean): string {
+export function programOf({ pools, ratios, requirements }: Space, prefix = ""): Program {
+  const [n, u, s, l] = [..."nusl"].map((letter) => prefix + letter);
+  const sizes = (factors: readonly number[]) =>
+    new Map(factors.map((factor, index) => [`${n}${index}`, factor]));
   const rows: string[] = [];
   for (const [row, { perNode, need, losesNode }] of requirements.entries()) {
     // Memory is counted in bytes, so rows are scaled to keep the solver's tolerances meaningful.
@@ -55,35 +83,41 @@ function programOf({ pools, ratios, requirements }: Space, isInteger: boolean): 
     const amounts = perNode.map((amount) => amount / scale);
     // Some node is needed, so at least the smallest is lost. Stating that makes the program several times quicker.
     const least = losesNode && need > 0 ? Math.min(...amounts.filter((amount) => amount > 0)) : 0;
-    rows.push(`${sumText(amounts)}${losesNode ? ` - l${row}` : ""} >= ${need / scale + least}`);
+    rows.push(`${sumText(sizes(amounts))}${losesNode ? ` - ${l}${row}` : ""} >= ${need / scale + least}`);
     if (!losesNode) continue;
     for (const [index, amount] of amounts.entries())
-      if (amount > least) rows.push(`l${row} - ${amount - least} u${index} >= 0`);
+      if (amount > least) rows.push(`${l}${row} - ${amount - least} ${u}${index} >= 0`);
   }
   const used = requirements.some(({ losesNode }) => losesNode) ? pools : [];
-  rows.push(...used.map(({ max }, index) => `n${index} - ${max} u${index} <= 0`));
+  rows.push(...used.map(({ max }, index) => `${n}${index} - ${max} ${u}${index} <= 0`));
   for (const [step, ratio] of ratios.entries()) {
     for (const [name, nodes] of Object.entries(ratio))
-      rows.push(`n${pools.findIndex((pool) => pool.name === name)} - ${nodes} s${step} = 0`);
+      rows.push(`${n}${pools.findIndex((pool) => pool.name === name)} - ${nodes} ${s}${step} = 0`);
   }
-  const integers = [
-    ...pools.map((_, index) => `n${index}`),
-    ...used.map((_, index) => `u${index}`),
-    ...ratios.map((_, step) => `s${step}`),
-  ];
-  return [
-    "Minimize",
-    sumText(pools.map(({ price }) => price)),
-    "Subject To",
-    ...rows,
-    "Bounds",
-    ...pools.map(({ min, max }, index) => `${min} <= n${index} <= ${max}`),
-    ...used.map((_, index) => `0 <= u${index} <= 1`),
-    ...(isInteger ? ["General", ...integers] : []),
-    "End",
-  ].join("\n");
+  return {
+    costs: sizes(pools.map(({ price }) => price)),
+    rows,
+    bounds: [
+      ...pools.map(({ min, max }, index) => `${min} <= ${n}${index} <= ${max}`),
+      ...used.map((_, index) => `0 <= ${u}${index} <= 1`),
+    ],
+    integers: [
+      ...pools.map((_, index) => `${n}${index}`),
+      ...used.map((_, index) => `${u}${index}`),
+      ...ratios.map((_, step) => `${s}${step}`),
+    ],
+  };
 }
 
-function sumText(factors: readonly number[]): string {
-  return factors.map((factor, index) => `${factor < 0 ? "-" : "+"} ${Math.abs(factor)} n${index}`).join(" ");
+function programText({ costs, rows, bounds, integers }: Program): string {
+  const general = integers.length > 0 ? ["General", ...integers] : [];
+  return ["Minimize", sumText(costs), "Subject To", ...rows, "Bounds", ...bounds, ...general, "End"].join(
+    "\n",
+  );
+}
+
+function sumText(factors: ReadonlyMap<string, number>): string {
+  return [...factors]
+    .map(([name, factor]) => `${factor < 0 ? "-" : "+"} ${Math.abs(factor)} ${name}`)
+    .join(" ");
 }

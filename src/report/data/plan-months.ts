@@ -1,16 +1,20 @@
 /** The numbers and charts of a plan over several months, and its table `plan.csv`. */
 
+import { greatest, sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
-import { isoMonthText } from "../../base/units/calendar.js";
+import type { Commitment } from "../../capacity/months/costs.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
 import { workersIn } from "../../capacity/pools.js";
+import { runningCostOf } from "../plan/budget.js";
 import { type Money, moneyOf } from "../plan/money.js";
 import { limitText, monthName, orderMonth, totalOf } from "../plan/months.js";
+import { purchasesOf } from "../plan/purchases.js";
 import { unitOf } from "../plan/resources.js";
 import { type CsvCell, csvText } from "./csv.js";
 import type { PlanFigures } from "./plan.js";
 import { chartsOf, isCostKnown, limitingPools } from "./plan-months-charts.js";
+import { dateOf } from "./plan-orders.js";
 import type { LargeNumber } from "./report.js";
 
 export function monthsFigures(found: MultiPoolPlan, plan: MonthlyPlan): PlanFigures {
@@ -22,30 +26,35 @@ export function monthsFigures(found: MultiPoolPlan, plan: MonthlyPlan): PlanFigu
 export function monthsCsv(found: MultiPoolPlan, plan: MonthlyPlan): string {
   const { report, terms } = found;
   const money = moneyOf(report);
-  const { start, months, resource } = plan;
+  const { months, resource } = plan;
   const pools = report.pools.filter(({ name }) => months.some(({ counts }) => (counts[name] ?? 0) > 0));
-  const dateOf = (month: number | undefined): CsvCell =>
-    start === undefined || month === undefined || start + month < 1 ? null : isoMonthText(start + month - 1);
   const { unit, amount } = unitOf(resource);
   const columns: [name: string, cell: (month: PlannedMonth) => CsvCell][] = [
     ["month", ({ month }) => month],
-    ["date", ({ month }) => dateOf(month)],
+    ["date", ({ month }) => dateOf(plan, month)],
     ["pods", ({ pods }) => pods],
     ["nodes", ({ counts }) => workersIn(report.pools, counts)],
     ["cost", ({ month, cost }) => (isCostKnown(report, month, money) ? money.shown(cost) : null)],
     ["currency", () => report.currency],
     ["orderByMonth", (month) => orderMonth(plan, month) ?? null],
-    ["orderByDate", (month) => dateOf(orderMonth(plan, month))],
+    ["orderByDate", (month) => dateOf(plan, orderMonth(plan, month))],
     ["limitedBy", ({ limit }) => (limit ? limitText(limit, terms) : null)],
     ["resource", () => resource],
     ["unit", () => unit],
     ["requested", ({ requested }) => amount(requested)],
     ["capacityAfterLoss", ({ capacity }) => amount(capacity)],
-    ["resourcePools", () => limitingPools(found, plan).join(" ")],
     ...pools.map(({ name, type }): (typeof columns)[number] => [
       type === undefined ? name : `${name} (${type})`,
       ({ counts }) => counts[name] ?? 0,
     ]),
+    ["resourcePools", () => limitingPools(found, plan).join(" ")],
+    ["missingNodes", ({ missing = {} }) => sum(Object.values(missing))],
+    ["committedNodes", ({ month }) => sum(plan.commitments, (one) => (isInTerm(one, month) ? one.nodes : 0))],
+    [
+      "purchases",
+      ({ month }) => purchasesOf({ orders: plan.orders.filter((one) => one.month === month) }).cost ?? null,
+    ],
+    ["runningCost", (month) => runningCostOf(plan, month, money) ?? null],
   ];
   return csvText([
     columns.map(([name]) => name),
@@ -53,27 +62,35 @@ export function monthsCsv(found: MultiPoolPlan, plan: MonthlyPlan): string {
   ]);
 }
 
+function isInTerm({ month: first, termMonths }: Commitment, month: number): boolean {
+  return first <= month && month < first + termMonths;
+}
+
 function numbersOf({ report }: MultiPoolPlan, plan: MonthlyPlan, money: Money): LargeNumber[] {
   const { months, lasts, length } = plan;
-  const [today, last] = [months[0], months.at(-1)];
-  if (today === undefined || last === undefined || last === today) return [];
-  const name = monthName(plan, last.month);
+  const [today, ...planned] = months;
+  const largest = greatest(planned, ({ counts }) => workersIn(report.pools, counts));
+  if (today === undefined || largest === undefined) return [];
+  const name = monthName(plan, largest.month);
+  const { nodes, cost } = purchasesOf(plan);
   const total: LargeNumber = {
-    label: `Cost of ${counted(last.month, "month")}`,
-    value: money.format(totalOf(months.slice(1), money)),
-    notes: [`${monthName(plan, 1, "short")} to ${monthName(plan, last.month, "short")}`],
+    label: `Cost of ${counted(planned.length, "month")}`,
+    value: money.format(totalOf(planned, money)),
+    notes: [`${monthName(plan, 1, "short")} to ${monthName(plan, planned.length, "short")}`],
   };
   const monthly: LargeNumber = {
     label: `Cost in ${name}`,
-    value: money.amount(last.cost),
+    value: money.amount(largest.cost),
     notes: isCostKnown(report, 0, money) ? [`${money.amount(today.cost)} today`] : [],
   };
+  const purchases = cost && { label: "Purchases", value: money.whole(cost), notes: [counted(nodes, "node")] };
   return [
+    ...(purchases ? [purchases] : []),
     ...(money.isMonthly ? [total] : []),
-    ...(money.isPriced ? [monthly] : []),
+    ...(money.isPriced && !purchases ? [monthly] : []),
     {
       label: `Nodes in ${name}`,
-      value: String(workersIn(report.pools, last.counts)),
+      value: String(workersIn(report.pools, largest.counts)),
       notes: [`${workersIn(report.pools, today.counts)} today`],
     },
     {

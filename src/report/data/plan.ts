@@ -31,6 +31,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
     confirmation,
     checks,
     reasons,
+    budget = [],
     context,
     questions,
     usage,
@@ -46,6 +47,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
       notes: [{ text: "", table: own }, ...(own.footnotes ?? []).map((text) => ({ text }))],
     })),
     ...(why ? [{ title: why.title, notes: [{ text: "", table: why.table }] }] : []),
+    ...budget,
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },
     ...questions,
   ].filter(({ notes }) => notes.length > 0);

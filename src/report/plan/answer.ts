@@ -5,7 +5,7 @@ import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { Note, VerdictData } from "../data/report.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
 import { assumptionsOf } from "./growth.js";
-import { monthsAnswer } from "./months.js";
+import { monthsAnswer } from "./months-answer.js";
 import { todayAnswer } from "./multi-pool.js";
 import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
@@ -28,6 +28,8 @@ export interface SearchAnswer {
   readonly confirmation: string | undefined;
   /** Why fewer nodes are not enough. */
   readonly reasons: readonly Note[];
+  /** The costs of a plan by month, and their range. */
+  readonly budget?: readonly PlanBlock[];
   /** How the plan compares with today's nodes and with other requirements, the most useful first. */
   readonly context: readonly Note[];
 }

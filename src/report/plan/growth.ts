@@ -5,6 +5,7 @@ import { listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
 import type { Growth } from "../../capacity/months/timeline.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import { procurementAssumptions } from "./procurement.js";
 import { percent } from "./words.js";
 
 /** For example `4 % growth per month`. */
@@ -19,11 +20,15 @@ export function lastingText({ months, limited }: Pick<Growth, "months" | "limite
   return `${limited ? "more than " : ""}${counted(months, "month")}`;
 }
 
-/** The plan's assumptions, with those about growth first. plan.json has the complete lists of workloads. */
-export function assumptionsOf({ growth, byMonth, assumptions }: MultiPoolReport): string[] {
+/** The plan's assumptions, with those about ownership and growth first. plan.json has the complete lists of workloads. */
+export function assumptionsOf(report: MultiPoolReport): string[] {
+  const { growth, byMonth, assumptions } = report;
   const projection = (byMonth ?? growth)?.projection;
+  const procurement = byMonth === undefined ? [] : procurementAssumptions(report, byMonth);
   return [
+    ...procurement.slice(0, 1),
     ...(byMonth === undefined ? [] : [`the load follows ${growthText(byMonth.projection)}`]),
+    ...procurement.slice(1),
     ...(projection === undefined ? [] : growthAssumptions(projection, byMonth !== undefined)),
     ...assumptions,
   ];

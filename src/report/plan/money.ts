@@ -22,6 +22,8 @@ export interface Money {
   shown(cost: number): number;
   /** Formats a shown figure, or a sum or difference of such figures, such as `$4,205`. */
   format(figure: number): string;
+  /** Formats an amount of the currency that has no period, such as a purchase price. */
+  whole(amount: number): string;
   /** Rounds and formats a cost of the search. */
   amount(cost: number): string;
   /** Formats a cost for a sentence, such as `$4,205 a month` or `3 nodes`. With `base`, it is the excess over that. */
@@ -35,13 +37,14 @@ export function moneyOf({ pools, currency }: Omit<PricedPools, "now">): Money {
   const prefix = isPriced ? currencyPrefix(currency) : "";
   const shown = (cost: number): number =>
     isMonthly ? Math.round(cost * HOURS_PER_MONTH) : Number(rounded(cost));
-  const format = (figure: number): string =>
-    prefix + (isMonthly ? String(figure).replace(/\B(?=(\d{3})+$)/g, ",") : rounded(figure));
+  const whole = (amount: number): string =>
+    prefix + String(Math.round(amount)).replace(/\B(?=(\d{3})+$)/g, ",");
+  const format = (figure: number): string => (isMonthly ? whole(figure) : prefix + rounded(figure));
   const text = (cost: number, base = 0): string => {
     const figure = shown(cost) - shown(base);
     return isPriced ? format(figure) + (isMonthly ? " a month" : "") : counted(figure, "node");
   };
-  return { isPriced, isMonthly, prefix, shown, format, amount: (cost) => format(shown(cost)), text };
+  return { isPriced, isMonthly, prefix, shown, format, whole, amount: (cost) => format(shown(cost)), text };
 }
 
 /** It is undefined if a current pool has no price and was therefore replaced. */

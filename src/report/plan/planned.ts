@@ -42,5 +42,7 @@ function subjectText(plan: CapacityPlan, { month, isResized }: PlannedFile): str
   const without = omitted.length === 0 ? "" : `, without ${listText(omitted)}`;
   if (byMonth === undefined || month === undefined)
     return `the plan${isResized ? " with the resized workloads" : ""}${without}`;
-  return `the load of ${monthName(byMonth, month)}, the month that needs most${without}`;
+  const { requested = 0 } = byMonth.months[month] ?? {};
+  const isPeak = byMonth.months.every((other) => other.missing === undefined || other.requested <= requested);
+  return `the load of ${monthName(byMonth, month)}${isPeak ? ", the month that needs most" : ""}${without}`;
 }

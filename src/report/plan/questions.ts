@@ -2,7 +2,7 @@
 
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
-import type { GrowthAnswer } from "../../capacity/months/plan-months.js";
+import type { GrowthAnswer } from "../../capacity/months/growth.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import type { ReplicaPrice } from "../../capacity/replicas.js";
 import type { SizeAnswer } from "../../capacity/sizes.js";

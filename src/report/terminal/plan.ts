@@ -25,6 +25,7 @@ const RANKS = {
   warnings: [0, 0, 1, 1, 2, 2, 3, 3],
   why: [0, 1, 1],
   reasons: [1, 3, 5, 6],
+  budget: [0, 1, 1, 2, 4, 4],
   context: [3, 4, 5, 7, 7],
   question: [0, 1, 2, 2, 4, 4, 4, 4, 4, 4],
   assumptions: [0, 2, 2, 2, 4, 4, 6, 6, 8, 8],
@@ -34,12 +35,14 @@ const RANKS = {
 const ROWS_PER_FORM = 4;
 
 export function planLines(plan: CapacityPlan, program?: string): Line[] {
-  const { verdict, warnings, table, checks, reasons, context, questions, usage, why, assumptions } =
+  const { verdict, warnings, table, checks, reasons, budget, context, questions, usage, why, assumptions } =
     planAnswer(plan);
   const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
     growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
   const months =
-    plan.kind === "multiPool" && plan.report.byMonth ? ` (each month: ${PLAN_FILES.months})` : "";
+    plan.kind === "multiPool" && plan.report.byMonth
+      ? ` (also ${PLAN_FILES.orders} and ${PLAN_FILES.months})`
+      : "";
   const sections = [
     whole(
       0,
@@ -56,6 +59,7 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
     notes(RANKS.why, why?.sentences.map((text) => ({ text })) ?? []),
     whole(0, paragraphLines(checks, program)),
     notes(RANKS.reasons, reasons),
+    ...(budget ?? []).map((block) => notes(RANKS.budget, block.notes)),
     notes(RANKS.context, context),
     ...questions.map((block) => notes(RANKS.question, block.notes)),
     growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count)),

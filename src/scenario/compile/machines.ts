@@ -5,6 +5,7 @@ import { defaultPodLimit } from "../../kube/machines/pod-limit.js";
 import { capacityTypeOf, type PriceList, priceOf } from "../../kube/machines/prices.js";
 import { readPrices } from "../../kube/read/prices.js";
 import { pathBeside } from "../paths.js";
+import { ownPriceOf } from "../procurement.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import type { NodePoolInput } from "../schema/topology.js";
 import { addProblem, addUnknown, placeBelow } from "../shape.js";
@@ -29,9 +30,11 @@ export function withMachineTypes(spec: ScenarioSpec, context: ObjectContext): Sc
           return input;
         }
         const pool = withMachineType(input);
-        if (prices === undefined || pool.price !== undefined) return pool;
-        const price = priceOfPool(prices, pool, centre.name, site.name);
+        const price =
+          ownPriceOf(pool, spec.topology?.procurement) ??
+          (prices && priceOfPool(prices, pool, centre.name, site.name));
         if (price !== undefined) return { ...pool, price };
+        if (prices === undefined) return pool;
         const message = `${spec.topology?.prices} has no price for this pool's machine type, so its cost is left out`;
         addProblem(place, [], { message, severity: "warning" }, problems);
         return pool;

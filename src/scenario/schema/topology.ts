@@ -15,6 +15,7 @@ import {
   wholeNumber,
 } from "../scalars.js";
 import { poolDevices } from "./devices.js";
+import { generalProcurement, poolProcurement } from "./procurement.js";
 import { routing } from "./routing.js";
 
 const taint = z.strictObject({
@@ -67,6 +68,10 @@ export const nodePoolFields = z.strictObject({
     1,
   ),
   price: optional(z.number().min(0), "The hourly price of one node, in any currency.", 0),
+  procurement: optional(
+    poolProcurement,
+    "How the pool's machines are bought or rented, for a plan by month. It overrides `topology.procurement`.",
+  ),
 });
 
 const nodePool = nodePoolFields
@@ -158,6 +163,10 @@ export const topology = z.strictObject({
   currency: optional(
     z.string().regex(CURRENCY, { error: CURRENCY_EXPECTED }),
     "The currency in which `seatrial plan` shows costs, such as `EUR`. Prices are not converted. Default: that of the price file.",
+  ),
+  procurement: optional(
+    generalProcurement,
+    "The defaults for each pool's `procurement`. If some pools are owned, this `leadTime` applies only to those.",
   ),
   joining: optional(z.array(joining), "Nodes that join the cluster during the run.", []),
   latency: optional(

@@ -28,6 +28,7 @@ import { withObstacles } from "../../policies/framework/obstacles.js";
 import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
 import { Displacement, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
+import { pendingPods as pendingInCluster } from "../explain.js";
 import { isDrained } from "../nodes.js";
 import { schedulePending } from "../schedule.js";
 import { scheduleAfterChanges } from "../schedule-after-changes.js";
@@ -43,6 +44,7 @@ import {
   outagesOf,
   type Sample,
 } from "./gathering.js";
+import { inHardOrder } from "./replacement-order.js";
 import type { ReplicaRule } from "./replica-rules.js";
 import { Sampler } from "./sampler.js";
 import { withVolumeLimits } from "./volume-limits.js";
@@ -101,7 +103,10 @@ export interface PlanClusterOptions extends ClusterOptions {
    * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
    */
   readonly drained?: number;
-  /** The number of further placements that must fit too, in each of which ties between nodes fall differently. */
+  /**
+   * The number of further placements that must fit too. In each, ties between nodes fall differently, and lost pods are
+   * replaced in a hard order.
+   */
   readonly reshuffles?: number;
   /** How today's nodes spread the replicas. `keepingToday` sets it. */
   readonly today?: Today;
@@ -339,10 +344,11 @@ export class PlanCluster {
     placed: PlacementCluster,
     nodes: readonly string[],
     drained: readonly string[] = [],
+    order = pendingInCluster,
   ): PlacementCluster {
     const cluster = placed.copy();
     this.#displace(cluster, nodes, drained);
-    keepingBarePods(cluster, () => schedulePending(cluster));
+    keepingBarePods(cluster, () => schedulePending(cluster, order(cluster)));
     return cluster;
   }
 
@@ -384,7 +390,8 @@ export class PlanCluster {
       const sampler = wanted > 0 ? new Sampler(placed, expanded.objects, today?.rules ?? []) : undefined;
       const shortfall =
         index <= reshuffles &&
-        (this.#shortfall(placed, expanded.objects, sampler) ?? this.#lossShortfall(counts, placed, first));
+        (this.#shortfall(placed, expanded.objects, sampler) ??
+          this.#lossShortfall(counts, placed, first, index));
       if (shortfall) return shortfall;
       if (sampler === undefined) continue;
       if (this.left(placed).length === 0) samples.push(this.#sampleOf(placed, sampler));
@@ -422,14 +429,19 @@ export class PlanCluster {
     return undefined;
   }
 
-  #lossShortfall(counts: Counts, placed: PlacementCluster, first: string | undefined): FitResult | undefined {
+  #lossShortfall(
+    counts: Counts,
+    placed: PlacementCluster,
+    first: string | undefined,
+    index: number,
+  ): FitResult | undefined {
     const count = this.drained;
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode = losses.length > COPIED_LOSSES_MAX ? this.#nodeLossCheck(placed) : undefined;
     for (const loss of losses) {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
       for (const drained of count === 0 ? [[]] : drainSets(placed, count, loss.nodes)) {
-        const left = this.left(this.lose(placed, loss.nodes, drained));
+        const left = this.left(this.lose(placed, loss.nodes, drained, index > 0 ? inHardOrder : undefined));
         if (left.length === 0) continue;
         if (drained.length === 0) return { fits: false, lost: loss.name, left };
         const lost = `${loss.name} (${drained.join(", ")} drained)`;

@@ -51,9 +51,9 @@ describe("a plan over months", () => {
     // Any two zones must hold 66 pods in month 8, and 74 in month 11.
     expect(nodesByMonth()).toEqual([12, 12, 12, 12, 12, 12, 12, 12, 14, 14, 14, 15, 15]);
     expect(byMonth().months.at(-1)).toMatchObject({ pods: 77, requested: 77_000, capacity: 80_000 });
-    expect(text).toContain("15 x apps (5 per zone) from November 2027: 45,552 for the year.");
+    expect(text).toContain("Order 3 nodes; the cluster then costs 45,552 for the year.");
     expect(text).toContain("Today's nodes (12) last 7 months");
-    expect(stdout).toMatch(/^Aug 2027 +66 +14 +5\+5\+4 +4,088 +Jun 2027 +Insufficient cpu, zone a lost$/m);
+    expect(stdout).toMatch(/^Jun 2027 +Aug 2027 +2 x apps +1\+1\+0 +584 +cpu, zone a lost$/m);
     expect(workspace.read("out/plan.csv")).toContain("\n11,2027-11,74,15,4380,,9,2027-09,");
   });
 
@@ -86,8 +86,7 @@ describe("a plan over months", () => {
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => line.length > 80 && !line.startsWith("Report"))).toEqual([]);
     expect(stdout).not.toMatch(/confirmed/i);
-    expect(stdout).toMatch(/^Apr 2027 .* overdue/m);
-    expect(stdout).toMatch(/^\.\.\.\nOct 2028/m);
+    expect(stdout).toMatch(/^\.\.\.\nMay 2028 +Oct 2028/m);
   });
 
   it("ends with the last month that the pools' maximum sizes allow", async () => {
@@ -98,23 +97,10 @@ describe("a plan over months", () => {
     expect(nodesByMonth()).toEqual([12, 12, 14]);
   });
 
-  it("keeps the nodes through a dip of the forecast", async () => {
+  it("keeps owned nodes through a dip of the forecast", async () => {
     const forecast = workspace.write("dip.csv", "month,shop\n0,48\n1,80\n2,20\n3,80\n");
     await plan(`--forecast ${forecast} --no-simulate`);
     expect(nodesByMonth()).toEqual([12, 15, 15, 15]);
-  });
-
-  it.each([
-    ["0.39", [0, 0, 0]],
-    ["0.2", [0, 0, 12]],
-  ])("changes to nodes that cost %s instead of 0.4 only if that is clearly cheaper", async (price, expected) => {
-    const other = `, { name: new, count: 0, price: ${price}, allocatable: { cpu: "8", memory: 32Gi } }] }`;
-    const scenario = BUDGET.replace("] }\n", `${other}\n`).replace("replicas: 48", "replicas: 60");
-    await plan("--growth 1% --months 2 --lead-time 1mo --no-simulate", scenario);
-    const added = byMonth().months.map(({ counts }) =>
-      ["a", "b", "c"].reduce((sum, zone) => sum + (counts[`${zone}/new`] ?? 0), 0),
-    );
-    expect(added).toEqual(expected);
   });
 
   it("applies the most specific rate, and lists the workloads that get no further pods", async () => {
@@ -175,8 +161,10 @@ describe("a plan over months", () => {
     ["--growth 4% --lead-time 6w", "--lead-time: expected --months too"],
     [
       "--growth 4% --months 2 --lead-time 2m",
-      '--lead-time: expected a time such as 45d, 6w or 2mo, got "2m"',
+      '--lead-time: expected a time such as 45d, 6w, 2mo or 5y, got "2m"',
     ],
+    ["--growth 4% --range 25%", "--range: expected --months too"],
+    ["--growth 4% --months 2 --range 250%", "--range: expected a percentage above 0% and up to 100%"],
     ["--growth 4% --months 2 --start 2027-13", '--start: expected a month such as 2027-01, got "2027-13"'],
     ["--growth-of shop/wep=4% --months 2", 'got "shop/wep"; did you mean "shop/web"?'],
     ["--growth 4 --months 12", "a rate such as 4% needs its % sign"],

@@ -131,7 +131,15 @@ export function addPlanCommand(program: Command, run: Run): void {
       ),
     )
     .option("--start <month>", "with --months: the first month, e.g. 2027-01 (default: months are numbered)")
-    .option("--lead-time <time>", "with --months: the time until ordered nodes arrive, e.g. 45d, 6w or 2mo")
+    .option(
+      "--lead-time <time>",
+      "with --months: the time until ordered nodes arrive, e.g. 45d, 6w or 2mo (default: procurement.leadTime)",
+    )
+    .option(
+      "--range <percent>",
+      "with --months: also show the cost and the first order if growth is this much lower or higher, e.g. 25%",
+      parseFraction,
+    )
     .optionsGroup("Prices and machine types:")
     .option(
       "--types <type...>",

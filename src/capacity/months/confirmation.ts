@@ -1,0 +1,111 @@
+/**
+ * Confirms a schedule by simulation. Placement checks every month against every loss. Simulating them all would take too
+ * long, so only the first, the last and the peak month are simulated, unless one of those needs more nodes. A month with
+ * the nodes of the peak and no more load is left out.
+ */
+import type { Model } from "../../cluster/model/model.js";
+import type { KnownOutage } from "../../outages/survivals.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import type { SimulatorSetup } from "../loss-simulator.js";
+import { Planner } from "../plan.js";
+import { prove, shortfallOf } from "../proof.js";
+import { type SetAside, setAsideFields } from "../set-aside.js";
+import { Verifier } from "../verifier.js";
+import { peakMonth } from "./resources.js";
+import { type Confirm, follow, type Months, poolsFrom, type Step } from "./schedule.js";
+
+export interface Confirmation {
+  readonly steps: readonly Step[];
+  /** The months that passed the simulation. */
+  readonly simulated: readonly number[];
+  /** The objectives that today's nodes miss, and twice the planned nodes too. */
+  readonly unreachable: readonly string[];
+  readonly setAside?: readonly SetAside[];
+  /** What does not survive a loss on the planned nodes, and does not today either. */
+  readonly outagesAsToday?: readonly KnownOutage[];
+  /** Why `steps` ends early. */
+  readonly failure?: string | FitResult | undefined;
+}
+
+/** The months other than the peak get this part of the budget for other seeds. */
+const OTHER_MONTH_EFFORT = 0.25;
+
+/** Returns the months that get all the nodes that they need. */
+export function suppliedMonths(steps: readonly Step[]): number[] {
+  return steps.flatMap(({ missing }, index) => (missing === undefined ? index + 1 : []));
+}
+
+export async function confirmMonths(
+  months: Months,
+  steps: readonly Step[],
+  input: SimulatorSetup | undefined,
+): Promise<Confirmation> {
+  if (input !== undefined) return simulate(months, steps, input);
+  const counts = steps.at(-1)?.counts;
+  const outagesAsToday = counts ? months.timeline.plannerIn(steps.length).cluster.outages(counts) : [];
+  return { steps, simulated: [], unreachable: [], ...(outagesAsToday.length > 0 && { outagesAsToday }) };
+}
+
+async function simulate(
+  months: Months,
+  placed: readonly Step[],
+  input: SimulatorSetup,
+): Promise<Confirmation> {
+  const { timeline } = months;
+  const supplied = suppliedMonths(placed);
+  const peak = peakMonth(timeline, supplied);
+  const countsIn = (month: number): Counts => placed[month - 1]?.counts ?? {};
+  const setAside: SetAside[] = [];
+  const outages = new Map<string, KnownOutage>();
+  const accepted = new Set<string>();
+  const harms = () => ({
+    ...setAsideFields(setAside),
+    ...(outages.size > 0 && { outagesAsToday: [...outages.values()] }),
+  });
+  let failure: Confirmation["failure"];
+  const passed = new Map<number, Counts>();
+  const confirm: Confirm = async (month, given) => {
+    if (isSame(given, passed.get(month))) return given;
+    const own = timeline.plannerIn(month);
+    const planner = new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, given) });
+    const sizing = {
+      ...input.sizing,
+      isChanged: true,
+      applyTo: (model: Model) => timeline.modelIn(month, input.sizing.applyTo(model)),
+    };
+    const verifier = new Verifier(
+      planner,
+      { ...input, sizing },
+      accepted,
+      month === peak ? 1 : OTHER_MONTH_EFFORT,
+    );
+    const { counts, settled, hopeless, ...result } = await prove(given, { proven: false }, planner, verifier);
+    setAside.push(...result.setAside);
+    for (const outage of result.outagesAsToday) outages.set(`${outage.kind} ${outage.of}`, outage);
+    const broken = result.proofs.find(({ met }) => !met);
+    failure = hopeless ?? (settled ? undefined : shortfallOf(broken));
+    if (failure === undefined && !own.fits(counts)) failure = own.answer(counts);
+    if (failure !== undefined) return undefined;
+    if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
+    passed.set(month, counts);
+    return counts;
+  };
+  const isLikePeak = (month: number): boolean =>
+    peak !== undefined && timeline.isWithin(month, peak) && isSame(countsIn(month), countsIn(peak));
+  const ends = supplied.filter(
+    (month) => month === peak || ([supplied[0], supplied.at(-1)].includes(month) && !isLikePeak(month)),
+  );
+  for (const month of ends) {
+    if (isSame(countsIn(month), await confirm(month, countsIn(month)))) continue;
+    failure = undefined;
+    const least = placed.map(({ counts }, index) => passed.get(index + 1) ?? counts);
+    const steps = await follow({ ...months, length: placed.length }, { least }, confirm);
+    return { steps, simulated: suppliedMonths(steps), ...harms(), failure };
+  }
+  return { steps: placed, simulated: ends, ...harms() };
+}
+
+function isSame(counts: Counts, other: Counts | undefined): boolean {
+  return Object.entries(counts).every(([name, count]) => other?.[name] === count);
+}

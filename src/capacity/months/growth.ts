@@ -1,0 +1,31 @@
+/** Says how many months of growth given nodes absorb, without planning those months. */
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { PlanSetup } from "../setup.js";
+import { type ProjectionReport, projectionReport } from "./exceptions.js";
+import type { Growth, Timeline } from "./timeline.js";
+
+/** How many months of growth the current nodes absorb. */
+export interface GrowthAnswer extends Growth {
+  /** The rate of the workloads that have none of their own. */
+  readonly rate: number;
+  /** The same without any loss. */
+  readonly alive: Growth;
+  /** The same for the nodes that are planned for today's load. */
+  readonly planned?: Growth;
+  readonly projection: ProjectionReport;
+}
+
+export function growthAnswer(
+  timeline: Timeline,
+  planned: Counts | null,
+  { model, opened }: PlanSetup,
+): GrowthAnswer {
+  const own = timeline.monthsLeft({});
+  return {
+    rate: opened.options.growth ?? timeline.projection.ofScenario?.rates.load ?? 0,
+    ...own,
+    alive: timeline.withoutLosses().monthsLeft({}),
+    ...(planned !== null && { planned: timeline.monthsLeft(planned) }),
+    projection: projectionReport(timeline, model, opened.options, own.months + Number(!own.limited)),
+  };
+}

@@ -1,0 +1,151 @@
+/** Decides for each pool whether its machines are owned or rented, and on which terms. */
+import { type CalendarMonth, hasYear, monthReadings } from "../../base/units/calendar.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { machineType } from "../../kube/machines/catalogue.js";
+import { capacityTypeOf } from "../../kube/machines/prices.js";
+import { providerOfNode } from "../../kube/providers/detect.js";
+import { productOfLabels } from "../../kube/providers/products.js";
+import { lifetimeMonthsOf, periodMonths, statedOwnership } from "../../scenario/procurement.js";
+import { fractionOf } from "../../scenario/scalars.js";
+import { PROCUREMENT_DEFAULTS } from "../../scenario/schema/procurement.js";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { NodePoolInput } from "../../scenario/schema/topology.js";
+import { type PlanPool, poolsOf } from "../pools.js";
+import type { PlanSetup } from "../setup.js";
+import type { Projection } from "./projection.js";
+
+export type Procurement = Owned | Rented;
+
+interface Ownership {
+  readonly ownership: "owned" | "rented";
+  /** What decided the ownership. */
+  readonly basis: "file" | "cloud" | "autoscaler" | "default";
+}
+
+export interface Owned extends Ownership {
+  readonly ownership: "owned";
+  readonly leadMonths: number | undefined;
+  readonly purchasePrice: number | undefined;
+  readonly lifetimeMonths: number;
+  /** How many of today's machines run for the last time in which month of the plan. */
+  readonly endOfLife: readonly { readonly month: number; readonly nodes: number }[];
+}
+
+export interface Rented extends Ownership {
+  readonly ownership: "rented";
+  readonly leadMonths: number | undefined;
+  /** `discount` is a fraction of the pool's price. */
+  readonly commitment: { readonly discount: number; readonly termMonths: number } | undefined;
+  /** The limits that the pool sets for the node autoscaler, if there is one. */
+  readonly autoscalerMin: number | undefined;
+  readonly autoscalerMax: number | undefined;
+}
+
+/** A pool of a plan by month. */
+export interface SupplyPool extends PlanPool {
+  readonly now: number;
+  readonly procurement: Procurement;
+}
+
+/** Throws {@link BadInput} with all errors. */
+export function supplyPools({ opened, pools, task }: PlanSetup, projection: Projection): SupplyPool[] {
+  const { scenario } = opened.parsed;
+  const { spec } = scenario;
+  const general = spec.topology?.procurement;
+  const inputs = new Map(poolsOf(scenario).map(({ name, pool }) => [name, pool]));
+  const decided = pools.map((pool) => ({ pool, ...ownershipOf(pool, inputs.get(pool.name), spec) }));
+  const isAnyOwned = decided.some(({ pool, ownership }) => ownership === "owned" && !pool.isControlPlane);
+  const errors: string[] = [];
+  const supply = decided.map(({ pool, ownership, basis }): SupplyPool => {
+    const input = inputs.get(pool.name);
+    const own = input?.procurement;
+    const now = task.now[pool.name] ?? 0;
+    const fail = (field: string, text: string) =>
+      errors.push(`${opened.file}: pool ${pool.name}: procurement.${field}: ${text}`);
+    // Beside owned machines, a general lead time is about their delivery, and not about starting a cloud machine.
+    const isGeneral = ownership === "owned" || !isAnyOwned;
+    const period = own?.leadTime ?? (isGeneral ? general?.leadTime : undefined);
+    const ofFile = period === undefined ? undefined : periodMonths(period);
+    const leadMonths = (isGeneral ? projection.leadMonths : undefined) ?? ofFile;
+    const isScaled = spec.autoscaling?.nodes !== undefined;
+    const procurement: Procurement =
+      ownership === "owned"
+        ? {
+            ownership,
+            basis,
+            leadMonths,
+            purchasePrice: own?.purchasePrice,
+            lifetimeMonths: lifetimeMonthsOf(own, general),
+            endOfLife: endOfLifeOf(input, projection.start, (text) => fail("endOfLife", text)),
+          }
+        : {
+            ownership,
+            basis,
+            leadMonths,
+            commitment: commitmentOf(pool, input, spec, (text) => fail("commitment.price", text)),
+            autoscalerMin: isScaled ? input?.min : undefined,
+            autoscalerMax: isScaled ? input?.max : undefined,
+          };
+    return { ...pool, now, procurement };
+  });
+  if (errors.length > 0) throw new BadInput(errors);
+  return supply;
+}
+
+function ownershipOf(
+  { type = "" }: PlanPool,
+  input: NodePoolInput | undefined,
+  spec: ScenarioSpec,
+): Ownership {
+  const general = spec.topology?.procurement;
+  const stated = statedOwnership(input?.procurement) ?? general?.ownership;
+  if (stated !== undefined) return { ownership: stated, basis: "file" };
+  const labels = input?.labels ?? {};
+  const isCloud =
+    machineType(type) !== undefined ||
+    providerOfNode(labels, spec.provider ?? "self-managed") !== "self-managed" ||
+    // A self-managed node of a managed service, such as an EKS Hybrid Node, is the user's own machine.
+    (productOfLabels(labels)?.isManaged === true && providerOfNode(labels, "eks") !== "self-managed");
+  if (isCloud) return { ownership: "rented", basis: "cloud" };
+  const { nodes } = spec.autoscaling ?? {};
+  if (nodes !== undefined && (nodes.by === "karpenter" || (input?.min ?? input?.max) !== undefined))
+    return { ownership: "rented", basis: "autoscaler" };
+  const isOnlyRented = general?.commitment !== undefined && general.lifetime === undefined;
+  return isOnlyRented ? { ownership: "rented", basis: "file" } : { ownership: "owned", basis: "default" };
+}
+
+function endOfLifeOf(
+  input: NodePoolInput | undefined,
+  start: CalendarMonth | undefined,
+  fail: (text: string) => void,
+): Owned["endOfLife"] {
+  const given = input?.procurement?.endOfLife;
+  if (input === undefined || given === undefined) return [];
+  if (start === undefined || !hasYear(start)) {
+    fail("expected --start or a forecast with years too, so that the plan's months have dates");
+    return [];
+  }
+  const ends = Object.entries(typeof given === "string" ? { [given]: input.count } : given);
+  const total = ends.reduce((sum, [, nodes]) => sum + nodes, 0);
+  if (total > input.count) fail(`expected at most the pool's ${input.count} machines, got ${total}`);
+  return ends.map(([text, nodes]) => ({ month: (monthReadings(text)[0] ?? 0) - start + 1, nodes }));
+}
+
+function commitmentOf(
+  pool: PlanPool,
+  input: NodePoolInput | undefined,
+  { topology }: ScenarioSpec,
+  fail: (text: string) => void,
+): Rented["commitment"] {
+  const own = input?.procurement?.commitment;
+  const general = topology?.procurement?.commitment;
+  const termMonths = periodMonths(own?.term ?? general?.term ?? PROCUREMENT_DEFAULTS.term);
+  if (own?.price !== undefined) {
+    if (pool.priced !== "hourly") fail("expected an hourly price for the pool too");
+    else if (own.price >= pool.price) fail(`expected less than the price of ${pool.price}, got ${own.price}`);
+    return { discount: 1 - own.price / pool.price, termMonths };
+  }
+  const isSpot = capacityTypeOf(input?.labels ?? {}) === "spot";
+  const discount = own?.discount ?? (isSpot ? undefined : general?.discount);
+  return discount === undefined ? undefined : { discount: fractionOf(discount), termMonths };
+}

@@ -1,0 +1,99 @@
+/**
+ * Joins the linear requirements of all months into one program, in which purchases and commitments tie the months
+ * together. Every sufficient schedule meets those requirements, so its optimum is a lower bound on the total cost. If
+ * the requirements are exact, as for pods of one size, its solution is the cheapest schedule.
+ */
+import { range } from "d3-array";
+import type { Counts } from "../../snapshot/pools/counts.js";
+import { type Program, programOf, solveProgram } from "../search/solver.js";
+import { termsOf } from "./costs.js";
+import type { Months, Step } from "./schedule.js";
+import { availableIn, canArrive, isOwned, leftOfToday, minimumOf, stillRuns } from "./supply.js";
+
+/** With more pools times months than this, the program is solved with fractions of nodes, for its bound only. */
+const INTEGERS_MAX = 400;
+
+/** The months that are short of nodes in `steps` have no requirements. `least` is the solution, if one was wanted. */
+export async function solveMonths(
+  months: Months,
+  steps: readonly Step[],
+  wantsSolution: boolean,
+): Promise<{ readonly bound: number; readonly least: readonly Counts[] | undefined } | undefined> {
+  const { pools, length } = months;
+  const parts = [...monthPrograms(months, steps), purchases(months), commitments(months)];
+  const all = (key: Exclude<keyof Program, "costs">): string[] => parts.flatMap((part) => part[key]);
+  const program = {
+    costs: new Map(parts.flatMap(({ costs }) => [...costs])),
+    rows: all("rows"),
+    bounds: all("bounds"),
+    integers: wantsSolution && pools.length * length <= INTEGERS_MAX ? all("integers") : [],
+  };
+  const solution = await solveProgram(program);
+  const countOf = program.integers.length > 0 ? solution?.countOf : undefined;
+  const least =
+    countOf &&
+    steps.map((_, at) =>
+      Object.fromEntries(pools.map(({ name }, index) => [name, countOf(size(at + 1, index))])),
+    );
+  return solution && { bound: solution.bound, least };
+}
+
+/** The variable for the size of a pool in a month. */
+function size(month: number, index: number): string {
+  return `m${month}n${index}`;
+}
+
+function monthPrograms({ timeline, pools }: Months, steps: readonly Step[]): Program[] {
+  const spaces = steps.map((_, at) => timeline.plannerIn(at + 1).space);
+  // A planner's maximum is ample for its own month, but an owned machine stays for the others too.
+  const ample = pools.map(({ name }, index) =>
+    Math.max(
+      ...spaces.map((space, at) => Math.max(space.pools[index]?.max ?? 0, steps[at]?.counts[name] ?? 0)),
+    ),
+  );
+  return spaces.map((space, at) => {
+    const isShort = steps[at]?.missing !== undefined;
+    const limited = pools.map((pool, index) => {
+      const max = Math.min(availableIn(pool, at + 1), ample[index] ?? 0);
+      const kept = isShort && !isOwned(pool) ? pool.now : 0;
+      return { ...pool, min: Math.min(max, Math.max(minimumOf(pool), kept)), max };
+    });
+    // Today's nodes need not keep the ratios.
+    const ratios = pools.every((pool) => canArrive(pool, at + 1)) ? space.ratios : [];
+    return programOf(
+      { pools: limited, ratios, requirements: isShort ? [] : space.requirements },
+      `m${at + 1}`,
+    );
+  });
+}
+
+/** `mMbI` is the number of machines of pool I that arrive in month M. */
+function purchases({ pools, length }: Months): Program {
+  const months = range(1, length + 1);
+  const rows = [...pools.entries()]
+    .filter(([, pool]) => isOwned(pool))
+    .flatMap(([index, pool]) =>
+      months.map((month) => {
+        const running = months.filter((from) => from <= month && stillRuns(pool, from, month));
+        const bought = running.map((from) => ` - m${from}b${index}`).join("");
+        return `${size(month, index)}${bought} = ${leftOfToday(pool, month)}`;
+      }),
+    );
+  return { costs: new Map(), rows, bounds: [], integers: [] };
+}
+
+/** `cT` is the number of nodes that term T commits to, and `mMoT` is the number of its other nodes in month M. */
+function commitments({ pools, length }: Months): Program {
+  const costs = new Map<string, number>();
+  const rows: string[] = [];
+  for (const [index, term] of termsOf(pools, length).entries()) {
+    costs.set(`c${index}`, term.committedPrice * term.plannedMonths);
+    for (let month = term.month; month < term.month + term.plannedMonths; month++) {
+      const sizes = pools.flatMap(({ name }, at) => (term.pools.includes(name) ? size(month, at) : []));
+      for (const variable of sizes) costs.set(variable, 0);
+      costs.set(`m${month}o${index}`, term.price);
+      rows.push(`c${index} + m${month}o${index} - ${sizes.join(" - ")} >= 0`);
+    }
+  }
+  return { costs, rows, bounds: [], integers: [] };
+}

@@ -1,0 +1,130 @@
+/** Puts a plan over several months into words, for the terminal and the report. */
+
+import { counted } from "../../base/text-table.js";
+import { boundsText, listText, rangeText } from "../../base/words.js";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import { workersIn } from "../../capacity/pools.js";
+import type { SearchAnswer } from "./answer.js";
+import { commitmentLines, costLines, gapLines, savingLines } from "./budget.js";
+import { type Money, moneyOf } from "./money.js";
+import { changeTable, orderTable } from "./month-tables.js";
+import { monthWarnings } from "./month-warnings.js";
+import { firstDayText, limitText, monthName, periodText, totalOf } from "./months.js";
+import { claimText, nodesText, warningLines } from "./multi-pool.js";
+import { purchasesOf } from "./purchases.js";
+import { rangeNotes } from "./range.js";
+import { inTerms, shortfallText, type Terms } from "./words.js";
+
+export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): SearchAnswer {
+  const money = moneyOf(report);
+  const [commitment, ...renewals] = commitmentLines(report, plan, money);
+  const [headline = "", next = "", ...others] = [
+    ...obstacleLines(plan, terms),
+    ...headlines(report, plan, money, terms),
+    ...(commitment === undefined ? [] : [commitment]),
+    todayLine(report, plan, terms),
+  ];
+  const { simulated, months } = plan;
+  const which =
+    simulated.length === months.length - 1
+      ? "each month"
+      : listText(simulated.map((month) => monthName(plan, month)));
+  const unchecked = report.survive.length === 0 ? ", but no loss was checked (--survive)" : "";
+  const scope = months.some(({ missing }) => missing) ? "month that gets its nodes in time" : "planned month";
+  const claim = `By placement, every ${scope} ${claimText(report, 1, terms)}${unchecked}.`;
+  const notes = (texts: readonly string[]) => texts.map((text) => ({ text }));
+  const changes = changeTable(report, plan, money, terms);
+  const isBuying = purchasesOf(plan).nodes > 0;
+  const isRenting = rentedCounts(report, plan).some((count) => count > 0);
+  return {
+    verdict: [headline, next],
+    warnings: [...monthWarnings(report, plan, terms), ...warningLines(report, terms)],
+    table: isBuying ? orderTable(report, plan, money, terms) : changes,
+    confirmation:
+      simulated.length === 0
+        ? undefined
+        : `Confirmed by simulation for ${which}${report.drained ? ", without the drain" : ""}.`,
+    reasons: [],
+    budget: [
+      {
+        title: "Costs",
+        notes: notes([
+          ...others.slice(0, -1),
+          ...costLines(plan, money),
+          ...renewals,
+          ...gapLines(plan, money),
+        ]),
+      },
+      { title: "Lower and higher growth", notes: rangeNotes(report, plan, money) },
+    ],
+    context: [
+      ...notes([
+        ...others.slice(-1),
+        ...(plan.peak === undefined ? [] : [claim]),
+        ...savingLines(plan, money),
+      ]),
+      ...(isBuying && isRenting ? [{ text: `${changes.title}:`, table: changes }] : []),
+    ],
+  };
+}
+
+function obstacleLines(plan: MonthlyPlan, terms: Terms): string[] {
+  const { obstacle, months } = plan;
+  if (obstacle === undefined) return [];
+  const why =
+    typeof obstacle === "string"
+      ? inTerms(obstacle, terms)
+      : `with the most nodes tried, ${shortfallText(obstacle, terms)}`;
+  return [`No nodes are enough in ${monthName(plan, months.length)}: ${why}.`];
+}
+
+function headlines(report: MultiPoolReport, plan: MonthlyPlan, money: Money, terms: Terms): string[] {
+  const planned = plan.months.slice(1);
+  const counts = planned.at(-1)?.counts;
+  if (counts === undefined) return [];
+  const total = money.isMonthly
+    ? `${money.format(totalOf(planned, money))} for ${periodText(plan)}`
+    : undefined;
+  const verb = (word: string): string =>
+    plan.obstacle === undefined ? word : `Before that, ${word.toLowerCase()}`;
+  const rented = rentedCounts(report, plan);
+  const renting = rented.some((count) => count > 0) ? `, and rent ${boundsText(rented)}` : "";
+  const { nodes, cost, first } = purchasesOf(plan);
+  if (first !== undefined) {
+    const price = cost === undefined ? "" : ` for ${money.whole(cost)}`;
+    const period =
+      cost === undefined && total ? `; the cluster then costs ${total}` : ` over ${periodText(plan)}`;
+    const order = `${verb("Order")} ${counted(nodes, "node")}${price}${renting}${period}`;
+    const subject = first.nodes === nodes ? "The order is" : `The first order, of ${first.nodes}, is`;
+    return [`${order}.`, `${subject} due by ${firstDayText(plan, first.orderBy)}.`];
+  }
+  if (planned.at(-1)?.missing !== undefined)
+    return [`No order can arrive within ${periodText(plan)}, so plan more months than the lead time.`];
+  const all = planned.map((month) => workersIn(report.pools, month.counts));
+  const owned = all.map((count, index) => count - (rented[index] ?? 0));
+  const isSteady = planned.every((month) =>
+    report.pools.every(({ name }) => month.counts[name] === counts[name]),
+  );
+  const described = isSteady ? nodesText(report, counts, terms) : rangeText(all, "node");
+  const what = owned.every((count) => count === 0)
+    ? `${verb("Rent")} ${described}`
+    : `${verb("Keep")} ${renting === "" ? described : rangeText(owned, "owned node")}${renting}`;
+  return [`${what}${total === undefined ? "" : `: ${total}`}.`];
+}
+
+/** From month 1. */
+function rentedCounts({ pools }: MultiPoolReport, { months, procurement }: MonthlyPlan): number[] {
+  const rented = pools.filter(({ name }) => procurement[name]?.ownership === "rented");
+  return months.slice(1).map(({ counts }) => workersIn(rented, counts));
+}
+
+function todayLine(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string {
+  const nodes = `Today's nodes (${workersIn(report.pools, report.now)})`;
+  const { lasts, length } = plan;
+  if (!report.plan.now.fits) return `${nodes} are already not enough (${limitText(report.plan.now, terms)}).`;
+  if (lasts === length) return `${nodes} are enough throughout.`;
+  if (lasts === 0) return `${nodes} are not enough in ${monthName(plan, 1)}.`;
+  const until = plan.start === undefined ? "" : `, to the end of ${monthName(plan, lasts)}`;
+  return `${nodes} last ${counted(lasts, "month")}${until}.`;
+}

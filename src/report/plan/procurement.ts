@@ -1,0 +1,68 @@
+/** Says which pools a plan takes for owned and which for rented, and what it assumes where the file is silent. */
+
+import { counted } from "../../base/text-table.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
+import type { Procurement } from "../../capacity/months/procurement.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import { kindsOf } from "./months.js";
+import { purchasesOf } from "./purchases.js";
+
+const BASES: Readonly<Record<Procurement["basis"], string>> = {
+  file: "",
+  cloud: ", as they are in a cloud",
+  autoscaler: ", as a node autoscaler scales them",
+  default: ", as they have no cloud provider or node autoscaler",
+};
+
+export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPlan): string[] {
+  const pools = kindsOf(report, plan)
+    .flatMap((kind) => kind.pools)
+    .flatMap((pool) => {
+      const terms = plan.procurement[pool.name];
+      return terms === undefined || pool.isControlPlane ? [] : { ...pool, terms };
+    });
+  const nodesOf = (some: typeof pools): string => {
+    if (some.length === pools.length) return "the nodes";
+    const isWhole = (group: string): boolean =>
+      pools.every((one) => one.group !== group || some.includes(one));
+    return `the nodes of ${listText([...new Set(some.map(({ name, group }) => (isWhole(group) ? group : name)))])}`;
+  };
+  const about = (some: typeof pools, text: (nodes: string) => string): string[] =>
+    some.length === 0 ? [] : [text(nodesOf(some))];
+  const ownership = [...groupedBy(pools, ({ terms }) => terms.ownership)].map(([kind, same]) => {
+    const basis = same.map(({ terms }) => terms.basis).find((one) => one !== "file") ?? "file";
+    const fate = kind === "owned" ? "and stay until their end of life" : "and follow the load";
+    return `${nodesOf(same)} are ${kind} ${fate}${BASES[basis]}`;
+  });
+  const isInferred = pools.some(({ terms }) => terms.basis !== "file");
+  const { orders } = purchasesOf(plan);
+  const bought = pools.filter(({ name }) => orders.some(({ pool }) => pool === name));
+  const owned = pools.flatMap(({ terms }) => (terms.ownership === "owned" ? terms : []));
+  const lifetimes = new Set(
+    owned.flatMap(({ purchasePrice, lifetimeMonths }) => (purchasePrice ? lifetimeMonths : [])),
+  );
+  return [
+    ...(ownership.length === 0
+      ? []
+      : [`${ownership.join("; ")}${isInferred ? " (procurement.ownership)" : ""}`]),
+    ...about(
+      bought.filter(({ terms }) => terms.leadMonths === undefined),
+      (nodes) => `${nodes} arrive at once (procurement.leadTime)`,
+    ),
+    ...about(
+      bought.filter(({ terms }) => terms.ownership === "owned" && terms.purchasePrice === undefined),
+      (nodes) => `${nodes} are paid for by the hour (procurement.purchasePrice)`,
+    ),
+    ...about(
+      pools.filter(
+        ({ name, terms }) => report.now[name] && terms.ownership === "owned" && terms.endOfLife.length === 0,
+      ),
+      (nodes) => `${nodes} that run today outlast the plan (procurement.endOfLife)`,
+    ),
+    ...(lifetimes.size === 1
+      ? [`a purchase is spread over ${counted([...lifetimes][0] ?? 0, "month")}`]
+      : []),
+  ];
+}

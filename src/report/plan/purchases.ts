@@ -1,0 +1,28 @@
+/** Sums the orders for owned machines. */
+import { sum } from "d3-array";
+import type { Order } from "../../capacity/months/orders.js";
+
+export interface Purchases {
+  readonly orders: readonly Order[];
+  readonly nodes: number;
+  /** It is undefined unless every machine has a purchase price. */
+  readonly cost: number | undefined;
+  /** All orders that are due in the earliest month. */
+  readonly first: Pick<Order, "nodes" | "orderBy"> | undefined;
+}
+
+export function purchasesOf({ orders: all }: { readonly orders: readonly Order[] }): Purchases {
+  const orders = all.filter(({ ownership }) => ownership === "owned");
+  const nodesOf = (some: readonly Order[]): number => sum(some, ({ nodes }) => nodes);
+  const orderBy = orders[0]?.orderBy;
+  const isPriced = orders.every(({ purchase }) => purchase !== undefined);
+  return {
+    orders,
+    nodes: nodesOf(orders),
+    cost: isPriced ? sum(orders, ({ purchase }) => purchase) : undefined,
+    first:
+      orderBy === undefined
+        ? undefined
+        : { orderBy, nodes: nodesOf(orders.filter((order) => order.orderBy === orderBy)) },
+  };
+}
