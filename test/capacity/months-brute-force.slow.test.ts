@@ -148,6 +148,6 @@ it.each(
   expect(total).toBeGreaterThan(cheapest - 1e-6);
   expect(bound).toBeLessThan(cheapest + 1e-6);
   expect(stdout).toMatch(
-    total < (bound ?? 0) + 1e-6 ? "No plan costs less." : /The cost is .* above the lower bound/,
+    total < (bound ?? 0) + 1e-6 ? /No plan .*costs less/ : /The cost is .* above the lower bound/,
   );
 });

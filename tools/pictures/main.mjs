@@ -15,7 +15,7 @@ const PICTURES = {
   ],
 };
 
-const PLAN_FLAGS = "--survive anyZone --growth 4% --months 12 --start 2027-01 --lead-time 6w --currency USD";
+const PLAN_FLAGS = "--survive anyZone --growth 4% --months 12 --start 2027-01";
 
 /** The picture of the web page shows the main example after the user has powered off a second centre. */
 const WEB_PAGE_ADDRESS =
@@ -41,7 +41,7 @@ try {
     await page.waitForSelector(".screen-timeline svg");
     await save(page, file);
   }
-  seatrial(["plan", join(root, "docs/examples/budget.yaml"), ...PLAN_FLAGS.split(" "), "--out", "plan"]);
+  seatrial(["plan", join(root, "docs/examples/servers.yaml"), ...PLAN_FLAGS.split(" "), "--out", "plan"]);
   await page.goto(pathToFileURL(join(folder, "plan/report.html")).href);
   await page.waitForSelector(".chart svg");
   await save(page, "plan.png", ".plan-main");

@@ -73,10 +73,11 @@ export function costLines(plan: MonthlyPlan, money: Money): string[] {
 }
 
 /** The gap is rounded up, so that it covers the difference. */
-export function gapLines({ bound, months }: MonthlyPlan, money: Money): string[] {
+export function gapLines({ bound, months, commitments }: MonthlyPlan, money: Money): string[] {
   if (bound === undefined) return [];
   const gap = sum(months.slice(1), ({ cost }) => cost) / bound - 1;
-  if (gap <= 1_000 * EPSILON) return [money.isPriced ? "No plan costs less." : "No plan has fewer nodes."];
+  const plans = commitments.length > 0 ? "No plan that commits only at the start of a term" : "No plan";
+  if (gap <= 1_000 * EPSILON) return [`${plans} ${money.isPriced ? "costs less" : "has fewer nodes"}.`];
   const least = money.isMonthly ? ` of ${money.format(Math.floor(bound * HOURS_PER_MONTH))}` : "";
   return [
     `The cost is ${percent(Math.ceil(1_000 * gap) / 1_000)} above the lower bound${least}, which assumes ideal packing.`,
