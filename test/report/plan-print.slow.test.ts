@@ -6,8 +6,8 @@ import { Workspace } from "../app/cli/harness.js";
 import { NO_BROWSER, useBrowser } from "./browser.js";
 
 const POOLS = `[
-  { name: app, count: 2, price: 0.4, allocatable: { cpu: "8", memory: 32Gi } },
-  { name: data, count: 1, price: 1.5, allocatable: { cpu: "16", memory: 128Gi }, labels: { role: data }, taints: [{ key: data, effect: NoSchedule }] }]`;
+  { name: app, count: 2, price: 0.4, procurement: { purchasePrice: 9000 }, allocatable: { cpu: "8", memory: 32Gi } },
+  { name: data, count: 1, price: 1.5, procurement: { commitment: { discount: 35% } }, allocatable: { cpu: "16", memory: 128Gi }, labels: { role: data }, taints: [{ key: data, effect: NoSchedule }] }]`;
 
 function deployment(name: string, replicas: number, cpu: string, placement = ""): string {
   const spec = `{ ${placement} containers: [{ name: c, image: i, resources: { requests: { cpu: ${cpu}, memory: 1Gi } } }] }`;
@@ -58,7 +58,10 @@ describe.skipIf(NO_BROWSER)("the printed report of a plan", () => {
       "--growth 10% --growth-of shop/db=0% --months 18 --start 2027-01 --lead-time 2mo --seed mine",
     );
     const inputs = await textOf(page, "Inputs");
-    expect(inputs).toContain("app 2 in a, 2 in b 8 CPU, 32Gi €0.4 an hour");
+    expect(inputs).toContain(
+      "app 2 in a, 2 in b 8 CPU, 32Gi €0.4 an hour owned, €9,000 to buy; lifetime 60 months; lead time 2 months",
+    );
+    expect(inputs).toContain("rented; no lead time; 35 % less if committed for 12 months");
     expect(inputs).toContain("1.00 to 5.56 (10 % a month) and shop/db 1.00 (0 % a month)");
     expect(inputs).toMatch(/survive the loss of any zone.*Files: in\.yaml.*seed mine/);
     expect(await textOf(page, "Assumptions")).toContain("The load follows 10 % growth");

@@ -1,15 +1,17 @@
 /** Lists the inputs of a plan for its report. */
 
-import type { TextTable } from "../../base/text-table.js";
+import { counted, type TextTable } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { VERSION } from "../../base/version.js";
 import { boundsText, listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
+import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import { ALL } from "../../capacity/months/projection.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { PlanPool } from "../../capacity/pools.js";
 import type { Note } from "../data/report.js";
-import { moneyOf } from "./money.js";
+import { type Money, moneyOf } from "./money.js";
+import { monthName } from "./months.js";
 import { claimText } from "./multi-pool.js";
 import { amountText } from "./usage.js";
 import { percent, rounded } from "./words.js";
@@ -33,19 +35,37 @@ export function inputNotes(plan: CapacityPlan): Note[] {
 /** Pools with the same name and facts share a row. */
 function poolTable(plan: CapacityPlan): TextTable {
   const priced = plan.kind === "multiPool" ? plan.report : plan.priced;
+  const byMonth = plan.kind === "multiPool" ? plan.report.byMonth : undefined;
   const money = moneyOf(priced);
   const factsOf = ({ name, type, price, priced: basis }: PlanPool): string[] => {
     const { cpu = 0, memory = 0 } = plan.inputs.sizes[name] ?? {};
     const size = `${rounded(cpu)} CPU, ${amountText(memory, "memory")}`;
     const priceText = `${money.prefix}${Number(price.toPrecision(6))}${basis === "hourly" ? " an hour" : ""}`;
-    return [type === undefined ? size : `${type}: ${size}`, basis === "none" ? "no price" : priceText];
+    const facts = [type === undefined ? size : `${type}: ${size}`, basis === "none" ? "no price" : priceText];
+    return byMonth ? [...facts, procurementText(byMonth, name, money)] : facts;
   };
   const alike = groupedBy(priced.pools, (pool) => [pool.group, ...factsOf(pool)].join());
   const rows = [...alike.values()].map((pools) => {
     const today = pools.map(({ name }) => `${priced.now[name] ?? 0} in ${name.split("/")[0]}`);
     return pools.slice(0, 1).flatMap((pool) => [pool.group, today.join(", "), ...factsOf(pool)]);
   });
-  return { header: ["POOL", "NODES TODAY", "ALLOCATABLE", "PRICE OF A NODE"], rows, labelColumns: 4 };
+  const header = ["POOL", "NODES TODAY", "ALLOCATABLE", "PRICE", ...(byMonth ? ["PROCUREMENT"] : [])];
+  return { header, rows, labelColumns: header.length };
+}
+
+function procurementText(plan: MonthlyPlan, pool: string, money: Money): string {
+  const own = plan.procurement[pool];
+  const lead = own?.leadMonths ? `lead time ${counted(own.leadMonths, "month")}` : "no lead time";
+  if (own?.ownership !== "owned") {
+    const { discount, termMonths = 0 } = own?.commitment ?? {};
+    const offer = discount
+      ? `; ${percent(discount)} less if committed for ${counted(termMonths, "month")}`
+      : "";
+    return `rented; ${lead}${offer}`;
+  }
+  const price = own.purchasePrice === undefined ? "" : `, ${money.whole(own.purchasePrice)} to buy`;
+  const ends = own.endOfLife.map(({ month, nodes }) => `; ${nodes} retired after ${monthName(plan, month)}`);
+  return `owned${price}; lifetime ${counted(own.lifetimeMonths, "month")}; ${lead}${ends.join("")}`;
 }
 
 function factorsText({ rate, rateOf, factors }: ProjectionReport): string {

@@ -1,5 +1,6 @@
 /** Says what a plan for measured use saves against today's requests, in total and for each workload. */
 
+import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
 import { listText, rangeText } from "../../base/words.js";
 import {
@@ -16,6 +17,7 @@ import { workersIn } from "../../capacity/pools.js";
 import type { PlanTable } from "./answer.js";
 import { moneyOf } from "./money.js";
 import { totalOf } from "./months.js";
+import { purchasesOf } from "./purchases.js";
 
 /** Spikes are mentioned if they make up this fraction of all measured use. */
 const SPIKES_MIN = 0.05;
@@ -49,10 +51,8 @@ export function usageTable({ workloads, percentile }: UsageReport): PlanTable {
     });
     return [one.workload, String(one.pods), ...cells];
   });
-  const totals = RESOURCES.flatMap((resource) => {
-    const sum = sumOf(workloads, ({ saving }) => saving[resource]);
-    return ["", "", amountText(sum, resource)];
-  });
+  const total = (resource: Resource): number => sum(workloads, ({ saving }) => saving[resource]);
+  const totals = RESOURCES.flatMap((resource) => ["", "", amountText(total(resource), resource)]);
   const samples = workloads.flatMap(({ cpu, memory }) => (cpu ?? memory)?.samples ?? []);
   const hasPercentile =
     percentile !== undefined && samples.some((count) => count >= samplesNeeded(percentile));
@@ -60,7 +60,7 @@ export function usageTable({ workloads, percentile }: UsageReport): PlanTable {
   return {
     title: "Requests and measured use",
     header: ["WORKLOAD", "PODS", "CPU REQUEST", use, "SAVING", "MEMORY REQUEST", "PEAK", "SAVING"],
-    rows: [...rows, ["total", String(sumOf(workloads, ({ pods }) => pods)), ...totals]],
+    rows: [...rows, ["total", String(sum(workloads, ({ pods }) => pods)), ...totals]],
     kept: [workloads.findLastIndex(isAboveRequest), rows.length],
     gap: 2,
     footnotes: [
@@ -92,7 +92,9 @@ function savingText(report: MultiPoolReport): string {
   const change = `this plan has ${nodes === 0 ? "as many" : `${Math.abs(nodes)} ${nodes < 0 ? "more" : "fewer"}`}`;
   if (!(byMonth ? money.isMonthly : money.isPriced)) return `${need}; ${change}.`;
   const cost = saved < 0 ? `costs ${money.format(-saved)} more` : `saves ${money.format(saved)}`;
-  return `${need} (${money.format(other.figure)}${period}); ${change} and ${cost}.`;
+  const bought = monthsByRequests && purchasesOf(monthsByRequests).cost;
+  const purchases = bought ? `, with purchases of ${money.whole(bought)}` : "";
+  return `${need} (${money.format(other.figure)}${period}${purchases}); ${change} and ${cost}.`;
 }
 
 function spikesText(workloads: readonly WorkloadUsage[], resource: Resource): string | false {
@@ -101,8 +103,8 @@ function spikesText(workloads: readonly WorkloadUsage[], resource: Resource): st
     return pods * (use - withoutSpikes);
   };
   const spiky = workloads.filter((one) => excessOf(one) > 0).sort((a, b) => excessOf(b) - excessOf(a));
-  const total = sumOf(workloads, (one) => one.pods * (one[resource]?.use ?? 0));
-  if (sumOf(spiky, excessOf) <= SPIKES_MIN * total) return false;
+  const total = sum(workloads, (one) => one.pods * (one[resource]?.use ?? 0));
+  if (sum(spiky, excessOf) <= SPIKES_MIN * total) return false;
   const { peak = 0, withoutSpikes = 0 } = spiky[0]?.[resource] ?? {};
   const advice =
     resource === "cpu"
@@ -122,8 +124,4 @@ export function amountText(value: number, resource: Resource): string {
     resource === "cpu" ? [1, ""] : Math.abs(value) < 2 ** 30 ? [2 ** 20, "Mi"] : [2 ** 30, "Gi"];
   const scaled = value / size;
   return `${Number(Math.abs(scaled) >= 100 ? scaled.toFixed(0) : scaled.toPrecision(3))}${unit}`;
-}
-
-function sumOf(workloads: readonly WorkloadUsage[], amountOf: (workload: WorkloadUsage) => number): number {
-  return workloads.reduce((sum, one) => sum + amountOf(one), 0);
 }

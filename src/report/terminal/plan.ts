@@ -51,7 +51,8 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
       ),
     ),
     notes(
-      RANKS.warnings,
+      // The warnings about measured use come first, and must not displace the others.
+      usage === undefined ? RANKS.warnings : [0, 0, ...RANKS.warnings],
       warnings.map((text) => ({ text })),
     ),
     table === undefined ? [] : tableSection(table),
