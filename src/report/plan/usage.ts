@@ -92,9 +92,10 @@ function savingText(report: MultiPoolReport): string {
   const change = `this plan has ${nodes === 0 ? "as many" : `${Math.abs(nodes)} ${nodes < 0 ? "more" : "fewer"}`}`;
   if (!(byMonth ? money.isMonthly : money.isPriced)) return `${need}; ${change}.`;
   const cost = saved < 0 ? `costs ${money.format(-saved)} more` : `saves ${money.format(saved)}`;
-  const bought = monthsByRequests && purchasesOf(monthsByRequests).cost;
-  const purchases = bought ? `, with purchases of ${money.whole(bought)}` : "";
-  return `${need} (${money.format(other.figure)}${period}${purchases}); ${change} and ${cost}.`;
+  const [bought, boughtOwn] = [monthsByRequests, byMonth].map((one) => one && purchasesOf(one).cost);
+  if (bought && boughtOwn !== undefined)
+    return `${need}, with ${money.whole(bought)} of purchases; ${change}, with ${money.whole(boughtOwn)}, and ${cost}${period}.`;
+  return `${need} (${money.format(other.figure)}${period}); ${change} and ${cost}.`;
 }
 
 function spikesText(workloads: readonly WorkloadUsage[], resource: Resource): string | false {

@@ -13,13 +13,19 @@ import { Notes, NotesCard, PrintButton } from "./notes.js";
 
 /** Half of an A4 page at the zoom of plan.css, without the padding of a card. */
 const PRINTED_CHART_WIDTH = 468;
-const PRINTED_ROWS_MAX = 20;
+/** The lines that two pages have for notes and tables. A table takes some more for its card and header. */
+const [PRINTED_LINES, TABLE_FRAME_LINES, TABLE_ROWS_MIN] = [64, 3, 8];
 
 export function PlanPage({ data }: { readonly data: PlanReport }) {
   const { name, verdict, checks, charts, blocks, inputs } = data;
   const isPrinting = useIsPrinting();
+  const limit = rowLimit([...checks, ...blocks.flatMap(({ notes }) => notes), ...inputs]);
   const card = ({ title, notes }: PlanReport["blocks"][number]) => (
-    <NotesCard key={title} title={title} notes={isPrinting ? notes.flatMap(shortened) : notes} />
+    <NotesCard
+      key={title}
+      title={title}
+      notes={isPrinting ? notes.flatMap((note) => shortened(note, limit)) : notes}
+    />
   );
   const withTables = blocks.filter(({ notes }) => notes.some(({ table }) => table));
   // On paper, the assumptions are listed in full, and would push the charts down if they stayed in the verdict.
@@ -38,19 +44,29 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
           </FixedChartWidth.Provider>
           <div class="plan-tables">{withTables.map(card)}</div>
         </div>
-        <ChartGrid charts={[]}>
-          {blocks.filter((block) => !withTables.includes(block)).map(card)}
-          {card({ title: "Assumptions", notes: assumptions })}
-        </ChartGrid>
+        <ChartGrid charts={[]}>{blocks.filter((block) => !withTables.includes(block)).map(card)}</ChartGrid>
+        {card({ title: "Assumptions", notes: assumptions })}
         {card({ title: "Inputs", notes: inputs })}
       </div>
     </Page>
   );
 }
 
-function shortened(note: Note): Note[] {
+/** The most rows that each table may have. */
+function rowLimit(notes: readonly Note[]): number {
+  const total = (limit: number): number =>
+    notes.reduce(
+      (sum, { table }) => sum + (table ? TABLE_FRAME_LINES + Math.min(limit, table.rows.length) : 1),
+      0,
+    );
+  let limit = PRINTED_LINES;
+  while (limit > TABLE_ROWS_MIN && total(limit) > PRINTED_LINES) limit--;
+  return limit;
+}
+
+function shortened(note: Note, limit: number): Note[] {
   const { table } = note;
-  const rows = table && shortenedRows(table, PRINTED_ROWS_MAX);
+  const rows = table && shortenedRows(table, limit);
   if (table === undefined || rows === undefined || rows.length >= table.rows.length) return [note];
   const text = `This table is shortened. report.html has all ${table.rows.length} rows.`;
   return [{ ...note, table: { ...table, rows } }, { text }];
