@@ -55,8 +55,8 @@ export type Confirm = (month: number, counts: Counts) => Promise<Counts | undefi
 
 /** Up to this number of pods times months, a second schedule is tried even if the linear requirements are not exact. */
 const SECOND_WORK_MAX = 1_000;
-/** A step has few choices, so a part of the usual search budget is enough. */
-const STEP_EFFORT = 0.3;
+/** The target gets this part of the usual search budget. A step has few choices, so all steps share one budget. */
+const TARGET_EFFORT = 0.3;
 
 export async function cheapestSchedule(months: Months): Promise<Schedule> {
   const { timeline, pools, length } = months;
@@ -64,7 +64,9 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
   const busiest = timeline.plannerIn(peak);
   const today = countsBy(pools, (pool) => Math.max(minimumOf(pool), leftOfToday(pool, peak)));
   // With both kinds, what is cheapest for the peak says little about the other months.
-  const target = isMixed(pools) ? undefined : await cheapestFrom(busiest, poolsFrom(busiest, today));
+  const target = isMixed(pools)
+    ? undefined
+    : await cheapestFrom(busiest, poolsFrom(busiest, today), TARGET_EFFORT);
   const steps = await follow(months, { target });
   if (steps.length < length) return { steps };
   const relaxed = (await solve(busiest.space))?.point;
@@ -115,7 +117,7 @@ async function neededAfter(
   months: Months,
   route: Route,
 ): Promise<Counts | undefined> {
-  const { timeline, pools } = months;
+  const { timeline, pools, length } = months;
   const month = earlier.length + 1;
   const planner = timeline.plannerIn(month);
   const least = route.least?.[month - 1] ?? lighterMonth(earlier, months) ?? {};
@@ -124,14 +126,20 @@ async function neededAfter(
   const rented = floor((pool) => (isOwned(pool) ? 0 : least[pool.name]));
   const withoutPurchase = availableOf(pools, rented, month);
   if (planner.fits(withoutPurchase)) return withoutPurchase;
-  const priced = pricesIn(month, months);
+  const search = (open: readonly SearchPool[]) =>
+    cheapestFrom(
+      planner,
+      open.map(pricesIn(month, months)),
+      Math.min(TARGET_EFFORT, 1 / length),
+      route.target,
+    );
   const most = countsBy(pools, (pool) => availableIn(pool, month));
   const start = floor(({ name }) => least[name]);
-  const counts = await cheapestFrom(planner, poolsFrom(planner, start, most).map(priced), route.target);
+  const counts = await search(poolsFrom(planner, start, most));
   if (counts !== undefined || pools.every(({ name, max }) => most[name] === max)) return counts;
   // The lead time is in the way, so the month gives up none of today's nodes.
   const kept = floor((pool) => (isOwned(pool) ? 0 : pool.now));
-  return cheapestFrom(planner, poolsFrom(planner, kept).map(priced), route.target);
+  return search(poolsFrom(planner, kept));
 }
 
 function availableOf(pools: readonly SupplyPool[], counts: Counts, month: number): Counts {
@@ -171,6 +179,7 @@ function isMixed(pools: readonly SupplyPool[]): boolean {
 async function cheapestFrom(
   planner: Planner,
   pools: readonly SearchPool[],
+  effort: number,
   target?: Counts,
 ): Promise<Counts | undefined> {
   const least = Object.fromEntries(pools.map(({ name, min }) => [name, min]));
@@ -188,7 +197,7 @@ async function cheapestFrom(
       ...pool,
       max: Math.max(pool.min, Math.min(pool.max, maxOf(pool))),
     }));
-    const { counts } = await planner.search(STEP_EFFORT, { pools: limited });
+    const { counts } = await planner.search(effort, { pools: limited });
     if (counts !== null) return counts;
   }
   return undefined;

@@ -52,8 +52,8 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
         notes: notes([
           ...others.slice(0, -1),
           ...costLines(plan, money),
-          ...renewals,
           ...gapLines(plan, money),
+          ...renewals,
         ]),
       },
       { title: "Lower and higher growth", notes: rangeNotes(report, plan, money) },
