@@ -56,7 +56,7 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
 function rowLimit(notes: readonly Note[]): number {
   const total = (limit: number): number =>
     notes.reduce(
-      (sum, { table }) => sum + (table ? TABLE_FRAME_LINES + Math.min(limit, table.rows.length) : 1),
+      (sum, { table }) => sum + (table ? TABLE_FRAME_LINES + shortenedRows(table, limit).length : 1),
       0,
     );
   let limit = PRINTED_LINES;
