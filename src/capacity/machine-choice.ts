@@ -12,6 +12,8 @@ import type { PriceList } from "../kube/machines/prices.js";
 import { closestOf } from "../kube/read/problems.js";
 import { priceOfPool, typeOfPool, withMachineType } from "../scenario/compile/machines.js";
 import { pathBeside } from "../scenario/paths.js";
+import { statedOwnership } from "../scenario/procurement.js";
+import type { PoolProcurement } from "../scenario/schema/procurement.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../scenario/schema/topology.js";
 import { LABEL_POOL } from "../topology/topology.js";
@@ -131,6 +133,18 @@ function candidateOf(pool: NodePoolInput, group: string, type: MachineType): Nod
       ...("beta.kubernetes.io/arch" in labels && { "beta.kubernetes.io/arch": type.architecture }),
     },
     taints,
+    ...(pool.procurement && { procurement: inheritedProcurement(pool.procurement) }),
+  };
+}
+
+/** Prices and ends of life belong to the pool's own machine type. */
+function inheritedProcurement(own: PoolProcurement): PoolProcurement {
+  const { leadTime, lifetime, commitment } = own;
+  return {
+    ownership: statedOwnership(own),
+    leadTime,
+    lifetime,
+    ...(commitment?.discount !== undefined && { commitment }),
   };
 }
 

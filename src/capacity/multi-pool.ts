@@ -124,11 +124,12 @@ export async function planMultiPool(
   const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
   const setup = await setUpPlan(opened);
+  const warn = (line: string): void => execution.onWarning?.(line);
   const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth };
-  const projection = projectionOf(options, setup.cluster.objects, (line) => execution.onWarning?.(line), own);
-  const supply = projection?.months === undefined ? [] : supplyPools(setup, projection);
+  const projection = projectionOf(options, setup.cluster.objects, warn, own);
+  const supply = projection?.months === undefined ? [] : supplyPools(setup, projection, warn);
   const folder = planFolder.claim(name, opened.read);
-  for (const line of setup.warnings) execution.onWarning?.(line);
+  for (const line of setup.warnings) warn(line);
   const isStopped = (): boolean => isAborted(execution);
   const proceed = async (soFar?: SearchResult): Promise<boolean> => {
     const best = soFar?.counts && {
@@ -163,6 +164,7 @@ export async function planMultiPool(
         ...(timeline &&
           (await overTime(timeline, supply, search, setup, simulatorInput(setup, folder, execution)))),
       };
+  if (isMonthly && isStopped()) warn("warning: no month was planned, so the result is for today's load");
   const report: MultiPoolReport = {
     name,
     policy: setup.policy,

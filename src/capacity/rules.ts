@@ -19,10 +19,7 @@ export function withoutRules(
     const { namespace, name } = object.metadata;
     if (!isWorkload(object) || `${namespace}/${name}` !== workload) return object;
     const { spec } = object.template;
-    const { podAffinity, podAntiAffinity } = spec.affinity ?? {};
-    const hard =
-      spec.topologySpreadConstraints.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule") ||
-      (podAffinity?.required.length ?? 0) + (podAntiAffinity?.required.length ?? 0) > 0;
+    const hard = hasRequiredRules(spec);
     found ||= hard;
     return hard ? { ...object, template: { ...object.template, spec: softened(spec) } } : object;
   });
@@ -38,6 +35,11 @@ export function withoutAnyRules(
     if (!isWorkload(object) || object.kind === "DaemonSet") return object;
     const containers = object.template.spec.containers.map((one) => ({ ...one, ports: [] }));
     const isPinned = pinned.has(`${object.metadata.namespace}/${object.metadata.name}`);
+    const hasHostPorts = object.template.spec.containers.some(({ ports }) =>
+      ports.some((one) => one.hostPort),
+    );
+    // Another template would give the pods other names, and so another order.
+    if (!isPinned && !hasHostPorts && !hasRequiredRules(object.template.spec)) return object;
     const spec = {
       ...softened(object.template.spec),
       containers,
@@ -45,6 +47,14 @@ export function withoutAnyRules(
     };
     return { ...object, template: { ...object.template, spec } };
   });
+}
+
+function hasRequiredRules({ affinity, topologySpreadConstraints }: PodSpec): boolean {
+  const { podAffinity, podAntiAffinity } = affinity ?? {};
+  return (
+    topologySpreadConstraints.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule") ||
+    (podAffinity?.required.length ?? 0) + (podAntiAffinity?.required.length ?? 0) > 0
+  );
 }
 
 function softened(spec: PodSpec): PodSpec {

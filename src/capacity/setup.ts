@@ -8,6 +8,7 @@ import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import { loadPolicy } from "../policies/load.js";
 import { registryWith } from "../policies/registry.js";
+import { hasAssumedObjectives } from "../scenario/init/parts/traffic.js";
 import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
@@ -123,7 +124,13 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
       return cluster.with({ objects: other.applyTo(model).objects });
     },
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
-    warnings: base.warnings,
+    warnings: [
+      ...base.warnings,
+      ...(prices?.commitmentColumns ?? []).map(
+        (name) =>
+          `warning: the price file's column "${name}" is not used; state the offer in procurement.commitment`,
+      ),
+    ],
   };
 }
 
@@ -163,12 +170,12 @@ function placementOf(model: Model, today: Model, now: Counts, options: PlanClust
 }
 
 /**
- * Drops the objectives that `seatrial init` derived from a trial run, because they describe the nodes of that run
- * and not what the user needs. If the replicas are given, the HorizontalPodAutoscalers must not change them.
+ * Drops the objectives that `seatrial init` assumed, because they do not say what the user needs. If the replicas are
+ * given, the HorizontalPodAutoscalers must not change them.
  */
 function forSimulation(scenario: Scenario, { hpaMax, load, months, forecast }: PlanOptions): Scenario {
   const { spec } = scenario;
-  const isDerived = spec.assumptions?.some(({ field }) => field === "objectives") === true;
+  const isDerived = hasAssumedObjectives(spec);
   const horizontal = { ...spec.autoscaling?.horizontal, enabled: false };
   return {
     ...scenario,

@@ -64,7 +64,8 @@ function seriesOf(pool: Pool): { counts: number[]; cost: number }[] {
         (index < pool.lastMonth ? pool.count : 0) +
         sum(bought.slice(Math.max(0, index - pool.lifetimeMonths + 1)));
       if (pool.isOwned && count < held) return [];
-      if (index < pool.leadMonths && count > (pool.isOwned ? held : pool.count)) return [];
+      if (index < pool.leadMonths && count > (pool.isOwned ? held : (counts[index - 1] ?? pool.count)))
+        return [];
       bought.push(count - held);
     }
     const discount = pool.isOwned ? 0 : pool.discount;
@@ -144,10 +145,13 @@ it.each(
   const [total, cheapest] = [sum(months.slice(1), ({ cost }) => cost), cheapestOf(one)];
   for (const { month, counts } of months.slice(1))
     expect(fits(one, Object.values(counts), one.replicas[month] ?? 0), `month ${month}`).toBe(true);
-  if (one.sizes.length === 1) expect(total).toBeCloseTo(cheapest, 6);
+  if (one.sizes.length === 1) expect(bound).toBeCloseTo(cheapest, 6);
+  // With both kinds, the plan may rent for more, instead of buying a machine that would be idle after the last month.
+  if (one.sizes.length === 1 && one.pools[0]?.isOwned === one.pools[1]?.isOwned)
+    expect(total).toBeCloseTo(cheapest, 6);
   expect(total).toBeGreaterThan(cheapest - 1e-6);
   expect(bound).toBeLessThan(cheapest + 1e-6);
   expect(stdout).toMatch(
-    total < (bound ?? 0) + 1e-6 ? /No plan .*costs less/ : /The cost is .* above the lower bound/,
+    total < (bound ?? 0) + 1e-6 ? /No plan .*costs less/ : /The cost is .* above a lower bound/,
   );
 });

@@ -5,6 +5,7 @@
 import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import { costOf, EPSILON, pointOf } from "../search/space.js";
+import { continued } from "./outlook.js";
 import type { SupplyPool } from "./procurement.js";
 
 /** One term of a commitment. It covers one kind of node in all zones, as regional commitments do. */
@@ -13,7 +14,7 @@ export interface Term {
   /** The first month. */
   readonly month: number;
   readonly termMonths: number;
-  /** The months of the term that the plan covers. Only those decide, and only they are part of the plan's cost. */
+  /** The months of the term that the plan covers. Only those are part of the plan's cost. */
   readonly plannedMonths: number;
   /** The hourly prices of one node. */
   readonly price: number;
@@ -37,12 +38,13 @@ export function costsOf(pools: readonly SupplyPool[], steps: readonly { readonly
   const months = steps.map(({ counts }) => costOf({ pools }, pointOf({ pools }, counts)));
   const commitments = termsOf(pools, steps.length).map((term): Commitment => {
     const { month, plannedMonths, price, committedPrice } = term;
-    const used = steps
-      .slice(month - 1, month - 1 + plannedMonths)
-      .map(({ counts }) => term.pools.reduce((sum, name) => sum + (counts[name] ?? 0), 0));
-    // A committed node pays off if it is used in more months than its price pays for without a commitment.
-    const breakEven = Math.floor((plannedMonths * committedPrice) / price + EPSILON);
-    const nodes = used.toSorted((a, b) => b - a)[breakEven] ?? 0;
+    const sizes = steps.map(({ counts }) => term.pools.reduce((sum, name) => sum + (counts[name] ?? 0), 0));
+    const used = sizes.slice(month - 1, month - 1 + plannedMonths);
+    const outlook = continued(sizes, term.termMonths - plannedMonths).slice(
+      month - 1,
+      month - 1 + term.termMonths,
+    );
+    const nodes = Math.min(worthCommitting(used, term), worthCommitting(outlook, term));
     const savings = used.map((count) => Math.min(count, nodes) * price - nodes * committedPrice);
     for (const [index, saving] of savings.entries())
       months[month - 1 + index] = (months[month - 1 + index] ?? 0) - saving;
@@ -53,6 +55,12 @@ export function costsOf(pools: readonly SupplyPool[], steps: readonly { readonly
     total: sumOf(months),
     commitments: commitments.filter(({ nodes }) => nodes > 0).sort((a, b) => a.month - b.month),
   };
+}
+
+/** A committed node pays off if it is used in more of the months than its price pays for without a commitment. */
+function worthCommitting(used: readonly number[], { price, committedPrice }: Term): number {
+  const breakEven = Math.floor((used.length * committedPrice) / price + EPSILON);
+  return Math.floor(used.toSorted((a, b) => b - a)[breakEven] ?? 0);
 }
 
 /** The first term begins in month 1, and each further one when the one before it ends. */

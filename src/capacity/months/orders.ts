@@ -1,6 +1,9 @@
 /** Lists the nodes that a schedule adds, and when they must be ordered. */
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import type { Procurement, SupplyPool } from "./procurement.js";
-import type { Step } from "./schedule.js";
+import type { Months, Step } from "./schedule.js";
+import { countsBy } from "./supply.js";
 
 export interface Order extends Pick<Procurement, "ownership"> {
   readonly pool: string;
@@ -11,6 +14,10 @@ export interface Order extends Pick<Procurement, "ownership"> {
   readonly orderBy: number;
   /** The price of buying all these nodes, in whole units of the currency. */
   readonly purchase?: number;
+  /** True if the nodes of this kind only return to a number that they had before some reached their end of life. */
+  readonly isReplacement?: boolean;
+  /** Why the month's nodes are not enough without those of this kind. */
+  readonly limit?: FitResult;
 }
 
 /** The earliest order comes first. */
@@ -22,9 +29,26 @@ export function ordersOf(pools: readonly SupplyPool[], steps: readonly Step[]): 
       if (nodes === undefined) return [];
       const price = procurement.ownership === "owned" ? procurement.purchasePrice : undefined;
       const purchase = price !== undefined && { purchase: Math.round(nodes * price) };
-      // Inside the lead time, a rented pool can only return to the size that it has today.
-      return { pool: name, ownership, nodes, month, orderBy: Math.max(1, month - leadMonths), ...purchase };
+      return { pool: name, ownership, nodes, month, orderBy: month - leadMonths, ...purchase };
     }),
   );
   return orders.sort((a, b) => a.orderBy - b.orderBy);
+}
+
+/** A month can need several kinds of node, each for a reason of its own. */
+export function ordersWithReasons({ timeline, pools }: Months, steps: readonly Step[]): Order[] {
+  return ordersOf(pools, steps).map((order) => {
+    const { month, ownership } = order;
+    const { counts = {}, added = {}, limit } = steps[month - 1] ?? {};
+    const { group } = pools.find(({ name }) => name === order.pool) ?? {};
+    const kind = pools.filter((pool) => pool.group === group);
+    const sizeIn = (own: Counts): number => kind.reduce((sum, { name }) => sum + (own[name] ?? 0), 0);
+    const earlier = [timeline.today.task.now, ...steps.slice(0, month - 1).map((step) => step.counts)];
+    if (ownership === "owned" && earlier.some((own) => sizeIn(own) >= sizeIn(counts)))
+      return { ...order, isReplacement: true };
+    const without = countsBy(kind, ({ name }) => (counts[name] ?? 0) - (added[name] ?? 0));
+    const answer = timeline.plannerIn(month).answer({ ...counts, ...without });
+    const own = answer.fits ? limit : answer;
+    return own ? { ...order, limit: own } : order;
+  });
 }

@@ -9,12 +9,12 @@ import type { PlanSetup } from "../setup.js";
 import { type Confirmation, confirmMonths, suppliedMonths } from "./confirmation.js";
 import { type Commitment, costsOf } from "./costs.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import { type Order, ordersOf } from "./orders.js";
+import { type Order, ordersOf, ordersWithReasons } from "./orders.js";
 import type { Procurement } from "./procurement.js";
 import { withGrowthChanged } from "./projection.js";
 import { peakMonth, type ResourceUse, type ScarceResource, scarcestResource, useOf } from "./resources.js";
 import { cheapestSchedule, type Months, type Step } from "./schedule.js";
-import { countsBy, isOwned } from "./supply.js";
+import { countsBy, isOwned, leftOfToday } from "./supply.js";
 
 export interface PlannedMonth extends Step, ResourceUse {
   /** Month 0 is today, with today's nodes, whether or not they are enough. */
@@ -62,7 +62,7 @@ export interface MonthlyPlan extends Omit<Confirmation, "steps" | "failure">, Sc
   readonly range?: readonly GrowthCase[];
   /** Why no nodes are enough for the month after the last of `months`. */
   readonly obstacle?: string | FitResult;
-  /** The first month in which the plan has given up some of today's nodes. */
+  /** The first month in which a pool has fewer nodes than today. */
   readonly replacesIn?: number;
   /** The cost of each month from month 1, if no rented node were given up and none were committed to. */
   readonly costsIfKept?: readonly number[];
@@ -91,8 +91,12 @@ export async function planMonths(
   const hasToday = (counts: Counts = {}): boolean =>
     pools.every((pool) => (counts[pool.name] ?? 0) >= pool.now);
   const replacesIn = months.find(({ counts }) => !hasToday(counts))?.month;
-  // The simulation or an end of life can need more nodes earlier than placement on today's nodes does.
-  const outgrown = months.find(({ month, limit }) => limit && hasToday(months[month - 1]?.counts));
+  // The simulation or an end of life can need more nodes earlier than placement on all of today's nodes does.
+  const outgrown = months.find(({ month, limit }) => {
+    const left = countsBy(pools, (pool) => (isOwned(pool) ? leftOfToday(pool, month) : pool.now));
+    if (limit && hasToday(months[month - 1]?.counts)) return true;
+    return month > 0 && !hasToday(left) && !timeline.plannerIn(month).fits(left);
+  });
   return {
     length,
     start: projection.start,
@@ -104,7 +108,7 @@ export async function planMonths(
     atMaximum: atMaximum(asked, steps),
     ...scarce,
     months,
-    orders: ordersOf(pools, steps),
+    orders: ordersWithReasons(asked, steps),
     commitments: costs.commitments,
     ...(short ? { obstacle: failure ?? short.obstacle() ?? short.largestFailure() } : bound && { bound }),
     ...(range && { range: [await growthCase(asked, -range), await growthCase(asked, range)] }),

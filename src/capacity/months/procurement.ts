@@ -1,6 +1,6 @@
 /** Decides for each pool whether its machines are owned or rented, and on which terms. */
 import { type CalendarMonth, hasYear, monthReadings } from "../../base/units/calendar.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { machineType } from "../../kube/machines/catalogue.js";
 import { capacityTypeOf } from "../../kube/machines/prices.js";
 import { providerOfNode } from "../../kube/providers/detect.js";
@@ -48,7 +48,11 @@ export interface SupplyPool extends PlanPool {
 }
 
 /** Throws {@link BadInput} with all errors. */
-export function supplyPools({ opened, pools, task }: PlanSetup, projection: Projection): SupplyPool[] {
+export function supplyPools(
+  { opened, pools, task }: PlanSetup,
+  projection: Projection,
+  warn: Warn,
+): SupplyPool[] {
   const { scenario } = opened.parsed;
   const { spec } = scenario;
   const general = spec.topology?.procurement;
@@ -83,12 +87,25 @@ export function supplyPools({ opened, pools, task }: PlanSetup, projection: Proj
             basis,
             leadMonths,
             commitment: commitmentOf(pool, input, spec, (text) => fail("commitment.price", text)),
-            autoscalerMin: isScaled ? input?.min : undefined,
+            // The machine types of `--types` may replace the pool.
+            autoscalerMin: isScaled && opened.options.types === undefined ? input?.min : undefined,
             autoscalerMax: isScaled ? input?.max : undefined,
           };
     return { ...pool, now, procurement };
   });
+  for (const [name, input] of inputs)
+    if (input.procurement?.endOfLife !== undefined && !pools.some((pool) => pool.name === name))
+      errors.push(
+        `${opened.file}: pool ${name}: procurement.endOfLife: expected a pool that the plan sizes; add it to spec.plan.pools, and do not use --pool`,
+      );
   if (errors.length > 0) throw new BadInput(errors);
+  if (
+    general?.commitment !== undefined &&
+    supply.every(({ procurement }) => procurement.ownership === "owned")
+  )
+    warn(
+      `${opened.file}: warning: spec.topology.procurement.commitment has no effect, because no pool is rented`,
+    );
   return supply;
 }
 

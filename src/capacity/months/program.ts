@@ -13,29 +13,47 @@ import { availableIn, canArrive, isOwned, leftOfToday, minimumOf, stillRuns } fr
 /** With more pools times months than this, the program is solved with fractions of nodes, for its bound only. */
 const INTEGERS_MAX = 400;
 
-/** The months that are short of nodes in `steps` have no requirements. `least` is the solution, if one was wanted. */
+interface MonthsSolution {
+  readonly bound: number;
+  /** The counts of each month, if a solution was wanted. */
+  readonly least?: readonly Counts[] | undefined;
+}
+
+/**
+ * The months that are short of nodes in `steps` have no requirements. With `idle`, which is from `idleCosts`, a solution
+ * is wanted. Those costs and the ratios guide it, but are no part of the bound: today's nodes need not keep the ratios.
+ */
 export async function solveMonths(
   months: Months,
   steps: readonly Step[],
-  wantsSolution: boolean,
-): Promise<{ readonly bound: number; readonly least: readonly Counts[] | undefined } | undefined> {
-  const { pools, length } = months;
-  const parts = [...monthPrograms(months, steps), purchases(months), commitments(months)];
-  const all = (key: Exclude<keyof Program, "costs">): string[] => parts.flatMap((part) => part[key]);
-  const program = {
-    costs: new Map(parts.flatMap(({ costs }) => [...costs])),
-    rows: all("rows"),
-    bounds: all("bounds"),
-    integers: wantsSolution && pools.length * length <= INTEGERS_MAX ? all("integers") : [],
+  idle: readonly number[][] | undefined,
+): Promise<MonthsSolution | undefined> {
+  const { timeline, pools, length } = months;
+  const isInteger = idle !== undefined && pools.length * length <= INTEGERS_MAX;
+  const solve = (isGuide: boolean) => {
+    const parts = [
+      ...monthPrograms(months, steps, isGuide),
+      purchases(months, isGuide ? idle : []),
+      commitments(months),
+    ];
+    const all = (key: Exclude<keyof Program, "costs">): string[] => parts.flatMap((part) => part[key]);
+    return solveProgram({
+      costs: new Map(parts.flatMap(({ costs }) => [...costs])),
+      rows: all("rows"),
+      bounds: all("bounds"),
+      integers: isInteger ? all("integers") : [],
+    });
   };
-  const solution = await solveProgram(program);
-  const countOf = program.integers.length > 0 ? solution?.countOf : undefined;
+  const solution = await solve(false);
+  if (solution === undefined || !isInteger) return solution;
+  const isSame = timeline.today.task.ratios.length === 0 && idle.flat().every((cost) => cost === 0);
+  const countOf = (isSame ? solution : await solve(true))?.countOf;
   const least =
     countOf &&
     steps.map((_, at) =>
       Object.fromEntries(pools.map(({ name }, index) => [name, countOf(size(at + 1, index))])),
     );
-  return solution && { bound: solution.bound, least };
+  return { bound: solution.bound, least };
 }
 
 /** The variable for the size of a pool in a month. */
@@ -43,7 +61,7 @@ function size(month: number, index: number): string {
   return `m${month}n${index}`;
 }
 
-function monthPrograms({ timeline, pools }: Months, steps: readonly Step[]): Program[] {
+function monthPrograms({ timeline, pools }: Months, steps: readonly Step[], hasRatios: boolean): Program[] {
   const spaces = steps.map((_, at) => timeline.plannerIn(at + 1).space);
   // A planner's maximum is ample for its own month, but an owned machine stays for the others too.
   const ample = pools.map(({ name }, index) =>
@@ -55,11 +73,9 @@ function monthPrograms({ timeline, pools }: Months, steps: readonly Step[]): Pro
     const isShort = steps[at]?.missing !== undefined;
     const limited = pools.map((pool, index) => {
       const max = Math.min(availableIn(pool, at + 1), ample[index] ?? 0);
-      const kept = isShort && !isOwned(pool) ? pool.now : 0;
-      return { ...pool, min: Math.min(max, Math.max(minimumOf(pool), kept)), max };
+      return { ...pool, min: Math.min(max, minimumOf(pool)), max };
     });
-    // Today's nodes need not keep the ratios.
-    const ratios = pools.every((pool) => canArrive(pool, at + 1)) ? space.ratios : [];
+    const ratios = hasRatios && pools.every((pool) => canArrive(pool, at + 1)) ? space.ratios : [];
     return programOf(
       { pools: limited, ratios, requirements: isShort ? [] : space.requirements },
       `m${at + 1}`,
@@ -67,19 +83,23 @@ function monthPrograms({ timeline, pools }: Months, steps: readonly Step[]): Pro
   });
 }
 
-/** `mMbI` is the number of machines of pool I that arrive in month M. */
-function purchases({ pools, length }: Months): Program {
+/** `mMbI` is the number of owned machines of pool I that arrive in month M. A rented pool cannot grow inside its lead time. */
+function purchases({ pools, length }: Months, idle: readonly number[][] = []): Program {
   const months = range(1, length + 1);
-  const rows = [...pools.entries()]
-    .filter(([, pool]) => isOwned(pool))
-    .flatMap(([index, pool]) =>
-      months.map((month) => {
-        const running = months.filter((from) => from <= month && stillRuns(pool, from, month));
-        const bought = running.map((from) => ` - m${from}b${index}`).join("");
-        return `${size(month, index)}${bought} = ${leftOfToday(pool, month)}`;
-      }),
-    );
-  return { costs: new Map(), rows, bounds: [], integers: [] };
+  const costs = new Map<string, number>();
+  const rows = pools.flatMap((pool, index) =>
+    months.flatMap((month) => {
+      if (!isOwned(pool))
+        return month === 1 || canArrive(pool, month)
+          ? []
+          : `${size(month - 1, index)} - ${size(month, index)} >= 0`;
+      costs.set(`m${month}b${index}`, idle[month - 1]?.[index] ?? 0);
+      const running = months.filter((from) => from <= month && stillRuns(pool, from, month));
+      const bought = running.map((from) => ` - m${from}b${index}`).join("");
+      return `${size(month, index)}${bought} = ${leftOfToday(pool, month)}`;
+    }),
+  );
+  return { costs, rows, bounds: [], integers: [] };
 }
 
 /** `cT` is the number of nodes that term T commits to, and `mMoT` is the number of its other nodes in month M. */

@@ -2,7 +2,14 @@
 
 import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
-import { capacityOf, confinedTo, type NodeSet, poolsOfClass, totalRequests } from "../node-sets.js";
+import {
+  capacityOf,
+  confinedTo,
+  type NodeSet,
+  poolsOfClass,
+  separateSets,
+  totalRequests,
+} from "../node-sets.js";
 import type { Planner } from "../plan.js";
 import type { Timeline } from "./timeline.js";
 
@@ -39,7 +46,8 @@ export function scarcestResource(timeline: Timeline, planned: Counts): ScarceRes
   const { demand, task } = planner;
   const pending = new Set(after?.left.map(({ pod }) => pod));
   const own = demand.classes.map((one) => poolsOfClass(demand, one));
-  const sets = [...groupedBy([...own, [...new Set(own.flat())]], String).values()].map(([pools = []]) =>
+  const joined = separateSets(demand, [...new Set(own.flat())], false).map(({ pools }) => pools);
+  const sets = [...groupedBy([...own, ...joined], String).values()].map(([pools = []]) =>
     confinedTo(demand, pools),
   );
   const short = sets.filter(({ classes }) =>
@@ -65,10 +73,15 @@ function fractionOf(planner: Planner, counts: Counts, set: NodeSet, resource: st
   return afterLoss === 0 ? 0 : sum(true) / afterLoss + sum(false) / intact;
 }
 
-/** Returns the one of these months that needs most. Each resource counts alike, and the last of equal months wins. */
+/** Returns the one of these months that needs most. The last of equal months wins. */
 export function peakMonth(timeline: Timeline, months: readonly number[]): number | undefined {
+  const loads = loadsOf(timeline, months);
+  return months[loads.lastIndexOf(Math.max(...loads))];
+}
+
+/** Returns the requests of each month as one number, in which each resource counts alike. */
+export function loadsOf(timeline: Timeline, months: readonly number[]): number[] {
   const totals = months.map((month) => totalRequests(timeline.plannerIn(month).demand));
   const most = (resource: string): number => Math.max(1, ...totals.map((own) => own.get(resource) ?? 0));
-  const loads = totals.map((own) => [...own].reduce((sum, [name, amount]) => sum + amount / most(name), 0));
-  return months[loads.lastIndexOf(Math.max(...loads))];
+  return totals.map((own) => [...own].reduce((sum, [name, amount]) => sum + amount / most(name), 0));
 }

@@ -16,8 +16,18 @@ import { countsOf, EPSILON, type SearchPool } from "../search/space.js";
 import { costsOf } from "./costs.js";
 import type { SupplyPool } from "./procurement.js";
 import { solveMonths } from "./program.js";
+import { idleCostOf, idleCosts, pricesIn } from "./rent-or-buy.js";
 import { peakMonth } from "./resources.js";
-import { availableIn, countsBy, heldAfter, isOwned, leftOfToday, minimumOf, stillRuns } from "./supply.js";
+import {
+  availableIn,
+  canArrive,
+  countsBy,
+  heldAfter,
+  isMixed,
+  isOwned,
+  leftOfToday,
+  minimumOf,
+} from "./supply.js";
 import type { Timeline } from "./timeline.js";
 
 export interface Step {
@@ -73,14 +83,15 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
   const isPromising =
     busiest.podCount * length <= SECOND_WORK_MAX ||
     (relaxed !== undefined && busiest.fits(countsOf(busiest.space, relaxed)));
-  const { bound, least } = (await solveMonths(months, steps, isPromising)) ?? {};
-  const { total } = costsOf(pools, steps);
-  if (least === undefined || total <= (bound ?? 0) * (1 + EPSILON)) return { steps, bound };
+  const idle = idleCosts(months);
+  const { bound, least } = (await solveMonths(months, steps, isPromising ? idle : undefined)) ?? {};
+  const costOf = (one: readonly Step[]): number => costsOf(pools, one).total + idleCostOf(pools, idle, one);
+  if (least === undefined || costOf(steps) <= (bound ?? 0) * (1 + EPSILON)) return { steps, bound };
   const other = await follow(months, { target, least });
   const isBetter =
     other.length === length &&
     other.every(({ missing }, index) => missing === undefined || steps[index]?.missing !== undefined) &&
-    costsOf(pools, other).total < total;
+    costOf(other) < costOf(steps);
   return { steps: isBetter ? other : steps, bound };
 }
 
@@ -90,16 +101,17 @@ export async function follow(months: Months, route: Route, confirm?: Confirm): P
   for (let month = 1; month <= length; month++) {
     const planner = timeline.plannerIn(month);
     if ((await planner.task.proceed?.()) === false) break;
-    const isLate = (counts: Counts) => excessOf(counts, availableOf(pools, counts, month));
-    const placed = await neededAfter(steps, months, route);
-    const needed = placed && confirm && !isLate(placed) ? await confirm(month, placed) : placed;
-    if (needed === undefined) break;
-    const counts = { ...planner.task.now, ...availableOf(pools, needed, month) };
     const previous = steps.at(-1)?.counts ?? planner.task.now;
+    const most = countsBy(pools, (pool) => availableIn(pool, month, previous[pool.name]));
+    const placed = await neededAfter(steps, months, route, most);
+    const needed = placed && confirm && !excessOf(placed, most) ? await confirm(month, placed) : placed;
+    if (needed === undefined) break;
+    const counts = { ...planner.task.now, ...atMost(needed, most) };
     const before = countsBy(pools, (pool) =>
       isOwned(pool) ? heldAfter(pool, steps) : (previous[pool.name] ?? 0),
     );
-    const [added, missing] = [excessOf(counts, before), isLate(needed)];
+    const added = excessOf(counts, before);
+    const missing = excessOf(needed, most) ?? excessOf(countsBy(pools, minimumOf), most);
     const limit = (added ?? missing) && planner.answer(missing ? counts : before);
     steps.push({
       counts,
@@ -111,39 +123,64 @@ export async function follow(months: Months, route: Route, confirm?: Confirm): P
   return steps;
 }
 
-/** Returns counts that are enough for the month after `earlier`. They are available in time if any such counts are. */
+/** Returns counts that are enough for the month after `earlier`. They are within `most` if any such counts are. */
 async function neededAfter(
   earlier: readonly Step[],
   months: Months,
   route: Route,
+  most: Counts,
 ): Promise<Counts | undefined> {
   const { timeline, pools, length } = months;
   const month = earlier.length + 1;
   const planner = timeline.plannerIn(month);
-  const least = route.least?.[month - 1] ?? lighterMonth(earlier, months) ?? {};
+  const least = route.least?.[month - 1] ?? {
+    ...lighterMonth(earlier, months),
+    ...keptFor(month, months, most),
+  };
   const floor = (countOf: (pool: SupplyPool) => number | undefined): Counts =>
     countsBy(pools, (pool) => Math.max(minimumOf(pool), heldAfter(pool, earlier), countOf(pool) ?? 0));
-  const rented = floor((pool) => (isOwned(pool) ? 0 : least[pool.name]));
-  const withoutPurchase = availableOf(pools, rented, month);
+  const withoutPurchase = atMost(
+    floor((pool) => (isOwned(pool) ? 0 : least[pool.name])),
+    most,
+  );
   if (planner.fits(withoutPurchase)) return withoutPurchase;
-  const search = (open: readonly SearchPool[]) =>
-    cheapestFrom(
-      planner,
-      open.map(pricesIn(month, months)),
-      Math.min(TARGET_EFFORT, 1 / length),
-      route.target,
-    );
-  const most = countsBy(pools, (pool) => availableIn(pool, month));
-  const start = floor(({ name }) => least[name]);
-  const counts = await search(poolsFrom(planner, start, most));
-  if (counts !== undefined || pools.every(({ name, max }) => most[name] === max)) return counts;
-  // The lead time is in the way, so the month gives up none of today's nodes.
-  const kept = floor((pool) => (isOwned(pool) ? 0 : pool.now));
-  return search(poolsFrom(planner, kept));
+  const effort = Math.min(TARGET_EFFORT, 1 / length);
+  const priced = pricesIn(month, months);
+  const open = poolsFrom(
+    planner,
+    floor(({ name }) => least[name]),
+    most,
+  ).map(priced);
+  const counts = await cheapestFrom(planner, open, effort, route.target);
+  const late = new Set(pools.filter(({ name, max }) => most[name] !== max).map(({ name }) => name));
+  if (counts !== undefined || late.size === 0) return counts;
+  // No nodes that arrive in time are enough. The month keeps those that it has, and takes all others that help.
+  const kept = floor((pool) => (late.has(pool.name) ? most[pool.name] : 0));
+  const lateLast = poolsFrom(planner, kept)
+    .map(priced)
+    .map((pool) => (late.has(pool.name) ? { ...pool, price: pool.price * LATE_FACTOR } : pool));
+  return cheapestFrom(planner, lateLast, effort, route.target);
 }
 
-function availableOf(pools: readonly SupplyPool[], counts: Counts, month: number): Counts {
-  return countsBy(pools, (pool) => Math.min(counts[pool.name] ?? 0, availableIn(pool, month)));
+/** Makes nodes that arrive too late dearer than any others. */
+const LATE_FACTOR = 1_000;
+
+function atMost(counts: Counts, most: Counts): Counts {
+  return Object.fromEntries(
+    Object.entries(most).map(([name, max]) => [name, Math.min(max, counts[name] ?? 0)]),
+  );
+}
+
+/** A rented pool keeps its nodes if the load rises again before an order could bring them back. */
+function keptFor(month: number, { timeline, pools, length }: Months, most: Counts): Counts {
+  const waiting = pools.filter(
+    (pool) =>
+      !isOwned(pool) &&
+      range(month + 1, length + 1).some(
+        (later) => !canArrive(pool, later) && !timeline.isWithin(later, month),
+      ),
+  );
+  return countsBy(waiting, ({ name }) => most[name] ?? 0);
 }
 
 /** Rented nodes start from the last month with no more load, which is quicker and keeps the kinds of node steady. */
@@ -153,26 +190,6 @@ function lighterMonth(earlier: readonly Step[], { timeline, pools }: Months): Co
   return earlier.findLast(
     (_, index) => index >= leadMonths && timeline.isWithin(index + 1, earlier.length + 1),
   )?.counts;
-}
-
-/**
- * An owned machine is paid for in all later months, and a rented one only in those that need it. With both kinds, the
- * search therefore compares these sums.
- */
-function pricesIn(month: number, { timeline, pools, length }: Months): (pool: SearchPool) => SearchPool {
-  const later = range(month, length + 1);
-  const paid = countsBy(
-    pools,
-    (pool) =>
-      later.filter((other) =>
-        isOwned(pool) ? stillRuns(pool, month, other) : timeline.isWithin(month, other),
-      ).length,
-  );
-  return (pool) => (isMixed(pools) ? { ...pool, price: pool.price * (paid[pool.name] ?? 1) } : pool);
-}
-
-function isMixed(pools: readonly SupplyPool[]): boolean {
-  return new Set(pools.filter(({ min, max }) => min < max).map(isOwned)).size > 1;
 }
 
 /** With a target, it prefers nodes of the target, then the kinds of node that are in use, and then any kind. */

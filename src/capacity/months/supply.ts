@@ -33,10 +33,10 @@ export function canArrive({ procurement }: SupplyPool, month: number): boolean {
   return month > (procurement.leadMonths ?? 0);
 }
 
-/** Returns the most nodes that the pool can have in the month. */
-export function availableIn(pool: SupplyPool, month: number): number {
+/** Returns the most nodes that the pool can have in the month. A rented node that was given up must be ordered again. */
+export function availableIn(pool: SupplyPool, month: number, before = pool.now): number {
   if (canArrive(pool, month)) return pool.max;
-  return isOwned(pool) ? leftOfToday(pool, month) : Math.min(pool.now, pool.max);
+  return isOwned(pool) ? leftOfToday(pool, month) : Math.min(before, pool.max);
 }
 
 /** Returns the fewest nodes that the plan's limits and the node autoscaler allow. */
@@ -46,6 +46,11 @@ export function minimumOf({ procurement, min, max }: SupplyPool): number {
 
 export function isOwned({ procurement }: Pick<SupplyPool, "procurement">): boolean {
   return procurement.ownership === "owned";
+}
+
+/** Whether the plan can choose between owned and rented nodes. */
+export function isMixed(pools: readonly SupplyPool[]): boolean {
+  return new Set(pools.filter(({ min, max }) => min < max).map(isOwned)).size > 1;
 }
 
 export function countsBy(pools: readonly SupplyPool[], countOf: (pool: SupplyPool) => number): Counts {

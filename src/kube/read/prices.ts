@@ -53,8 +53,15 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
   }
   if (prices.size === 0 && problems.errorCount === before)
     problems.addFileError(file, "expected at least one row with a machine type and its price");
-  return { prices: [...prices.values()], currency };
+  const commitmentColumns = names.filter((name) => COMMITMENT.test(name));
+  return {
+    prices: [...prices.values()],
+    currency,
+    ...(commitmentColumns.length > 0 && { commitmentColumns }),
+  };
 }
+
+const COMMITMENT = /commit|reserv|savings|\bcud\b|\b[13] ?-?y(?:ea)?r?s?\b/i;
 
 const UNAVAILABLE = /^(?:|-|n\/?a|unavailable)$/i;
 

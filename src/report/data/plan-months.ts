@@ -76,7 +76,10 @@ function numbersOf({ report }: MultiPoolPlan, plan: MonthlyPlan, money: Money): 
   const total: LargeNumber = {
     label: `Cost of ${counted(planned.length, "month")}`,
     value: money.format(totalOf(planned, money)),
-    notes: [`${monthName(plan, 1, "short")} to ${monthName(plan, planned.length, "short")}`],
+    notes: [
+      `${monthName(plan, 1, "short")} to ${monthName(plan, planned.length, "short")}`,
+      ...(cost ? ["with purchases spread over their lifetime"] : []),
+    ],
   };
   const monthly: LargeNumber = {
     label: `Cost in ${name}`,

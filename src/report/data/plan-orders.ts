@@ -34,7 +34,8 @@ export function ordersCsv({ report, terms }: MultiPoolPlan, plan: MonthlyPlan): 
   const money = moneyOf(report);
   const poolOf = (pool: string | undefined) => report.pools.find(({ name }) => name === pool);
   const monthly = (hourly: number): number | undefined => (money.isMonthly ? money.shown(hourly) : undefined);
-  const orders = plan.orders.map(({ pool, ownership, nodes, month, orderBy, purchase }): Row => {
+  const orders = plan.orders.map((order): Row => {
+    const { pool, ownership, nodes, month, orderBy, purchase } = order;
     const own = plan.procurement[pool];
     return {
       orderByMonth: orderBy,
@@ -45,8 +46,12 @@ export function ordersCsv({ report, terms }: MultiPoolPlan, plan: MonthlyPlan): 
       nodes,
       unitPrice: own?.ownership === "owned" ? own.purchasePrice : undefined,
       price: purchase,
-      monthlyCost: monthly(nodes * (poolOf(pool)?.price ?? 0)),
-      neededFor: neededFor(plan, month, terms),
+      // A commitment may already pay for a rented node.
+      monthlyCost:
+        own?.ownership === "rented" && own.commitment
+          ? undefined
+          : monthly(nodes * (poolOf(pool)?.price ?? 0)),
+      neededFor: neededFor(order, terms),
     };
   });
   const commitments = plan.commitments.map(
@@ -75,6 +80,7 @@ export function ordersCsv({ report, terms }: MultiPoolPlan, plan: MonthlyPlan): 
 }
 
 export function dateOf({ start }: MonthlyPlan, month: number | undefined): CsvCell {
+  // Without years, January is 0, and today has no number if the plan starts then.
   return start === undefined || month === undefined || start + month < 1
     ? null
     : isoMonthText(start + month - 1);

@@ -105,10 +105,9 @@ function amountText(resource: string, value: number): string {
 function restOf({ breakdown, byMonth, byPlacement, plan }: MultiPoolReport): [name: string, why: string] {
   if (breakdown?.isBySums)
     return ["all else", "The cluster is large, so the steps above are lower bounds from sums."];
-  const { added, counts = {} } = byMonth?.months[breakdown?.month ?? 0] ?? {};
-  const isOwned = (pool: string): boolean =>
-    !counts[pool] || byMonth?.procurement[pool]?.ownership === "owned";
-  if (byMonth && added === undefined && Object.keys(counts).every(isOwned))
+  const { added = {} } = byMonth?.months[breakdown?.month ?? 0] ?? {};
+  const pools = (breakdown?.sets ?? []).flatMap((set) => (set.steps.rest ? set.pools : []));
+  if (pools.every((pool) => byMonth?.procurement[pool]?.ownership === "owned" && !added[pool]))
     return ["spare owned nodes", "By placement, the pods fit without these, but owned nodes stay."];
   const causes = [
     byMonth && "nodes kept from other months",

@@ -5,36 +5,53 @@ import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
+import type { Commitment } from "../../capacity/months/costs.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
-import { EPSILON } from "../../capacity/search/space.js";
+import { PLAN_FILES } from "../../capacity/plan-folder.js";
+import type { PlanPool } from "../../capacity/pools.js";
+import { costOf, EPSILON, pointOf } from "../../capacity/search/space.js";
 import type { Money } from "./money.js";
 import { kindsOf, monthName, periodText, totalOf } from "./months.js";
 import { purchasesOf } from "./purchases.js";
 import { percent } from "./words.js";
 
-/** One sentence for each month in which commitments begin. */
+/** One sentence for the first commitments, and one for those that begin next. */
 export function commitmentLines(report: MultiPoolReport, plan: MonthlyPlan, money: Money): string[] {
-  const kinds = kindsOf(report, plan);
-  const isOffered = Object.values(plan.procurement).some(
-    (one) => one.ownership === "rented" && one.commitment,
+  const isOffered = Object.entries(plan.procurement).some(
+    ([pool, own]) =>
+      own.ownership === "rented" && own.commitment && plan.months.slice(1).some(({ counts }) => counts[pool]),
   );
-  if (isOffered && plan.commitments.length === 0 && plan.months.length > 1)
-    return ["No commitment pays off."];
-  const together = groupedBy(plan.commitments, ({ month, termMonths }) => `${month} ${termMonths}`);
-  return [...together.values()].map((same) => {
-    const { month = 1, termMonths = 0, plannedMonths = 0 } = same[0] ?? {};
+  if (isOffered && plan.commitments.length === 0) return ["No commitment pays off."];
+  const kinds = kindsOf(report, plan);
+  const termText = (same: readonly Commitment[]): string => {
     const nodes = kinds.flatMap(({ name, pools }) => {
       const own = same.filter((one) => pools.some((pool) => one.pools.includes(pool.name)));
       return own.length === 0 ? [] : `${sum(own, (one) => one.nodes)} x ${name}`;
     });
-    const head = `From ${monthName(plan, month)}, commit to ${listText(nodes)} for ${counted(termMonths, "month")}`;
-    if (plannedMonths < termMonths)
-      return `${head}, if the load lasts: the plan covers only ${plannedMonths} of them.`;
-    const cost = money.text(sum(same, (one) => one.nodes * one.committedPrice));
-    const saving = money.amount(sum(same, (one) => one.saving));
-    return money.isMonthly ? `${head}, at ${cost}; that saves ${saving}.` : `${head}.`;
+    const price = money.isMonthly
+      ? ` (${money.format(sum(same, (one) => money.shown(priceOfTerm(one))))})`
+      : "";
+    return `${listText(nodes)} for ${counted(same[0]?.termMonths ?? 0, "month")}${price}`;
+  };
+  const starts = [...groupedBy(plan.commitments, ({ month }) => month)];
+  return starts.slice(0, 2).map(([month, same], index) => {
+    const terms = [...groupedBy(same, ({ termMonths }) => termMonths).values()]
+      .map(termText)
+      .join(", and to ");
+    const saving = sum(same, (one) => one.saving);
+    const isWhole = same.every((one) => one.plannedMonths === one.termMonths);
+    const effect = isWhole
+      ? money.isMonthly && `; that saves ${money.amount(saving)}`
+      : `, if the load goes on as it has; the plan ends in ${monthName(plan, plan.months.length - 1)}`;
+    const more = index === 1 && starts.length > 2 ? ` ${PLAN_FILES.orders} has the later commitments.` : "";
+    return `From ${monthName(plan, month)}, commit to ${terms}${effect || ""}.${more}`;
   });
+}
+
+/** In hourly prices summed over the months of the whole term. */
+function priceOfTerm({ nodes, committedPrice, termMonths }: Commitment): number {
+  return nodes * committedPrice * termMonths;
 }
 
 /** Returns the shown cost of a month without the part that pays for purchases, if every owned machine has that part. */
@@ -53,7 +70,7 @@ export function runningCostOf(
 }
 
 /** Relates the total to what the headline says, which is the price of the purchases or the committed total. */
-export function costLines(plan: MonthlyPlan, money: Money): string[] {
+export function costLines(report: MultiPoolReport, plan: MonthlyPlan, money: Money): string[] {
   if (!money.isMonthly) return [];
   const planned = plan.months.slice(1);
   const total = totalOf(planned, money);
@@ -63,24 +80,38 @@ export function costLines(plan: MonthlyPlan, money: Money): string[] {
   const all = isSplit
     ? `${money.format(sum(running))} to run for ${periodText(plan)}, or ${money.format(total)}`
     : `${money.format(total)} for ${periodText(plan)},`;
-  const saving = money.shown(sum(plan.commitments, (one) => one.saving));
+  const listCost = (pools: readonly PlanPool[]): number =>
+    sum(planned, ({ counts }) => money.shown(costOf({ pools }, pointOf({ pools }, counts))));
+  const rented = report.pools.filter(({ name }) => plan.procurement[name]?.ownership === "rented");
+  const renting = planned.filter(({ counts }) => rented.some(({ name }) => counts[name]));
+  const when =
+    renting.length > 2
+      ? counted(renting.length, "month")
+      : listText(renting.map(({ month }) => monthName(plan, month)));
+  const rent = listCost(rented) - (listCost(report.pools) - total);
   return [
     ...(isSplit || (nodes > 0 && cost !== undefined)
-      ? [`All nodes cost ${all} with their purchase prices spread over their lifetime.`]
+      ? [`The nodes cost ${all} with their purchase prices spread over their lifetime.`]
       : []),
-    ...(saving > 0 ? [`Without commitments, the total would be ${money.format(total + saving)}.`] : []),
+    ...(nodes > 0 && renting.length > 0
+      ? [`Renting in ${when} makes up ${money.format(rent)} of the total.`]
+      : []),
+    ...(plan.commitments.length > 0
+      ? [`Without commitments, the total would be ${money.format(listCost(report.pools))}.`]
+      : []),
   ];
 }
 
 /** The gap is rounded up, so that it covers the difference. */
 export function gapLines({ bound, months, commitments }: MonthlyPlan, money: Money): string[] {
-  if (bound === undefined) return [];
+  if (bound === undefined || money.unpriced.length > 0) return [];
   const gap = sum(months.slice(1), ({ cost }) => cost) / bound - 1;
-  const plans = commitments.length > 0 ? "No plan that commits only at the start of a term" : "No plan";
-  if (gap <= 1_000 * EPSILON) return [`${plans} ${money.isPriced ? "costs less" : "has fewer nodes"}.`];
+  const unless = commitments.length > 0 ? ", unless it commits in other months" : "";
+  if (gap <= 1_000 * EPSILON)
+    return [`No plan ${money.isPriced ? "costs less" : "has fewer nodes"}${unless}.`];
   const least = money.isMonthly ? ` of ${money.format(Math.floor(bound * HOURS_PER_MONTH))}` : "";
   return [
-    `The cost is ${percent(Math.ceil(1_000 * gap) / 1_000)} above the lower bound${least}, which assumes ideal packing.`,
+    `The cost is ${percent(Math.ceil(1_000 * gap) / 1_000)} above a lower bound${least}, which may be out of reach.`,
   ];
 }
 

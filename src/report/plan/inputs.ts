@@ -2,6 +2,7 @@
 
 import { counted, type TextTable } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import { boundsText, listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
@@ -42,7 +43,7 @@ function poolTable(plan: CapacityPlan): TextTable {
     const size = `${rounded(cpu)} CPU, ${amountText(memory, "memory")}`;
     const priceText = `${money.prefix}${Number(price.toPrecision(6))}${basis === "hourly" ? " an hour" : ""}`;
     const facts = [type === undefined ? size : `${type}: ${size}`, basis === "none" ? "no price" : priceText];
-    return byMonth ? [...facts, procurementText(byMonth, name, money)] : facts;
+    return byMonth ? [...facts, procurementText(byMonth, name, price, money)] : facts;
   };
   const alike = groupedBy(priced.pools, (pool) => [pool.group, ...factsOf(pool)].join());
   const rows = [...alike.values()].map((pools) => {
@@ -53,7 +54,7 @@ function poolTable(plan: CapacityPlan): TextTable {
   return { header, rows, labelColumns: header.length };
 }
 
-function procurementText(plan: MonthlyPlan, pool: string, money: Money): string {
+function procurementText(plan: MonthlyPlan, pool: string, hourly: number, money: Money): string {
   const own = plan.procurement[pool];
   const lead = own?.leadMonths ? `lead time ${counted(own.leadMonths, "month")}` : "no lead time";
   if (own?.ownership !== "owned") {
@@ -63,7 +64,12 @@ function procurementText(plan: MonthlyPlan, pool: string, money: Money): string 
       : "";
     return `rented; ${lead}${offer}`;
   }
-  const price = own.purchasePrice === undefined ? "" : `, ${money.whole(own.purchasePrice)} to buy`;
+  const { purchasePrice, lifetimeMonths } = own;
+  const running = hourly * HOURS_PER_MONTH - (purchasePrice ?? 0) / lifetimeMonths;
+  const price =
+    purchasePrice === undefined
+      ? ""
+      : `, ${money.whole(purchasePrice)} to buy, ${money.whole(running)} a month to run`;
   const ends = own.endOfLife.map(({ month, nodes }) => `; ${nodes} retired after ${monthName(plan, month)}`);
   return `owned${price}; lifetime ${counted(own.lifetimeMonths, "month")}; ${lead}${ends.join("")}`;
 }

@@ -16,6 +16,8 @@ export interface Money {
   readonly isPriced: boolean;
   /** True only if every price is hourly. The prices of `spec.plan` have no period. */
   readonly isMonthly: boolean;
+  /** The kinds of node that have no price, although others have one. */
+  readonly unpriced: readonly string[];
   /** What is written before an amount. It is "" if the currency is not known. */
   readonly prefix: string;
   /** Converts a cost of the search to the figure that is shown: whole units a month, if prices are hourly. */
@@ -44,7 +46,18 @@ export function moneyOf({ pools, currency }: Omit<PricedPools, "now">): Money {
     const figure = shown(cost) - shown(base);
     return isPriced ? format(figure) + (isMonthly ? " a month" : "") : counted(figure, "node");
   };
-  return { isPriced, isMonthly, prefix, shown, format, whole, amount: (cost) => format(shown(cost)), text };
+  const unpriced = isPriced ? sized.filter(({ priced }) => priced === "none").map(({ group }) => group) : [];
+  return {
+    isPriced,
+    isMonthly,
+    unpriced: [...new Set(unpriced)],
+    prefix,
+    shown,
+    format,
+    whole,
+    amount: (cost) => format(shown(cost)),
+    text,
+  };
 }
 
 /** It is undefined if a current pool has no price and was therefore replaced. */

@@ -6,6 +6,9 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { Order } from "../../capacity/months/orders.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { PlanPool } from "../../capacity/pools.js";
+import { costOf, pointOf } from "../../capacity/search/space.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
 import type { PlanTable } from "./answer.js";
 import { costToday, type Money } from "./money.js";
 import { kindsOf, limitText, monthName, type NodeKind, orderMonth } from "./months.js";
@@ -33,7 +36,8 @@ export function orderTable(
     const kind = first && kindOf(first);
     if (first === undefined || kind === undefined) return [];
     const own = [first, ...others];
-    const counts = kind.pools.map(({ name }) => own.find(({ pool }) => pool === name)?.nodes ?? 0);
+    const added = Object.fromEntries(own.map((one) => [one.pool, one.nodes]));
+    const counts = byZone(kinds, kind, added);
     return [
       row([
         monthName(plan, first.orderBy, "short"),
@@ -41,9 +45,9 @@ export function orderTable(
         `${sum(counts)} x ${kind.name}`,
         counts.join("+"),
         cost === undefined
-          ? money.amount(sum(kind.pools, ({ price }, index) => price * (counts[index] ?? 0)))
+          ? money.amount(costOf(kind, pointOf(kind, added)))
           : money.whole(sum(own, ({ purchase }) => purchase)),
-        neededFor(plan, first.month, terms),
+        neededFor(first, terms),
       ]),
     ];
   });
@@ -54,6 +58,7 @@ export function orderTable(
   const price = cost === undefined ? costHeading(money) : "PRICE";
   return {
     title: "Orders",
+    footnotes: zoneNotes(kinds, terms),
     kept: [rows.length - 1, rows.length],
     gap: 2,
     header: row([
@@ -71,14 +76,11 @@ export function orderTable(
 }
 
 /** For example `cpu, zone a lost`. */
-export function neededFor({ months, procurement }: MonthlyPlan, month: number, terms: Terms): string {
-  const { counts = {}, added = {}, limit } = months[month] ?? {};
-  const isReplacement = Object.entries(months[month - 1]?.counts ?? {}).some(
-    ([name, before]) =>
-      procurement[name]?.ownership === "owned" && (counts[name] ?? 0) < before + (added[name] ?? 0),
-  );
+export function neededFor({ isReplacement, limit }: Order, terms: Terms): string {
   if (isReplacement) return "end of life";
-  return limit === undefined ? "minimum size" : limitText(limit, terms).replace(/^Insufficient /, "");
+  return limit === undefined
+    ? "lower cost or pool limits"
+    : limitText(limit, terms).replace(/^Insufficient /, "");
 }
 
 /** A shortened table still has this many rows of the peak, the change after it and the last one. */
@@ -92,11 +94,11 @@ export function changeTable(
   terms: Terms,
 ): PlanTable {
   const { months, peak = 0 } = plan;
-  const countsOf = ({ pools }: NodeKind, month: number): number[] =>
-    pools.map(({ name }) => months[month]?.counts[name] ?? 0);
   const kinds = kindsOf(report, plan).filter(
     ({ pools }) => !pools.every(({ isControlPlane }) => isControlPlane),
   );
+  const countsOf = (kind: NodeKind, month: number): number[] =>
+    byZone(kinds, kind, months[month]?.counts ?? {});
   const hasOrders = months.some((month) => orderMonth(plan, month) !== undefined);
   const row = ([from, kind, pods, nodes, zones, cost, order, limit]: readonly string[]): string[] =>
     [
@@ -139,6 +141,7 @@ export function changeTable(
   const keptMonths = around.map((one) => one?.month);
   return {
     title: "When the nodes change",
+    footnotes: zoneNotes(kinds, terms),
     kept: rows.flatMap(({ month, index }, at) =>
       keptMonths.includes(month) && index < KINDS_KEPT ? at : [],
     ),
@@ -157,6 +160,23 @@ export function changeTable(
     labelColumns: kinds.length > 1 ? 2 : 1,
     endsWithText: true,
   };
+}
+
+function zoneOf({ name }: PlanPool): string {
+  return name.split("/")[0] ?? "";
+}
+
+function zonesOf(kinds: readonly NodeKind[]): string[] {
+  return [...new Set(kinds.flatMap(({ pools }) => pools.map(zoneOf)))];
+}
+
+/** Every kind has a number for each zone of the table, so that a place in the list always means the same zone. */
+function byZone(kinds: readonly NodeKind[], { pools }: NodeKind, counts: Counts): number[] {
+  return zonesOf(kinds).map((zone) => sum(pools, (pool) => (zoneOf(pool) === zone ? counts[pool.name] : 0)));
+}
+
+function zoneNotes(kinds: readonly NodeKind[], terms: Terms): string[] {
+  return [`By ${termFor("centre", terms)}: ${zonesOf(kinds).join(" + ")}`];
 }
 
 function zonesHeading(terms: Terms): string {

@@ -6,21 +6,22 @@ import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
-import { costToday } from "./money.js";
-import { monthName } from "./months.js";
+import { costToday, moneyOf } from "./money.js";
+import { kindsOf, monthName } from "./months.js";
 import { shortfallText, type Terms } from "./words.js";
 
 export function monthWarnings(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
   return [
-    ...lateLines(plan, terms),
+    ...lateLines(report, plan, terms),
     ...unmanagedLines(plan),
     ...unpricedLines(report, plan),
+    ...retirementLines(report, plan),
     ...maximumLines(plan),
     ...autoscalerLines(plan),
   ];
 }
 
-function lateLines(plan: MonthlyPlan, terms: Terms): string[] {
+function lateLines(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
   const short = plan.months.filter(({ missing }) => missing !== undefined);
   const [first] = short;
   if (first === undefined) return [];
@@ -30,9 +31,17 @@ function lateLines(plan: MonthlyPlan, terms: Terms): string[] {
   const most = Math.max(...short.map(({ missing = {} }) => sum(Object.values(missing))));
   const late = short.flatMap(({ missing = {} }) => Object.keys(missing));
   const arrival = 1 + Math.max(...late.map((pool) => plan.procurement[pool]?.leadMonths ?? 0));
+  const kinds = kindsOf(report, plan);
+  const groups = new Set(report.pools.filter(({ name }) => late.includes(name)).map(({ group }) => group));
+  const isOfAll =
+    new Set(kinds.flatMap(({ pools }) => pools).map(({ name }) => plan.procurement[name]?.leadMonths))
+      .size === 1;
+  const none = isOfAll
+    ? "none can"
+    : `${listText([...groups])} cannot ${groups.size > 1 ? "all " : ""}`.trim();
   const effect = first.limit === undefined ? "" : ` In ${names[0]}, ${shortfallText(first.limit, terms)}.`;
   return [
-    `${when}, ${short.length > 1 ? "up to " : ""}${counted(most, "node is", "nodes are")} missing, because none can arrive before ${monthName(plan, arrival)}.${effect}`,
+    `${when}, ${short.length > 1 ? "up to " : ""}${counted(most, "node is", "nodes are")} missing, because ${none} arrive before ${monthName(plan, arrival)}.${effect}`,
   ];
 }
 
@@ -45,10 +54,37 @@ function unmanagedLines({ projection }: MonthlyPlan): string[] {
 }
 
 function unpricedLines(report: MultiPoolReport, plan: MonthlyPlan): string[] {
+  const { unpriced } = moneyOf(report);
+  if (unpriced.length > 0)
+    return [
+      `The choice and the costs are not reliable, because there is no price for ${listText(unpriced)}.`,
+    ];
   if (costToday(report) !== undefined || plan.months.length === 1) return [];
   return [
     `The plan replaces today's nodes that have no price in ${monthName(plan, 1)}. Give them a price to compare keeping them.`,
   ];
+}
+
+/** Owned machines that the plan does not have even in month 1. */
+function retirementLines({ pools, now }: MultiPoolReport, plan: MonthlyPlan): string[] {
+  const owned = pools.flatMap(({ name, max, priced }) => {
+    const own = plan.procurement[name];
+    if (own?.ownership !== "owned" || (priced === "none" && max === 0)) return [];
+    const ended = sum(own.endOfLife, ({ month, nodes }) => (month < 0 ? nodes : 0));
+    return { name, ended, excess: (now[name] ?? 0) - ended - max };
+  });
+  const ended = sum(owned, (one) => one.ended);
+  const over = owned.filter(({ excess }) => excess > 0);
+  const first = monthName(plan, 1);
+  return [
+    ended > 0 &&
+      `${counted(ended, "node is", "nodes are")} already past the end of life, and the plan has none of them in ${first}.`,
+    over.length > 0 &&
+      `The plan gives up ${counted(
+        sum(over, ({ excess }) => excess),
+        "owned node",
+      )} in ${first}, above the maximum size of ${listText(over.map(({ name }) => name))}.`,
+  ].filter((line) => line !== false);
 }
 
 function maximumLines(plan: MonthlyPlan): string[] {

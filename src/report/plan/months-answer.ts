@@ -51,9 +51,9 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
         title: "Costs",
         notes: notes([
           ...others.slice(0, -1),
-          ...costLines(plan, money),
-          ...gapLines(plan, money),
           ...renewals,
+          ...costLines(report, plan, money),
+          ...gapLines(plan, money),
         ]),
       },
       { title: "Lower and higher growth", notes: rangeNotes(report, plan, money) },

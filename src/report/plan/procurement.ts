@@ -37,6 +37,7 @@ export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPla
     return `${nodesOf(same)} are ${kind} ${fate}${BASES[basis]}`;
   });
   const isInferred = pools.some(({ terms }) => terms.basis !== "file");
+  const unsized = Object.keys(report.now).filter((name) => report.now[name] && !plan.procurement[name]);
   const { orders } = purchasesOf(plan);
   const bought = pools.filter(({ name }) => orders.some(({ pool }) => pool === name));
   const owned = pools.flatMap(({ terms }) => (terms.ownership === "owned" ? terms : []));
@@ -61,6 +62,12 @@ export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPla
       ),
       (nodes) => `${nodes} that run today outlast the plan (procurement.endOfLife)`,
     ),
+    ...(unsized.length === 0
+      ? []
+      : [`the counts and costs leave out ${listText(unsized)}, which the plan does not size`]),
+    ...(ownership.length > 1 || plan.commitments.some((one) => one.plannedMonths < one.termMonths)
+      ? ["after the plan, the load repeats its last year on top of its trend"]
+      : []),
     ...(lifetimes.size === 1
       ? [`a purchase is spread over ${counted([...lifetimes][0] ?? 0, "month")}`]
       : []),

@@ -42,7 +42,7 @@ export function usageWarnings(report: MultiPoolReport, usage: UsageReport, isFea
 }
 
 /** A shortened table keeps the total, and the last workload that uses more than it requests. */
-export function usageTable({ workloads, percentile }: UsageReport): PlanTable {
+export function usageTable({ workloads, percentile, unmeasured }: UsageReport): PlanTable {
   const rows = workloads.map((one) => {
     const cells = RESOURCES.flatMap((resource) => {
       const change = one[resource];
@@ -65,6 +65,7 @@ export function usageTable({ workloads, percentile }: UsageReport): PlanTable {
     gap: 2,
     footnotes: [
       `Use of the busiest pod (${rangeText(samples, "sample")}); saving of all pods. All rows: ${PLAN_FILES.usage}`,
+      ...(unmeasured.length === 0 ? [] : [`Not measured: ${listText(unmeasured, 2)}`]),
     ],
   };
 }

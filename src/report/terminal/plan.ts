@@ -24,8 +24,9 @@ const PARAGRAPH_LINES_MAX = 3;
 const RANKS = {
   warnings: [0, 0, 1, 1, 2, 2, 3, 3],
   why: [0, 1, 1],
+  whyBesideUsage: [2, 3, 3],
   reasons: [1, 3, 5, 6],
-  budget: [0, 0, 1, 2, 4, 4],
+  budget: [0, 0, 0, 1, 1, 2, 4],
   context: [3, 4, 5, 7, 7],
   question: [0, 1, 2, 2, 4, 4, 4, 4, 4, 4],
   assumptions: [0, 2, 2, 2, 4, 4, 6, 6, 8, 8],
@@ -57,7 +58,10 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
     ),
     table === undefined ? [] : tableSection(table),
     usage === undefined ? [] : tableSection(usage),
-    notes(RANKS.why, why?.sentences.map((text) => ({ text })) ?? []),
+    notes(
+      usage === undefined ? RANKS.why : RANKS.whyBesideUsage,
+      why?.sentences.map((text) => ({ text })) ?? [],
+    ),
     whole(0, paragraphLines(checks, program)),
     notes(RANKS.reasons, reasons),
     ...(budget ?? []).map((block) => notes(RANKS.budget, block.notes)),

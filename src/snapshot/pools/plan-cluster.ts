@@ -105,7 +105,7 @@ export interface PlanClusterOptions extends ClusterOptions {
   readonly drained?: number;
   /**
    * The number of further placements that must fit too. In each, ties between nodes fall differently, and lost pods are
-   * replaced in a hard order.
+   * replaced in the order that fragments the nodes most.
    */
   readonly reshuffles?: number;
   /** How today's nodes spread the replicas. `keepingToday` sets it. */

@@ -79,7 +79,7 @@ describe("owned pools", () => {
       /^Order 6 nodes for €72,000 over the 5 months. The first order, of 3, is due by 1 January 2027/,
     );
     // 72 node-months at 92, and at 92 + 12,000 / 60.
-    expect(text).toContain("All nodes cost €6,624 to run for the 5 months, or €21,024 with");
+    expect(text).toContain("The nodes cost €6,624 to run for the 5 months, or €21,024 with");
     expect(orders()).toHaveLength(6);
     expect(orders()[3]).toMatch(
       /^3,2027-03,5,2027-05,buy,a\/apps,,1,12000,12000,292,,EUR,"cpu, zone \w lost"$/,
@@ -158,12 +158,8 @@ describe("rented pools", () => {
     const { text } = await plan([32, 48, 64, 160, 64], { pool });
     expect(nodesOf()).toEqual([6, 9, 12, 30, 12]);
     // 33 node-months of 292 for 36 of 175.20.
-    expect(text).toContain(
-      "From January 2027, commit to 9 x apps for 4 months, at 1,577 a month; that saves 3,329.",
-    );
-    expect(text).toContain(
-      "From May 2027, commit to 12 x apps for 4 months, if the load lasts: the plan covers only 1",
-    );
+    expect(text).toContain("From January 2027, commit to 9 x apps for 4 months (6,307); that saves 3,329.");
+    expect(text).toContain("From May 2027, commit to 12 x apps for 4 months (8,410), if the load goes on");
     expect(orders()[0]).toBe("1,2027-01,1,2027-01,commit,a/apps b/apps c/apps,,9,701,6307,1577,4,,base load");
   });
 
@@ -176,6 +172,123 @@ describe("rented pools", () => {
     ]);
     expect(text).toMatch(/^Order 3 nodes, and rent 0 to 9;/);
     expect(text).not.toContain("missing");
+  });
+});
+
+describe("the end of a plan", () => {
+  const year = [...Array.from({ length: 10 }, () => 64), 96, 96];
+  const otherPool = "price: 0.6, procurement: { ownership: rented }";
+
+  it("does not make a seasonal peak look permanent to a purchase", async () => {
+    const { text } = await plan(year, { pool: OWNED, otherPool });
+    expect([nodesOf().at(-1), nodesOf("other").at(-1)]).toEqual([12, 6]);
+    expect(text).toContain("after the plan, the load repeats its last year");
+    expect(text).toContain("above a lower bound");
+  });
+
+  it("does not keep steady growth from being bought", async () => {
+    await plan([64, 80, 96, 112], { otherPool });
+    expect([nodesOf().at(-1), nodesOf("other").at(-1)]).toEqual([21, 0]);
+  });
+
+  it("does not make a seasonal peak look permanent to a commitment", async () => {
+    const topology = "procurement: { commitment: { discount: 35% } }";
+    const { text } = await plan([96, 96, ...year], { topology });
+    expect(text).toContain("From January 2028, commit to 12 x apps for 12 months (27,331), if");
+    expect(orders().filter((row) => row.includes(",rent,") && !row.includes(",,,,,"))).toEqual([]);
+  });
+});
+
+describe("a lead time", () => {
+  it("keeps rented nodes through a dip that an order could not make up for", async () => {
+    const { text } = await plan([32, 64, 32], {
+      topology: "procurement: { ownership: rented, leadTime: 3mo }",
+    });
+    expect(nodesOf()).toEqual([12, 12, 6]);
+    expect(text).not.toContain("missing");
+  });
+
+  it("leaves only those nodes missing that cannot be rented", async () => {
+    const limits = ["a", "b", "c"].map((zone) => `${zone}/apps: { max: 9 }, ${zone}/other: { max: 1 }`);
+    const spec = `plan: { pools: { ${limits.join(", ")} } }`;
+    const otherPool = "price: 0.6, procurement: { ownership: rented }";
+    const pool = OWNED.replace("2mo", "1mo");
+    const { text } = await plan([96, 96], { pool, otherPool, spec });
+    expect(nodesOf("other")[0]).toBe(3);
+    expect(text).toContain(
+      "In January 2027, 3 nodes are missing, because apps cannot arrive before February 2027.",
+    );
+  });
+
+  it("also delays the nodes of a pool's minimum", async () => {
+    const { text } = await plan([16, 16, 16], { pool: OWNED }, "--min", "5");
+    expect(text).toContain("up to 3 nodes are missing");
+  });
+
+  it("applies to the machine types that may replace a pool", async () => {
+    workspace.write("prices.csv", "type,price,1yr reserved\nm6i.2xlarge,0.3,0.2\n");
+    const { text, stderr } = await plan(
+      [96, 96, 96],
+      { pool: OWNED },
+      "--types",
+      "m6i.2xlarge",
+      "--prices",
+      "prices.csv",
+    );
+    expect(text).toContain("missing, because none can arrive before March 2027");
+    expect(stderr).toContain('column "1yr reserved" is not used');
+  });
+});
+
+describe("an end of life", () => {
+  it("shortens the time that today's nodes last, and is not the reason for growth", async () => {
+    const pool = "price: 0.4, procurement: { endOfLife: { 2026-06: 1 } }";
+    const { text } = await plan([48, 48, 64, 96], { pool });
+    expect(text).toContain("3 nodes are already past the end of life");
+    expect(byMonth().lasts).toBe(2);
+    expect(orders().map((row) => row.includes("end of life"))).toEqual([
+      true,
+      true,
+      true,
+      false,
+      false,
+      false,
+    ]);
+  });
+
+  it("is refused in a pool that the plan does not size", async () => {
+    const { code, stderr } = await plan(
+      [48],
+      { pool: "procurement: { endOfLife: 2027-06 }" },
+      "--pool",
+      "a/apps",
+    );
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining("b/apps: procurement.endOfLife: expected a pool that"),
+    ]);
+  });
+});
+
+describe("the lower bound", () => {
+  it("does not hold today's nodes to the ratios", async () => {
+    await plan([48, 48], { spec: "plan: { ratios: [{ a/apps: 2, b/apps: 1 }] }" });
+    expect(byMonth().bound).toBeCloseTo(2 * 12 * 0.4);
+  });
+
+  it("is not stated if a pool has no price", async () => {
+    const { text } = await plan([80], { otherPool: "labels: {}" });
+    expect(text).toContain("not reliable, because there is no price for other");
+    expect(text).not.toMatch(/No plan costs less|lower bound/);
+  });
+
+  it("is approached with commitments in a plan that is too long for the integer program", async () => {
+    const otherPool = "price: 0.5, procurement: { commitment: { discount: 40% } }";
+    await plan(
+      Array.from({ length: 72 }, () => 80),
+      { otherPool },
+    );
+    expect([nodesOf().at(-1), nodesOf("other").at(-1)]).toEqual([12, 3]);
   });
 });
 
