@@ -4,6 +4,7 @@ import { breakdownOf } from "../../src/capacity/breakdown.js";
 import { Planner } from "../../src/capacity/plan.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { withoutAnyRules } from "../../src/capacity/rules.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
@@ -63,6 +64,17 @@ describe("the steps from the requests to the plan", () => {
     ]);
     const table = planReport(why.plan).blocks.find(({ title }) => title === "Why 14 nodes")?.notes[0]?.table;
     expect(table?.rows.map((row) => row[1])).toEqual(["6", "2", "4", "2", "14"]);
+  });
+
+  it("place the very same pods for fragmentation and for rules if there are no rules", async () => {
+    const file = writeScenario(workspace, ONE_ZONE, [workloadOf("web", 8)]);
+    const { objects } = (await setUpPlan(await openScenario(file, {}, "first"))).cluster;
+    expect(withoutAnyRules(objects, new Set()).filter((one) => !objects.includes(one))).toEqual([]);
+  });
+
+  it("name the owned nodes that a month does not need", async () => {
+    const why = await whyOf(ONE_ZONE, [workloadOf("web", 4)], { growth: 0.01, months: 1 });
+    expect(why.sentences?.[0]).toBe("Why 3 nodes in month 1: 1 for requests and 2 for spare owned nodes.");
   });
 
   it("count what is left beside large pods as fragmentation", async () => {

@@ -56,6 +56,18 @@ describe("the demand and capacity of a month", () => {
     });
   });
 
+  it("never add up separate sets of nodes, and give each order the reason of its own", async () => {
+    const db = workloadOf("db", 2, { ...ON_DATA, ...requesting({ memory: "200Gi" }) }, "StatefulSet");
+    const plan = await planOf([nodePool("web", 2), DATA_POOL], [workloadOf("web", 12), db], { drained: 1 });
+    expect(plan.resourcePools).toHaveLength(2);
+    const pendingFor = (pool: string) =>
+      plan.orders.find((one) => one.pool.endsWith(pool))?.limit?.left[0]?.pod;
+    expect([pendingFor("web"), pendingFor("data")]).toEqual([
+      expect.stringMatching(/^default\/web/),
+      expect.stringMatching(/^default\/db/),
+    ]);
+  });
+
   it("count the GPUs of nodes without a taint", async () => {
     const gpus = nodePool("gpu", 1, { allocatable: { cpu: "4", memory: "16Gi", "nvidia.com/gpu": "2" } });
     const train = workloadOf("train", 3, requesting({ "nvidia.com/gpu": "1" }));

@@ -11,6 +11,7 @@ import { withTimeToStart } from "../../src/capacity/running-cluster.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import type { Survival } from "../../src/outages/survivals.js";
+import { objectivePart } from "../../src/scenario/init/parts/traffic.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
@@ -160,6 +161,37 @@ describe("a plan for all pools", () => {
       report: { stopped: true, simulated: false, plan: { search: { cost: 2 }, oneLess: [] } },
     });
     expect(plan.report).not.toHaveProperty("sizes");
+  });
+
+  it.each([
+    ["2m", []],
+    ["20s", [{ atMost: "20s" }]],
+  ])("keeps the objective of seatrial init only if it was edited: %s", async (atMost, kept) => {
+    const { spec, assumptions } = objectivePart();
+    const objectives = spec?.objectives?.map((one) => ({ ...one, atMost }));
+    const service = {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "web" },
+      spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
+    };
+    const file = writeScenario(workspace, { a: [nodePool("web", 3)] }, [...EIGHT_PODS, service], {
+      objectives,
+      assumptions,
+    });
+    const { opened } = await setUpPlan(await openScenario(file, {}, "first"));
+    expect(opened.parsed.scenario.spec.objectives).toMatchObject(kept);
+  });
+
+  it("says that no month was planned if it is interrupted", async () => {
+    const [stop, warnings] = [new AbortController(), [] as string[]];
+    const onWarning = (line: string) => warnings.push(line);
+    await planOf(
+      {},
+      { growth: 0.1, months: 1 },
+      { signal: stop.signal, onSimulating: () => void stop.abort(), onWarning },
+    );
+    expect(warnings).toEqual([expect.stringContaining("no month was planned")]);
   });
 
   it.each([

@@ -59,7 +59,7 @@ describe.skipIf(NO_BROWSER)("the printed report of a plan", () => {
     );
     const inputs = await textOf(page, "Inputs");
     expect(inputs).toContain(
-      "app 2 in a, 2 in b 8 CPU, 32Gi €0.4 an hour owned, €9,000 to buy; lifetime 60 months; lead time 2 months",
+      "app 2 in a, 2 in b 8 CPU, 32Gi €0.4 an hour owned, €9,000 to buy, €142 a month to run; lifetime 60 months; lead time 2 months",
     );
     expect(inputs).toContain("rented; no lead time; 35 % less if committed for 12 months");
     expect(inputs).toContain("1.00 to 5.56 (10 % a month) and shop/db 1.00 (0 % a month)");

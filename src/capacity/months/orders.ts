@@ -39,15 +39,19 @@ export function ordersOf(pools: readonly SupplyPool[], steps: readonly Step[]): 
 export function ordersWithReasons({ timeline, pools }: Months, steps: readonly Step[]): Order[] {
   return ordersOf(pools, steps).map((order) => {
     const { month, ownership } = order;
-    const { counts = {}, added = {}, limit } = steps[month - 1] ?? {};
+    const { counts = {}, added = {}, missing = {}, limit } = steps[month - 1] ?? {};
     const { group } = pools.find(({ name }) => name === order.pool) ?? {};
     const kind = pools.filter((pool) => pool.group === group);
     const sizeIn = (own: Counts): number => kind.reduce((sum, { name }) => sum + (own[name] ?? 0), 0);
     const earlier = [timeline.today.task.now, ...steps.slice(0, month - 1).map((step) => step.counts)];
     if (ownership === "owned" && earlier.some((own) => sizeIn(own) >= sizeIn(counts)))
       return { ...order, isReplacement: true };
-    const without = countsBy(kind, ({ name }) => (counts[name] ?? 0) - (added[name] ?? 0));
-    const answer = timeline.plannerIn(month).answer({ ...counts, ...without });
+    // The nodes that are missing in other pools are a different reason.
+    const without = countsBy(pools, (pool) => {
+      const change = kind.includes(pool) ? -(added[pool.name] ?? 0) : (missing[pool.name] ?? 0);
+      return (counts[pool.name] ?? 0) + change;
+    });
+    const answer = timeline.plannerIn(month).answer(without);
     const own = answer.fits ? limit : answer;
     return own ? { ...order, limit: own } : order;
   });

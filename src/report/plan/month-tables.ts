@@ -99,6 +99,9 @@ export function changeTable(
   );
   const countsOf = (kind: NodeKind, month: number): number[] =>
     byZone(kinds, kind, months[month]?.counts ?? {});
+  const committed = kinds.filter(({ pools }) =>
+    pools.some(({ name }) => plan.commitments.some((one) => one.pools.includes(name))),
+  );
   const hasOrders = months.some((month) => orderMonth(plan, month) !== undefined);
   const row = ([from, kind, pods, nodes, zones, cost, order, limit]: readonly string[]): string[] =>
     [
@@ -115,7 +118,7 @@ export function changeTable(
     const { month, pods, cost, limit } = one;
     const changed = kinds.filter((kind) => countsOf(kind, month).join() !== countsOf(kind, month - 1).join());
     // A commitment can change the cost alone.
-    const shown = changed.length === 0 && cost !== months[month - 1]?.cost ? kinds.slice(0, 1) : changed;
+    const shown = changed.length === 0 && cost !== months[month - 1]?.cost ? committed.slice(0, 1) : changed;
     const order = orderMonth(plan, one);
     return shown.map((kind, index) => {
       const counts = countsOf(kind, month);
@@ -176,7 +179,8 @@ function byZone(kinds: readonly NodeKind[], { pools }: NodeKind, counts: Counts)
 }
 
 function zoneNotes(kinds: readonly NodeKind[], terms: Terms): string[] {
-  return [`By ${termFor("centre", terms)}: ${zonesOf(kinds).join(" + ")}`];
+  const zones = zonesOf(kinds);
+  return zones.length > 1 ? [`By ${termFor("centre", terms)}: ${zones.join(" + ")}`] : [];
 }
 
 function zonesHeading(terms: Terms): string {

@@ -80,6 +80,7 @@ describe("owned pools", () => {
     );
     // 72 node-months at 92, and at 92 + 12,000 / 60.
     expect(text).toContain("The nodes cost €6,624 to run for the 5 months, or €21,024 with");
+    expect(text).toContain("By zone: a + b + c");
     expect(orders()).toHaveLength(6);
     expect(orders()[3]).toMatch(
       /^3,2027-03,5,2027-05,buy,a\/apps,,1,12000,12000,292,,EUR,"cpu, zone \w lost"$/,
@@ -138,6 +139,13 @@ describe("rented pools", () => {
     expect(text).toMatch(new RegExp(`the nodes are rented and .*${reason}`));
   });
 
+  it("are needed for a commitment to have an effect", async () => {
+    const { stderr } = await plan([48], {
+      topology: "procurement: { ownership: owned, commitment: { discount: 35% } }",
+    });
+    expect(stderr).toContain("commitment has no effect, because no pool is rented");
+  });
+
   it("are owned if the file says so", async () => {
     await plan([96, 32], { spec: "provider: eks", pool: "price: 0.4, procurement: { ownership: owned }" });
     expect(nodesOf()).toEqual([18, 18]);
@@ -160,6 +168,7 @@ describe("rented pools", () => {
     // 33 node-months of 292 for 36 of 175.20.
     expect(text).toContain("From January 2027, commit to 9 x apps for 4 months (6,307); that saves 3,329.");
     expect(text).toContain("From May 2027, commit to 12 x apps for 4 months (8,410), if the load goes on");
+    expect(text).toContain("Without commitments, the total would be 20,148.");
     expect(orders()[0]).toBe("1,2027-01,1,2027-01,commit,a/apps b/apps c/apps,,9,701,6307,1577,4,,base load");
   });
 
@@ -171,6 +180,8 @@ describe("rented pools", () => {
       [3, 0, 9, 0, 0],
     ]);
     expect(text).toMatch(/^Order 3 nodes, and rent 0 to 9;/);
+    // 12 node-months of 438.
+    expect(text).toContain("Renting in January 2027 and March 2027 makes up 5,256 of the total.");
     expect(text).not.toContain("missing");
   });
 });
