@@ -183,6 +183,33 @@ describe("a plan for all pools", () => {
     expect(opened.parsed.scenario.spec.objectives).toMatchObject(kept);
   });
 
+  it.each([
+    [
+      "keeps rented nodes for a later month",
+      [nodePool("web", 4, { procurement: { ownership: "rented", leadTime: "2mo" } })],
+      [[4], [4]],
+    ],
+    [
+      "rents the nodes that cannot be bought in time",
+      [
+        nodePool("web", 3, { procurement: { leadTime: "2mo" } }),
+        nodePool("burst", 0, { procurement: { ownership: "rented" } }),
+      ],
+      [
+        [3, 0],
+        [3, 1],
+      ],
+    ],
+  ])("%s if only the simulation needs them", async (_, pools, counts) => {
+    // The 8 pods become 9 and 11, which fit on 3 nodes but use more than 80 % of them.
+    const objectives = [{ metric: "utilisationMax", of: "resource/cpu", atMost: 0.8 }];
+    const spec = { ...IDEAL, replications: 13, warmUp: "0s", horizon: "1s", objectives };
+    const file = writeScenario(workspace, { a: pools }, EIGHT_PODS, spec);
+    const plan = await findPlan(file, { out: `${file}-plan`, growth: 0.15, months: 2 }, { workers: 0 });
+    const months = (plan.kind === "multiPool" && plan.report.byMonth?.months.slice(1)) || [];
+    expect(months.map((month) => month.missing ?? Object.values(month.counts))).toEqual(counts);
+  });
+
   it("says that no month was planned if it is interrupted", async () => {
     const [stop, warnings] = [new AbortController(), [] as string[]];
     const onWarning = (line: string) => warnings.push(line);

@@ -65,22 +65,29 @@ async function simulate(
   });
   let failure: Confirmation["failure"];
   const passed = new Map<number, Counts>();
-  const confirm: Confirm = async (month, given) => {
+  const confirm: Confirm = async (month, given, most) => {
     if (isSame(given, passed.get(month))) return given;
     const own = timeline.plannerIn(month);
-    const planner = new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, given) });
+    const plannerUpTo = (limits: Counts) =>
+      new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, given, limits) });
     const sizing = {
       ...input.sizing,
       isChanged: true,
       applyTo: (model: Model) => timeline.modelIn(month, input.sizing.applyTo(model)),
     };
+    // An objective is set aside if more nodes do not meet it, which `most` must not decide.
     const verifier = new Verifier(
-      planner,
+      plannerUpTo({}),
       { ...input, sizing },
       accepted,
       month === peak ? 1 : OTHER_MONTH_EFFORT,
     );
-    const { counts, settled, hopeless, ...result } = await prove(given, { proven: false }, planner, verifier);
+    const { counts, settled, hopeless, ...result } = await prove(
+      given,
+      { proven: false },
+      plannerUpTo(most),
+      verifier,
+    );
     setAside.push(...result.setAside);
     for (const outage of result.outagesAsToday) outages.set(`${outage.kind} ${outage.of}`, outage);
     const broken = result.proofs.find(({ met }) => !met);
@@ -97,9 +104,9 @@ async function simulate(
     (month) => month === peak || ([supplied[0], supplied.at(-1)].includes(month) && !isLikePeak(month)),
   );
   for (const month of ends) {
-    if (isSame(countsIn(month), await confirm(month, countsIn(month)))) continue;
+    if (await confirm(month, countsIn(month), countsIn(month))) continue;
     failure = undefined;
-    const least = placed.map(({ counts }, index) => passed.get(index + 1) ?? counts);
+    const least = placed.map(({ counts }) => counts);
     const steps = await follow({ ...months, length: placed.length }, { least }, confirm);
     return { steps, simulated: suppliedMonths(steps), ...harms(), failure };
   }

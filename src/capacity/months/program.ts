@@ -20,16 +20,17 @@ interface MonthsSolution {
 }
 
 /**
- * The months that are short of nodes in `steps` have no requirements. With `idle`, which is from `idleCosts`, a solution
- * is wanted. Those costs and the ratios guide it, but are no part of the bound: today's nodes need not keep the ratios.
+ * The months that are short of nodes in `steps` have no requirements. Without `guide`, only the bound is found. The costs
+ * of idle machines and the ratios shape the solution, but are no part of the bound: today's nodes need not keep the ratios.
  */
 export async function solveMonths(
   months: Months,
   steps: readonly Step[],
-  idle: readonly number[][] | undefined,
+  guide?: { readonly idle: readonly number[][] },
 ): Promise<MonthsSolution | undefined> {
   const { timeline, pools, length } = months;
-  const isInteger = idle !== undefined && pools.length * length <= INTEGERS_MAX;
+  const { idle = [] } = guide ?? {};
+  const isInteger = guide !== undefined && pools.length * length <= INTEGERS_MAX;
   const solve = (isGuide: boolean) => {
     const parts = [
       ...monthPrograms(months, steps, isGuide),
@@ -73,7 +74,11 @@ function monthPrograms({ timeline, pools }: Months, steps: readonly Step[], hasR
     const isShort = steps[at]?.missing !== undefined;
     const limited = pools.map((pool, index) => {
       const max = Math.min(availableIn(pool, at + 1), ample[index] ?? 0);
-      return { ...pool, min: Math.min(max, minimumOf(pool)), max };
+      // A rented node that is given up would be missing too.
+      const isKept =
+        !isOwned(pool) &&
+        steps.some(({ missing }, other) => missing && other >= at && !canArrive(pool, other + 1));
+      return { ...pool, min: Math.min(max, Math.max(minimumOf(pool), isKept ? pool.now : 0)), max };
     });
     const ratios = hasRatios && pools.every((pool) => canArrive(pool, at + 1)) ? space.ratios : [];
     return programOf(

@@ -8,37 +8,46 @@ import { monthsNeeded } from "./outlook.js";
 import type { SupplyPool } from "./procurement.js";
 import { loadsOf } from "./resources.js";
 import type { Months, Step } from "./schedule.js";
-import { countsBy, isMixed } from "./supply.js";
+import { countsBy, isMixed, isOwned } from "./supply.js";
 
-/** Gives each pool its cost over the life of a machine that is bought in the month, if there is a choice. */
+/** Weights each pool's price by the months that are paid for during the life of a machine that is bought in this month. */
 export function pricesIn(month: number, months: Months): (pool: SearchPool) => SearchPool {
   const { pools } = months;
   if (!isMixed(pools)) return (pool) => pool;
   const life = Math.max(...pools.map(lifetimeOf));
   const needed = monthsNeeded(loadsIn(months), month - 1, life);
-  const paid = countsBy(pools, ({ procurement }) =>
-    procurement.ownership === "owned"
-      ? life
-      : Math.min(needed, life * (1 - (procurement.commitment?.discount ?? 0))),
-  );
+  const paid = countsBy(pools, (pool) => monthsPaid(pool, needed, life));
   return (pool) => ({ ...pool, price: pool.price * (paid[pool.name] ?? 1) });
 }
 
 /**
- * Returns, for each month from month 1 and each pool, what a machine that is bought then costs while it is idle after
- * the plan. Without rented pools it has to be bought anyway, so that is 0.
+ * Returns, for each month from month 1 and each pool, how much more a machine that is bought then costs after the plan
+ * than renting as many cores would. It is 0 if it costs less, or if nothing can be rented.
  */
 export function idleCosts(months: Months): number[][] {
-  const { pools, length } = months;
+  const { timeline, pools, length } = months;
   const loads = isMixed(pools) ? loadsIn(months) : undefined;
+  const cpuOf = (pool: SupplyPool): number =>
+    timeline.today.demand.suppliers.find(({ name }) => name === pool.name)?.allocatable.get("cpu") || 1;
+  const rented = pools.filter((pool) => !isOwned(pool) && pool.min < pool.max);
   return range(length).map((index) =>
     pools.map((pool) => {
       const [life, planned] = [lifetimeOf(pool), length - index];
       if (loads === undefined || life <= planned) return 0;
-      const neededLater = monthsNeeded(loads, index, life) - monthsNeeded(loads, index, planned);
-      return pool.price * (life - planned - neededLater);
+      const later = life - planned;
+      const needed = monthsNeeded(loads, index, life) - monthsNeeded(loads, index, planned);
+      const rents = rented.map(
+        (one) => (one.price * monthsPaid(one, needed, later) * cpuOf(pool)) / cpuOf(one),
+      );
+      return Math.max(0, pool.price * later - Math.min(...rents));
     }),
   );
+}
+
+/** A rented node is paid for when it is needed, or always at the committed price if that is less. */
+function monthsPaid({ procurement }: SupplyPool, needed: number, all: number): number {
+  if (procurement.ownership === "owned") return all;
+  return Math.min(needed, all * (1 - (procurement.commitment?.discount ?? 0)));
 }
 
 export function idleCostOf(

@@ -58,10 +58,12 @@ interface Route {
   readonly target?: Counts | undefined;
   /** The counts from which each month starts, from month 1. */
   readonly least?: readonly Counts[];
+  /** True if `least` keeps the rented nodes that a later month could not get back in time. */
+  readonly plansAhead?: boolean;
 }
 
-/** Checks a month's counts further. It returns them, larger ones, or undefined if none pass. */
-export type Confirm = (month: number, counts: Counts) => Promise<Counts | undefined>;
+/** Checks a month's counts further. It returns them, larger ones within `most`, or undefined if none pass. */
+export type Confirm = (month: number, counts: Counts, most: Counts) => Promise<Counts | undefined>;
 
 /** Up to this number of pods times months, a second schedule is tried even if the linear requirements are not exact. */
 const SECOND_WORK_MAX = 1_000;
@@ -84,10 +86,10 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
     busiest.podCount * length <= SECOND_WORK_MAX ||
     (relaxed !== undefined && busiest.fits(countsOf(busiest.space, relaxed)));
   const idle = idleCosts(months);
-  const { bound, least } = (await solveMonths(months, steps, isPromising ? idle : undefined)) ?? {};
+  const { bound, least } = (await solveMonths(months, steps, isPromising ? { idle } : undefined)) ?? {};
   const costOf = (one: readonly Step[]): number => costsOf(pools, one).total + idleCostOf(pools, idle, one);
   if (least === undefined || costOf(steps) <= (bound ?? 0) * (1 + EPSILON)) return { steps, bound };
-  const other = await follow(months, { target, least });
+  const other = await follow(months, { target, least, plansAhead: true });
   const isBetter =
     other.length === length &&
     other.every(({ missing }, index) => missing === undefined || steps[index]?.missing !== undefined) &&
@@ -104,7 +106,10 @@ export async function follow(months: Months, route: Route, confirm?: Confirm): P
     const previous = steps.at(-1)?.counts ?? planner.task.now;
     const most = countsBy(pools, (pool) => availableIn(pool, month, previous[pool.name]));
     const placed = await neededAfter(steps, months, route, most);
-    const needed = placed && confirm && !excessOf(placed, most) ? await confirm(month, placed) : placed;
+    const needed =
+      placed && confirm && !excessOf(placed, most)
+        ? await confirmed(confirm, month, placed, most, pools)
+        : placed;
     if (needed === undefined) break;
     const counts = { ...planner.task.now, ...atMost(needed, most) };
     const before = countsBy(pools, (pool) =>
@@ -123,6 +128,23 @@ export async function follow(months: Months, route: Route, confirm?: Confirm): P
   return steps;
 }
 
+/** Further nodes are rented if possible, because the other months may not need them. Those that come too late are last. */
+async function confirmed(
+  confirm: Confirm,
+  month: number,
+  placed: Counts,
+  most: Counts,
+  pools: readonly SupplyPool[],
+): Promise<Counts | undefined> {
+  const rented = countsBy(pools, (pool) => (isOwned(pool) ? placed : most)[pool.name] ?? 0);
+  const hasLate = pools.some(({ name, max }) => most[name] !== max);
+  for (const limits of [...(isMixed(pools) ? [rented] : []), most, ...(hasLate ? [{}] : [])]) {
+    const counts = await confirm(month, placed, limits);
+    if (counts !== undefined) return counts;
+  }
+  return undefined;
+}
+
 /** Returns counts that are enough for the month after `earlier`. They are within `most` if any such counts are. */
 async function neededAfter(
   earlier: readonly Step[],
@@ -133,9 +155,9 @@ async function neededAfter(
   const { timeline, pools, length } = months;
   const month = earlier.length + 1;
   const planner = timeline.plannerIn(month);
-  const least = route.least?.[month - 1] ?? {
-    ...lighterMonth(earlier, months),
-    ...keptFor(month, months, most),
+  const least = {
+    ...(route.least?.[month - 1] ?? lighterMonth(earlier, months)),
+    ...(!route.plansAhead && keptFor(month, months, most)),
   };
   const floor = (countOf: (pool: SupplyPool) => number | undefined): Counts =>
     countsBy(pools, (pool) => Math.max(minimumOf(pool), heldAfter(pool, earlier), countOf(pool) ?? 0));
@@ -229,7 +251,7 @@ export function poolsFrom({ task, space }: Planner, least: Counts, most: Counts 
   });
 }
 
-/** Returns undefined if no pool has more nodes than in `base`. */
+/** Returns how many more nodes each pool has than in `base`, or undefined if none has more. */
 function excessOf(counts: Counts, base: Counts): Counts | undefined {
   const more = Object.entries(base).flatMap(([name, count]) =>
     (counts[name] ?? 0) > count ? [[name, (counts[name] ?? 0) - count] as const] : [],

@@ -105,9 +105,9 @@ function amountText(resource: string, value: number): string {
 function restOf({ breakdown, byMonth, byPlacement, plan }: MultiPoolReport): [name: string, why: string] {
   if (breakdown?.isBySums)
     return ["all else", "The cluster is large, so the steps above are lower bounds from sums."];
-  const { added = {} } = byMonth?.months[breakdown?.month ?? 0] ?? {};
+  const isBought = (pool: string) => byMonth?.orders.some((order) => order.pool === pool);
   const pools = (breakdown?.sets ?? []).flatMap((set) => (set.steps.rest ? set.pools : []));
-  if (pools.every((pool) => byMonth?.procurement[pool]?.ownership === "owned" && !added[pool]))
+  if (pools.every((pool) => byMonth?.procurement[pool]?.ownership === "owned" && !isBought(pool)))
     return ["spare owned nodes", "By placement, the pods fit without these, but owned nodes stay."];
   const causes = [
     byMonth && "nodes kept from other months",

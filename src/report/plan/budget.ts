@@ -12,7 +12,8 @@ import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanPool } from "../../capacity/pools.js";
 import { costOf, EPSILON, pointOf } from "../../capacity/search/space.js";
 import type { Money } from "./money.js";
-import { kindsOf, monthName, periodText, totalOf } from "./months.js";
+import { firstDayText, kindsOf, monthName, periodText, totalOf } from "./months.js";
+import { usesOutlook } from "./procurement.js";
 import { purchasesOf } from "./purchases.js";
 import { percent } from "./words.js";
 
@@ -88,13 +89,17 @@ export function costLines(report: MultiPoolReport, plan: MonthlyPlan, money: Mon
     renting.length > 2
       ? counted(renting.length, "month")
       : listText(renting.map(({ month }) => monthName(plan, month)));
+  const early = plan.orders.find(
+    ({ ownership, month, orderBy }) => ownership === "rented" && orderBy < month,
+  );
+  const due = early === undefined ? "" : `, and is first due by ${firstDayText(plan, early.orderBy)}`;
   const rent = listCost(rented) - (listCost(report.pools) - total);
   return [
     ...(isSplit || (nodes > 0 && cost !== undefined)
       ? [`The nodes cost ${all} with their purchase prices spread over their lifetime.`]
       : []),
     ...(nodes > 0 && renting.length > 0
-      ? [`Renting in ${when} makes up ${money.format(rent)} of the total.`]
+      ? [`Renting in ${when} makes up ${money.format(rent)} of the total${due}.`]
       : []),
     ...(plan.commitments.length > 0
       ? [`Without commitments, the total would be ${money.format(listCost(report.pools))}.`]
@@ -103,15 +108,17 @@ export function costLines(report: MultiPoolReport, plan: MonthlyPlan, money: Mon
 }
 
 /** The gap is rounded up, so that it covers the difference. */
-export function gapLines({ bound, months, commitments }: MonthlyPlan, money: Money): string[] {
+export function gapLines(plan: MonthlyPlan, money: Money): string[] {
+  const { bound, months, commitments } = plan;
   if (bound === undefined || money.unpriced.length > 0) return [];
   const gap = sum(months.slice(1), ({ cost }) => cost) / bound - 1;
   const unless = commitments.length > 0 ? ", unless it commits in other months" : "";
   if (gap <= 1_000 * EPSILON)
     return [`No plan ${money.isPriced ? "costs less" : "has fewer nodes"}${unless}.`];
+  const why = usesOutlook(plan) ? "assumes ideal packing and ignores later payments" : "may be out of reach";
   const least = money.isMonthly ? ` of ${money.format(Math.floor(bound * HOURS_PER_MONTH))}` : "";
   return [
-    `The cost is ${percent(Math.ceil(1_000 * gap) / 1_000)} above a lower bound${least}, which may be out of reach.`,
+    `The cost is ${percent(Math.ceil(1_000 * gap) / 1_000)} above a lower bound${least}, which ${why}.`,
   ];
 }
 
@@ -119,8 +126,9 @@ export function savingLines(plan: MonthlyPlan, money: Money): string[] {
   return [...keptLines(plan, money), ...yearLines(plan, money)];
 }
 
-function keptLines({ costsIfKept, commitments, months }: MonthlyPlan, money: Money): string[] {
-  if (costsIfKept === undefined || commitments.length > 0 || !money.isMonthly) return [];
+function keptLines({ costsIfKept, commitments, months, orders }: MonthlyPlan, money: Money): string[] {
+  if (costsIfKept === undefined || commitments.length + purchasesOf({ orders }).nodes > 0 || !money.isMonthly)
+    return [];
   const more = sum(costsIfKept, money.shown) - totalOf(months.slice(1), money);
   return more > 0
     ? [`The plan gives up rented nodes. Keeping them would cost ${money.format(more)} more.`]

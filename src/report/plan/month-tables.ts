@@ -79,7 +79,7 @@ export function orderTable(
 export function neededFor({ isReplacement, limit }: Order, terms: Terms): string {
   if (isReplacement) return "end of life";
   return limit === undefined
-    ? "lower cost or pool limits"
+    ? "pool limits or simulation"
     : limitText(limit, terms).replace(/^Insufficient /, "");
 }
 

@@ -7,12 +7,12 @@ import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import { costToday, moneyOf } from "./money.js";
-import { kindsOf, monthName } from "./months.js";
+import { monthName } from "./months.js";
 import { shortfallText, type Terms } from "./words.js";
 
 export function monthWarnings(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
   return [
-    ...lateLines(report, plan, terms),
+    ...lateLines(plan, terms),
     ...unmanagedLines(plan),
     ...unpricedLines(report, plan),
     ...retirementLines(report, plan),
@@ -21,7 +21,7 @@ export function monthWarnings(report: MultiPoolReport, plan: MonthlyPlan, terms:
   ];
 }
 
-function lateLines(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
+function lateLines(plan: MonthlyPlan, terms: Terms): string[] {
   const short = plan.months.filter(({ missing }) => missing !== undefined);
   const [first] = short;
   if (first === undefined) return [];
@@ -29,19 +29,12 @@ function lateLines(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): st
   const isUnbroken = short.length > 2 && short.every(({ month }, index) => month === first.month + index);
   const when = isUnbroken ? `From ${names[0]} to ${names.at(-1)}` : `In ${listText(names)}`;
   const most = Math.max(...short.map(({ missing = {} }) => sum(Object.values(missing))));
-  const late = short.flatMap(({ missing = {} }) => Object.keys(missing));
-  const arrival = 1 + Math.max(...late.map((pool) => plan.procurement[pool]?.leadMonths ?? 0));
-  const kinds = kindsOf(report, plan);
-  const groups = new Set(report.pools.filter(({ name }) => late.includes(name)).map(({ group }) => group));
-  const isOfAll =
-    new Set(kinds.flatMap(({ pools }) => pools).map(({ name }) => plan.procurement[name]?.leadMonths))
-      .size === 1;
-  const none = isOfAll
-    ? "none can"
-    : `${listText([...groups])} cannot ${groups.size > 1 ? "all " : ""}`.trim();
-  const effect = first.limit === undefined ? "" : ` In ${names[0]}, ${shortfallText(first.limit, terms)}.`;
+  const effect =
+    first.limit === undefined
+      ? ""
+      : ` ${short.length === 1 ? "Then" : `In ${names[0]}`}, ${shortfallText(first.limit, terms)}.`;
   return [
-    `${when}, ${short.length > 1 ? "up to " : ""}${counted(most, "node is", "nodes are")} missing, because ${none} arrive before ${monthName(plan, arrival)}.${effect}`,
+    `${when}, ${short.length > 1 && most > 1 ? "up to " : ""}${counted(most, "node is", "nodes are")} missing, because of the lead time.${effect}`,
   ];
 }
 

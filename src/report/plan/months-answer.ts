@@ -89,7 +89,9 @@ function headlines(report: MultiPoolReport, plan: MonthlyPlan, money: Money, ter
   const verb = (word: string): string =>
     plan.obstacle === undefined ? word : `Before that, ${word.toLowerCase()}`;
   const rented = rentedCounts(report, plan);
-  const renting = rented.some((count) => count > 0) ? `, and rent ${boundsText(rented)}` : "";
+  const renting = rented.some((count) => count > 0)
+    ? `, and rent ${boundsText(rented).replace(/^0 to/, "up to")}`
+    : "";
   const { nodes, cost, first } = purchasesOf(plan);
   if (first !== undefined) {
     const price = cost === undefined ? "" : ` for ${money.whole(cost)}`;

@@ -16,6 +16,12 @@ const BASES: Readonly<Record<Procurement["basis"], string>> = {
   default: ", as they have no cloud provider or node autoscaler",
 };
 
+/** Whether the plan weighs a purchase or a commitment against the load after its last month. */
+export function usesOutlook({ procurement, commitments }: MonthlyPlan): boolean {
+  const kinds = new Set(Object.values(procurement).map(({ ownership }) => ownership));
+  return kinds.size > 1 || commitments.some((one) => one.plannedMonths < one.termMonths);
+}
+
 export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPlan): string[] {
   const pools = kindsOf(report, plan)
     .flatMap((kind) => kind.pools)
@@ -65,9 +71,7 @@ export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPla
     ...(unsized.length === 0
       ? []
       : [`the counts and costs leave out ${listText(unsized)}, which the plan does not size`]),
-    ...(ownership.length > 1 || plan.commitments.some((one) => one.plannedMonths < one.termMonths)
-      ? ["after the plan, the load repeats its last year on top of its trend"]
-      : []),
+    ...(usesOutlook(plan) ? ["after the plan, the load repeats its last year on top of its trend"] : []),
     ...(lifetimes.size === 1
       ? [`a purchase is spread over ${counted([...lifetimes][0] ?? 0, "month")}`]
       : []),

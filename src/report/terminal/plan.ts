@@ -26,7 +26,7 @@ const RANKS = {
   why: [0, 1, 1],
   whyBesideUsage: [2, 3, 3],
   reasons: [1, 3, 5, 6],
-  budget: [0, 0, 0, 1, 1, 2, 4],
+  budget: [0, 0.5, 0.5, 1, 1, 2, 4],
   context: [3, 4, 5, 7, 7],
   question: [0, 1, 2, 2, 4, 4, 4, 4, 4, 4],
   assumptions: [0, 2, 2, 2, 4, 4, 6, 6, 8, 8],

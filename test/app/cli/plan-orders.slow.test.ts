@@ -103,7 +103,7 @@ describe("owned pools", () => {
     expect(code).toBe(0);
     expect(nodesOf()).toEqual([12, 12, 15]);
     expect(text).toContain(
-      "In January 2027 and February 2027, up to 6 nodes are missing, because none can arrive before March 2027.",
+      "In January 2027 and February 2027, up to 6 nodes are missing, because of the lead time.",
     );
     expect(text).toContain("To test the load of March 2027:");
   });
@@ -179,7 +179,7 @@ describe("rented pools", () => {
       [12, 15, 15, 15, 15],
       [3, 0, 9, 0, 0],
     ]);
-    expect(text).toMatch(/^Order 3 nodes, and rent 0 to 9;/);
+    expect(text).toMatch(/^Order 3 nodes, and rent up to 9;/);
     // 12 node-months of 438.
     expect(text).toContain("Renting in January 2027 and March 2027 makes up 5,256 of the total.");
     expect(text).not.toContain("missing");
@@ -219,6 +219,22 @@ describe("a lead time", () => {
     expect(text).not.toContain("missing");
   });
 
+  it("gives up no rented node before a month that is short", async () => {
+    const { text } = await plan([32, 96, 32], {
+      topology: "procurement: { ownership: rented, leadTime: 3mo }",
+    });
+    expect(nodesOf()).toEqual([12, 12, 6]);
+    expect(text).toContain("No plan costs less");
+  });
+
+  it("of a rented pool is named beside the purchases", async () => {
+    const otherPool = "price: 0.6, procurement: { ownership: rented, leadTime: 1mo }";
+    const { text } = await plan([48, 80, 80, 80], { pool: OWNED, otherPool });
+    expect(text).toContain(
+      "Renting in February 2027 makes up 1,314 of the total, and is first due by 1 January 2027.",
+    );
+  });
+
   it("leaves only those nodes missing that cannot be rented", async () => {
     const limits = ["a", "b", "c"].map((zone) => `${zone}/apps: { max: 9 }, ${zone}/other: { max: 1 }`);
     const spec = `plan: { pools: { ${limits.join(", ")} } }`;
@@ -226,9 +242,7 @@ describe("a lead time", () => {
     const pool = OWNED.replace("2mo", "1mo");
     const { text } = await plan([96, 96], { pool, otherPool, spec });
     expect(nodesOf("other")[0]).toBe(3);
-    expect(text).toContain(
-      "In January 2027, 3 nodes are missing, because apps cannot arrive before February 2027.",
-    );
+    expect(text).toContain("In January 2027, 3 nodes are missing, because of the lead time.");
   });
 
   it("also delays the nodes of a pool's minimum", async () => {
@@ -246,7 +260,7 @@ describe("a lead time", () => {
       "--prices",
       "prices.csv",
     );
-    expect(text).toContain("missing, because none can arrive before March 2027");
+    expect(text).toContain("In January 2027 and February 2027, up to");
     expect(stderr).toContain('column "1yr reserved" is not used');
   });
 });

@@ -117,7 +117,7 @@ b!,1,1,1Gi,,a:170%,,-100%
       't.csv:3: calls: expected a row or a Service of the manifests in place of "b", and a row or a Service of the manifests in place of "c"',
       "t.csv:4: name: expected a name of lower-case letters, digits and '-', at most 63 characters long",
       "t.csv:4: growth: expected a rate above -100%",
-      "t.csv:4: calls: expected a share up to 100%, such as a:70%",
+      "t.csv:4: calls: expected a percentage up to 100%, such as a:70%",
     ]);
   });
 

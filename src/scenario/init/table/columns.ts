@@ -13,7 +13,7 @@ export interface Column {
 }
 
 const OF_ONE_POD = /^(?:request(?:s|ed)?|req|per|each|pod|replica|instance|container|in|s)$/;
-/** People who write GB for memory mean powers of 1024. G alone is a power of 1000, as in Kubernetes. */
+/** GB for memory usually means a power of 1024. G alone is a power of 1000, as in Kubernetes. */
 const BYTES = [..."kmgt"].flatMap((prefix, index) => [
   [new RegExp(`^${prefix}(?:ib?|b)$`), 2 ** (10 * (index + 1))] as const,
   [new RegExp(`^${prefix}$`), Number(`1e${3 * (index + 1)}`)] as const,

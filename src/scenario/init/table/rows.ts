@@ -75,7 +75,7 @@ function readRow(cells: CsvRow): ServiceRow {
   };
 }
 
-/** People fill a cell that does not apply with a dash or the like. */
+/** A cell that does not apply often has a dash or the like. */
 function given(cells: CsvRow, column: ColumnName): string {
   return cells.optionalText(column).replace(/^(?:[-–—]|n\/a|none)$/i, "");
 }

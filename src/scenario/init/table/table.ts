@@ -82,8 +82,8 @@ function rowsOf(file: string, text: string, hasManifests: boolean, problems: Pro
   return [];
 }
 
-/** A share follows its name as in `portal:70%`, `portal 70 %` or `portal (12,5%)`. */
-const SHARE = /(?:\s*[:=(]\s*|\s+)(\d+)(?:[.,](\d+))?\s*%\)?/g;
+/** A percentage follows its name as in `portal:70%`, `portal 70 %` or `portal (12,5%)`. */
+const PERCENTAGE = /(?:\s*[:=(]\s*|\s+)(\d+)(?:[.,](\d+))?\s*%\)?/g;
 
 function callsOf({ cells, calls, namespace }: ServiceRow, services: readonly string[]) {
   const matching = (item: string): string[] => {
@@ -93,19 +93,19 @@ function callsOf({ cells, calls, namespace }: ServiceRow, services: readonly str
   };
   // A space separates two calls, unless it is part of a name such as "Payment Service".
   const items = calls
-    .replace(SHARE, (_, whole, decimals = "0") => `:${Number(`${whole}.${decimals}`)}%,`)
+    .replace(PERCENTAGE, (_, whole, decimals = "0") => `:${Number(`${whole}.${decimals}`)}%,`)
     .split(/\s*[,;|\n]\s*/)
     .flatMap((item) => (matching(item).length > 0 ? item : item.split(/\s+/)))
     .filter((item) => item !== "");
   const errors: string[] = [];
   const found = new Map<string, number>();
   for (const item of items) {
-    const [name = "", share = "100%"] = item.split(":");
-    const percent = share.endsWith("%") ? Number(share.slice(0, -1)) : Number.NaN;
+    const [name = "", part = "100%"] = item.split(":");
+    const percent = part.endsWith("%") ? Number(part.slice(0, -1)) : Number.NaN;
     const [to, ...others] = matching(item);
     if (to === undefined) errors.push(`a row or a Service of the manifests in place of "${name}"`);
     else if (others.length > 0) errors.push(`${[to, ...others].join(" or ")} in place of "${name}"`);
-    else if (!(percent <= 100)) errors.push(`a share up to 100%, such as ${name}:70%`);
+    else if (!(percent <= 100)) errors.push(`a percentage up to 100%, such as ${name}:70%`);
     else if (found.has(to)) errors.push(`one call to ${to}`);
     else found.set(to, percent);
   }
