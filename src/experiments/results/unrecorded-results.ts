@@ -100,6 +100,8 @@ function planFiles({ seatrial }: Index, folder: string): string[] {
     ...matching(REPORT, "report.html"),
     ...matching(/^# .*\r?\n#\r?\n# Written by seatrial plan\./, "planned.yaml"),
     ...matching(/^month,date,pods,nodes,cost,currency,/, "plan.csv"),
+    ...matching(/^orderByMonth,orderByDate,month,date,action,/, "orders.csv"),
+    ...matching(/^workload,kind,pods,cpuRequestCores,/, "usage.csv"),
     ...matching(/^workload,kind,pods,cpuRequestCores,/, "usage.csv"),
     ...matching(
       SCENARIO,

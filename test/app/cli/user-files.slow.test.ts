@@ -21,7 +21,7 @@ const WITH_RESULTS: Readonly<Record<string, string>> = {
   shard: "run scenario.yaml --shard 1/2 --out out/shard-1-of-2",
   merge: "merge shards --out out",
   "plan of one pool": "plan scenario.yaml --out out",
-  "plan by month": "plan scenario.yaml --forecast forecast.csv --out out",
+  "plan by month": "plan scenario.yaml --forecast forecast.csv --usage top.txt --out out",
   "plan with a counter-example": "plan strict.yaml --survive anyNode --out out",
   "plan of a snapshot": "plan cluster.yaml --no-simulate --out out",
   check: "check k8s --out out",
@@ -224,6 +224,7 @@ metadata: { name: a, labels: { topology.kubernetes.io/zone: east } }
 status: { allocatable: { cpu: "4", memory: 8Gi, pods: "110" }, conditions: [{ type: Ready, status: "True" }] }
 ---
 ${deployment(2)}`,
+    "top.txt": "NAME CPU(cores) MEMORY(bytes)\nweb-1 100m 64Mi\n",
     "forecast.csv": "month,load\n2027-01,100\n2027-02,150\n",
     "trace.csv": "M1,2,j_1,1,Terminated,1,61,100.0,0.5\n",
     "openb-nodes.csv": openb("openb_node_list_all_node.csv"),
