@@ -214,7 +214,7 @@ export async function planMultiPool(
   };
 }
 
-/** A peak month that new nodes cannot reach in time has too few nodes, which no steps add up to. */
+/** A plan by month explains its peak among the months that get their nodes in time. */
 function explained(
   { plan, byMonth, pools }: MultiPoolReport,
   today: Planner,

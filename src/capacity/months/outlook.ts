@@ -3,9 +3,10 @@
  * because the plan ends in a seasonal peak.
  */
 import { median, range } from "d3-array";
+import { EPSILON } from "../search/space.js";
 
 const YEAR_MONTHS = 12;
-/** A change from the year before counts as lasting if most of this many last months have it. */
+/** A change from the year before counts as lasting if most of these last months have it. */
 const COMPARED_MONTHS = 6;
 
 /** Returns the series with `count` further months, which repeat its last year on top of its trend. */
@@ -36,11 +37,8 @@ function slopeOf(series: readonly number[]): number {
 
 /** Returns how many of the `count` months from the index `from` have at least the load of that month. */
 export function monthsNeeded(loads: readonly number[], from: number, count: number): number {
-  const least = (loads[from] ?? 0) * (1 - TOLERANCE);
+  const least = (loads[from] ?? 0) * (1 - EPSILON);
   return continued(loads, count)
     .slice(from, from + count)
     .filter((load) => load >= least).length;
 }
-
-/** Loads are sums of fractions, which are not exact in floating point. */
-const TOLERANCE = 1e-9;

@@ -75,7 +75,7 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
   const peak = peakMonth(timeline, range(1, length + 1)) ?? length;
   const busiest = timeline.plannerIn(peak);
   const today = countsBy(pools, (pool) => Math.max(minimumOf(pool), leftOfToday(pool, peak)));
-  // With both kinds, what is cheapest for the peak says little about the other months.
+  // With owned and rented pools, what is cheapest for the peak says little about the other months.
   const target = isMixed(pools)
     ? undefined
     : await cheapestFrom(busiest, poolsFrom(busiest, today), TARGET_EFFORT);
@@ -128,7 +128,7 @@ export async function follow(months: Months, route: Route, confirm?: Confirm): P
   return steps;
 }
 
-/** Further nodes are rented if possible, because the other months may not need them. Those that come too late are last. */
+/** Tries rented nodes first, because other months may not need them, then any that can arrive in time, and then all. */
 async function confirmed(
   confirm: Confirm,
   month: number,

@@ -8,6 +8,7 @@ import type { Procurement } from "../../capacity/months/procurement.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import { kindsOf } from "./months.js";
 import { purchasesOf } from "./purchases.js";
+import { poolNames } from "./resources.js";
 
 const BASES: Readonly<Record<Procurement["basis"], string>> = {
   file: "",
@@ -31,9 +32,8 @@ export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPla
     });
   const nodesOf = (some: typeof pools): string => {
     if (some.length === pools.length) return "the nodes";
-    const isWhole = (group: string): boolean =>
-      pools.every((one) => one.group !== group || some.includes(one));
-    return `the nodes of ${listText([...new Set(some.map(({ name, group }) => (isWhole(group) ? group : name)))])}`;
+    const names = some.map(({ name }) => name);
+    return `the nodes of ${listText(poolNames(pools, names))}`;
   };
   const about = (some: typeof pools, text: (nodes: string) => string): string[] =>
     some.length === 0 ? [] : [text(nodesOf(some))];
