@@ -213,6 +213,38 @@ export interface PodDemand {
   readonly otherRequests: string;
 }
 
+/** A Job, or a bare pod with a run time, that was submitted after the warm-up. */
+export interface JobRow {
+  /** The job's number in its log, or else the name of the Job or pod. */
+  readonly job: string;
+  readonly namespace: string;
+  readonly user: string | null;
+  /** The number of pods that run at the same time, and the sum of their requests. */
+  readonly pods: number;
+  readonly cpuCores: number;
+  readonly submittedUs: Micros;
+  /** Null if the job is unfinished at the end of the run. */
+  readonly endedUs: Micros | null;
+  readonly waitUs: Micros;
+  /** Null if the pods do not exit. */
+  readonly runTimeUs: Micros | null;
+  readonly requestedUs: Micros | null;
+  /** The bounded slowdown. Null if the job failed or has no run time. */
+  readonly slowdown: number | null;
+  readonly state: "waiting" | "running" | "succeeded" | "failed";
+  /** In the order of time. A job has several if it was requeued, and none if it never started. */
+  readonly attempts: readonly JobAttempt[];
+}
+
+/** A period in which a job had pods on nodes. */
+export interface JobAttempt {
+  readonly startUs: Micros;
+  /** Null if the attempt lasted until the end of the run. */
+  readonly endUs: Micros | null;
+  /** The names of the nodes, each once, in the cluster's order. */
+  readonly nodes: readonly string[];
+}
+
 /** One resource of one node, after the warm-up. CPU is in cores, and other resources are in whole units. */
 export interface NodeRow {
   readonly node: string;
@@ -287,6 +319,8 @@ export interface Replication {
     readonly waits?: readonly WaitHistogram[];
   };
   readonly pods: readonly PodRow[];
+  /** Undefined if the run had no jobs, or was stored by an older version. */
+  readonly jobs?: readonly JobRow[];
   /** Results stored by older versions lack this table. */
   readonly nodes?: readonly NodeRow[];
   /** Undefined if the run had no ClusterQueue. */

@@ -26,6 +26,14 @@ export interface JobOutcome extends Wait {
   readonly state: "waiting" | "running" | "succeeded" | "failed";
   /** How long the job takes at full parallelism. It is Infinity if its pods do not exit. */
   readonly runTimeUs: Micros;
+  readonly periods: readonly Period[];
+}
+
+/** A time in which a job had pods on nodes without interruption. `endUs` is Infinity if it still has. */
+export interface Period {
+  readonly startUs: Micros;
+  endUs: Micros;
+  readonly pods: PodRecord[];
 }
 
 /** Returns the outcomes of the jobs that were created after the warm-up. */
@@ -88,34 +96,44 @@ function barePodOutcome(pod: PodRecord, horizonUs: Micros): JobOutcome {
     isCensored: state === "waiting",
     waitUs: (boundUs < 0 ? untilUs : boundUs) - createdUs,
     runTimeUs: durationUs,
+    periods: periodsOf([pod]),
   };
 }
 
 function jobOutcome(job: JobRecord, pods: readonly PodRecord[], horizonUs: Micros): JobOutcome {
   const { createdUs, completions, parallelism, durationUs } = job;
-  const bound = pods.filter(({ boundUs }) => boundUs >= 0).sort((a, b) => a.boundUs - b.boundUs);
+  const periods = periodsOf(pods);
   const endOf = ({ endedUs }: PodRecord): Micros => (endedUs < 0 ? horizonUs : endedUs);
-  const state = stateOf(job, bound);
+  const state = stateOf(job, periods);
   const lastEndUs = pods.reduce((last, pod) => Math.max(last, endOf(pod)), createdUs);
   const untilUs = state === "waiting" || state === "running" ? horizonUs : lastEndUs;
-  let waitUs = 0;
-  let coveredUntilUs = createdUs;
-  for (const pod of bound) {
-    waitUs += Math.max(0, pod.boundUs - coveredUntilUs);
-    coveredUntilUs = Math.max(coveredUntilUs, endOf(pod));
-  }
-  waitUs += untilUs - coveredUntilUs;
+  const placedUs = periods.reduce((sum, { startUs, endUs }) => sum + Math.min(endUs, untilUs) - startUs, 0);
+  const waitUs = untilUs - createdUs - placedUs;
   const waves = Math.max(1, Math.ceil(completions / Math.max(1, parallelism)));
   const isCensored = state === "waiting";
-  return { source: job, job, createdUs, untilUs, state, isCensored, waitUs, runTimeUs: waves * durationUs };
+  const runTimeUs = waves * durationUs;
+  return { source: job, job, createdUs, untilUs, state, isCensored, waitUs, runTimeUs, periods };
 }
 
-function stateOf(job: JobRecord, bound: readonly PodRecord[]): JobOutcome["state"] {
+function periodsOf(pods: readonly PodRecord[]): Period[] {
+  const periods: Period[] = [];
+  for (const pod of pods.filter(({ boundUs }) => boundUs >= 0).sort((a, b) => a.boundUs - b.boundUs)) {
+    const endUs = pod.endedUs < 0 ? Number.POSITIVE_INFINITY : pod.endedUs;
+    const last = periods.at(-1);
+    if (last !== undefined && pod.boundUs <= last.endUs) {
+      last.endUs = Math.max(last.endUs, endUs);
+      last.pods.push(pod);
+    } else periods.push({ startUs: pod.boundUs, endUs, pods: [pod] });
+  }
+  return periods;
+}
+
+function stateOf(job: JobRecord, periods: readonly Period[]): JobOutcome["state"] {
   if (job.finished === "Failed") return "failed";
   // The Job controller sets the Complete condition a moment after the last pod has succeeded.
   if (job.finished === "Complete" || (job.completions >= 0 && job.succeeded >= job.completions))
     return "succeeded";
-  return bound.some(({ endedUs }) => endedUs < 0) ? "running" : "waiting";
+  return periods.at(-1)?.endUs === Number.POSITIVE_INFINITY ? "running" : "waiting";
 }
 
 function namespaceMetrics(jobs: readonly JobOutcome[]): Measurement[] {
@@ -134,16 +152,15 @@ function namespaceMetrics(jobs: readonly JobOutcome[]): Measurement[] {
 
 function meanMetrics(of: string, jobs: readonly JobOutcome[]): Measurement[] {
   const isCensored = censoredFractionOf(jobs) > CENSORED_FRACTION_MAX;
-  const slowdowns = jobs
-    .filter(({ state, runTimeUs }) => state !== "failed" && Number.isFinite(runTimeUs))
-    .map(slowdownOf);
+  const slowdowns = jobs.flatMap((job) => slowdownOf(job) ?? []);
   return [
     measurement("jobWaitMean", of, meanOf(jobs.map(({ waitUs }) => waitUs / SECOND)), isCensored),
     ...(slowdowns.length === 0 ? [] : [measurement("jobSlowdown", of, meanOf(slowdowns), isCensored)]),
   ];
 }
 
-function slowdownOf({ createdUs, untilUs, state, waitUs, runTimeUs }: JobOutcome): number {
+export function slowdownOf({ createdUs, untilUs, state, waitUs, runTimeUs }: JobOutcome): number | undefined {
+  if (state === "failed" || !Number.isFinite(runTimeUs)) return undefined;
   const elapsedUs = untilUs - createdUs;
   const totalUs = state === "succeeded" ? elapsedUs : Math.max(elapsedUs, waitUs + runTimeUs);
   return Math.max(1, totalUs / Math.max(runTimeUs, SLOWDOWN_BOUND_US));

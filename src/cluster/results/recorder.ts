@@ -29,6 +29,7 @@ import type { SuccessRateCause } from "../traffic/traffic.js";
 import { withFacts } from "./cause-facts.js";
 import { Conditions } from "./conditions.js";
 import { earlyStopRows } from "./conditions-users.js";
+import { jobRows } from "./job-rows.js";
 import { jobMetrics, jobOutcomes, jobWaitMetrics } from "./jobs.js";
 import { LEADER_STAGES } from "./occurrence.js";
 import { PodOutcomes } from "./recorder-pods.js";
@@ -209,6 +210,7 @@ export class ClusterRecorder implements Observer {
       requests: this.#users.totals(),
       causes,
       pods: this.#pods.rows(pendingReasons),
+      ...(jobs.length === 0 ? {} : { jobs: jobRows(this.#model, jobs) }),
       nodes: this.#usage.nodeRows(horizonUs),
       series: this.#usage.series(horizonUs),
       ...this.#log.tables(),

@@ -1,5 +1,8 @@
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { JOB_USER_KEY } from "../../kube/api/well-known.js";
+import type { Job } from "../../kube/api/workloads.js";
 import { jobProgress } from "../../kube/rules/desired-pods.js";
+import { maxExecutionSeconds } from "../../policies/kueue/jobs.js";
 import type { JobRecord, PodRecord, Writable } from "./records.js";
 import type { NewJob } from "./writes.js";
 
@@ -14,6 +17,8 @@ export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<
     workload,
     manifest,
     arrival,
+    user: job.user ?? userOf(manifest),
+    requestedUs: job.requestedUs ?? timeLimitOf(manifest),
     template,
     submittedTemplate: template,
     suspended: false,
@@ -35,6 +40,18 @@ export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<
     succeeded: 0,
     failed: 0,
   };
+}
+
+function userOf({ metadata }: Job): string | undefined {
+  return metadata.annotations[JOB_USER_KEY] || metadata.labels[JOB_USER_KEY] || undefined;
+}
+
+function timeLimitOf({
+  metadata,
+  activeDeadlineSeconds = Number.POSITIVE_INFINITY,
+}: Job): Micros | undefined {
+  const seconds = Math.min(activeDeadlineSeconds, maxExecutionSeconds(metadata));
+  return Number.isFinite(seconds) ? seconds * SECOND : undefined;
 }
 
 /** Whether the pod was stopped because Kueue suspended its Job. Such a pod does not count as failed. */

@@ -258,6 +258,9 @@ export interface JobRecord {
   readonly manifest: Job;
   /** The Job's sequence number in its arrival stream; undefined if it existed from the start. */
   readonly arrival: number | undefined;
+  readonly user: string | undefined;
+  /** The run time that the user asked for. Unlike `durationUs`, a real scheduler knows it in advance. */
+  readonly requestedUs: Micros | undefined;
   readonly template: PodTemplate;
   /** The template before Kueue added the node labels and tolerations of its flavors. */
   readonly submittedTemplate: PodTemplate;

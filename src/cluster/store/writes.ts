@@ -40,6 +40,9 @@ export interface NewJob {
   readonly durationUs: Micros;
   readonly awaitsAdmission: boolean;
   readonly arrival?: number;
+  /** The jobs of a log share a manifest, so these replace what it says. */
+  readonly user?: string | undefined;
+  readonly requestedUs?: Micros | undefined;
 }
 
 /** One write to the API. Objects are referred to by id, never by name. */

@@ -1,0 +1,43 @@
+/** Builds the rows of jobs.csv. */
+import type { JobAttempt, JobRow } from "../../base/metrics/replication.js";
+import type { PodSpec } from "../../kube/api/pods.js";
+import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
+import type { Model } from "../model/model.js";
+import { type JobOutcome, type Period, slowdownOf } from "./jobs.js";
+
+/** Returns the rows in the order of submission. */
+export function jobRows(model: Model, outcomes: readonly JobOutcome[]): JobRow[] {
+  const requests = new Map<PodSpec["containers"], number>();
+  const rows = outcomes.map((outcome): JobRow => {
+    const { source, job, state, runTimeUs } = outcome;
+    const { spec } = source.template;
+    const cpuMilli = requests.get(spec.containers) ?? roundedAmount(podRequestsOf(spec).effective, "cpu");
+    requests.set(spec.containers, cpuMilli);
+    const pods = job === undefined ? 1 : Math.min(job.parallelism, job.manifest.completions ?? Infinity);
+    return {
+      job: source.name,
+      namespace: source.namespace,
+      user: job?.user ?? null,
+      pods,
+      cpuCores: (pods * cpuMilli) / 1000,
+      submittedUs: outcome.createdUs,
+      endedUs: state === "succeeded" || state === "failed" ? outcome.untilUs : null,
+      waitUs: outcome.waitUs,
+      runTimeUs: Number.isFinite(runTimeUs) ? runTimeUs : null,
+      requestedUs: job?.requestedUs ?? null,
+      slowdown: slowdownOf(outcome) ?? null,
+      state,
+      attempts: outcome.periods.map((period) => attemptOf(model, period)),
+    };
+  });
+  return rows.sort((a, b) => a.submittedUs - b.submittedUs);
+}
+
+function attemptOf({ topology }: Model, { startUs, endUs, pods }: Period): JobAttempt {
+  const nodes = [...new Set(pods.map(({ node }) => node))].sort((a, b) => a - b);
+  return {
+    startUs,
+    endUs: Number.isFinite(endUs) ? endUs : null,
+    nodes: nodes.map((node) => topology.nodes[node]?.name ?? ""),
+  };
+}
