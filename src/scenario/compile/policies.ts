@@ -13,6 +13,7 @@ import { readYaml } from "../../kube/read/yaml-reader.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { profileOf } from "../../policies/profiles.js";
 import { pathBeside } from "../paths.js";
+import { pluginArgs } from "../plugin-args.js";
 import { readSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
 import type { PolicyInput } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
@@ -130,8 +131,10 @@ function customPolicy(
   if (profiles === undefined) return [];
   const { weights = {}, tieBreak, percentageOfNodesToScore } = policy;
   checkWeights(weights, profiles, at, context);
+  const args = argsOf(policy, at, context);
   const tuned = profiles.map((profile) => ({
     ...profile,
+    args: { ...profile.args, ...args },
     plugins: profile.plugins.map((plugin) => ({
       ...plugin,
       scoreWeight: weights[plugin.name] ?? plugin.scoreWeight,
@@ -145,6 +148,21 @@ function customPolicy(
   return [
     { name: policy.name, profiles: tuned, ...file, ...(without.length === 0 ? {} : { without }), ...kueue },
   ];
+}
+
+/** Returns the policy's `args` under the name of its plugin. */
+function argsOf(
+  { name, plugin = name, configuration, file, args }: Exclude<PolicyInput, string>,
+  at: Place,
+  { pluginNames, problems, kubernetesVersion }: PolicyContext,
+): ProfileSpec["args"] {
+  if (args === undefined) return {};
+  const place = placeBelow(at, "args");
+  if (configuration === undefined && (file !== undefined || pluginNames.has(plugin)))
+    return { [plugin]: pluginArgs(plugin, args, place, problems, kubernetesVersion) };
+  const message = "expected args only with a plugin or a file; a configuration has them in pluginConfig";
+  addProblem(place, [], { message }, problems);
+  return {};
 }
 
 function kueueObjects(

@@ -58,6 +58,10 @@ const policy = z.union(
         path,
         "A `.ts` or `.js` file that exports a custom plugin. The exported plugin's name must equal `plugin`. If `plugin` is not set, it must equal `name`.",
       ),
+      args: optional(
+        z.record(z.string(), z.unknown()),
+        "The arguments of the policy's plugin. A plugin of kube-scheduler takes those of its `pluginConfig`.",
+      ),
       weights: optional(
         z.record(z.string(), wholeNumber(0, 100)),
         "The score weight of each plugin, which overrides the one in the profile. A weight of 0 disables the plugin's scoring.",
