@@ -519,6 +519,17 @@ profiles:
     ]).toEqual([9, 0, 3]);
   });
 
+  it("break ties by the scenario's rule, unless they have their own", () => {
+    const text = "  policies: [default, BestFit, { name: plain }, { name: own, tieBreak: name }]";
+    const { policies } = study("  workload:", `  tieBreak: first\n${text}\n  workload:`);
+    expect(policies.map(({ profiles }) => profiles[0]?.tieBreak)).toEqual([
+      "first",
+      "first",
+      "first",
+      "name",
+    ]);
+  });
+
   it("record the user's policy file and the plugin in it", () => {
     const text = "  policies:\n    - { name: mine, file: policies/mine.ts, plugin: Mine }\n  workload:";
     const { policies } = study("  workload:", text, { "policies/mine.ts": "export default 1" });

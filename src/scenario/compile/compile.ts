@@ -122,6 +122,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
     pluginNames,
     problems,
     kubernetesVersion: versionOf(spec, overrides),
+    tieBreak: spec.tieBreak,
   };
   const clusterScheduler = clusterSchedulerConfiguration(parsed, policyContext);
   const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], clusterScheduler, place, policyContext);

@@ -28,6 +28,7 @@ export interface PolicyContext {
   readonly pluginNames: ReadonlySet<string>;
   readonly problems: Problems;
   readonly kubernetesVersion: KubernetesVersion;
+  readonly tieBreak?: ProfileSpec["tieBreak"] | undefined;
 }
 
 type ConfigurationInput = string | Readonly<Record<string, unknown>>;
@@ -99,12 +100,15 @@ function namedPolicy(
   at: Place,
   context: PolicyContext,
 ): PolicyModel[] {
-  if (name === DEFAULT_POLICY) return [{ name, profiles: clusterScheduler.profiles }];
+  const policyWith = (profiles: readonly ProfileSpec[]): PolicyModel[] => [
+    { name, profiles: profiles.map((one) => ({ ...one, tieBreak: context.tieBreak ?? one.tieBreak })) },
+  ];
+  if (name === DEFAULT_POLICY) return policyWith(clusterScheduler.profiles);
   if (!context.pluginNames.has(name)) {
     reportUnknownPolicy(at, name, context);
     return [];
   }
-  return [{ name, profiles: profilesScoringWith(name, clusterScheduler) }];
+  return policyWith(profilesScoringWith(name, clusterScheduler));
 }
 
 function reportUnknownPolicy(at: Place, value: string, { pluginNames, problems }: PolicyContext): void {
@@ -139,7 +143,7 @@ function customPolicy(
       ...plugin,
       scoreWeight: weights[plugin.name] ?? plugin.scoreWeight,
     })),
-    tieBreak: tieBreak ?? profile.tieBreak,
+    tieBreak: tieBreak ?? context.tieBreak ?? profile.tieBreak,
     percentageOfNodesToScore: percentageOfNodesToScore ?? profile.percentageOfNodesToScore,
   }));
   const file = policy.file === undefined ? {} : { file: pathBeside(context.file, policy.file) };

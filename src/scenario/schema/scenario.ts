@@ -44,6 +44,8 @@ import { workload } from "./workload.js";
 
 export const SCENARIO_API_VERSION = "seatrial.dev/v1alpha1";
 
+const tieBreak = oneOf(["random", "heap", "first", "name"]);
+
 const policy = z.union(
   [
     z.string().min(1),
@@ -67,7 +69,7 @@ const policy = z.union(
         "The score weight of each plugin, which overrides the one in the profile. A weight of 0 disables the plugin's scoring.",
       ),
       tieBreak: optional(
-        oneOf(["random", "heap", "first", "name"]),
+        tieBreak,
         "How the scheduler chooses among nodes with the same score. `random`: at random. `heap`: the top of kube-scheduler's heap of feasible nodes. `first`: the first in the scheduler's node order. `name`: the first by name. Default: `random` in Kubernetes 1.34, and `heap` since 1.35.",
       ),
       percentageOfNodesToScore: optional(
@@ -338,6 +340,10 @@ const spec = z.strictObject({
     z.array(policy).min(1),
     "The scheduling policies to compare. All get the same arrivals and failures. `default` is the cluster's scheduler configuration, and any other plain name is a built-in policy (see `seatrial policies`).",
     ["default"],
+  ),
+  tieBreak: optional(
+    tieBreak,
+    "The `tieBreak` of every policy that sets none, including those of `--policy`.",
   ),
   applications: optional(
     applications,
