@@ -12,6 +12,7 @@ import { Invariants } from "./invariants/invariants.js";
 import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
 import { TrafficInvariants } from "./invariants/traffic-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
+import { randomnessOf } from "./results/randomness.js";
 import { modelForRun, streamsForRun } from "./under-policy.js";
 
 /** The one cluster of a run, or the set of its clusters. */
@@ -36,7 +37,9 @@ export function simulate(
 
 /** Returns the results of what {@link runModel} has simulated. Call it once. */
 export function tablesOf(simulated: Simulated, model: Model, replication: number): Replication {
-  const run = simulated.results(replication);
+  const tables = simulated.results(replication);
+  const randomness = randomnessOf(model, simulated.core.streams.used());
+  const run = { ...tables, facts: { ...tables.facts, randomness } };
   return withInconsistencyWarnings(
     model.clusters === undefined ? withEtcdWriteLatency(run, model) : run,
     simulated.sim.now,

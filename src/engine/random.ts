@@ -19,6 +19,7 @@ export interface RandomStream {
 export class RandomStreams {
   readonly #root: string;
   readonly #counted = new Map<string, CounterBasedStream>();
+  readonly #sequences = new Set<string>();
 
   /**
    * `root` is the seed and the replication number, for example `2026-a/3`. It must not include the scheduling
@@ -30,7 +31,16 @@ export class RandomStreams {
 
   /** Returns a new stream for `address`. Two calls with the same address yield the same numbers. */
   stream(address: string): RandomStream {
+    this.#sequences.add(address);
     return new AleaStream(`${this.#root}/${address}`);
+  }
+
+  /** The addresses of the streams whose numbers may have been read. */
+  used(): string[] {
+    return [
+      ...this.#sequences,
+      ...[...this.#counted].flatMap(([address, { isUsed }]) => (isUsed ? address : [])),
+    ];
   }
 
   /**
@@ -92,6 +102,7 @@ export function uniformOf(bits: number): number {
 export class CounterBasedStream {
   readonly #key: number;
   readonly #secondKey: number;
+  isUsed = false;
 
   /**
    * The key is two 32-bit words. With only one word, which is XORed into the counter, any two streams would
@@ -115,6 +126,7 @@ export class CounterBasedStream {
    * a heap allocation.
    */
   bits(a: number, b: number): number {
+    this.isUsed = true;
     let h = avalanche(this.#key ^ (a | 0));
     h = avalanche((h + this.#secondKey + Math.imul(Math.floor(a / 0x1_0000_0000), 0x9e3779b9)) | 0);
     h = avalanche(h ^ (b | 0));

@@ -1,9 +1,10 @@
 /** Chooses among the policies of a comparison, and collects the figures that are shown for each of them. */
 import { isJobMetric } from "../base/metrics/job-metrics.js";
 import { METRICS } from "../base/metrics/metric-table.js";
-import type { MetricRef } from "../base/metrics/ranking.js";
+import type { MetricRef, RankedRow, Ranking } from "../base/metrics/ranking.js";
 import { contestOf } from "../experiments/results/rankings.js";
 import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
+import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
 import { completingAsMany, PENDING_METRIC, placingAsMuch } from "../experiments/statistics/placed-work.js";
 import { bestMean } from "../experiments/statistics/ranking.js";
 import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
@@ -12,6 +13,7 @@ import { isJobFailure } from "./summary/facts/conditions.js";
 import { isolationRules } from "./summary/facts/isolation.js";
 import { isMissed } from "./summary/objectives.js";
 import { PolicyResults } from "./summary/spread.js";
+import { type UserWait, userWaits } from "./summary/users.js";
 
 /** Why a policy is ruled out, apart from the mean of a metric. */
 export type Fault =
@@ -26,6 +28,8 @@ export type Fault =
 export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   /** In the order of `ranked`. */
   readonly figures: readonly PolicyFigures[];
+  /** Set if the chosen policy is the fairest, but both the mean and the longest wait of users are shorter with another. */
+  readonly isFairByDelay?: true;
 }
 
 export interface PolicyFigures {
@@ -41,6 +45,8 @@ export interface PolicyFigures {
   readonly successRate: number | null;
   readonly pendingPods: number | null;
   readonly completedJobs: number | null;
+  /** The user with the longest mean wait, if the jobs have users. */
+  readonly worstUser?: UserWait;
 }
 
 /** The worst of several runs varies with the moment of the last heartbeat and with the placement. */
@@ -88,8 +94,10 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
     const tested = new Set(
       verdicts.flatMap(({ objective, runs }) => (runs > 0 ? JSON.stringify(objective) : [])),
     );
+    const [worstUser] = userWaits({ summary }, policy);
     return {
       policy,
+      ...(worstUser && { worstUser }),
       missedObjectives: new Set(missed.map(({ objective }) => JSON.stringify(objective))).size,
       isUndecided: missing.length > 0 && missing.every(({ isUndecided }) => isUndecided),
       hasUntested: verdicts.some(
@@ -101,7 +109,20 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
       completedJobs: mean("jobsCompleted"),
     };
   });
-  return { ...choice, figures };
+  const [own, quickest] = [choice.chosen[0], quickestRival(rankings, choice.chosen[0])?.name].map(
+    (name) => figures.find(({ policy }) => policy === name)?.worstUser,
+  );
+  const isFairByDelay = own !== undefined && quickest !== undefined && own.seconds > quickest.seconds;
+  return { ...choice, figures, ...(isFairByDelay && { isFairByDelay }) };
+}
+
+/** If fairness decides: the policy with the shortest mean wait, provided that the wait with `name` is clearly longer. */
+export function quickestRival(rankings: readonly Ranking[], name: string | undefined): RankedRow | undefined {
+  if (rankings[0]?.metric !== "fairness") return undefined;
+  const { rows = [] } = rankings.find(({ metric, of }) => metric === "jobWaitMean" && of === "cluster") ?? {};
+  const [best, own] = [rows[0], rows.find((row) => row.name === name)];
+  if (best?.mean == null || own === undefined) return undefined;
+  return isClearlyLower(best.mean, own.mean ?? Number.POSITIVE_INFINITY, 1) ? best : undefined;
 }
 
 /** It is infinite unless the Service is known to recover. */

@@ -8,6 +8,7 @@ import { rtoCell } from "./recovery-text.js";
 import { gainOf } from "./summary/choice-text.js";
 import { showsDifference, tieSentences } from "./summary/ranking-text.js";
 import { closeAmountText, metricTitle, runValueText } from "./summary/spread.js";
+import { EXACT_SENTENCES, waitText } from "./summary/users.js";
 import { differenceText, NONE, SIGNIFICANT, significanceNote } from "./terminal/estimates.js";
 
 export interface RankingTable {
@@ -29,6 +30,12 @@ export interface RankingColumn {
 }
 
 const TIES_MAX = 2;
+const WORST_USER = "Worst-served user";
+const LOG_TITLES: Readonly<Record<string, string>> = {
+  jobWaitMean: "Mean wait",
+  jobSlowdown: "Bounded slowdown",
+  fairness: "Fairness",
+};
 
 /** It starts with the metric that decided the `choice`, or else with the first. */
 export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice): RankingTable | undefined {
@@ -44,7 +51,17 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
     const byName = new Map(rows.filter(({ runs }) => runs > 0).map((row) => [row.name, cell(row)]));
     return { kind, title, cells: names.map((name) => byName.get(name) ?? NONE) };
   };
-  const figures = figureColumns(choice?.figures ?? [], first);
+  const isLog = isJobLog(first, choice);
+  const isMain = ({ metric, of }: Ranking): boolean => isLog && of === "cluster" && metric in LOG_TITLES;
+  const meanColumn = (kind: RankingColumn["kind"], ranking: Ranking): RankingColumn => {
+    const title = (isMain(ranking) && LOG_TITLES[ranking.metric]) || metricTitle(ranking.label, ranking.of);
+    const isMarked = kind !== "deciding" && !first.isExact;
+    return column(kind, title, ranking, (row) => {
+      const text = meanCell(row, ranking, isMain(ranking));
+      return isMarked ? withMark(text, row) : text;
+    });
+  };
+  const figures = figureColumns(choice?.figures ?? [], first, isLog);
   const hasRto = figures.some(({ kind }) => kind === "rto");
   // Beside the figures of a failure, a metric without a clear difference would only distract.
   const others = rankings
@@ -57,24 +74,32 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   const contenders = first.rows.filter(({ name }) => choice?.chosen.includes(name) ?? true);
   const marks = significanceNote(first.comparisons);
   const columns = [
-    column("deciding", metricTitle(first.label, first.of), first, (row) => meanCell(row, first)),
-    { ...column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)), note: marks },
+    meanColumn("deciding", first),
+    ...(first.isExact
+      ? []
+      : [
+          {
+            ...column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)),
+            note: marks,
+          },
+        ]),
     ...(hasWorst && runs > 1 ? [column("optional", "Worst run", first, (row) => worstCell(row, first))] : []),
+    ...others.filter(isMain).map((ranking) => meanColumn("figure", ranking)),
     ...figures,
-    ...others.map((ranking) =>
-      column("optional", metricTitle(ranking.label, ranking.of), ranking, (row) =>
-        withMark(meanCell(row, ranking), row),
-      ),
-    ),
+    ...others.filter((ranking) => !isMain(ranking)).map((ranking) => meanColumn("optional", ranking)),
   ];
   const pending = figures.some(({ fault }) => fault === "placement")
     ? "; Pending pods are counted at the end"
     : "";
+  const basis = runs > 1 ? [`Means of ${counted(runs, "paired run")}${pending}.`, marks] : ["One run each."];
   return {
     names,
     columns,
     notes: [
-      ...(runs > 1 ? [`Means of ${counted(runs, "paired run")}${pending}.`, marks] : ["One run each."]),
+      ...(first.isExact ? EXACT_SENTENCES : basis),
+      ...(figures.some(({ title }) => title === WORST_USER)
+        ? ["The worst-served user has the longest mean wait."]
+        : []),
       ...([first, ...others].some(({ rows }) => rows.some(({ censored }) => censored > 0))
         ? ["> is a lower bound: the runs in parentheses ended too early."]
         : []),
@@ -83,12 +108,19 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   };
 }
 
+/** Such a comparison shows the figures that papers publish. */
+function isJobLog({ metric, isExact }: Ranking, choice: PolicyChoice | undefined): boolean {
+  return isJobMetric(metric) && choice?.figures.some(({ worstUser }) => isExact || worstUser) === true;
+}
+
 /** The figures that every comparison of policies shows, as far as they were measured. */
 function figureColumns(
   figures: readonly PolicyFigures[],
   first: Ranking,
+  isLog: boolean,
 ): (RankingColumn & { metric: string })[] {
   const hasMisses = figures.some(({ missedObjectives }) => missedObjectives > 0);
+  const hasPending = !isLog || figures.some(({ pendingPods }) => pendingPods);
   const cellsOf = (text: (one: PolicyFigures) => string | null): string[] =>
     figures.map((one) => text(one) ?? NONE);
   const columns: (RankingColumn & { metric: string })[] = [
@@ -107,10 +139,18 @@ function figureColumns(
     },
     {
       kind: "figure",
+      title: WORST_USER,
+      metric: "",
+      cells: cellsOf(({ worstUser }) =>
+        isLog && worstUser ? `${worstUser.user}: ${waitText(worstUser)}` : null,
+      ),
+    },
+    {
+      kind: "figure",
       title: "Pending pods",
       metric: PENDING_METRIC,
       fault: "placement",
-      cells: cellsOf(({ pendingPods }) => textOf(pendingPods, "pods")),
+      cells: cellsOf(({ pendingPods }) => (hasPending ? textOf(pendingPods, "pods") : null)),
     },
     {
       kind: "objectives",
@@ -135,8 +175,13 @@ function withMark(text: string, { difference }: RankedRow): string {
   return `${text} ${difference?.significant === true ? SIGNIFICANT : " "}`;
 }
 
-function meanCell({ mean, meanAtLeast = 0, censored, runs }: RankedRow, { unit }: Ranking): string {
-  const text = closeAmountText(mean ?? meanAtLeast, unit);
+function meanCell(
+  { mean, meanAtLeast = 0, censored, runs }: RankedRow,
+  { unit }: Ranking,
+  inSeconds: boolean,
+): string {
+  const value = mean ?? meanAtLeast;
+  const text = inSeconds && unit === "s" ? waitText({ seconds: value }) : closeAmountText(value, unit);
   return mean === null ? `> ${text} (${censored} of ${runs})` : text;
 }
 

@@ -137,7 +137,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       warnings: [
         ...new Set([
           ...runWarnings,
-          ...constantWarnings(result.comparison, result.summary),
+          ...constantWarnings(result.comparison, result.summary, result.replications),
           ...(until === undefined ? [] : unsettledWarnings(scenario, result, until)),
           ...unmeasuredWarnings(scenario.declaredMetrics ?? [], result.summary),
         ]),
@@ -180,12 +180,13 @@ function reportParts(details: ScenarioDetails): RunReportInput {
     input: report,
     summary: answer,
     runs: result.replications,
-    warnings: [...warnings, ...constantWarnings(result.comparison, result.summary)],
+    warnings: [...warnings, ...constantWarnings(result.comparison, result.summary, result.replications)],
     skippedPolicies,
     files: inputs.files,
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
     prices: poolPrices(model),
+    nodes: model.topology.nodes.map(({ name }) => name),
   };
 }
 

@@ -14,6 +14,8 @@ export interface Ranking extends MetricRef {
   readonly better: "higher" | "lower";
   /** The number of comparisons with the baseline for which the significance was corrected. */
   readonly comparisons: number;
+  /** Set if nothing was random, so that one run settles every difference. */
+  readonly isExact?: true;
   /** The best mean comes first. Candidates without a mean come last, in the order of their lower bounds. */
   readonly rows: readonly RankedRow[];
 }

@@ -66,7 +66,12 @@ export interface RunValue {
   readonly value: number;
   /** True if the run ended before the measured event, so that `value` is a lower bound. */
   readonly censored: boolean;
+  /** Set if every seed gives this value. */
+  readonly isExact?: true;
 }
+
+/** What differs between seeds: the arriving pods, only the cluster's delays and decisions, or nothing. */
+export type Randomness = "arrivals" | "cluster" | "none";
 
 /** One occurrence of a failure. */
 export interface InjectedFailure {
@@ -317,6 +322,7 @@ export interface Replication {
     /** An entry for each loss of a centre or site. */
     readonly remainingCapacity?: readonly RemainingCapacity[];
     readonly waits?: readonly WaitHistogram[];
+    readonly randomness?: Randomness;
   };
   readonly pods: readonly PodRow[];
   /** Undefined if the run had no jobs, or was stored by an older version. */

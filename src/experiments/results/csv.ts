@@ -230,7 +230,7 @@ function manifestOf(
     warnings: [
       ...new Set([
         ...replications.flatMap((run) => run.warnings),
-        ...constantWarnings(result.comparison, result.summary),
+        ...constantWarnings(result.comparison, result.summary, replications),
       ]),
     ],
     failed: failed.map(({ policyFile: _, ...run }) => ({ ...run, error: run.error.split("\n", 1)[0] })),

@@ -1,5 +1,6 @@
 /** Chooses the metrics by which each kind of experiment is ranked, and ranks its policies or variants. */
 
+import { isJobMetric, LOG_METRICS } from "../../base/metrics/job-metrics.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
 import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
@@ -13,6 +14,7 @@ import {
   bestMean,
   type Candidate,
   type Contest,
+  hasExactValue,
   isSettled,
   rankAll,
   worstCandidate,
@@ -37,10 +39,21 @@ export function policyRankings(
     names.flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
   const measured = contestsOf(declared);
   const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
-  if (primary !== undefined) return [...rankAll([primary]), ...rankAll(also)];
+  if (primary !== undefined) {
+    const ranked = [primary, ...also].map(({ metric, of }) => ({ metric: metric.name, of }));
+    const prices = priceMetrics(primary, summary).filter((name) => !ranked.some((one) => isOf(name, one)));
+    return [...rankAll([primary]), ...rankAll([...also, ...contestsOf(prices)])];
+  }
   return differingFirst(
     rankAll(contestsOf(suitableMetrics(summary, waitMetrics(policies, summary, placeholders)))),
   );
+}
+
+/** Fairness can be bought with longer waits and the reverse, so a job log is always ranked by both. */
+function priceMetrics(primary: Contest, summary: readonly SummaryRow[]): MetricRef[] {
+  const isLog = primary.candidates.every(hasExactValue) || summary.some(({ of }) => of.startsWith("user/"));
+  if (primary.metric.name !== "fairness" && !(isLog && isJobMetric(primary.metric.name))) return [];
+  return LOG_METRICS.map((metric) => ({ metric, of: "cluster" }));
 }
 
 /** Whether the first of {@link policyRankings} needs no further runs. */

@@ -6,7 +6,7 @@ import type { RunValue } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Criterion } from "./choice.js";
 import { isClearlyLower, testedDifference } from "./clearly-better.js";
-import { NEGLIGIBLE } from "./ranking.js";
+import { hasExactValue, NEGLIGIBLE } from "./ranking.js";
 import { pairedDifference } from "./statistics.js";
 import type { SummaryRow } from "./summary.js";
 
@@ -84,6 +84,7 @@ function isClearlyBelow(
   gap = NEGLIGIBLE,
 ): boolean {
   if (row?.mean == null || other?.mean == null || row.mean >= (1 - gap) * other.mean) return false;
+  if (hasExactValue(row) && hasExactValue(other)) return true;
   const byReplication = (runs: readonly RunValue[] = []) =>
     new Map(runs.map((run) => [run.replication, run]));
   const difference = pairedDifference(byReplication(row.runs), byReplication(other.runs));

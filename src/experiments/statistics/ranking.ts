@@ -10,7 +10,7 @@ import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import type { Criterion } from "./choice.js";
 import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.js";
-import { type Difference, pairedDifference, pairsNeeded } from "./statistics.js";
+import { type Difference, pairedDifference, pairsNeeded, ROUNDING } from "./statistics.js";
 
 export interface Candidate {
   readonly name: string;
@@ -56,7 +56,8 @@ export function rankAll(contests: readonly Contest[]): Ranking[] {
       };
     });
     const { name, label, unit } = metric;
-    return { metric: name, of, label, unit, better, comparisons, rows };
+    const isExact = entries.every(({ candidate }) => hasExactValue(candidate));
+    return { metric: name, of, label, unit, better, comparisons, ...(isExact && { isExact }), rows };
   });
 }
 
@@ -207,7 +208,19 @@ function pairOf(base: Candidate | undefined, other: Candidate): Pair | undefined
   if (base === undefined || base === other) return undefined;
   const byReplication = ({ runs }: Candidate) => new Map(runs.map((run) => [run.replication, run]));
   const difference = pairedDifference(byReplication(base), byReplication(other));
-  return difference.mean === null ? undefined : { candidates: [base, other], difference };
+  const { mean } = difference;
+  if (mean === null) return undefined;
+  if (!hasExactValue(base) || !hasExactValue(other)) return { candidates: [base, other], difference };
+  const constant = Math.abs(mean) > ROUNDING * Math.abs(meanOf(base) ?? 0);
+  return {
+    candidates: [base, other],
+    difference: { ...difference, ci95Low: mean, ci95High: mean, constant },
+  };
+}
+
+/** Runs that differ nevertheless reveal a policy with random numbers of its own. */
+export function hasExactValue({ runs = [] }: { readonly runs?: readonly RunValue[] }): boolean {
+  return runs.length > 0 && runs.every(({ isExact, value }) => isExact && value === runs[0]?.value);
 }
 
 function sizeOf({ difference }: Pair): { mean: number; halfWidth: number | null } {

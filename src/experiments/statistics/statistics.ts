@@ -15,6 +15,7 @@ export const CONFIDENCE = 0.95;
 export interface Observation {
   readonly value: number;
   readonly censored: boolean;
+  readonly isExact?: true;
 }
 
 /** The statistics of one metric over replications. A statistic that is not defined is null. */
@@ -162,7 +163,7 @@ export interface Difference {
 }
 
 /** A difference below this fraction of the compared values is rounding error. */
-const ROUNDING = 1e-12;
+export const ROUNDING = 1e-12;
 
 /**
  * Compares two policies with a paired t-test by replication (Law, section 10.2.1). Unpaired values are left

@@ -56,7 +56,7 @@ export interface Summary {
 /**
  * The part of a run that the statistics need. `policy` can name anything that is compared, such as a variant.
  */
-export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics">;
+export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics" | "facts">;
 
 /** The first of `policies` is the baseline. */
 export function summarise(policies: readonly string[], replications: readonly MeasuredRun[]): Summary {
@@ -109,8 +109,10 @@ const COARSE_METRICS: ReadonlySet<string> = new Set([
 export function constantWarnings(
   comparison: readonly ComparisonRow[],
   rows: readonly SummaryRow[],
+  runs: readonly MeasuredRun[] = [],
 ): string[] {
-  // With random arrivals, the replications differ in their pods.
+  if (runs.some(({ facts }) => facts?.randomness === "arrivals")) return [];
+  // Pods also differ between replications if failures or autoscalers create them.
   if (rows.some(({ metric, sd }) => metric === "podsCreated" && (sd ?? 0) > 0)) return [];
   const constant = comparison.filter(
     ({ metric, difference }) => difference.constant && !COARSE_METRICS.has(metric),
@@ -136,7 +138,9 @@ export interface Column {
 /** Groups the runs' values by metric and subject. The groups are in the order in which they first occur. */
 export function collect(replications: readonly MeasuredRun[]): Column[] {
   const columns = new Map<string, Column>();
-  for (const { policy, replication, metrics } of replications) {
+  for (const { policy, replication, metrics, facts } of replications) {
+    // Only a workload of jobs is reported as exact.
+    const isExact = facts?.randomness === "none" && metrics.some(({ metric }) => metric === "jobWaitMean");
     for (const value of metrics) {
       const column = columnOf(columns, value);
       const values = column.byPolicy.get(policy) ?? new Map<number, Observation>();
@@ -148,7 +152,11 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
       // Skip the value of a run in which the failure did not affect the subject, because it says nothing
       // about the recovery time.
       if (value.untouched !== true)
-        values.set(replication, { value: value.value, censored: value.censored === true });
+        values.set(replication, {
+          value: value.value,
+          censored: value.censored === true,
+          ...(isExact && { isExact }),
+        });
     }
   }
   return [...columns.values()];

@@ -102,7 +102,8 @@ export function generateArrivals(
           ? Math.floor(classStream.uniform(ordinal) * spec.classes.length)
           : chooseClass(sums, classStream.uniform(ordinal)));
     const variate = spec.classes[template]?.durationUs;
-    const sample = variate === undefined ? undefined : quantile(variate, durationStream.uniform(ordinal));
+    const sample =
+      variate && quantile(variate, variate.kind === "constant" ? 0 : durationStream.uniform(ordinal));
     const durationUs = sample === undefined ? undefined : Math.max(0, Math.round(sample));
     arrivals.push({ atUs, template, durationUs, ordinal });
   }

@@ -188,11 +188,37 @@ export interface TradeOffAxis extends Quantity {
   readonly hint: string;
 }
 
+/** When and where each job ran under each policy. */
+export interface GanttChartData extends Chart {
+  readonly ownerTitle: "user" | "namespace";
+  /** The one that used the most CPU time comes first. */
+  readonly owners: readonly string[];
+  readonly nodes: readonly string[];
+  readonly schedules: readonly { readonly policy: string; readonly jobs: readonly GanttJob[] }[];
+  /** Set if the jobs that were submitted after this time are left out. */
+  readonly cutSeconds?: number;
+}
+
+/**
+ * A tuple keeps the report small. Times are in seconds, and `state` is empty for a job that succeeded. An attempt's
+ * nodes are pairs of a first index and a count.
+ */
+export type GanttJob = readonly [
+  name: string,
+  owner: number,
+  cpuCores: number,
+  submitted: number,
+  elapsed: number,
+  state: "" | "waiting" | "running" | "failed",
+  ...attempts: (readonly [afterSubmission: number, length: number, ...nodes: number[]])[],
+];
+
 /** Any chart, for the pages that are mostly a list of charts. */
 export type AnyChart =
   | ({ readonly type: "ranked" } & RankedChartData)
   | ({ readonly type: "response" } & ResponseChartData)
   | ({ readonly type: "distribution" } & DistributionChartData)
+  | ({ readonly type: "gantt" } & GanttChartData)
   | ({ readonly type: "tradeOff" } & TradeOffChartData)
   | ({ readonly type: "tornado" } & TornadoChartData)
   | ({ readonly type: "heatMap" } & HeatMapData)

@@ -11,18 +11,21 @@ import { showsDifference } from "../summary/ranking-text.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
 import type { Summary } from "../summary/types.js";
+import { EXACT_SENTENCES } from "../summary/users.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import { jobMatrix } from "./compare-jobs.js";
 import { isolationMatrix, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
 import { tradeOffChart } from "./compare-trade-off.js";
 import { waitChart } from "./compare-waits.js";
 import { differenceOf, furtherRankings } from "./difference.js";
+import { ganttChart } from "./gantt.js";
 import { limitFor, objectiveMatrix } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, varies } from "./ranking-chart.js";
 import { type RecoveryData, recoveryOf } from "./recovery.js";
 import type { Note, ReportBase, VerdictData } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
 import { titleUnder } from "./run-failures.js";
+import { userWaitChart } from "./user-waits.js";
 import { verdictOf } from "./verdict.js";
 
 export interface CompareReport extends ReportBase {
@@ -32,6 +35,8 @@ export interface CompareReport extends ReportBase {
   readonly leading: readonly AnyChart[];
   /** Without failures, the charts between these tables and the topology. */
   readonly overview: readonly AnyChart[];
+  /** The Gantt chart and the waits by user. */
+  readonly jobCharts: readonly AnyChart[];
   /** The charts beside the topology. */
   readonly panelCharts: readonly AnyChart[];
   /** The sentences for which the first screen has no room. */
@@ -67,6 +72,8 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     report: runReportOf({
       ...parts,
       skippedPolicies: 0,
+      // The comparison's own Gantt chart has every policy.
+      nodes: undefined,
       input: own,
       summary: ofPolicy,
       runs: runs.filter(({ policy }) => policy === name),
@@ -99,6 +106,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     ],
     leading: [...(table ? [policyMatrix(table, summary)] : []), ...isolationMatrix(policies, ranked)],
     overview: recovery === null ? overview : [],
+    jobCharts: [...ganttChart(parts), ...userWaitChart(ranked).map(named)],
     panelCharts: first ? [first] : [],
     findings: [...openingOf(summary).rest, outcome].filter((text) => text !== ""),
     charts: [
@@ -130,7 +138,10 @@ function compareVerdict(summary: Summary, table: RankingTable | undefined): Verd
 function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
   const columns = table.columns.slice(0, COLUMNS_MAX);
   const isChosen = (name: string): boolean =>
-    choice?.passes === true && choice.steps.length > 0 && choice.chosen.includes(name);
+    choice?.passes === true &&
+    !choice.isFairByDelay &&
+    choice.steps.length > 0 &&
+    choice.chosen.includes(name);
   const faultOf = (name: string) => choice?.steps.find(({ removed }) => removed.includes(name))?.merit;
   return {
     type: "heatMap",
@@ -209,7 +220,9 @@ function methodOf({ input, runs, command }: RunReportInput, constant: readonly R
       ? [{ text: `${countText(missing, "run")} did not finish.`, health: "degraded" as const }]
       : []),
     {
-      text: `Differences from ${policies[0]} are paired by replication. One is clear if its 95 % interval (paired t, with Bonferroni's correction for multiple comparisons) excludes 0.`,
+      text: input.rankings?.[0]?.isExact
+        ? EXACT_SENTENCES.join(" ")
+        : `Differences from ${policies[0]} are paired by replication. One is clear if its 95 % interval (paired t, with Bonferroni's correction for multiple comparisons) excludes 0.`,
     },
     ...(titles.length > 0
       ? [{ text: `The same for all policies: ${listText(titles, titles.length)}.` }]

@@ -67,8 +67,9 @@ export function differenceOf(
   const runs = Math.max(0, ...rows.map((row) => Math.min(row.before.runCount, row.after.runCount)));
   return {
     title: "Before and after",
-    note:
-      runs > 1
+    note: rankings[0]?.isExact
+      ? "Exact for this workload."
+      : runs > 1
         ? `Means of ${countText(runs, "run")} with the same random seeds on both sides. ± is the 95 % confidence interval.`
         : "One run on each side, with the same random seed. Add runs to see which differences hold.",
     before,

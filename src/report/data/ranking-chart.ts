@@ -33,7 +33,11 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
   const notes = [
     ...(unitNote === undefined ? [] : [`${capitalised(unitNote)}.`]),
     isRated ? `${ranking.better === "lower" ? "Lower" : "Higher"} is better.` : "The highest comes first.",
-    runs > 1 ? `Mean, 95 % interval and ${runs} runs.` : "One run each.",
+    ranking.isExact
+      ? "Exact for this workload."
+      : runs > 1
+        ? `Mean, 95 % interval and ${runs} runs.`
+        : "One run each.",
     ...(rows.some(isBehind) ? ["Blue: best or tied."] : []),
     ...tieSentences(ranking).slice(0, TIES_MAX),
     ...(rows.some(({ censored }) => censored > 0)

@@ -10,6 +10,8 @@ import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.js";
+import type { AnyChart } from "./chart-types.js";
+import { ganttChart } from "./gantt.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
@@ -19,6 +21,7 @@ import { type FailureResults, resultsByFailure } from "./run-failures.js";
 import { highlightsOf } from "./run-highlights.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
 import { overallTables, type ResultTable, resultTables } from "./run-tables.js";
+import { userWaitChart } from "./user-waits.js";
 import { verdictOf } from "./verdict.js";
 
 export interface RunReport extends ReportBase {
@@ -39,6 +42,8 @@ export interface RunSectionsData {
   /** The policy that the sections describe, if there are several. Otherwise "". */
   readonly policy: string;
   readonly tried: readonly TriedChange[];
+  /** The Gantt chart and the waits by user. */
+  readonly jobCharts: readonly AnyChart[];
   /** These cover all failures, and name the one that each row or sentence is about. */
   readonly tables: readonly ResultTable[];
   readonly findings: readonly string[];
@@ -78,6 +83,8 @@ export interface RunReportInput {
   readonly command: (replication?: number) => string;
   /** The hourly price of one node, by the name of its pool. */
   readonly prices?: Readonly<Record<string, number>> | undefined;
+  /** The names of all nodes, in the cluster's order. Without them, there is no Gantt chart. */
+  readonly nodes?: readonly string[] | undefined;
 }
 
 export function runReportOf(parts: RunReportInput): RunReport {
@@ -115,6 +122,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
       policy: input.policies.length > 1 ? summary.policy : "",
       findings: [notes.join(" "), incident, ...findings].filter((text) => text !== ""),
       tried: summary.improvements ? triedChanges(summary.improvements) : [],
+      jobCharts: [...ganttChart(parts), ...userWaitChart(input)],
       tables: overallTables(input),
       details: byFailure.map(detailsOf),
       warnings: [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])],

@@ -4,11 +4,13 @@ import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import {
   type Fault,
   type PolicyChoice,
   type PolicyFigures,
+  quickestRival,
   recoverySeconds,
   WORST_RTO_RESOLUTION_SECONDS,
 } from "../policy-choice.js";
@@ -17,6 +19,7 @@ import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { Headline, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
+import { waitText } from "./users.js";
 
 /** Follows "it" or "each". */
 const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> = {
@@ -55,8 +58,10 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
   const names = equal.map(({ name }) => name);
   const close = chosen.filter((name) => !names.includes(name));
   const price = priceText(best.name, rival.name, choice, rankings, ranking);
+  const lead = choice.isFairByDelay ? best.name : chooseText(names);
   return [
-    `${chooseText(names)} ${gainText(best, rival, ranking)}${price}.`,
+    `${lead} ${gainText(best, rival, ranking)}${price}.`,
+    ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
     ...(close.length === 0
       ? []
       : [`${listText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind.`]),
@@ -151,8 +156,11 @@ function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
   return `has ${isCount ? "" : "a "}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
 }
 
-export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { unit }: Ranking): string {
-  return `${mean === null ? "over " : ""}${closeAmountText(mean ?? meanAtLeast, unit)}`;
+export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { metric, unit, isExact }: Ranking): string {
+  const value = mean ?? meanAtLeast;
+  const text =
+    isExact && metric === "jobWaitMean" ? waitText({ seconds: value }) : closeAmountText(value, unit);
+  return `${mean === null ? "over " : ""}${text}`;
 }
 
 /** Names the first thing in which the chosen policy is clearly worse than its rival. */
@@ -167,9 +175,16 @@ function priceText(
   const [seconds, rivalSeconds] = [recoverySeconds(own), recoverySeconds(other)];
   if (own !== null && isClearlyLower(rivalSeconds, seconds, WORST_RTO_RESOLUTION_SECONDS))
     return `, but ${outageText(own)}`;
+  const quickest = quickestRival(rankings, name);
+  const waits = rankings.find(({ rows }) => quickest && rows.includes(quickest));
+  const [slower] = waits ? rowsOf(waits, [name]) : [];
+  if (quickest && waits && slower)
+    return `, but its mean wait is ${meanText(slower, waits)}, against ${meanText(quickest, waits)} with ${quickest.name}`;
   for (const ranking of rankings) {
     const [first, second] = ranking.rows.filter((row) => row.name === name || row.name === rival);
     if (first?.name !== rival || first.mean === null || second === undefined || second.runs === 0) continue;
+    // Without randomness, even the smallest difference is certain.
+    if (ranking.isExact && Math.abs((second.mean ?? 0) / first.mean - 1) < NEGLIGIBLE) continue;
     const isClear = first.isBaseline
       ? second.difference?.significant
       : second.isBaseline

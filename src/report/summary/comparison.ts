@@ -27,7 +27,7 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
-  /** Set if a policy leads the ranking, or ties, although it did less of the work. */
+  /** Set if a policy leads the ranking, or ties, although it did less of the work, or is fair only by delay. */
   readonly warns?: boolean;
 }
 
@@ -60,6 +60,7 @@ export function comparisonAnswer(
     merit === "placement" || merit === "jobs" ? removed : [],
   );
   const warns =
+    choice.isFairByDelay === true ||
     rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
   return {
     warns,

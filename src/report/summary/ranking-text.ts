@@ -55,6 +55,7 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
       ...bestMean,
       `${capitalised(unfinished)}${unrankedText(ranking)}.`,
     ];
+  if (ranking.isExact) return [`The ${measured.length} ${noun} give the same ${phrase} (${range}).`];
   if (measured.every(({ runs }) => runs < 2))
     return [`One run cannot show whether the ${noun} differ in ${phrase} (${range}).`];
   if (measured.slice(1).every(({ tie }) => tie?.isIdentical === true && tie.with === best.name))

@@ -1,7 +1,39 @@
 /** How many Jobs completed. A Job that failed is a condition. */
+import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
+import { amountText } from "../../../base/metrics/metric-text.js";
 import { boundsText, listText, nameText, subjectText } from "../../../base/words.js";
+import { hasExactValue } from "../../../experiments/statistics/ranking.js";
 import { type PolicyResults, runValueText } from "../spread.js";
+import { EXACT_SENTENCES, userWaits, waitText } from "../users.js";
 import type { Fact, FactSources } from "./fact.js";
+
+/** Leads with the waits if the workload is a log of jobs. A comparison has them in its table. */
+export function jobLogFacts(sources: FactSources): Fact[] {
+  const { input, results } = sources;
+  const [wait, slowdown, fairness] = LOG_METRICS.map((metric) => results.row({ metric, of: "cluster" }));
+  if (wait?.runs === undefined || !isJobLog(sources) || input.policies.length > 1) return [];
+  const [users, isExact] = [userWaits(input, results.policy), hasExactValue(wait)];
+  const seconds = wait.runs.reduce((sum, { value }, _, all) => sum + value / all.length, 0);
+  const mean = waitText({ seconds, censored: wait.censored > 0 });
+  const ratio = (value: number): string => amountText(value, "ratio");
+  const runs = isExact
+    ? ""
+    : ` (${results.runs.length === 1 ? "one run" : `mean of ${results.runs.length} runs`})`;
+  const [worst] = users;
+  const sentences = [
+    `With ${results.policy}, the mean wait of jobs is ${mean}${slowdown?.mean ? ` and their bounded slowdown is ${ratio(slowdown.mean)}` : ""}${runs}.`,
+    worst &&
+      fairness?.mean &&
+      `Fairness among the ${users.length} users is ${ratio(fairness.mean)}, and user ${worst.user} waits longest: ${waitText(worst)} on average.`,
+    ...(isExact ? EXACT_SENTENCES : []),
+  ];
+  return [{ severity: "answer", sentences: sentences.filter((text) => typeof text === "string") }];
+}
+
+export function isJobLog({ input, results, services }: FactSources): boolean {
+  const wait = results.row({ metric: "jobWaitMean", of: "cluster" }) ?? {};
+  return services.length === 0 && (hasExactValue(wait) || userWaits(input, results.policy).length > 0);
+}
 
 export function jobFacts({ results }: FactSources): Fact[] {
   const counts = jobCounts(results);

@@ -1,5 +1,6 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
 
+import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../../base/metrics/ranking.js";
@@ -23,6 +24,7 @@ import {
   type Severity,
   worstNumber,
 } from "./fact.js";
+import { isJobLog } from "./jobs.js";
 import { replicaRecovery } from "./recovery.js";
 
 export function askedMetricFacts(sources: FactSources): Fact[] {
@@ -95,7 +97,11 @@ function unasked(sources: FactSources, names: readonly MetricRef[]): MetricRef[]
   return names.filter((name) => !asked.some((one) => isSame(one, name)));
 }
 
-function usualMetrics({ results, services: [service] }: FactSources): MetricRef[] {
+function usualMetrics(sources: FactSources): MetricRef[] {
+  const {
+    results,
+    services: [service],
+  } = sources;
   const firstNonZero = (metric: string, subjects: readonly string[]): MetricRef[] =>
     subjects
       .map((of) => ({ metric, of }))
@@ -111,8 +117,12 @@ function usualMetrics({ results, services: [service] }: FactSources): MetricRef[
           ...firstNonZero("rto", service.workloads),
           { metric: "requestsLost", of: service.of },
         ];
+  const jobs = isJobLog(sources)
+    ? [...LOG_METRICS, "makespan"].map((metric) => ({ metric, of: "cluster" }))
+    : [];
   return [
     ...requests,
+    ...jobs,
     ...(capacity ? [{ metric: "fullCapacity", of: capacity.of }] : []),
     ...firstNonZero("deviceAllocationMean", results.subjects("deviceAllocationMean")),
     ...firstNonZero("utilisationAtEnd", results.subjects("utilisationAtEnd").filter(isGpu)),
@@ -253,7 +263,9 @@ function withObjective({ input }: FactSources, number: FactNumber, verdict: Eval
  * For example "The lowest number of replicas of web was 3 (worst run: 2)." Other facts cover the metrics of
  * requests and of lost data, and the sentences of a comparison's rankings cover all declared metrics.
  */
-function sentencesOf({ input, results }: FactSources, name: MetricRef): string[] {
+function sentencesOf(sources: FactSources, name: MetricRef): string[] {
+  const { input, results } = sources;
+  if (name.of === "cluster" && LOG_METRICS.includes(name.metric) && isJobLog(sources)) return [];
   const [metric, spread] = [METRICS.Scenario.find(name.metric), results.spread(name)];
   if (input.policies.length > 1 || [...REQUEST_METRICS, ...DATA_METRICS].includes(name.metric)) return [];
   if (metric === undefined || spread === null) return [];

@@ -7,7 +7,7 @@ import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
 import { alreadyDownFacts, manualActionFacts } from "./failures.js";
 import { allUnhealthyFacts } from "./health-checks.js";
 import { isolationFacts } from "./isolation.js";
-import { interruptedJobFacts, jobFacts } from "./jobs.js";
+import { interruptedJobFacts, jobFacts, jobLogFacts } from "./jobs.js";
 import {
   askedMetricFacts,
   furtherMetricFacts,
@@ -25,6 +25,7 @@ import { underEachFailure } from "./under-each-failure.js";
 /** Among facts of equal severity, those of an earlier line rank higher. */
 const FACT_KINDS = {
   alreadyDown: alreadyDownFacts,
+  jobLog: underEachFailure(jobLogFacts),
   askedMetric: askedMetricFacts,
   requests: underEachFailure(requestFacts),
   usualMetric: usualMetricFacts,

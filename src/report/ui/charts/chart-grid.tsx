@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from "preact";
 import type { AnyChart } from "../../data/chart-types.js";
 import { Difference } from "./difference.js";
 import { DistributionChart } from "./distribution.js";
+import { GanttChart } from "./gantt.js";
 import { HeatMap } from "./heat-map.js";
 import { RankedChart } from "./ranked.js";
 import { ResponseChart } from "./response.js";
@@ -26,6 +27,15 @@ export function ChartGrid({ charts, children }: ChartGridProps) {
   );
 }
 
+/** The charts of a workload of jobs, each across the page. */
+export function JobCharts({ charts }: ChartGridProps) {
+  return charts.map((chart) => (
+    <div key={chart.title} class="chart-scrolling">
+      <Chart chart={chart} />
+    </div>
+  ));
+}
+
 function Chart({ chart }: { readonly chart: AnyChart }): JSX.Element {
   switch (chart.type) {
     case "ranked":
@@ -34,6 +44,8 @@ function Chart({ chart }: { readonly chart: AnyChart }): JSX.Element {
       return <ResponseChart data={chart} />;
     case "distribution":
       return <DistributionChart data={chart} />;
+    case "gantt":
+      return <GanttChart data={chart} />;
     case "tradeOff":
       return <TradeOffChart data={chart} />;
     case "tornado":

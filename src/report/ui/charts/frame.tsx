@@ -14,7 +14,8 @@ import { svgFileText } from "./svg-file.js";
 
 interface ChartFrameProps {
   readonly chart: Chart;
-  readonly table: ChartTable;
+  /** A chart whose numbers are too many for the page has none. */
+  readonly table?: ChartTable;
   /** Shown above the drawing. */
   readonly controls?: ComponentChildren;
   /** Draws one `svg` element for the available width in pixels. */
@@ -48,11 +49,13 @@ export function ChartFrame({ chart: { title, note }, table, controls, children }
   };
   const actions = (
     <>
-      <Button aria-pressed={showsTable} onClick={() => setShowsTable(!showsTable)}>
-        Table
-      </Button>
+      {table && (
+        <Button aria-pressed={showsTable} onClick={() => setShowsTable(!showsTable)}>
+          Table
+        </Button>
+      )}
       <Button onClick={saveSvg}>SVG</Button>
-      <CsvButton title={title} table={table} />
+      {table && <CsvButton title={title} table={table} />}
     </>
   );
   return (
@@ -77,7 +80,7 @@ export function ChartFrame({ chart: { title, note }, table, controls, children }
           ))}
         </Tooltip>
       )}
-      {showsTable && <Numbers title={title} table={table} />}
+      {showsTable && table && <Numbers title={title} table={table} />}
     </Card>
   );
 }

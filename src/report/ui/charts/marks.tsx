@@ -121,7 +121,7 @@ export interface LegendEntry {
   readonly text: string;
   readonly health?: Health;
   /** The index of a series colour. */
-  readonly series?: number;
+  readonly series?: number | "other";
 }
 
 export function stateEntries(

@@ -5,7 +5,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { CompareReport } from "../../data/compare.js";
 import { joinedScreen } from "../../data/compare-timeline.js";
 import type { RecoveryLines } from "../../data/recovery.js";
-import { ChartGrid } from "../charts/chart-grid.js";
+import { ChartGrid, JobCharts } from "../charts/chart-grid.js";
 import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
@@ -49,6 +49,7 @@ function AllPolicies({
     policies,
     leading,
     overview,
+    jobCharts,
     panelCharts,
     findings,
     charts,
@@ -72,6 +73,7 @@ function AllPolicies({
         {leading.map((chart) => (
           <ChartGrid key={chart.title} charts={[chart]} />
         ))}
+        {recovery === null && <JobCharts charts={jobCharts} />}
         {overview.length > 0 && <ChartGrid charts={overview} />}
       </div>
     </>
@@ -102,6 +104,7 @@ function AllPolicies({
           })}
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
       {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
+      {recovery && <JobCharts charts={jobCharts} />}
       <ChartGrid charts={charts} />
       {furtherCharts.length > 0 && <SectionTitle>Other metrics</SectionTitle>}
       <ChartGrid charts={furtherCharts} />

@@ -6,6 +6,7 @@ import { countText } from "../../../base/words.js";
 import type { Provenance, RunDetails, RunSectionsData } from "../../data/run.js";
 import type { Cause } from "../../data/run-causes.js";
 import type { Cell, ResultTable } from "../../data/run-tables.js";
+import { JobCharts } from "../charts/chart-grid.js";
 import { Badge } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Details, Select } from "../common/controls.js";
@@ -28,10 +29,11 @@ interface RunSectionsProps {
 }
 
 export function RunSections({ data, details }: RunSectionsProps) {
-  const { policy, tried, findings, tables, warnings, provenance } = data;
+  const { policy, jobCharts, tried, findings, tables, warnings, provenance } = data;
   return (
     <>
       {policy && <h2 class="run-policy">Details of policy {policy}</h2>}
+      <JobCharts charts={jobCharts} />
       {tried.length > 0 && (
         <Card title="Changes that were tried">
           {tried.map(({ title, lines }, index) => (

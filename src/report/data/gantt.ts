@@ -1,0 +1,83 @@
+/** The data of the Gantt chart, which shows one run of each policy. */
+import { amountText } from "../../base/metrics/metric-text.js";
+import type { JobRow } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import type { AnyChart, GanttJob } from "./chart-types.js";
+import type { RunReportInput } from "./run.js";
+
+/** Over all policies. A job takes about 40 bytes of the report. */
+const JOBS_MAX = 200_000;
+
+export function ganttChart(
+  { runs, input, nodes: allNodes }: Pick<RunReportInput, "runs" | "input" | "nodes">,
+  jobsMax = JOBS_MAX,
+): AnyChart[] {
+  const shown = runs.flatMap(({ jobs, ...run }) => (jobs === undefined ? [] : { ...run, jobs }));
+  if (allNodes === undefined || shown.length === 0) return [];
+  // The chart ends before the first job that is left out, so it is complete for the period that it shows.
+  const limit = Math.floor(jobsMax / shown.length);
+  const cutUs = Math.min(...shown.map(({ jobs }) => jobs[limit]?.submittedUs ?? Number.POSITIVE_INFINITY));
+  const kept = shown.map(({ jobs }) => jobs.slice(0, limit).filter((job) => job.submittedUs <= cutUs));
+  const jobs = kept.flat();
+  const used = new Set(jobs.flatMap(({ attempts }) => attempts.flatMap(({ nodes }) => nodes)));
+  const nodes = allNodes.filter((name) => used.has(name));
+  const ownerTitle = jobs.some(({ user }) => user !== null) ? "user" : "namespace";
+  const ownerOf = (job: JobRow): string => (ownerTitle === "user" ? (job.user ?? "(none)") : job.namespace);
+  const owners = [...groupedBy(jobs, ownerOf)]
+    .map(([name, own]) => ({ name, work: own.reduce((sum, job) => sum + workOf(job), 0) }))
+    .sort((a, b) => b.work - a.work)
+    .map(({ name }) => name);
+  const [nodeIndex, ownerIndex] = [indexOf(nodes), indexOf(owners)];
+  const schedules = shown.map(({ policy, endUs = input.horizonUs }, index) => ({
+    policy,
+    jobs: (kept[index] ?? []).map((job) => packed(job, ownerIndex(ownerOf(job)), nodeIndex, endUs)),
+  }));
+  const count = (value: number): string => amountText(value, "times");
+  const notes = [
+    "A bar is a job on its nodes. Drag to zoom, which shows jobs that are shorter than a pixel.",
+    input.replications > 1 && `This is replication ${shown[0]?.replication}.`,
+    nodes.length < allNodes.length &&
+      `Nodes without jobs are left out (${count(allNodes.length - nodes.length)}).`,
+    Number.isFinite(cutUs) && `The chart ends after ${count(limit)} jobs of a policy; jobs.csv has all.`,
+  ];
+  const note = notes.filter(Boolean).join(" ");
+  const cut = Number.isFinite(cutUs) && { cutSeconds: secondsBetween(0, cutUs) };
+  return [{ type: "gantt", title: "Jobs on nodes", note, ownerTitle, owners, nodes, schedules, ...cut }];
+}
+
+function workOf({ cpuCores, runTimeUs }: JobRow): number {
+  return cpuCores * (runTimeUs ?? 0);
+}
+
+function indexOf(names: readonly string[]): (name: string) => number {
+  const indices = new Map(names.map((name, index) => [name, index]));
+  return (name) => indices.get(name) ?? 0;
+}
+
+function packed(row: JobRow, owner: number, nodeIndex: (name: string) => number, runEndUs: Micros): GanttJob {
+  const { job, cpuCores, submittedUs, endedUs, state } = row;
+  const attempts = row.attempts.map(({ startUs, endUs, nodes }): GanttJob[6] => [
+    secondsBetween(submittedUs, startUs),
+    secondsBetween(startUs, endUs ?? runEndUs),
+    ...rangesOf(nodes.map(nodeIndex)),
+  ]);
+  const times = [secondsBetween(0, submittedUs), secondsBetween(submittedUs, endedUs ?? runEndUs)] as const;
+  return [job, owner, cpuCores, ...times, state === "succeeded" ? "" : state, ...attempts];
+}
+
+/** Both times are rounded to milliseconds first, so that a job's end and the next one's start stay in order. */
+function secondsBetween(fromUs: Micros, toUs: Micros): number {
+  return (Math.round(toUs / MILLISECOND) - Math.round(fromUs / MILLISECOND)) / 1000;
+}
+
+/** Turns ascending numbers into pairs of a first number and a count. */
+function rangesOf(ascending: readonly number[]): number[] {
+  const ranges: [first: number, count: number][] = [];
+  for (const number of ascending) {
+    const last = ranges.at(-1);
+    if (last !== undefined && last[0] + last[1] === number) last[1]++;
+    else ranges.push([number, 1]);
+  }
+  return ranges.flat();
+}

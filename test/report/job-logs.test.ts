@@ -1,0 +1,189 @@
+/** Tests the first screen and the charts of a workload of jobs. */
+import { describe, expect, it } from "vitest";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import type { JobRow, Randomness } from "../../src/base/metrics/replication.js";
+import { randomnessOf } from "../../src/cluster/results/randomness.js";
+import { RandomStreams } from "../../src/engine/random.js";
+import { constantWarnings, summarise } from "../../src/experiments/statistics/summary.js";
+import { ganttChart } from "../../src/report/data/gantt.js";
+import { ganttLayout } from "../../src/report/data/gantt-layout.js";
+import type { RunReportInput } from "../../src/report/data/run.js";
+import { rankingTable } from "../../src/report/ranking-table.js";
+import { summaryOf } from "../../src/report/summary/summary.js";
+import { failureModel, modelWith, partly, seconds } from "../hand-made.js";
+import { inputOf, type Run, runOf } from "./hand-made-runs.js";
+
+/** A run in which the users ann and bob have these mean waits. */
+function logRun(policy: string, [ann = 0, bob = 0]: number[], randomness: Randomness = "none", nth = 0): Run {
+  const wait = (ann + bob) / 2;
+  const metrics = [
+    measurement("jobWaitMean", "cluster", wait),
+    measurement("jobSlowdown", "cluster", wait / 100),
+    measurement("fairness", "cluster", (2 * wait * wait) / (ann * ann + bob * bob)),
+    measurement("jobWaitMean", "user/ann", ann),
+    measurement("jobWaitMean", "user/bob", bob),
+  ];
+  return runOf(nth, [], { policy, metrics, facts: { randomness } });
+}
+
+function answerTo(metric: string, ...runs: Run[]) {
+  const summary = summaryOf(inputOf(runs, [], { declaredMetrics: [{ metric, of: "cluster" }] }));
+  return { ...summary.verdict, table: rankingTable(summary.rankings, summary.choice) };
+}
+
+describe("a comparison on a job log", () => {
+  it("lets a small difference decide if nothing is random, and shows the published figures", () => {
+    const { text, table } = answerTo("jobSlowdown", logRun("a", [2000, 6000]), logRun("b", [1900, 5700]));
+    expect(text).toBe("Choose b: it has a 5 % lower mean Job slowdown than a.");
+    expect(table?.columns.map(({ title, cells }) => [title, ...cells])).toEqual([
+      ["Bounded slowdown", "38", "40"],
+      ["Mean wait", "3,800s", "4,000s"],
+      ["Fairness", "0.8", "0.8"],
+      ["Worst-served user", "bob: 5,700s", "bob: 6,000s"],
+    ]);
+    expect(table?.notes.join(" ")).toMatch(/exact for this workload.*--resample/);
+  });
+
+  it.each([
+    ["one policy is random", [logRun("a", [20, 60]), logRun("b", [19, 57], "cluster")]],
+    [
+      "runs differ for an unknown reason",
+      [
+        logRun("a", [20, 60]),
+        logRun("b", [19, 57]),
+        logRun("a", [20, 60], "none", 1),
+        logRun("b", [25, 57], "none", 1),
+      ],
+    ],
+  ])("neither claims exactness nor chooses if %s", (_, runs) => {
+    const { text, table } = answerTo("jobSlowdown", ...runs);
+    expect(`${text} ${table?.notes}`).not.toMatch(/exact|Choose/);
+  });
+
+  it("names the price of fairness against the quickest policy, even if that is not the baseline", () => {
+    const runs = [logRun("slow", [1000, 20_000]), logRun("easy", [200, 4000]), logRun("mine", [3000, 3000])];
+    expect(answerTo("fairness", ...runs).headline).toMatch(
+      /^Choose mine: .* but its mean wait is 3,000s, against 2,100s with easy\.$/,
+    );
+  });
+
+  it.each([
+    "none",
+    "cluster",
+  ] as const)("does not recommend fairness by which all wait longer (random: %s)", (random) => {
+    const runs = [logRun("easy", [200, 4000], random), logRun("mine", [9000, 9000], random)];
+    const { status, text } = answerTo("fairness", ...runs);
+    expect(status).toBe("warn");
+    expect(text).toMatch(/^mine has .* but its mean wait is .* not recommended/);
+  });
+
+  it("warns of replaying the same pods only if the arrivals are not random", () => {
+    const warnings = (randomness: Randomness): string[] => {
+      const runs = [0, 1].flatMap((nth) => [
+        logRun("a", [2, 6], randomness, nth),
+        logRun("b", [1, 5], randomness, nth),
+      ]);
+      const { comparison, rows } = summarise(["a", "b"], runs);
+      return constantWarnings(comparison, rows, runs);
+    };
+    expect([warnings("cluster").length, warnings("arrivals").length]).toEqual([1, 0]);
+  });
+});
+
+it("leads a single run of a job log with its waits", () => {
+  expect(answerTo("jobSlowdown", logRun("easy", [2000, 6000])).sentences.slice(0, 3)).toEqual([
+    "With easy, the mean wait of jobs is 4,000s and their bounded slowdown is 40.",
+    "Fairness among the 2 users is 0.8, and user bob waits longest: 6,000s on average.",
+    "The result is exact for this workload, because no random number affected it.",
+  ]);
+});
+
+describe("the randomness of a run", () => {
+  it.each([
+    ["lease/phase", "none"],
+    ["scheduler/ties/default-scheduler", "cluster"],
+    ["policies/mine", "cluster"],
+    ["arrival-class/log", "arrivals"],
+  ])("follows from the streams that were read: %s gives %s", (address, expected) => {
+    const streams = new RandomStreams("1");
+    streams.counted("arrival-gap/unread");
+    streams.counted(address).uniform(0);
+    expect(randomnessOf(modelWith({ failures: [], actors: [] }), streams.used())).toBe(expected);
+  });
+
+  it("includes the heartbeats if something fails", () => {
+    const model = modelWith({ failures: [failureModel("power", [])], actors: [] });
+    expect(randomnessOf(model, ["lease/phase"])).toBe("cluster");
+  });
+});
+
+describe("the Gantt chart", () => {
+  type Attempt = [start: number, end: number | null, nodes: string];
+
+  function job(name: string, cpuCores: number, submitted: number, ...attempts: Attempt[]): JobRow {
+    const end = attempts.at(-1)?.[1] ?? null;
+    return partly<JobRow>({
+      ...{ job: name, namespace: "default", user: null, cpuCores, submittedUs: seconds(submitted) },
+      endedUs: end && seconds(end),
+      runTimeUs: null,
+      state: end === null ? "waiting" : "succeeded",
+      attempts: attempts.map(([from, to, nodes]) => ({
+        startUs: seconds(from),
+        endUs: to && seconds(to),
+        nodes: [...nodes],
+      })),
+    });
+  }
+
+  function chartOf(jobs: JobRow[], jobsMax?: number) {
+    const runs = [partly<RunReportInput["runs"][number]>({ policy: "p", jobs, endUs: seconds(100) })];
+    const [chart] = ganttChart({ runs, input: inputOf([runOf(0, [])]), nodes: [..."abcd"] }, jobsMax);
+    if (chart?.type !== "gantt") throw new Error("there is no chart");
+    const [panel] = ganttLayout(chart).panels;
+    const bars = panel?.bars.map(({ job: [name], from, to, top, bottom }) => [name, from, to, top, bottom]);
+    return { ...chart, bars, waiting: panel?.waiting };
+  }
+
+  it("draws adjacent nodes as one bar, and counts a job as waiting between attempts and until the end", () => {
+    const jobs = [job("1", 3, 0, [0, 10, "abd"], [20, 30, "abc"]), job("2", 1, 5)];
+    expect(chartOf(jobs)).toMatchObject({
+      bars: [
+        ["1", 0, 10, 0, 2],
+        ["1", 0, 10, 3, 4],
+        ["1", 20, 30, 0, 3],
+      ],
+      waiting: [
+        [0, 0],
+        [5, 1],
+        [10, 2],
+        [20, 1],
+        [30, 1],
+        [100, 0],
+      ],
+    });
+  });
+
+  it("divides a node among its jobs by their CPU, and reuses what a job frees", () => {
+    const jobs = [
+      job("1", 1, 0, [0, 0.3, "b"]),
+      job("2", 3, 0, [0, 9, "b"]),
+      job("3", 1, 0.1, [0.3, 9, "b"]),
+    ];
+    const { bars, note } = chartOf(jobs);
+    expect(bars).toEqual([
+      ["1", 0, 0.3, 0, 0.25],
+      ["2", 0, 9, 0.25, 1],
+      ["3", 0.3, 9, 0, 0.25],
+    ]);
+    expect(note).toContain("Nodes without jobs are left out (3).");
+  });
+
+  it("ends at the first job that it has no room for, and says so", () => {
+    const { cutSeconds, note } = chartOf(
+      [0, 10, 20].map((at) => job("j", 1, at, [at, at + 5, "a"])),
+      2,
+    );
+    expect(cutSeconds).toBe(20);
+    expect(note).toContain("The chart ends after 2 jobs of a policy; jobs.csv has all.");
+  });
+});
