@@ -168,6 +168,7 @@ export class PlacementCluster {
       this.priorityClasses,
     );
     copy.#podIds = this.#podIds;
+    copy.cache.gpuCards.continueFrom(this.cache.gpuCards);
     copy.#setDevices(this.cache.devices?.catalog, this.cache.devices);
     for (const { object, compiled } of this.#nodes.values()) copy.#insertNode(object, compiled);
     for (const pod of this.#pods.values()) {

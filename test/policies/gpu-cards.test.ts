@@ -3,8 +3,7 @@
  * the expected values are calculated by hand.
  */
 import { describe, expect, it } from "vitest";
-import { fitsCards, leastFreeCards } from "../../src/policies/research/gpu-cards/cards.js";
-import { gpuDemandOf } from "../../src/policies/research/gpu-cards/demand.js";
+import { fitsCards, gpuDemandOf, leastFreeCards } from "../../src/policies/devices/gpu-cards.js";
 import { Fragmentation, typicalPodsOf } from "../../src/policies/research/gpu-cards/fragmentation.js";
 import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
 
@@ -16,38 +15,39 @@ const requesting = (cpu: string, milli: number): PodFixture => ({
   containers: [{ requests: { cpu, ...(milli === 0 ? {} : { [GPU]: String(milli) }) } }],
 });
 const free = (...cards: number[]) => ({
-  id: 0,
   cpuFreeMilli: 8000,
   free: cards,
   freeMilli: cards.reduce((sum, left) => sum + left, 0),
   model: "T4",
-  hosted: new Map<number, number>(),
-  version: 1,
 });
 
 describe("a GPU demand", () => {
   it("is a fraction of one card up to 1000 thousandths, and whole cards above that", () => {
-    expect(gpuDemandOf(1000, 0)).toEqual({ cpuMilli: 1000, gpus: 0, gpuMilli: 0 });
-    expect(gpuDemandOf(1000, 460)).toEqual({ cpuMilli: 1000, gpus: 1, gpuMilli: 460 });
-    expect(gpuDemandOf(1000, 1000)).toEqual({ cpuMilli: 1000, gpus: 1, gpuMilli: 1000 });
-    expect(gpuDemandOf(1000, 2000)).toEqual({ cpuMilli: 1000, gpus: 2, gpuMilli: 1000 });
+    expect(gpuDemandOf(0)).toEqual({ gpus: 0, gpuMilli: 0 });
+    expect(gpuDemandOf(460)).toEqual({ gpus: 1, gpuMilli: 460 });
+    expect(gpuDemandOf(1000)).toEqual({ gpus: 1, gpuMilli: 1000 });
+    expect(gpuDemandOf(1500)).toEqual({ gpus: 2, gpuMilli: 1000 });
   });
 
   it("must fit on individual cards, so two half-free cards cannot hold a whole GPU", () => {
-    const halves = free(500, 500);
-    expect(fitsCards(halves, gpuDemandOf(0, 500))).toBe(true);
-    expect(fitsCards(halves, gpuDemandOf(0, 1000))).toBe(false);
+    expect(fitsCards([500, 500], gpuDemandOf(500))).toBe(true);
+    expect(fitsCards([500, 500], gpuDemandOf(1000))).toBe(false);
   });
 
   it("gets the fitting card with the least free capacity, and the first one in a tie", () => {
-    expect(leastFreeCards(free(900, 300, 600, 300), gpuDemandOf(0, 250))).toEqual([1]);
-    expect(leastFreeCards(free(1000, 300, 1000, 1000), gpuDemandOf(0, 2000))).toEqual([0, 2]);
+    expect(leastFreeCards([900, 300, 200, 300], gpuDemandOf(250))).toEqual([1]);
+    expect(leastFreeCards([1000, 300, 1000, 1000], gpuDemandOf(2000))).toEqual([0, 2]);
+  });
+
+  it("gets the emptiest card if none fits", () => {
+    expect(leastFreeCards([100, 400, 300], gpuDemandOf(500))).toEqual([1]);
   });
 });
 
 describe("fragmentation", () => {
   const pod = (cpuMilli: number, milli: number, count: number, models: readonly string[] = []) => ({
-    ...gpuDemandOf(cpuMilli, milli),
+    cpuMilli,
+    ...gpuDemandOf(milli),
     models,
     count,
   });
@@ -110,7 +110,7 @@ describe("the published policies", () => {
   });
 
   it("Fgd places a small request where it does not break up a whole card", () => {
-    const typicalPods = [{ ...gpuDemandOf(1000, 1000), models: [], share: 1 }];
+    const typicalPods = [{ cpuMilli: 1000, ...gpuDemandOf(1000), models: [], share: 1 }];
     const small = new SmallFramework({ a: machine("64", 1), b: machine("64", 2), c: machine("64", 2) });
     small.on(0, requesting("1", 300));
     // The typical pod needs a whole card, so the 700 thousandths left on node a are already unusable for it.

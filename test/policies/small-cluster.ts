@@ -11,6 +11,7 @@ import type {
 import type { LabelSelector, Labels } from "../../src/kube/api/metadata.js";
 import type { PodSpec, Volume } from "../../src/kube/api/pods.js";
 import type { Taint, Toleration } from "../../src/kube/api/tolerations.js";
+import { GPU_MILLI } from "../../src/kube/api/well-known.js";
 import { SchedulerCache } from "../../src/policies/framework/cache.js";
 import type { Rejection } from "../../src/policies/framework/decision.js";
 import { compileNode } from "../../src/policies/framework/node.js";
@@ -36,6 +37,7 @@ export interface TestPod {
   readonly preemptionPolicy?: "PreemptLowerPriority" | "Never";
   readonly cpu?: string;
   readonly memory?: string;
+  readonly gpuMilli?: string;
   readonly hostPort?: number;
   readonly startTimeUs?: number;
   readonly terminating?: boolean;
@@ -195,6 +197,7 @@ function podSpec(testPod: TestPod): PodSpec {
   const requests = {
     cpu: quantity(testPod.cpu ?? "0"),
     ...(testPod.memory && { memory: quantity(testPod.memory) }),
+    ...(testPod.gpuMilli && { [GPU_MILLI]: quantity(testPod.gpuMilli) }),
   };
   const port = { containerPort: 80, hostPort: testPod.hostPort ?? 0, hostIP: "", protocol: "TCP", name: "" };
   const container = { name: "main", image: "main:1", resources: { requests, limits: {} }, ports: [port] };

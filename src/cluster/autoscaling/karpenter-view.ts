@@ -8,6 +8,7 @@ import { firesWithin } from "../../kube/read/cron-times.js";
 import type { VolumesView } from "../../policies/framework/volumes.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
+import { ClusterDevices } from "../scheduler/cluster-devices.js";
 import type { PodRecord } from "../store/records.js";
 import type { KarpenterProvider } from "./karpenter-provider.js";
 import type { Group, NodeGroups } from "./node-groups.js";
@@ -165,6 +166,7 @@ export class KarpenterView {
       allocatable,
       volumeLimits: volumeLimitsOf(machine.name, this.#volumes()),
       pods: hasNode ? Array.from(record.pods, (pod) => this.#podOf(pod)) : [],
+      freeGpuMilli: hasNode ? ClusterDevices.of(this.#core).freeGpuMilli(id) : undefined,
       hasNode,
       isReady: hasNode && record.ready === "True",
       isInitialized,

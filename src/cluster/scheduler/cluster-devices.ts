@@ -1,5 +1,4 @@
 import { DeviceCatalog } from "../../policies/devices/catalog.js";
-import type { DeviceState } from "../../policies/devices/device-state.js";
 import type { SchedulerCache } from "../../policies/framework/cache.js";
 import type { ClusterCore } from "../core.js";
 import type { Model } from "../model/model.js";
@@ -11,8 +10,8 @@ const byStore = new WeakMap<object, ClusterDevices>();
  * scheduler's cache holds the allocations, and the next leader and the node autoscalers start from them.
  */
 export class ClusterDevices {
-  /** The allocations of the latest leader. */
-  allocations: DeviceState | undefined;
+  /** The cache of the latest leader. */
+  latest: SchedulerCache | undefined;
   readonly #catalog: DeviceCatalog | undefined;
   readonly #kubernetesVersion: Model["kubernetesVersion"];
 
@@ -31,8 +30,15 @@ export class ClusterDevices {
   attachTo(cache: SchedulerCache, canUndo = false): void {
     cache.setDevices(this.#catalog, {
       kubernetesVersion: this.#kubernetesVersion,
-      previous: this.allocations,
+      previous: this.latest?.devices,
       canUndo,
     });
+    if (this.latest !== undefined) cache.gpuCards.continueFrom(this.latest.gpuCards);
+  }
+
+  /** Returns undefined if no GPU is shared, or if the scheduler does not know the node. */
+  freeGpuMilli(node: number): readonly number[] | undefined {
+    const cache = this.latest;
+    return cache?.hasSharedGpus && cache.nodePosition(node) >= 0 ? cache.freeGpuMilli(node) : undefined;
   }
 }

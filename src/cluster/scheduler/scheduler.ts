@@ -151,7 +151,7 @@ export class Scheduler {
       this.#setup,
       this.#core.api.unobservedPods("kube-scheduler", centre),
     );
-    ClusterDevices.of(this.#core).allocations = this.#view.cache.devices;
+    ClusterDevices.of(this.#core).latest = this.#view.cache;
     this.#wake();
   }
 

@@ -8,6 +8,7 @@ import { withLength } from "../../base/units/columns.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { DeviceCatalog } from "../devices/catalog.js";
 import { DeviceState, type DeviceStateOptions } from "../devices/device-state.js";
+import { GpuCards } from "../devices/gpu-cards.js";
 import { ShapeAmounts } from "../fast/shape-amounts.js";
 import { FilteredNodeList } from "./filtered-node-list.js";
 import { ImageStates } from "./images.js";
@@ -22,9 +23,10 @@ import type { NodeInfo, SchedulerView } from "./view.js";
 import type { VolumesView, VolumeTable } from "./volumes.js";
 
 /**
- * A view on which an `Overlay` can be built for dry runs. It has one method in addition to what plugins see.
+ * A view on which an `Overlay` can be built for dry runs. It has more members than plugins see.
  */
 export interface BaseView extends SchedulerView {
+  readonly gpuCards: GpuCards;
   /** Returns a copy of the node's pod lists and host ports. */
   clonePodsOn(node: number): NodePods;
 }
@@ -68,6 +70,7 @@ const NO_LABELS: Labels = {};
  */
 export class SchedulerCache implements BaseView {
   readonly resources: ResourceTable;
+  readonly gpuCards: GpuCards = new GpuCards(this);
   /** The number of scheduling attempts that all profiles have started. */
   attempts = 0;
   #version = 0;
@@ -272,6 +275,14 @@ export class SchedulerCache implements BaseView {
     return column === undefined ? 0 : (column[node] as number);
   }
 
+  freeGpuMilli(node: number): readonly number[] {
+    return this.gpuCards.free(node);
+  }
+
+  get hasSharedGpus(): boolean {
+    return this.gpuCards.isShared;
+  }
+
   nonZeroCpuMilli(node: number): number {
     return this.#nonZeroCpuMilli[node] as number;
   }
@@ -355,6 +366,7 @@ export class SchedulerCache implements BaseView {
     this.#nonZeroCpuMilli[node] = (this.#nonZeroCpuMilli[node] as number) + sign * amounts.nonZeroCpuMilli;
     this.#nonZeroMemoryBytes[node] =
       (this.#nonZeroMemoryBytes[node] as number) + sign * amounts.nonZeroMemoryBytes;
+    if (shape.gpus > 0) this.gpuCards.podChanged(pod, node);
     if (shape.affinityKey !== "") {
       this.#affinityNodes.touch(node);
       this.#antiAffinityNodes.touch(node);
@@ -369,6 +381,7 @@ export class SchedulerCache implements BaseView {
     for (const column of this.#allocatable) column[id] = 0;
     for (const { resource, amount } of node.allocatable)
       this.#column(this.#allocatable, resource)[id] = amount;
+    this.gpuCards.nodeChanged(id);
   }
 
   #nodesChanged(): void {

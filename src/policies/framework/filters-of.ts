@@ -1,5 +1,6 @@
 /** Builds only the filters of a profile, for callers that check where a pod fits without scheduling it. */
 import { present } from "../../base/assert.js";
+import { gpuFit } from "../devices/gpu-fit.js";
 import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import { FilterRunner } from "./filter-runner.js";
@@ -27,5 +28,5 @@ export function filtersOf(
       );
     })
     .filter((plugin) => (plugin.preFilter ?? plugin.filter) !== undefined);
-  return new FilterRunner(plugins, new Nominator(), indexedCache);
+  return new FilterRunner([...plugins, gpuFit(profile)], new Nominator(), indexedCache);
 }

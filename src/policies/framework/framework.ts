@@ -9,6 +9,7 @@
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
+import { gpuFit } from "../devices/gpu-fit.js";
 import { FastScan } from "../fast/fast-scan.js";
 import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
@@ -60,6 +61,7 @@ export class SchedulingFramework {
   readonly #plugins: ReadonlyMap<string, Plugin>;
   readonly #postFilters: PostFilterRunner;
   readonly #reserving: readonly Plugin[];
+  readonly #gpuChooser: Plugin | undefined;
   readonly #filters: FilterRunner;
   readonly #scores: ScoreRunner;
   /** The optimised implementation of Filter and Score, or undefined if `referenceScan` turned it off. */
@@ -80,8 +82,16 @@ export class SchedulingFramework {
     this.#context = context;
     const isReferenceScan = context.referenceScan ?? context.literalScan ?? false;
     const { streams, cache, now = () => 0, cpuMilliOf = () => undefined } = context;
-    const { kubernetesVersion } = profile;
-    const pluginContext = { kubernetesVersion, streams, resources: cache.resources, cache, now, cpuMilliOf };
+    const { kubernetesVersion, typicalPods } = profile;
+    const pluginContext = {
+      kubernetesVersion,
+      streams,
+      resources: cache.resources,
+      cache,
+      now,
+      cpuMilliOf,
+      typicalPods,
+    };
     const enabled = profile.plugins.map((entry) => {
       const factory = registry.get(entry.name);
       assert(
@@ -91,6 +101,9 @@ export class SchedulingFramework {
       const plugin = factory.create(profile.args[entry.name], pluginContext);
       return { entry, plugin: withOwnShortcuts(plugin, factory) };
     });
+    const fit = gpuFit(profile);
+    enabled.push({ entry: { name: fit.name, scoreWeight: 0, filter: true, postFilter: false }, plugin: fit });
+    this.#gpuChooser = enabled.find(({ plugin }) => plugin.chooseGpus !== undefined)?.plugin;
     this.#plugins = new Map(enabled.map(({ plugin }) => [plugin.name, plugin]));
     this.permits = new Permits(this.#plugins.values());
     this.queueSortMoves = enabled.some(({ plugin }) => plugin.queueSortMoves === true);
@@ -185,7 +198,10 @@ export class SchedulingFramework {
   }
 
   #scheduled(pod: PodInfo, node: number, feasible: number, evaluated: number): Decision {
-    for (const plugin of this.#reserving) plugin.reserve?.(this.#context.cache, pod, node);
+    const { cache } = this.#context;
+    if (pod.shape.gpus > 0)
+      cache.gpuCards.reserve(pod, node, this.#gpuChooser?.chooseGpus?.(cache, pod, node) ?? []);
+    for (const plugin of this.#reserving) plugin.reserve?.(cache, pod, node);
     return { kind: "scheduled", node, feasible, evaluated };
   }
 

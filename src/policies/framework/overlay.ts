@@ -101,6 +101,19 @@ export class Overlay implements OverlayView, BaseView {
     return shadow === undefined ? this.#base.requested(node, resource) : (shadow.requested[resource] ?? 0);
   }
 
+  get gpuCards(): BaseView["gpuCards"] {
+    return this.#base.gpuCards;
+  }
+
+  freeGpuMilli(node: number): readonly number[] {
+    const pods = this.#podsOf(node)?.all;
+    return pods === undefined ? this.#base.freeGpuMilli(node) : this.gpuCards.freeWith(pods, node);
+  }
+
+  get hasSharedGpus(): boolean {
+    return this.#base.hasSharedGpus;
+  }
+
   nonZeroCpuMilli(node: number): number {
     return this.#shadowOf(node)?.nonZeroCpuMilli ?? this.#base.nonZeroCpuMilli(node);
   }

@@ -6,6 +6,7 @@
 import type { RandomStreams } from "../../engine/random.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { GroupedRule } from "../fast/grouped-rule.js";
+import type { TypicalPod } from "../research/gpu-cards/fragmentation.js";
 import type { SchedulerCache } from "./cache.js";
 import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
 import type { Rejection } from "./decision.js";
@@ -100,6 +101,8 @@ export interface Plugin<S = unknown, T = unknown> {
   readonly normalizer?: Normalizer;
   /** Normalises the scores in place, instead of `normalizer`. `scores[i]` belongs to `nodes[i]`. */
   normalizeScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array, scores: Float64Array, state: T): void;
+  /** Returns the indexes of the GPUs that the pod gets on its node, or undefined for the default ones. */
+  chooseGpus?(view: SchedulerView, pod: PodInfo, node: number): readonly number[] | undefined;
   /** Reserve: called when the pod is assigned to the node. Stateful plugins such as RoundRobin use it. */
   reserve?(view: SchedulerView, pod: PodInfo, node: number): void;
   /** Permit: called after the pod was assumed on its node. If absent, the pod may be bound. */
@@ -167,6 +170,8 @@ export interface PluginContext {
    * report. Absent if there is no metrics-server.
    */
   readonly cpuMilliOf?: (podId: number) => number | undefined;
+  /** The most common kinds of pod among the arrivals. Absent if no node has `alibabacloud.com/gpu-milli`. */
+  readonly typicalPods?: readonly TypicalPod[] | undefined;
 }
 
 /** An entry in the policy registry, which creates the plugin for each run. */

@@ -98,6 +98,9 @@ export interface PodShape {
   readonly requests: readonly { readonly resource: number; readonly amount: number }[];
   /** Returns the request for one resource, or 0. */
   requestOf(resource: number): number;
+  /** The request for `alibabacloud.com/gpu-milli`, as a number of GPUs and the thousandths needed on each. */
+  readonly gpus: number;
+  readonly gpuMilli: number;
   /**
    * The requests as scoring counts them: a container without a CPU request counts as 100m, and one without a
    * memory request as 200 MiB.

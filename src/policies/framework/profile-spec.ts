@@ -1,5 +1,6 @@
 /** The configuration from which a scheduling framework is built. */
 import type { KubernetesVersion } from "../../kube/api/version.js";
+import type { TypicalPod } from "../research/gpu-cards/fragmentation.js";
 
 /** A scheduler profile as plain data: the plugins that run, with their weights and arguments. */
 export interface ProfileSpec {
@@ -17,6 +18,8 @@ export interface ProfileSpec {
     readonly postFilter: boolean;
   }[];
   readonly args: Readonly<Record<string, unknown>>;
+  /** See `PluginContext`. */
+  readonly typicalPods?: readonly TypicalPod[];
   /** From 1 to 100, or 0 for kube-scheduler's adaptive percentage. */
   readonly percentageOfNodesToScore: number;
   /**

@@ -3,6 +3,8 @@ import { milliValue } from "../../base/units/quantity.js";
 import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
+import { GPU_MILLI } from "../../kube/api/well-known.js";
+import { gpuDemandOf } from "../devices/gpu-cards.js";
 import {
   compilePreferredNodeAffinity,
   compileRequiredNodeAffinity,
@@ -38,6 +40,7 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
   const amounts = amountsOf(requests.effective, resources);
   const scoreAmounts = amountsOf(requests.score, resources);
   const affinity = spec.affinity;
+  const { gpus, gpuMilli } = gpuDemandOf(roundedAmount(requests.effective, GPU_MILLI));
   return {
     // The fields that are read for every scheduling decision and every pod removal come first, so that they
     // are adjacent in memory.
@@ -49,6 +52,8 @@ export function compileShape(input: ShapeInput, resources: ResourceTable, id: nu
     nonZeroMemoryBytes: roundedAmount(requests.nonZero, "memory"),
     hostPorts: orEmpty(hostPortsOf(spec)),
     affinityKey: affinityKeyOf(affinity),
+    gpus,
+    gpuMilli,
     volumes: orEmpty(podVolumesOf(spec)),
     preferredNodeAffinity: orEmpty(compilePreferredNodeAffinity(affinity?.nodeAffinity)),
     labels,

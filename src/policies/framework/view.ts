@@ -45,6 +45,10 @@ export interface SchedulerView {
   nodePosition(node: number): number;
   allocatable(node: number, resource: number): number;
   requested(node: number, resource: number): number;
+  /** Returns the free thousandths of each of the node's GPUs (the resource `alibabacloud.com/gpu-milli`). */
+  freeGpuMilli(node: number): readonly number[];
+  /** Whether any pod with a fraction of a GPU has had a node. */
+  readonly hasSharedGpus: boolean;
   nonZeroCpuMilli(node: number): number;
   nonZeroMemoryBytes(node: number): number;
   podsMax(node: number): number;

@@ -151,7 +151,7 @@ function scoreRequest(pod: PodInfo, resource: number): number {
  * Returns true if the plugin's arguments tell Filter to ignore this resource. Only extended resources can be
  * ignored.
  */
-function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
+export function isIgnored(args: NodeResourcesFitArgs, name: string): boolean {
   if (!isExtendedResource(name)) return false;
   const [group = ""] = name.split("/");
   return args.ignoredResources.includes(name) || args.ignoredResourceGroups.includes(group);

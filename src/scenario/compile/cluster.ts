@@ -197,7 +197,7 @@ export function compileCluster(
     fullSizes: resized.fullSizes,
     policyOf: (name: string, at: Place) => {
       const policy = policyOf(name, at);
-      return policy && withTypicalPods([policy], isolated.arrivals)[0];
+      return policy && withTypicalPods([policy], isolated.arrivals, topology)[0];
     },
   };
   const kubelet = compileKubelet(spec.kubelet ?? {}, topology, place, problems);

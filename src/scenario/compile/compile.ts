@@ -154,7 +154,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const unmodelled = problems.unmodelled();
   const compiled = {
     model: withWaitSubjects(model, policies, namedMetrics(spec)),
-    policies: withTypicalPods(policies, model.arrivals),
+    policies: withTypicalPods(policies, model.arrivals, model.topology),
     replications,
     ...(wanted !== replications && { wantedReplications: wanted }),
     options: overrides.options ?? {},

@@ -9,6 +9,7 @@ import { fromWhole } from "../../../src/base/units/quantity.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { Labels } from "../../../src/kube/api/metadata.js";
 import { compileMatchLabels } from "../../../src/kube/api/selectors.js";
+import { GPU_MILLI } from "../../../src/kube/api/well-known.js";
 import { FastScan } from "../../../src/policies/fast/fast-scan.js";
 import type { Decision } from "../../../src/policies/framework/decision.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
@@ -32,7 +33,7 @@ const evenly = (key: string, app: string, maxSkew: number) =>
 
 const DEPLOYMENTS: readonly (readonly [string, TestPod])[] = [
   ["batch", { cpu: "3", memory: "2Gi" }],
-  ["batch", { cpu: "2", memory: "7Gi" }],
+  ["batch", { cpu: "2", memory: "7Gi", gpuMilli: "550" }],
   ["small", { cpu: "200m", memory: "100Mi", priority: 1 }],
   ["web", { cpu: "4", memory: "3Gi", priority: 2 }],
   ["cache", { cpu: "1", memory: "11Gi", priority: 2 }],
@@ -54,6 +55,8 @@ const DEPLOYMENTS: readonly (readonly [string, TestPod])[] = [
       affinity: affinity({ requiredAnti: ["batch", "aloof", "web"].map((app) => on(LABEL_HOSTNAME, app)) }),
     },
   ],
+  ["inference", { cpu: "100m", gpuMilli: "600", priority: 2 }],
+  ["training", { cpu: "100m", gpuMilli: "1000", priority: 1 }],
   ["large", { cpu: "12", memory: "9Gi", priority: 3 }],
   ["meek", { cpu: "6", priority: 3, preemptionPolicy: "Never" }],
 ];
@@ -69,9 +72,9 @@ class DifferentialRun {
   /**
    * Shows which cases the run covered. `scheduled` and `unschedulable` count the attempts made while some pod
    * was nominated. `elsewhere` counts the nominated pods that were scheduled on a node other than their
-   * nominated one.
+   * nominated one. `gpuFit` counts the failed attempts in which the single GPUs of some node decided.
    */
-  readonly seen = { scheduled: 0, unschedulable: 0, elsewhere: 0 };
+  readonly seen = { scheduled: 0, unschedulable: 0, elsewhere: 0, gpuFit: 0 };
   readonly #cluster = new SmallCluster([]);
   readonly #nominator = new Nominator();
   readonly #schedulers: readonly [SchedulingFramework, SchedulingFramework];
@@ -170,6 +173,7 @@ class DifferentialRun {
       this.#place(pod, decision.node);
       return;
     }
+    if (decision.plugins.has("GpuFit")) this.seen.gpuFit++;
     const { preemption } = decision;
     if (preemption?.kind === "nominated") {
       this.#nominator.nominate(pod, preemption.node);
@@ -212,6 +216,7 @@ class DifferentialRun {
         cpu: fromWhole(random.below(2) === 0 ? 8 : 16),
         memory: fromWhole(24 * 2 ** 30),
         pods: fromWhole(8),
+        [GPU_MILLI]: fromWhole(id % 2 === 0 ? 2000 : 3000),
       },
       images: [],
     };
@@ -243,6 +248,7 @@ describe.each([
     for (let step = 0; step < STEPS / 4; step++) run.step(false);
     expect(run.seen.scheduled).toBeGreaterThan(STEPS / 10);
     expect(run.seen.unschedulable).toBeGreaterThan(STEPS / 10);
+    expect(run.seen.gpuFit).toBeGreaterThan(0);
     if (percentage < 100) expect(run.seen.elsewhere).toBeGreaterThan(0);
     expect(scan.mock.calls.length).toBeGreaterThan(STEPS / 2);
   });

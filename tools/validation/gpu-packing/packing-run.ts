@@ -17,7 +17,6 @@ import { SchedulerCache } from "../../../src/policies/framework/cache.js";
 import { SchedulingFramework } from "../../../src/policies/framework/framework.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
 import { Nominator } from "../../../src/policies/framework/nominator.js";
-import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
 import type { PodInfo, PodShape } from "../../../src/policies/framework/pod-info.js";
 import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
 import { ResourceTable } from "../../../src/policies/framework/resources.js";
@@ -25,7 +24,7 @@ import { compileShape } from "../../../src/policies/framework/shape.js";
 import { DEFAULT_SCHEDULER_NAME } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { typicalPodsOf } from "../../../src/policies/research/gpu-cards/fragmentation.js";
-import type { GpuPlugin, GpuPolicyArgs } from "../../../src/policies/research/gpu-cards/gpu-policy.js";
+import type { GpuPolicyArgs } from "../../../src/policies/research/gpu-cards/gpu-policy.js";
 
 export interface PackingInput {
   readonly nodes: readonly OpenbNode[];
@@ -76,15 +75,9 @@ export function packPods(policy: string, input: PackingInput): PackedPod[] {
   }
   const typicalPods = typicalPodsOf(input.pods.map(openbKindOf));
   const { nodeRanks } = input;
-  let plugin: GpuPlugin | undefined;
   const framework = new SchedulingFramework(
     profileOf(policy, { typicalPods, ...(nodeRanks === undefined ? {} : { nodeRanks }) }),
-    new Map(registryWith()).set(
-      policy,
-      capturing(registryWith().get(policy), (made) => {
-        plugin = made;
-      }),
-    ),
+    registryWith(),
     {
       cache,
       nominator: new Nominator(),
@@ -98,20 +91,8 @@ export function packPods(policy: string, input: PackingInput): PackedPod[] {
     const decision = framework.schedule(pod);
     if (decision.kind !== "scheduled") return { node: -1, cards: [] };
     cache.addPod(pod, decision.node);
-    return { node: decision.node, cards: plugin?.cardsOf(cache, pod, decision.node) ?? [] };
+    return { node: decision.node, cards: cache.gpuCards.of(pod, decision.node) };
   });
-}
-
-function capturing(factory: PluginFactory | undefined, onCreate: (plugin: GpuPlugin) => void): PluginFactory {
-  if (factory === undefined) throw new Error("the policy is not in the registry");
-  return {
-    ...factory,
-    create: (args, context) => {
-      const plugin = factory.create(args, context) as GpuPlugin;
-      onCreate(plugin);
-      return plugin;
-    },
-  };
 }
 
 function podOf(pod: OpenbPod, id: number, shapes: Map<string, PodShape>, resources: ResourceTable): PodInfo {

@@ -3,8 +3,8 @@
  * They are implemented as published, including their choice of GPU card.
  */
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { type GpuNode, gpuCountKey, leastFreeCards } from "./cards.js";
-import type { GpuDemand } from "./demand.js";
+import { leastFreeCards } from "../../devices/gpu-cards.js";
+import { type Demand, type GpuNode, gpuCountKey } from "./gpu-node.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
 /**
@@ -61,12 +61,12 @@ export const fgdGpuPacking = defineGpuPolicy({
 
 const PACKING = { idleNode: 33, idleCard: 50, usedCard: 100 };
 
-function packingScore(node: GpuNode, demand: GpuDemand): number {
+function packingScore(node: GpuNode, demand: Demand): number {
   if (demand.gpus === 0) return 0;
   const { free } = node;
   const idle = free.filter((left) => left === GPU_MILLI_PER_GPU).length;
   if (idle === free.length) return Math.max(PACKING.idleNode - idle, idle);
-  const chosen = leastFreeCards(node, demand).map((card) => free[card] as number);
+  const chosen = leastFreeCards(node.free, demand).map((card) => free[card] as number);
   const idleChosen = chosen.filter((left) => left === GPU_MILLI_PER_GPU).length;
   if (idleChosen > 0) return Math.max(PACKING.idleCard - idleChosen, PACKING.idleNode);
   const tenths = chosen.reduce((sum, left) => sum + Math.trunc(left / 10), 0);
@@ -83,12 +83,12 @@ export const fgdGpuClustering = defineGpuPolicy({
   rule: () => ({ score: clusteringScore }),
 });
 
-function clusteringScore({ freeMilli, hosted }: GpuNode, demand: GpuDemand): number {
+function clusteringScore({ freeMilli, pods }: GpuNode, demand: Demand): number {
   if (demand.gpus === 0) return 0;
   const fullness = Math.trunc((25 * (GPU_MILLI_MAX - freeMilli)) / GPU_MILLI_MAX);
-  const kinds = hosted.size - (hosted.has(0) ? 1 : 0);
-  if (hosted.has(gpuCountKey(demand))) return (kinds === 1 ? 75 : 50) + fullness;
-  return (kinds === 0 ? 25 : 0) + fullness;
+  const kinds = new Set(pods.flatMap(({ shape }) => (shape.gpus === 0 ? [] : gpuCountKey(shape))));
+  if (kinds.has(gpuCountKey(demand))) return (kinds.size === 1 ? 75 : 50) + fullness;
+  return (kinds.size === 0 ? 25 : 0) + fullness;
 }
 
 /** Selects a random feasible node, and a random fitting card on it. */
@@ -99,7 +99,8 @@ export const fgdRandom = defineGpuPolicy({
   rule: ({ randomFor }) => ({
     score: () => 0,
     choose: (node, demand, pod) => {
-      if (demand.gpus !== 1 || demand.gpuMilli === GPU_MILLI_PER_GPU) return leastFreeCards(node, demand);
+      if (demand.gpus !== 1 || demand.gpuMilli === GPU_MILLI_PER_GPU)
+        return leastFreeCards(node.free, demand);
       const fitting = node.free.flatMap((left, card) => (left >= demand.gpuMilli ? [card] : []));
       const card = fitting[Math.floor(randomFor(pod, 0) * fitting.length)];
       return card === undefined ? [] : [card];

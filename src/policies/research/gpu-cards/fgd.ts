@@ -1,7 +1,7 @@
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { type GpuNode, leastFreeCards } from "./cards.js";
-import type { GpuDemand } from "./demand.js";
+import { leastFreeCards } from "../../devices/gpu-cards.js";
 import { Fragmentation, type GpuFree } from "./fragmentation.js";
+import type { Demand, GpuNode } from "./gpu-node.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
 /**
@@ -31,12 +31,12 @@ interface Placement {
  * Returns the GPU cards on this node that the pod should use, and the score of that placement. Ties go to the
  * card with the lowest index.
  */
-function bestPlacement(node: GpuNode, demand: GpuDemand, fragmentation: Fragmentation): Placement {
+function bestPlacement(node: GpuNode, demand: Demand, fragmentation: Fragmentation): Placement {
   const before = fragmentation.of(node);
   const free = [...node.free];
   const shared = demand.gpus === 1 && demand.gpuMilli < GPU_MILLI_PER_GPU;
   if (!shared) {
-    const cards = leastFreeCards(node, demand);
+    const cards = leastFreeCards(node.free, demand);
     for (const card of cards) free[card] = (free[card] as number) - demand.gpuMilli;
     return { score: scoreOf(before, fragmentation.of(afterPlacing(node, free, demand))), cards };
   }
@@ -56,11 +56,7 @@ function bestPlacement(node: GpuNode, demand: GpuDemand, fragmentation: Fragment
   return { score, cards: best < 0 ? [] : [best] };
 }
 
-function afterPlacing(
-  node: GpuNode,
-  free: readonly number[],
-  { cpuMilli, gpus, gpuMilli }: GpuDemand,
-): GpuFree {
+function afterPlacing(node: GpuNode, free: readonly number[], { cpuMilli, gpus, gpuMilli }: Demand): GpuFree {
   return {
     cpuFreeMilli: node.cpuFreeMilli - cpuMilli,
     free,

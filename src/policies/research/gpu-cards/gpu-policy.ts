@@ -1,23 +1,21 @@
 /**
- * The common part of the published GPU packing policies. A node is feasible if its individual GPU cards can
- * hold the pod. The node with the best score wins, and the policy then selects the cards. Ties go to the node
- * with the lowest rank, a number that each node gets at random once per run unless `nodeRanks` is given.
+ * The common part of the published GPU packing policies. The node with the best score wins, and the policy
+ * then selects the cards. Ties go to the node with the lowest rank, a number that each node gets at random once
+ * per run unless `nodeRanks` is given.
  */
 
 import type { CounterBasedStream } from "../../../engine/random.js";
-import { resolvable } from "../../framework/decision.js";
+import { ShapeMap } from "../../fast/shape-map.js";
 import { keepOnlyBest } from "../../framework/normalize.js";
-import type { Plugin, PluginFactory } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
+import type { PluginFactory } from "../../framework/plugin.js";
+import type { PodInfo, PodShape } from "../../framework/pod-info.js";
 import { podNumber } from "../../framework/pod-number.js";
 import type { SchedulerView } from "../../framework/view.js";
-import { type ChooseCards, fitsCards, GpuCards, type GpuNode, leastFreeCards } from "./cards.js";
-import { type GpuDemand, GpuDemands, type InternedDemand } from "./demand.js";
 import type { TypicalPod } from "./fragmentation.js";
+import { type Demand, demandOf, type GpuNode, gpuNodeOf } from "./gpu-node.js";
 
-/** The arguments of these policies, which the scenario fills in. */
 export interface GpuPolicyArgs {
-  /** The kinds of pods that are common in the workload. Only Fgd uses them. */
+  /** Replaces the typical pods of the workload. Only Fgd uses them. */
   readonly typicalPods?: readonly TypicalPod[];
   /** The rank of each node by name; the lowest rank wins ties. If absent, ranks are random. */
   readonly nodeRanks?: Readonly<Record<string, number>>;
@@ -29,12 +27,12 @@ export interface GpuRule {
    * Returns an integer score for the node, where higher is better. It must depend only on the node and the
    * demand, because it is cached.
    */
-  score(node: GpuNode, demand: GpuDemand): number;
+  score(node: GpuNode, demand: Demand): number;
   /**
    * Chooses the pod's GPU cards on a node. If absent, the fitting cards with the least free capacity are
    * chosen.
    */
-  readonly choose?: ChooseCards;
+  readonly choose?: (node: GpuNode, demand: Demand, pod: PodInfo) => readonly number[];
 }
 
 /** The inputs from which a GPU policy creates its scoring and card selection functions. */
@@ -52,12 +50,6 @@ export interface GpuPolicyDefinition {
   readonly anyNode?: boolean;
 }
 
-/** A GPU plugin, which also exposes its card assignments. */
-export interface GpuPlugin extends Plugin {
-  /** Returns the cards that the pod holds on its node, in ascending order. */
-  cardsOf(view: SchedulerView, pod: PodInfo, node: number): readonly number[];
-}
-
 const RANKS = "policies/gpu-node-rank";
 
 export function defineGpuPolicy({
@@ -65,74 +57,76 @@ export function defineGpuPolicy({
   description,
   rule,
   anyNode = false,
-}: GpuPolicyDefinition): PluginFactory & { create(...args: Parameters<PluginFactory["create"]>): GpuPlugin } {
-  const rejection = resolvable(name, {
-    code: "resource",
-    reason: "Insufficient free GPU cards",
-    resource: "GPU cards",
-  });
+}: GpuPolicyDefinition): PluginFactory {
   return {
     name,
     description,
     origin: "research",
-    create: (args, { streams, resources }) => {
-      const { typicalPods = [], nodeRanks } = (args ?? {}) as GpuPolicyArgs;
+    create: (args, { streams, typicalPods: ofWorkload = [] }) => {
+      const { typicalPods = ofWorkload, nodeRanks } = (args ?? {}) as GpuPolicyArgs;
       const random = streams.counted(`policies/${name}`);
-      const { score, choose = leastFreeCards } = rule({
+      const { score, choose } = rule({
         typicalPods,
         randomFor: (pod, index) => random.uniform(podNumber(pod), index),
       });
-      const demands = new GpuDemands(resources);
-      const cards = new GpuCards(demands, choose);
       const scores = new ScoreCache(score);
       const rankOf = ranks(nodeRanks, streams.counted(RANKS));
       return {
         name,
         dependsOn: "cluster",
-        requeueOn: ["AssignedPodDelete", "NodeAdd", "NodeAllocatableUpdate"],
-        preFilter: (view, pod) => {
-          cards.setClusterView(view);
-          return demands.of(pod.shape).gpus === 0 ? { kind: "skip" } : { kind: "state", state: undefined };
-        },
-        filter: (view, pod, node) =>
-          fitsCards(cards.node(view, node), demands.of(pod.shape)) ? undefined : rejection,
         score: anyNode
           ? (_view, pod, node) => random.uniform(podNumber(pod), 1 + node)
-          : (view, pod, node) => scores.of(cards.node(view, node), demands.of(pod.shape)),
+          : (view, pod, node) => scores.of(view, pod.shape, node),
         normalizeScore: (view, _pod, nodes, scores) => {
           keepOnlyBest(scores);
           keepLowestRank(view, nodes, scores, rankOf);
         },
-        cardsOf: (view, pod, node) => cards.cardsOf(view, pod, node),
+        chooseGpus: (view, pod, node) => choose?.(gpuNodeOf(view, node), demandOf(pod.shape), pod),
       };
     },
   };
 }
 
-/**
- * Caches each node's score for each distinct CPU and GPU request. A score is recomputed when its node has
- * changed.
- */
+/** The scores of the nodes for one demand, each with the state of the node for which it was computed. */
+interface Scores {
+  readonly demand: Demand;
+  readonly nodes: GpuNode[];
+  readonly scores: number[];
+}
+
+/** Caches each node's score for each distinct CPU and GPU request, until the node or its pods change. */
 class ScoreCache {
   readonly #score: GpuRule["score"];
-  readonly #byDemand: { readonly versions: number[]; readonly scores: number[] }[] = [];
+  readonly #nodes: GpuNode[] = [];
+  readonly #byShape = new ShapeMap<Scores>();
+  readonly #byDemand = new Map<string, Scores>();
 
   constructor(score: GpuRule["score"]) {
     this.#score = score;
   }
 
-  of(node: GpuNode, demand: InternedDemand): number {
-    let cached = this.#byDemand[demand.id];
-    if (cached === undefined) {
-      cached = { versions: [], scores: [] };
-      this.#byDemand[demand.id] = cached;
+  of(view: SchedulerView, shape: PodShape, id: number): number {
+    let node = this.#nodes[id];
+    // The scheduler cache replaces both objects when they change.
+    if (node?.pods !== view.podsOn(id) || node.info !== view.node(id)) {
+      node = gpuNodeOf(view, id);
+      this.#nodes[id] = node;
     }
-    const { versions, scores } = cached;
-    if (versions[node.id] !== node.version) {
-      versions[node.id] = node.version;
-      scores[node.id] = this.#score(node, demand);
+    const { demand, nodes, scores } = this.#byShape.get(shape) ?? this.#add(shape);
+    if (nodes[id] !== node) {
+      nodes[id] = node;
+      scores[id] = this.#score(node, demand);
     }
-    return scores[node.id] as number;
+    return scores[id] as number;
+  }
+
+  #add(shape: PodShape): Scores {
+    const demand = demandOf(shape);
+    const key = JSON.stringify(demand);
+    const scores = this.#byDemand.get(key) ?? { demand, nodes: [], scores: [] };
+    this.#byDemand.set(key, scores);
+    this.#byShape.set(shape, scores);
+    return scores;
   }
 }
 

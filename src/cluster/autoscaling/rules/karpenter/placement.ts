@@ -1,9 +1,11 @@
 /** Tries one pod on one existing node or NodeClaim (ExistingNode.CanAdd and NodeClaim.CanAdd in Karpenter). */
 import { formatQuantity, fromMilli, fromWhole } from "../../../../base/units/quantity.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
+import { GPU_MILLI } from "../../../../kube/api/well-known.js";
 import type { HostPort } from "../../../../policies/framework/pod-info.js";
 import type { UsedPorts } from "../../../../policies/framework/ports.js";
 import { type Amounts, fits, minus, sumOf } from "./amounts.js";
+import { gpusAfter } from "./gpus.js";
 import { isLaunchable, unmetMinValues } from "./instance-types.js";
 import { untoleratedTaint } from "./pods.js";
 import {
@@ -54,10 +56,13 @@ export function addToNode(existing: ExistingNode, attempt: Attempt): ExistingNod
   if (!fits(attempt.requests, free) || ports.conflicts(attempt.ports)) return undefined;
   if (untoleratedTaint(node.taints, attempt.spec) !== undefined) return undefined;
   if (exceedsVolumeLimits(node.volumeLimits, attached, attempt.pod)) return undefined;
+  const freeGpuMilli = gpusAfter(node.allocatable, [attempt.pod], existing.freeGpuMilli);
+  if (freeGpuMilli === undefined) return undefined;
   const added = withRequirements(existing.requirements, attempt, undefined, (requirements) => ({
     node,
     requirements,
     free: minus(free, attempt.requests),
+    freeGpuMilli,
     ports: withPorts(ports, attempt),
     attached: drivers.size === 0 ? attached : new Map([...attached, ...drivers]),
   }));
@@ -83,6 +88,8 @@ export function addToClaim(
     const instanceTypes = claim.instanceTypes.filter(
       (type) =>
         fits(requests, type.allocatable) &&
+        (!(GPU_MILLI in requests) ||
+          gpusAfter(type.allocatable, [...claim.pods, attempt.pod]) !== undefined) &&
         (requirements === claim.requirements || isLaunchable(type, requirements)),
     );
     if (instanceTypes.length === 0)

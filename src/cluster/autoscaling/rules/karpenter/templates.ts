@@ -5,6 +5,7 @@ import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
 import { UsedPorts } from "../../../../policies/framework/ports.js";
 import { hostPortsOf } from "../../../../policies/framework/shape.js";
 import { type Amounts, minus, requestsOf, sumOf } from "./amounts.js";
+import { gpusAfter } from "./gpus.js";
 import { isLaunchable, unmetMinValues } from "./instance-types.js";
 import {
   podRequirementsOf,
@@ -38,6 +39,7 @@ export interface ClaimTemplate extends Start {
 export interface ExistingNode extends Start {
   readonly node: NodeState;
   readonly free: Amounts;
+  readonly freeGpuMilli: readonly number[];
   readonly attached: PodVolumes["drivers"];
 }
 
@@ -118,6 +120,7 @@ function existingNode(node: NodeState, daemons: readonly PodSpec[]): ExistingNod
       ? labels
       : narrowed(labels, [[LABEL_HOSTNAME, oneOf([node.name])]]),
     free: minus(node.allocatable, sumOf([reserved, ...pods.map(({ spec }) => requestsOf(spec))])),
+    freeGpuMilli: node.freeGpuMilli ?? gpusAfter(node.allocatable, pods) ?? [],
     ports: portsOf(pods.map(({ spec }) => spec)),
     attached: new Map(pods.flatMap(({ volumes }) => [...volumes.drivers])),
   };

@@ -80,6 +80,8 @@ export interface NodeState {
   /** The most volumes that can be attached, by CSI driver. */
   readonly volumeLimits: Amounts;
   readonly pods: readonly PodState[];
+  /** The free thousandths of each GPU, if the scheduler's assignments are known. */
+  readonly freeGpuMilli?: readonly number[] | undefined;
   /** False for a NodeClaim whose Node has not registered. */
   readonly hasNode: boolean;
   readonly isReady: boolean;
