@@ -6,9 +6,12 @@
 import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import type { Simulation } from "../engine/simulation.js";
 import type { EventName } from "./events.js";
+import type { Failures } from "./failures/failures.js";
 import type { Model } from "./model/model.js";
-import { jobOutcomes } from "./results/jobs.js";
+import { endOfJob, jobOutcomes } from "./results/jobs.js";
+import type { PodRecord } from "./store/records.js";
 import type { ClusterStore } from "./store/store.js";
+import type { Arrivals } from "./workload-changes/arrivals.js";
 
 /**
  * The jobs that are left count as stuck if none has run for this long. It covers the scheduler's retry of
@@ -26,28 +29,42 @@ export function withTimeToFinish(model: Model): Model {
   return { ...model, horizonUs: model.horizonUs + extraUs };
 }
 
-/** Continues the run until no job is left that could finish. `isCreating` tells whether a creation is being retried. */
+/** Continues the run until no job is left that could finish. */
 export function finishJobs(
   model: Model,
   sim: Simulation<EventName>,
   store: ClusterStore,
-  isCreating: () => boolean,
+  arrivals: Pick<Arrivals, "isCreating">,
+  { repairs }: Pick<Failures, "repairs">,
 ): void {
+  /** The pods with a run time that have not ended. */
+  let open: PodRecord[] = [];
+  let seenCount = 0;
+  // An open pod usually settles the question, without a look at all jobs.
   const hasWork = (): boolean =>
-    isCreating() ||
+    arrivals.isCreating ||
+    open.some(({ owner }) => owner.kind === "None" || endOfJob(store.job(owner.id)) === undefined) ||
     jobOutcomes({ ...model, warmUpUs: 0 }, store).some(
       ({ state, runTimeUs }) => state === "waiting" || (state === "running" && Number.isFinite(runTimeUs)),
     );
   let busyUntilUs: Micros = sim.now;
   while (sim.now < model.horizonUs) {
-    for (const { boundUs, endedUs, durationUs } of store.pods) {
-      if (boundUs < 0 || !Number.isFinite(durationUs)) continue;
-      busyUntilUs = Math.max(busyUntilUs, endedUs < 0 ? boundUs + durationUs : endedUs);
-    }
+    open = open.concat(store.pods.slice(seenCount).filter(({ durationUs }) => Number.isFinite(durationUs)));
+    seenCount = store.pods.length;
+    for (const { boundUs, endedUs, durationUs } of open)
+      if (boundUs >= 0) busyUntilUs = Math.max(busyUntilUs, endedUs < 0 ? boundUs + durationUs : endedUs);
+    open = open.filter(({ endedUs }) => endedUs < 0);
+    // The jobs may be waiting for the repair of a failure. One that began after they stopped cannot be the reason.
+    const stuckUs =
+      STUCK_US +
+      repairs.reduce(
+        (last, one) => (one.beganUs <= busyUntilUs ? Math.max(last, one.dueUs) : last),
+        busyUntilUs,
+      );
     const idleUs = sim.now - busyUntilUs;
-    if (idleUs >= STUCK_US || (idleUs >= 0 && !hasWork())) return;
+    if (sim.now >= stuckUs || (idleUs >= 0 && !hasWork())) return;
     // A pod ends a little later than its run time says, because it has to start first.
-    const stepUs = idleUs < 0 ? -idleUs : Math.max(SECOND, Math.floor(idleUs / 4));
-    sim.run(Math.min(sim.now + stepUs, busyUntilUs + STUCK_US, model.horizonUs));
+    const stepUs = idleUs < 0 ? -idleUs : Math.min(STUCK_US, Math.max(SECOND, Math.floor(idleUs / 4)));
+    sim.run(Math.min(sim.now + stepUs, stuckUs, model.horizonUs));
   }
 }

@@ -233,7 +233,7 @@ function checkLeaderElection(spec: ScenarioSpec, report: Report): void {
 function checkIdealMode(spec: ScenarioSpec, report: Report): void {
   if (spec.controlPlane?.mode !== "ideal") return;
   if ((spec.failures ?? []).length > 0)
-    report(["failures"], "expected no failures with controlPlane.mode: ideal");
+    report(["failures"], "expected no failures with controlPlane.mode: ideal; set it to full");
   if (spec.workload?.defaultTraffic !== undefined) {
     report(["workload", "defaultTraffic"], "expected no traffic with controlPlane.mode: ideal");
   }

@@ -145,6 +145,7 @@ const SUBJECT_PREFIXES: Readonly<Record<SubjectKind, readonly string[]>> = {
   job: workloadPrefixes(({ controller }) => controller === "Job"),
   cronJob: ["cronjob"],
   namespace: ["namespace"],
+  user: ["user"],
   priority: ["priority"],
   queue: ["queue"],
   workloadByDomain: DOMAINS,

@@ -197,18 +197,35 @@ describe("The Azure packing importer", () => {
 });
 
 describe("The Standard Workload Format importer", () => {
-  it("splits a job into pods that are no larger than a machine", () => {
+  const record = (id: number, at: number, run: number, status: number): string =>
+    `${id} ${at} 5 ${run} 2 -1 -1 -1 -1 -1 ${status} -1 1 -1 1 -1 -1 -1`;
+  const runTimes = (...rows: string[]) => read("swf", rows.join("\r\n")).tasks.map(({ seconds }) => seconds);
+
+  it("gives a job one pod for each processor, and keeps its number, user and requested time", () => {
     const rows = `; MaxNodes: 128
-  1  0  5  60  4 -1 2048  4  100 -1 1 1 1 -1 1 -1 -1 -1
-  2 10  5  30 25 -1   -1 -1  100 -1 1 1 1 -1 1 -1 -1 -1
-  3 20  5  -1 25 -1   -1 -1  100 -1 5 1 1 -1 1 -1 -1 -1`;
+  1  0  5  60  8 -1 2048  4  100 -1 1 7 1 -1 1 -1 -1 -1
+  2 10  5  30 25 -1   -1 -1   -1 -1 0 -1 1 -1 1 -1 -1 -1`;
+    const first = { id: "1", user: "7", requestedSeconds: 100 };
+    const second = { id: "2", user: undefined, requestedSeconds: undefined };
     expect(read("swf", rows)).toEqual({
       tasks: [
-        task({ seconds: 60, cpuMilli: 4000, memoryMib: 8 }),
-        task({ atSeconds: 10, seconds: 30, pods: 3, cpuMilli: 8333 }),
+        task({ seconds: 60, pods: 4, cpuMilli: 1000, memoryMib: 2, job: first }),
+        task({ atSeconds: 10, seconds: 30, pods: 25, cpuMilli: 1000, job: second }),
       ],
       bad: [],
     });
+  });
+
+  it("keeps a job that ran, whatever its status, and leaves out one that did not", () => {
+    const rows = [record(1, 0, 10, -1), record(2, 0, 0, 0), record(3, 0, 30, 5), record(4, 0, -1, 5)];
+    expect(runTimes(...rows)).toEqual([10, 0, 30]);
+  });
+
+  it("counts the partial executions of a job once", () => {
+    const parts = [record(1, 0, 10, 2), record(1, -1, 20, 2), record(1, -1, 30, 3)];
+    expect(runTimes(...parts, record(2, 5, 7, 1))).toEqual([60, 7]);
+    expect(runTimes(record(1, 0, 61, 1), ...parts)).toEqual([61]);
+    expect(runTimes("; Preemption: Double", ...parts, record(1, 0, 61, 1))).toEqual([61]);
   });
 });
 

@@ -445,7 +445,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "    mode: ideal",
     [
       "scenario.yaml:24:5: spec.workload.traffic: expected no traffic with controlPlane.mode: ideal",
-      "scenario.yaml:27:3: spec.failures: expected no failures with controlPlane.mode: ideal",
+      "scenario.yaml:27:3: spec.failures: expected no failures with controlPlane.mode: ideal; set it to full",
     ],
   ],
   [

@@ -4,10 +4,10 @@ import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-defini
 export const JOB_METRICS = {
   jobWaitMean: {
     unit: "s",
-    subjects: [...WAIT_SUBJECTS, "namespace"],
+    subjects: [...WAIT_SUBJECTS, "namespace", "user"],
     ...statistic("mean", "Job waiting time"),
     description:
-      "The mean time for which a job (a Job, or a bare pod with a run time) existed without any pod on a node. It counts from the job's creation, and includes the wait for admission and any wait after a preemption. It is only a lower bound (censored) if more than 10% of the jobs still wait at the end. Namespaces are reported if several have jobs.",
+      "The mean time for which a job (a Job, or a bare pod with a run time) existed without any pod on a node. It counts from the job's creation, and includes the wait for admission and any wait after a preemption. It is only a lower bound (censored) if more than 10% of the jobs still wait at the end. Namespaces are reported if several have jobs, and users if jobs name them.",
     better: "lower",
     show: { details: "always", report: "always" },
   },
@@ -55,7 +55,7 @@ export const JOB_METRICS = {
   },
   jobSlowdown: {
     unit: "ratio",
-    subjects: [...WAIT_SUBJECTS, "namespace"],
+    subjects: [...WAIT_SUBJECTS, "namespace", "user"],
     ...statistic("mean", "Job slowdown"),
     description:
       "The mean bounded slowdown: a job's time from creation to completion, divided by its run time at full parallelism or by 10 seconds, whichever is longer. It is at least 1. An unfinished job counts with its earliest possible completion. Failed jobs and jobs that never end are left out. It is censored if more than 10% of the jobs still wait at the end.",
@@ -80,9 +80,9 @@ export const JOB_METRICS = {
   fairness: {
     unit: "ratio",
     subjects: ["cluster"],
-    label: "Fairness between namespaces",
+    label: "Fairness between tenants",
     description:
-      "Jain's fairness index of the namespaces' mean job slowdown. It is 1 if all are slowed down equally, and approaches 1/n if one of n namespaces bears all the delay. It is reported if several namespaces have jobs.",
+      "Jain's fairness index of the tenants' mean job slowdown. The tenants are the namespaces if several have jobs, and otherwise the jobs' users. It is 1 if all are slowed down equally, and approaches 1/n if one of n tenants bears all the delay. It is reported if there are several.",
     better: "higher",
     show: { details: "always" },
   },

@@ -29,6 +29,7 @@ export const SUBJECT_FORMS = {
   job: "job/NAMESPACE/NAME",
   cronJob: "cronjob/NAMESPACE/NAME",
   namespace: "namespace/NAME",
+  user: "user/NAME",
   priority: "priority/VALUE",
   queue: "queue/NAME",
   workloadByDomain: "DOMAIN/KIND/NAMESPACE/NAME",

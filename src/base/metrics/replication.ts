@@ -220,8 +220,10 @@ export interface PodDemand {
 
 /** A Job, or a bare pod with a run time, that was submitted after the warm-up. */
 export interface JobRow {
-  /** The job's number in its log, or else the name of the Job or pod. */
+  /** The job's number in its log, or else its name. */
   readonly job: string;
+  /** The name of the Job or pod. */
+  readonly name: string;
   readonly namespace: string;
   readonly user: string | null;
   /** The number of pods that run at the same time, and the sum of their requests. */
@@ -237,6 +239,7 @@ export interface JobRow {
   /** The bounded slowdown. Null if the job failed or has no run time. */
   readonly slowdown: number | null;
   readonly state: "waiting" | "running" | "succeeded" | "failed";
+  readonly requeues: number;
   /** In the order of time. A job has several if it was requeued, and none if it never started. */
   readonly attempts: readonly JobAttempt[];
 }

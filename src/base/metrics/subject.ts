@@ -23,6 +23,7 @@ const WITHOUT_NAMESPACE = [
   "centre",
   "rack",
   "node",
+  "user",
 ];
 
 export function parseSubject(text: string): Subject {

@@ -134,6 +134,7 @@ export class JobController implements Controller {
       });
       return;
     }
+    if (job.manifest.requeue && !job.awaitsAdmission && this.#requeue(job, done)) return;
     const pods = this.#podsOf(job);
     const ended = this.#countEnded(job, state, pods);
     if (state.outcome === "")
@@ -143,6 +144,26 @@ export class JobController implements Controller {
     if (outcome !== "") this.#finish(job, outcome, pods, finish);
     else if (this.#loop.expectations.satisfied(id)) this.#manage(job, state, pods, finish);
     else finish(true);
+  }
+
+  /**
+   * Takes the next step in restarting a Job that has lost a pod, and returns whether there was one. The new pods are
+   * created before the old ones are deleted, so that no later job can take the freed nodes first.
+   */
+  #requeue(job: JobRecord, done: Done): boolean {
+    const { id, failed, requeues, parallelism, pods } = job;
+    if (failed > 0) {
+      this.#loop.client.submit({ type: "requeueJob", job: id, requeues }, (outcome) =>
+        done(outcome === "ok"),
+      );
+      return true;
+    }
+    const old = requeues === 0 ? [] : [...pods].filter((pod) => wasSuspended(job, pod));
+    if (old.length === 0) return false;
+    const missing = Math.max(0, parallelism - (pods.size - old.length));
+    const newPod = (): NewPod => newPodOf(this.#core.store, job);
+    this.#loop.createPods(id, missing, newPod, () => this.#loop.deletePods(id, old, done));
+    return true;
   }
 
   /**

@@ -36,6 +36,8 @@ export class Failures {
   readonly #listener: FailureListener;
   readonly #faults: ClusterFaults;
   readonly #repairs: NodeRepairs;
+  /** The failures so far that have a time of repair. */
+  readonly repairs: { readonly beganUs: Micros; readonly dueUs: Micros }[] = [];
   readonly #times: FailureTimes;
   /** The failures that have begun and not ended. The key is `<failure index>/<occurrence>`. */
   readonly #active = new Map<string, ActiveFailure>();
@@ -114,7 +116,10 @@ export class Failures {
     observer.failure("begin", index, occurrence, targets, repairDueUs);
     for (const target of targets) FAILURE_KINDS[failure.kind].inject(this.#faults, target, failure);
     this.#changed();
-    if (repairDueUs !== undefined) this.#times.repairAt(index, occurrence, repairDueUs);
+    if (repairDueUs !== undefined) {
+      this.#times.repairAt(index, occurrence, repairDueUs);
+      this.repairs.push({ beganUs: this.#core.sim.now, dueUs: repairDueUs });
+    }
     if (failure.kind === "power") this.#leaveToProvider(index, occurrence);
   }
 

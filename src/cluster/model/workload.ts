@@ -3,6 +3,7 @@ import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { PodTemplate } from "../../kube/api/pods.js";
 import type { Job } from "../../kube/api/workloads.js";
+import type { LoggedJob } from "../../kube/traces/format.js";
 import type { ArrivalOrder } from "../../kube/traces/generators.js";
 
 /** A stream of Jobs or bare pods (pods without a controller) that are created during the run. */
@@ -31,6 +32,8 @@ export interface ArrivalClass {
   readonly template: PodTemplate;
   /** Set if each arrival is a copy of this Job with the pod template above, and not a bare pod. */
   readonly job?: Job;
+  /** What a log says about the Job. */
+  readonly logged?: LoggedJob;
   /** How long the pod's containers run, in µs; undefined if they never finish. */
   readonly durationUs?: Variate;
   /** Set if the template is that of a Job. A node autoscaler may move such pods. */

@@ -15,7 +15,8 @@ export function jobRows(model: Model, outcomes: readonly JobOutcome[]): JobRow[]
     requests.set(spec.containers, cpuMilli);
     const pods = job === undefined ? 1 : Math.min(job.parallelism, job.manifest.completions ?? Infinity);
     return {
-      job: source.name,
+      job: job?.loggedId ?? source.name,
+      name: source.name,
       namespace: source.namespace,
       user: job?.user ?? null,
       pods,
@@ -27,6 +28,7 @@ export function jobRows(model: Model, outcomes: readonly JobOutcome[]): JobRow[]
       requestedUs: job?.requestedUs ?? null,
       slowdown: slowdownOf(outcome) ?? null,
       state,
+      requeues: job?.requeues ?? 0,
       attempts: outcome.periods.map((period) => attemptOf(model, period)),
     };
   });

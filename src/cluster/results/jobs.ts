@@ -7,6 +7,8 @@ import { type Measurement, measurement } from "../../base/metrics/metric-table.j
 import { quantileSorted } from "../../base/metrics/quantiles.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
+import { managedBy } from "../../kube/rules/workload-kinds.js";
 import type { Model } from "../model/model.js";
 import type { JobRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -34,6 +36,13 @@ export interface Period {
   readonly startUs: Micros;
   endUs: Micros;
   readonly pods: PodRecord[];
+}
+
+export function mayHaveJobs({ arrivals, objects }: Model): boolean {
+  return (
+    arrivals.some(({ classes }) => classes.some(({ job, durationUs }) => job ?? durationUs)) ||
+    objects.some((one) => managedBy("Job", one) ?? one.metadata.annotations[DURATION_ANNOTATION])
+  );
 }
 
 /** Returns the outcomes of the jobs that were created after the warm-up. */
@@ -69,7 +78,7 @@ export function jobMetrics(jobs: readonly JobOutcome[]): Measurement[] {
     ...jobWaitMetrics("cluster", jobs),
     measurement("jobsCompleted", "cluster", jobs.filter(({ state }) => state === "succeeded").length),
     measurement("makespan", "cluster", (lastUs - firstUs) / SECOND, isUnfinished),
-    ...namespaceMetrics(jobs),
+    ...tenantMetrics(jobs),
   ];
 }
 
@@ -104,7 +113,7 @@ function jobOutcome(job: JobRecord, pods: readonly PodRecord[], horizonUs: Micro
   const { createdUs, completions, parallelism, durationUs } = job;
   const periods = periodsOf(pods);
   const endOf = ({ endedUs }: PodRecord): Micros => (endedUs < 0 ? horizonUs : endedUs);
-  const state = stateOf(job, periods);
+  const state = endOfJob(job) ?? (periods.at(-1)?.endUs === Number.POSITIVE_INFINITY ? "running" : "waiting");
   const lastEndUs = pods.reduce((last, pod) => Math.max(last, endOf(pod)), createdUs);
   const untilUs = state === "waiting" || state === "running" ? horizonUs : lastEndUs;
   const placedUs = periods.reduce((sum, { startUs, endUs }) => sum + Math.min(endUs, untilUs) - startUs, 0);
@@ -120,7 +129,7 @@ function periodsOf(pods: readonly PodRecord[]): Period[] {
   for (const pod of pods.filter(({ boundUs }) => boundUs >= 0).sort((a, b) => a.boundUs - b.boundUs)) {
     const endUs = pod.endedUs < 0 ? Number.POSITIVE_INFINITY : pod.endedUs;
     const last = periods.at(-1);
-    if (last !== undefined && pod.boundUs <= last.endUs) {
+    if (last !== undefined && (pod.boundUs < last.endUs || pod.boundUs === last.startUs)) {
       last.endUs = Math.max(last.endUs, endUs);
       last.pods.push(pod);
     } else periods.push({ startUs: pod.boundUs, endUs, pods: [pod] });
@@ -128,26 +137,41 @@ function periodsOf(pods: readonly PodRecord[]): Period[] {
   return periods;
 }
 
-function stateOf(job: JobRecord, periods: readonly Period[]): JobOutcome["state"] {
+/** Returns undefined for a Job that is unfinished. */
+export function endOfJob(job: JobRecord): "succeeded" | "failed" | undefined {
   if (job.finished === "Failed") return "failed";
   // The Job controller sets the Complete condition a moment after the last pod has succeeded.
   if (job.finished === "Complete" || (job.completions >= 0 && job.succeeded >= job.completions))
     return "succeeded";
-  return periods.at(-1)?.endUs === Number.POSITIVE_INFINITY ? "running" : "waiting";
+  return undefined;
 }
 
-function namespaceMetrics(jobs: readonly JobOutcome[]): Measurement[] {
-  const namespaces = [...groupedBy(jobs, ({ source }) => source.namespace)].sort(([a], [b]) =>
-    a < b ? -1 : 1,
-  );
-  if (namespaces.length < 2) return [];
-  const means = namespaces.flatMap(([name, own]) => meanMetrics(`namespace/${name}`, own));
+/** The fairness is that between namespaces if several have jobs, and otherwise that between users. */
+function tenantMetrics(jobs: readonly JobOutcome[]): Measurement[] {
+  const namespaces = sortedGroups(jobs, ({ source }) => source.namespace);
+  const users = sortedGroups(jobs, ({ job }) => job?.user);
+  const ofNamespaces =
+    namespaces.length < 2 ? [] : namespaces.flatMap(([name, own]) => meanMetrics(`namespace/${name}`, own));
+  const ofUsers = users.flatMap(([name, own]) => meanMetrics(`user/${name}`, own));
+  return [...fairnessOf(namespaces.length < 2 ? ofUsers : ofNamespaces), ...ofNamespaces, ...ofUsers];
+}
+
+function sortedGroups(
+  jobs: readonly JobOutcome[],
+  nameOf: (job: JobOutcome) => string | undefined,
+): (readonly [name: string, jobs: JobOutcome[]])[] {
+  return [...groupedBy(jobs, nameOf)]
+    .flatMap(([name, own]) => (name === undefined ? [] : [[name, own] as const]))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** Jain, Chiu and Hawe, DEC-TR-301, 1984. */
+function fairnessOf(means: readonly Measurement[]): Measurement[] {
   const slowdowns = means.filter(({ metric }) => metric === "jobSlowdown").map(({ value }) => value);
-  if (slowdowns.length < 2) return means;
-  // Jain, Chiu and Hawe, DEC-TR-301, 1984.
+  if (slowdowns.length < 2) return [];
   const mean = meanOf(slowdowns);
   const index = (mean * mean) / meanOf(slowdowns.map((value) => value * value));
-  return [measurement("fairness", "cluster", Math.min(1, index)), ...means];
+  return [measurement("fairness", "cluster", Math.min(1, index))];
 }
 
 function meanMetrics(of: string, jobs: readonly JobOutcome[]): Measurement[] {

@@ -1,6 +1,5 @@
 import { type Micros, SECOND } from "../../base/units/time.js";
-import { JOB_USER_KEY } from "../../kube/api/well-known.js";
-import type { Job } from "../../kube/api/workloads.js";
+import { type Job, userOf } from "../../kube/api/workloads.js";
 import { jobProgress } from "../../kube/rules/desired-pods.js";
 import { maxExecutionSeconds } from "../../policies/kueue/jobs.js";
 import type { JobRecord, PodRecord, Writable } from "./records.js";
@@ -8,8 +7,9 @@ import type { NewJob } from "./writes.js";
 
 /** Returns the record of a Job that is not suspended and has no pods yet. */
 export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<JobRecord> {
-  const { manifest, name, workload, template, durationUs, awaitsAdmission, arrival } = job;
+  const { manifest, name, workload, template, durationUs, awaitsAdmission, arrival, logged } = job;
   const { finished, parallelism, completions } = jobProgress(manifest);
+  const requestedSeconds = logged?.requestedSeconds ?? timeLimitSeconds(manifest);
   return {
     id,
     namespace: manifest.metadata.namespace,
@@ -17,12 +17,14 @@ export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<
     workload,
     manifest,
     arrival,
-    user: job.user ?? userOf(manifest),
-    requestedUs: job.requestedUs ?? timeLimitOf(manifest),
+    loggedId: logged?.id,
+    user: logged?.user ?? userOf(manifest.metadata),
+    requestedUs: Number.isFinite(requestedSeconds) ? Math.round(requestedSeconds * SECOND) : undefined,
     template,
     submittedTemplate: template,
     suspended: false,
     awaitsAdmission,
+    requeues: 0,
     firstPodSinceAdmission: 0,
     finished,
     parallelism,
@@ -42,19 +44,11 @@ export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<
   };
 }
 
-function userOf({ metadata }: Job): string | undefined {
-  return metadata.annotations[JOB_USER_KEY] || metadata.labels[JOB_USER_KEY] || undefined;
+function timeLimitSeconds({ metadata, activeDeadlineSeconds = Number.POSITIVE_INFINITY }: Job): number {
+  return Math.min(activeDeadlineSeconds, maxExecutionSeconds(metadata));
 }
 
-function timeLimitOf({
-  metadata,
-  activeDeadlineSeconds = Number.POSITIVE_INFINITY,
-}: Job): Micros | undefined {
-  const seconds = Math.min(activeDeadlineSeconds, maxExecutionSeconds(metadata));
-  return Number.isFinite(seconds) ? seconds * SECOND : undefined;
-}
-
-/** Whether the pod was stopped because Kueue suspended its Job. Such a pod does not count as failed. */
+/** Whether the pod was stopped because its Job was suspended by Kueue, or requeued. Such a pod does not count as failed. */
 export function wasSuspended(job: JobRecord, pod: PodRecord): boolean {
   return job.awaitsAdmission || pod.id < job.firstPodSinceAdmission;
 }

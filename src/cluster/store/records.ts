@@ -258,6 +258,8 @@ export interface JobRecord {
   readonly manifest: Job;
   /** The Job's sequence number in its arrival stream; undefined if it existed from the start. */
   readonly arrival: number | undefined;
+  /** The number that the Job has in the log from which it was imported. */
+  readonly loggedId: string | undefined;
   readonly user: string | undefined;
   /** The run time that the user asked for. Unlike `durationUs`, a real scheduler knows it in advance. */
   readonly requestedUs: Micros | undefined;
@@ -266,7 +268,9 @@ export interface JobRecord {
   readonly submittedTemplate: PodTemplate;
   /** Whether Kueue keeps the Job suspended, because it has no quota. */
   readonly awaitsAdmission: boolean;
-  /** Pods with a lower id belong to an earlier admission. */
+  /** How often the Job was stopped to run again, by Kueue or because it had lost a pod. */
+  readonly requeues: number;
+  /** Pods with a lower id belong to an earlier admission, or were given up by a requeue. */
   readonly firstPodSinceAdmission: number;
   readonly parallelism: number;
   /** The required number of completions, or -1 for a work-queue Job. */

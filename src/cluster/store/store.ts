@@ -172,6 +172,8 @@ export class ClusterStore {
         return this.#workloads.admitJob(operation);
       case "evictJob":
         return this.#workloads.evictJob(operation.job);
+      case "requeueJob":
+        return this.#workloads.requeueJob(operation);
       case "resumeJob":
         return this.#workloads.resumeJob(operation.job, now);
       case "jobStarted":

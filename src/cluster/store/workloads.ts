@@ -198,8 +198,26 @@ export class WorkloadStorage {
 
   evictJob(id: number): ApplyOutcome {
     const job = this.#job(id);
+    if (!job.awaitsAdmission) job.requeues++;
     job.awaitsAdmission = true;
     job.startedUs = -1;
+    this.#log.append({ type: "workload", kind: "Job", id });
+    return "ok";
+  }
+
+  /** The next pods form a new gang, so that the scheduler does not count the earlier ones as its members. */
+  requeueJob({ job: id, requeues }: Extract<ApiWrite, { type: "requeueJob" }>): ApplyOutcome {
+    const job = this.#job(id);
+    if (job.requeues !== requeues) return "conflict";
+    job.requeues++;
+    job.firstPodSinceAdmission = this.#tables.pods.length;
+    job.succeeded = 0;
+    job.failed = 0;
+    const { spec } = job.template;
+    if (spec.schedulingGroup !== undefined) {
+      const schedulingGroup = { ...spec.schedulingGroup, replicaKey: String(job.requeues) };
+      job.template = { ...job.template, spec: { ...spec, schedulingGroup } };
+    }
     this.#log.append({ type: "workload", kind: "Job", id });
     return "ok";
   }
@@ -253,6 +271,7 @@ export class WorkloadStorage {
   countEnded(pod: PodRecord): void {
     if (pod.owner.kind !== "Job") return;
     const job = this.#job(pod.owner.id);
+    if (job.manifest.requeue && wasSuspended(job, pod)) return;
     if (pod.phase !== "Succeeded") {
       if (!wasSuspended(job, pod)) countFailure(job, pod);
     } else if (!job.indexed) job.succeeded++;

@@ -5,6 +5,7 @@ import type { Micros } from "../../base/units/time.js";
 import type { PodPhase, PodTemplate } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import type { Job } from "../../kube/api/workloads.js";
+import type { LoggedJob } from "../../kube/traces/format.js";
 import type { RolloutProgress } from "../controllers/deployment-progress.js";
 import type { RevisionDefect } from "../model/workload.js";
 import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
@@ -40,9 +41,7 @@ export interface NewJob {
   readonly durationUs: Micros;
   readonly awaitsAdmission: boolean;
   readonly arrival?: number;
-  /** The jobs of a log share a manifest, so these replace what it says. */
-  readonly user?: string | undefined;
-  readonly requestedUs?: Micros | undefined;
+  readonly logged?: LoggedJob | undefined;
 }
 
 /** One write to the API. Objects are referred to by id, never by name. */
@@ -151,6 +150,8 @@ export type ApiWrite =
     }
   /** Kueue suspends a Job that has lost its quota. */
   | { readonly type: "evictJob"; readonly job: number }
+  /** Gives up the current pods of a Job. It is a conflict if the Job's `requeues` has changed. */
+  | { readonly type: "requeueJob"; readonly job: number; readonly requeues: number }
   /** Resumes a suspended Job. */
   | { readonly type: "resumeJob"; readonly job: number }
   | { readonly type: "jobStarted"; readonly job: number }

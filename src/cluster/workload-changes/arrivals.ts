@@ -47,7 +47,9 @@ export class Arrivals {
     this.#kueue = new KueueJobs(core.model.objects);
     for (const kind of core.model.arrivals.flatMap(({ classes }) => classes)) {
       // Isolation rules may have changed the template of the class.
-      if (kind.job !== undefined) this.#manifests.set(kind, { ...kind.job, template: kind.template });
+      const { job, template } = kind;
+      if (job !== undefined)
+        this.#manifests.set(kind, job.template === template ? job : { ...job, template });
     }
   }
 
@@ -100,10 +102,8 @@ export class Arrivals {
     if (manifest !== undefined) {
       const template = templateOf(manifest, name);
       const awaitsAdmission = this.#kueue.queueNameOf(manifest.metadata) !== undefined;
-      return {
-        type: "createJob",
-        job: { manifest, name, workload, template, durationUs, awaitsAdmission, arrival: arrival.ordinal },
-      };
+      const job = { manifest, name, workload, template, durationUs, awaitsAdmission };
+      return { type: "createJob", job: { ...job, arrival: arrival.ordinal, logged: kind.logged } };
     }
     const pod: NewPod = {
       namespace: kind.namespace,

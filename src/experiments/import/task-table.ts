@@ -4,21 +4,16 @@ import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Machine, TraceTask } from "../../kube/traces/format.js";
-import { TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
+import { taskLine } from "../../kube/traces/tasks.js";
 import { openPartial, partialPath } from "../results/write-together.js";
 import { CHUNK_LENGTH } from "./streams.js";
 
 export const TASKS_FILE = "tasks.csv";
 
-/**
- * Selects the tasks to keep. It also gives the size of one machine, because some traces state a task's
- * requests as a fraction of a machine.
- */
+export const DEFAULT_MACHINE: Machine = { cpuMilli: 64_000, memoryMib: 262_144 };
+
+/** Selects the tasks to keep. */
 export interface TaskSelection {
-  /** The CPU of one machine, in millicores. */
-  readonly cpu: number;
-  /** The memory of one machine, in MiB. */
-  readonly memory: number;
   /** Tasks that arrive before this time of the trace are left out. */
   readonly from?: Micros;
   /** Keeps only tasks that arrive within this time after `from`. */
@@ -49,25 +44,34 @@ export class TaskTable {
   readonly #demand = { cpu: new TraceDemand(), memory: new TraceDemand() };
   readonly #machine: Machine;
 
-  constructor(folder: string, { from = 0, span, fraction = 1, cpu, memory }: TaskSelection) {
-    this.#machine = { cpuMilli: cpu, memoryMib: memory };
+  constructor(
+    folder: string,
+    header: string,
+    machine: Machine,
+    { from = 0, span, fraction = 1 }: TaskSelection,
+  ) {
+    this.#machine = machine;
     this.#folder = folder;
     this.#fromSeconds = from / SECOND;
     this.#untilSeconds = span === undefined ? Number.POSITIVE_INFINITY : (from + span) / SECOND;
     this.#fraction = fraction;
     this.#file = openPartial(join(folder, TASKS_FILE));
-    this.#write(TASKS_HEADER);
+    this.#write(header);
   }
 
   get #partial(): string {
     return partialPath(join(this.#folder, TASKS_FILE));
   }
 
-  add(task: TraceTask): void {
-    if (task.atSeconds < this.#fromSeconds || task.atSeconds >= this.#untilSeconds) return;
+  /** Call it once for each task of the trace, in order. */
+  selects(task: TraceTask): boolean {
+    if (task.atSeconds < this.#fromSeconds || task.atSeconds >= this.#untilSeconds) return false;
     const before = Math.floor(this.#seen * this.#fraction);
     this.#seen += 1;
-    if (Math.floor(this.#seen * this.#fraction) === before) return;
+    return Math.floor(this.#seen * this.#fraction) > before;
+  }
+
+  add(task: TraceTask): void {
     const atSeconds = task.atSeconds - this.#fromSeconds;
     this.count += 1;
     this.pods += task.pods;
@@ -84,13 +88,11 @@ export class TaskTable {
     return (Math.floor(this.#lastSeconds / MINUTE_SECONDS) + 1) * MINUTE_SECONDS;
   }
 
-  /**
-   * Returns the average number of machines that the tasks need up to the horizon. It is computed
-   * for CPU and for memory, and the larger value is returned.
-   */
-  meanMachines(): number {
+  /** Returns the number of machines at which the mean demand for CPU or memory reaches `TARGET_UTILISATION`. */
+  machinesForLoad(): number {
     const { cpu, memory } = this.#demand;
-    return Math.max(cpu.mean(this.horizonSeconds), memory.mean(this.horizonSeconds));
+    const mean = Math.max(cpu.mean(this.horizonSeconds), memory.mean(this.horizonSeconds));
+    return Math.max(1, Math.ceil(mean / TARGET_UTILISATION));
   }
 
   /** Flushes the table and gives it its final name. */
@@ -117,6 +119,7 @@ export class TaskTable {
   }
 }
 
+const TARGET_UTILISATION = 0.7;
 const MINUTE_SECONDS = 60;
 
 /**

@@ -14,23 +14,20 @@ import {
   type TraceFormat,
 } from "../../kube/traces/format.js";
 import { LineFeeder } from "../../kube/traces/lines.js";
+import { JOBS_HEADER, TASKS_HEADER } from "../../kube/traces/tasks.js";
 import { BadInput, stopOnErrors, type Warn } from "../input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
+import { JobLog, type JobLogOptions, type ScenarioFrame } from "./job-log.js";
 import { nameOfPath } from "./names.js";
 import { decompressedChunks } from "./streams.js";
 import { untarred } from "./tar.js";
-import { TASKS_FILE, type TaskSelection, TaskTable } from "./task-table.js";
+import { DEFAULT_MACHINE, TASKS_FILE, type TaskSelection, TaskTable } from "./task-table.js";
 import type { ImportTarget } from "./write-scenario.js";
 
 /** The options of a trace import. They are named after the flags of `seatrial import FORMAT`. */
-export interface TraceImportOptions extends ImportTarget, TaskSelection {
+export interface TraceImportOptions extends ImportTarget, TaskSelection, JobLogOptions {
   /** The table of machine or task types, for the formats that have one. */
   readonly types?: string;
-  /**
-   * The number of machines. By default it is chosen so that the tasks request about 70 % of the capacity on
-   * average.
-   */
-  readonly nodes?: number;
   readonly skipBadRows?: boolean;
 }
 
@@ -64,11 +61,18 @@ export async function importTrace(
   stopOnErrors(problems);
   const { out, force = false } = options;
   if (!force) refuseToOverwrite([join(out, TASKS_FILE), join(out, "scenario.yaml")]);
-  const table = new TaskTable(out, options);
+  const { cpu = DEFAULT_MACHINE.cpuMilli, memory = DEFAULT_MACHINE.memoryMib } = options;
+  const machine: Machine = { cpuMilli: cpu, memoryMib: memory };
+  const log = format.isJobLog && new JobLog(options);
+  const table = new TaskTable(out, log ? JOBS_HEADER : TASKS_HEADER, machine, options);
   try {
     const rows = new RowProblems();
-    const machine: Machine = { cpuMilli: options.cpu, memoryMib: options.memory };
-    const context: TraceContext = { machine, rows, emit: (task) => table.add(task) };
+    const emit: TraceContext["emit"] = (task) => {
+      if (!table.selects(task)) return;
+      const fitted = log ? log.fitted(task) : task;
+      if (fitted !== undefined) table.add(fitted);
+    };
+    const context: TraceContext = { machine, rows, emit, onMachine: (logged) => log?.describe(logged) };
     const tasks = await readerOf(format, context, options, observer);
     for (const file of files) await readTable(file, tasks, rows, observer);
     tasks.end();
@@ -84,9 +88,10 @@ export async function importTrace(
     if (isRejected) throw new BadInput([...lines, "use --skip-bad-rows to skip these rows"]);
     for (const line of lines) observer.warn(line);
     for (const [note, count] of rows.notes) observer.warn(`warning: ${note} (${counted(count, "row")})`);
+    for (const line of log?.warnings(table.machinesForLoad(), table.pods) ?? []) observer.warn(line);
     if (table.count === 0)
       throw new BadInput([`${files.join(" ")}: expected at least one task, but none was found or selected`]);
-    if (table.oversizedCount > 0) {
+    if (!log && table.oversizedCount > 0) {
       observer.warn(
         `warning: the pods of ${counted(table.oversizedCount, "task")} are larger than a node, so they never start and all waits are censored; raise --cpu or --memory`,
       );
@@ -95,11 +100,14 @@ export async function importTrace(
   } finally {
     table.close();
   }
-  const [scenario = ""] = writeFiles(
-    out,
-    [{ path: "scenario.yaml", text: scenarioText(format, files, options, table) }],
-    force,
-  );
+  const frame = {
+    name: nameOfPath(out),
+    files: listText(files.map((file) => basename(file).replace(/\s/g, " "))),
+    horizon: formatDuration(table.horizonSeconds * SECOND),
+    nodes: options.nodes ?? table.machinesForLoad(),
+  };
+  const text = log?.scenarioText(frame) ?? scenarioText(format, machine, frame);
+  const [scenario = ""] = writeFiles(out, [{ path: "scenario.yaml", text }], force);
   return { tasksFile: join(out, TASKS_FILE), scenarioFile: scenario, tasks: table.count, pods: table.pods };
 }
 
@@ -137,32 +145,24 @@ async function readTable(
   feeder.end();
 }
 
-/** The default number of machines puts the mean demand at this fraction of their capacity. */
-const TARGET_UTILISATION = 0.7;
-
 function scenarioText(
   format: TraceFormat,
-  files: readonly string[],
-  options: TraceImportOptions,
-  table: TaskTable,
+  { cpuMilli: cpu, memoryMib: memory }: Machine,
+  { name, files, horizon, nodes }: ScenarioFrame,
 ): string {
-  const { cpu, memory, nodes, out } = options;
-  const count = nodes ?? Math.max(1, Math.ceil(table.meanMachines() / TARGET_UTILISATION));
-  const horizon = table.horizonSeconds * SECOND;
-  const names = listText(files.map((file) => basename(file).replace(/\s/g, " ")));
-  return `# Question: how do scheduling policies compare on the tasks of ${names}?
+  return `# Question: how do scheduling policies compare on the tasks of ${files}?
 #
 # The format is that of ${format.description}.
 # Only the tasks come from the trace. The number and size of the nodes are set in the node pool below.
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata:
-  name: ${nameOfPath(out)}
+  name: ${name}
 spec:
   seed: "1"
   replications: 8
   # The last task arrives before the horizon. Each run then continues until the tasks have finished.
-  horizon: ${formatDuration(horizon)}
+  horizon: ${horizon}
   finishJobs: true
 
   controlPlane: { mode: ideal }
@@ -173,7 +173,7 @@ spec:
         centres:
           - name: centre
             nodePools:
-              - { name: machine, count: ${count}, allocatable: { cpu: "${cpu / 1000}", memory: ${memory}Mi, pods: "1000" } }
+              - { name: machine, count: ${nodes}, allocatable: { cpu: "${cpu / 1000}", memory: ${memory}Mi, pods: "1000" } }
 
   workload:
     traces:

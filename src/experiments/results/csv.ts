@@ -12,6 +12,7 @@ import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { createFolder } from "./create-folder.js";
 import { ISOLATION_FILES } from "./isolation-tables.js";
+import { JOBS_FILE } from "./job-table.js";
 import { type ResultFile, type ResultsFolder, withResultsFolder } from "./results-folder.js";
 import type { WritableRun } from "./run-table.js";
 import { EVENTS_FILE, QUEUES_FILE, tablesOf } from "./scenario-tables.js";
@@ -90,7 +91,7 @@ export function writeRunFiles(
 ): string[] {
   const { events = false, analyses = {} } = options;
   const tables = [...tablesOf(result, events), ...Object.values(analyses).flat()];
-  const optional = [EVENTS_FILE, ...Object.keys(analyses), QUEUES_FILE, ...ISOLATION_FILES];
+  const optional = [EVENTS_FILE, ...Object.keys(analyses), JOBS_FILE, QUEUES_FILE, ...ISOLATION_FILES];
   return writeTables(destination, tables, (files) => manifestOf(result, options, files), extra, optional);
 }
 

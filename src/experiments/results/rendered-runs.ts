@@ -2,7 +2,7 @@
  * Formats each run as CSV as soon as it ends, while the worker threads continue with other runs. Little
  * formatting is then left for the end of the experiment, when only the main thread is busy. A run's pods, nodes
  * and events are kept only as CSV text, which takes less memory than objects. Its smaller tables are kept both as
- * text and as objects.
+ * text and as objects, and so are the jobs of the first replication, for the report.
  */
 import type { Replication } from "../../base/metrics/replication.js";
 import { rowChunks } from "./csv.js";
@@ -11,7 +11,7 @@ import { runTablesOf } from "./scenario-tables.js";
 
 /** Throws if a value is not finite. */
 export function renderRun(run: Replication): RenderedRun {
-  const { pods: _pods, nodes: _nodes, events: _events, ...compact } = run;
+  const { pods: _pods, nodes: _nodes, events: _events, jobs, ...compact } = run;
   const csv = new Map(runTablesOf([run], true).map((table) => [table.file, [...rowChunks(table)]]));
-  return { ...compact, csv };
+  return { ...compact, ...(jobs && run.replication === 0 && { jobs }), csv };
 }

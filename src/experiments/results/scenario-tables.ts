@@ -4,6 +4,7 @@ import { STAGES } from "../../base/metrics/replication.js";
 import { isAudited } from "../../cluster/isolation/is-audited.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
+import { mayHaveJobs } from "../../cluster/results/jobs.js";
 import { hasKueue } from "../../kube/api/kueue.js";
 import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
 import {
@@ -19,6 +20,7 @@ import {
   type TableCell,
 } from "./columns.js";
 import { ISOLATION_FILES, isolationTables } from "./isolation-tables.js";
+import { JOBS_FILE, jobTables } from "./job-table.js";
 import { byRuns, type WritableRun } from "./run-table.js";
 
 export const QUEUES_FILE = "queues.csv";
@@ -37,6 +39,7 @@ export function scenarioTableNames({ model, policies, eventsOf }: ScenarioModel)
     ...["conditions.csv", "causes.csv", "pods.csv", "nodes.csv", "timeseries.csv"],
     ...(clusters.some(isAudited) ? ISOLATION_FILES : []),
     ...(model.actors.length > 0 ? [RUNBOOKS_FILE] : []),
+    ...(clusters.some(mayHaveJobs) ? [JOBS_FILE] : []),
     ...(hasQueues ? [QUEUES_FILE] : []),
     ...(eventsOf === undefined ? [] : [EVENTS_FILE]),
   ];
@@ -64,6 +67,7 @@ export function runTablesOf(replications: readonly WritableRun[], events: boolea
     timeseriesTable(replications),
     ...isolationTables(replications),
     ...runbookTables(replications),
+    ...jobTables(replications),
     ...queueTables(replications),
     ...(events ? [eventsTable(replications)] : []),
   ];

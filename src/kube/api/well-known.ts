@@ -83,9 +83,6 @@ export function machineLabels(labels: Readonly<Record<string, string>>): Record<
  */
 export const DURATION_ANNOTATION = "seatrial.dev/duration";
 
-/** The label or annotation that names the user who submitted a Job. */
-export const JOB_USER_KEY = "seatrial.dev/user";
-
 /** Gives a workload a serving rule or an application profile. */
 export const ANNOTATION_APPLICATION = "seatrial.dev/application";
 /** Marks a workload that stands in for the pods of an operator. The value is the custom resource's `Kind.group`. */

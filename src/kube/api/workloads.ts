@@ -108,6 +108,8 @@ export interface Job {
   readonly completionMode: "NonIndexed" | "Indexed";
   /** `spec.scheduling`, with which the Job controller puts the pods into a group of their own. */
   readonly gang?: GangPolicy;
+  /** Set for a job of a log that starts again in full when it loses a pod. Kubernetes has no such field. */
+  readonly requeue?: true;
   /** A suspended Job has no active pods. */
   readonly suspend: boolean;
   /** The time from the Job's start until all its pods are terminated; undefined means no limit. */
@@ -125,6 +127,13 @@ export interface Job {
     /** The completed indexes of an Indexed Job. */
     readonly completedIndexes?: readonly number[];
   };
+}
+
+const USER_KEY = "seatrial.dev/user";
+
+/** Returns who submitted a Job, according to its annotation or label. */
+export function userOf({ annotations, labels }: ObjectMeta): string | undefined {
+  return annotations[USER_KEY] || labels[USER_KEY] || undefined;
 }
 
 export interface CronJob {

@@ -1,7 +1,4 @@
-/**
- * Importers for traces that have one row per task: Alibaba 2018, Azure packing and the Standard Workload
- * Format.
- */
+/** Importers for traces that have one row per task: Alibaba 2018 and Azure packing. */
 import type { TableReader, TraceContext, TraceFormat } from "./format.js";
 
 /** The values with which the Alibaba trace marks an invalid memory size (trace_2018.md). */
@@ -130,48 +127,3 @@ function withHeader(
     end: () => {},
   };
 }
-
-const KIB_PER_MIB = 1024;
-
-/**
- * The Standard Workload Format 2.2 of Feitelson's Parallel Workloads Archive. It has 18 columns, comments
- * start with a semicolon, and -1 means unknown. A job that needs more processors than one machine has becomes
- * several pods of equal size.
- */
-export const swf: TraceFormat = {
-  name: "swf",
-  description: "any log of the Parallel Workloads Archive, in the Standard Workload Format",
-  tasks: "LOG.swf.gz",
-  read: ({ machine, emit, rows }) => ({
-    line: (text) => {
-      const row = text.trim();
-      if (row === "" || row.startsWith(";")) return;
-      const cells = row.split(/\s+/);
-      if (cells.length < 11) return rows.bad("", `expected 18 columns, got ${cells.length}`);
-      const at = rows.number(cells[1], "submit time", 0);
-      const runSeconds = rows.number(cells[3], "run time", -1);
-      const allocated = rows.number(cells[4], "allocated processors", -1);
-      const requested = rows.number(cells[7], "requested processors", -1, -1);
-      const usedKib = rows.number(cells[6], "used memory", -1);
-      const requestedKib = rows.number(cells[9], "requested memory", -1, -1);
-      if (at === undefined || runSeconds === undefined || allocated === undefined || requested === undefined)
-        return;
-      if (usedKib === undefined || requestedKib === undefined) return;
-      const processors = requested > 0 ? requested : allocated;
-      // Skip a job without a run time or processors, because it was cancelled before it ran.
-      if (runSeconds < 0 || processors <= 0) return;
-      const pods = Math.ceil(processors / Math.max(1, Math.floor(machine.cpuMilli / 1000)));
-      const processorsPerPod = processors / pods;
-      const kib = Math.max(0, requestedKib > 0 ? requestedKib : usedKib);
-      emit({
-        atSeconds: at,
-        seconds: runSeconds,
-        pods,
-        cpuMilli: Math.round(processorsPerPod * 1000),
-        memoryMib: Math.round((kib * processorsPerPod) / KIB_PER_MIB),
-        priority: 0,
-      });
-    },
-    end: () => {},
-  }),
-};

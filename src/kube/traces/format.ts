@@ -11,6 +11,21 @@ export interface TraceTask {
   readonly cpuMilli: number;
   readonly memoryMib: number;
   readonly priority: number;
+  /** Set if the pods form one Job, and can only run together. */
+  readonly job?: LoggedJob;
+}
+
+export interface LoggedJob {
+  /** The job's number or name in the log. It need not be unique. */
+  readonly id: string;
+  readonly user: string | undefined;
+  readonly requestedSeconds: number | undefined;
+}
+
+/** What the header of a job log says about its machine. */
+export interface LoggedMachine {
+  readonly nodes?: number;
+  readonly processors?: number;
 }
 
 /**
@@ -26,6 +41,7 @@ export interface TraceContext {
   /** The machine size by which requests are multiplied if the trace gives them as fractions of a machine. */
   readonly machine: Machine;
   readonly emit: (task: TraceTask) => void;
+  readonly onMachine?: (machine: LoggedMachine) => void;
   readonly rows: RowProblems;
 }
 
@@ -42,6 +58,8 @@ export interface TraceFormat {
   readonly description: string;
   /** The name of the file that holds the tasks in the published trace. */
   readonly tasks: string;
+  /** Set if every task is a job, with one pod for each processor. */
+  readonly isJobLog?: true;
   readonly read: (context: TraceContext) => TableReader;
   /** A table of VM types that must be read before the task table. */
   readonly types?: {

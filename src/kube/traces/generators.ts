@@ -10,6 +10,8 @@ import type { Variate } from "../../base/units/variate.js";
 import type { RandomStreams } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import type { PodTemplate } from "../api/pods.js";
+import type { Job } from "../api/workloads.js";
+import type { LoggedJob } from "./format.js";
 
 /** Determines the arrival times. */
 export type ArrivalProcess =
@@ -24,6 +26,9 @@ export interface ArrivalClassSpec {
   readonly weight: number;
   readonly namespace: string;
   readonly template: PodTemplate;
+  /** Set if each arrival is a copy of this Job, and not a bare pod. */
+  readonly job?: Job;
+  readonly logged?: LoggedJob;
   /** How long the pod's containers run. If undefined, they run forever. */
   readonly durationUs?: Variate;
 }

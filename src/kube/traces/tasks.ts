@@ -2,20 +2,32 @@
 
 import { fromMilli, fromWhole } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
+import { newMetadata } from "../api/metadata.js";
 import { emptyPodSpec, type PodTemplate } from "../api/pods.js";
+import type { Job } from "../api/workloads.js";
 import { type CsvRow, csvRows } from "../read/csv.js";
 import { Problems } from "../read/problems.js";
-import type { TraceTask } from "./format.js";
+import type { LoggedJob, TraceTask } from "./format.js";
 import type { ArrivalClassSpec, ArrivalOrder, ArrivalSpec } from "./generators.js";
 
 const COLUMNS = ["at_seconds", "seconds", "pods", "cpu_milli", "memory_mib", "priority"] as const;
 
 export const TASKS_HEADER = `${COLUMNS.join(",")}\n`;
+export const JOBS_HEADER = `${COLUMNS.join(",")},job,user,requested_seconds\n`;
 
 /** Formats a task as a CSV line, with times rounded to milliseconds. */
-export function taskLine({ atSeconds, seconds, pods, cpuMilli, memoryMib, priority }: TraceTask): string {
+export function taskLine({
+  atSeconds,
+  seconds,
+  pods,
+  cpuMilli,
+  memoryMib,
+  priority,
+  job,
+}: TraceTask): string {
   const duration = seconds === undefined ? "" : rounded(seconds);
-  return `${rounded(atSeconds)},${duration},${pods},${cpuMilli},${memoryMib},${priority}\n`;
+  const logged = job === undefined ? "" : `,${job.id},${job.user ?? ""},${job.requestedSeconds ?? ""}`;
+  return `${rounded(atSeconds)},${duration},${pods},${cpuMilli},${memoryMib},${priority}${logged}\n`;
 }
 
 function rounded(seconds: number): number {
@@ -87,18 +99,28 @@ function taskOf(row: CsvRow): TraceTask {
     priority: bounded("priority", row.optionalInteger("priority") ?? 0),
   };
   if (task.pods === 0) row.problem("pods", "expected a whole number of at least 1");
-  return task;
+  const job = loggedJobOf(row);
+  return job === undefined ? task : { ...task, job };
+}
+
+function loggedJobOf(row: CsvRow): LoggedJob | undefined {
+  const id = row.optionalText("job");
+  const user = row.optionalValue("user") || undefined;
+  const requestedSeconds = row.optionalAmount("requested_seconds");
+  return id === "" ? undefined : { id, user, requestedSeconds };
 }
 
 /**
  * Converts the tasks to one arrival spec, in which each task defines its own class of pods. Tasks with equal
- * requests and priority share a pod template.
+ * requests and priority share a pod template. A job is one arrival, and any other task is one for each pod.
  */
 export function taskArrivals(
   name: string,
   tasks: readonly TraceTask[],
   order: "recorded" | "shuffled" | "resampled",
+  requeue = true,
 ): ArrivalSpec {
+  const jobs = new Map<string, Job>();
   const templates = new Map<string, PodTemplate>();
   const atUs: number[] = [];
   const classes: ArrivalClassSpec[] = [];
@@ -106,15 +128,19 @@ export function taskArrivals(
     const key = `${task.cpuMilli}/${task.memoryMib}/${task.priority}`;
     const template = templates.get(key) ?? templateOf(task);
     templates.set(key, template);
+    const jobKey = `${key}/${task.pods}`;
+    const job = task.job && (jobs.get(jobKey) ?? gangOf(name, template, task.pods, requeue));
+    if (job !== undefined) jobs.set(jobKey, job);
     const duration = task.seconds === undefined ? undefined : Math.round(task.seconds * SECOND);
     const taskClass: ArrivalClassSpec = {
       name: `task-${index}`,
       weight: 1,
       namespace: "default",
-      template,
+      template: job?.template ?? template,
+      ...(job && task.job && { job, logged: task.job }),
       ...(duration === undefined ? {} : { durationUs: { kind: "constant", value: duration } }),
     };
-    for (let pod = 0; pod < task.pods; pod++) {
+    for (let pod = 0; pod < (job === undefined ? task.pods : 1); pod++) {
       atUs.push(Math.round(task.atSeconds * SECOND));
       classes.push(taskClass);
     }
@@ -127,6 +153,27 @@ export function taskArrivals(
     endUs: (atUs.at(-1) ?? 0) + 1,
     order: orders[order] satisfies ArrivalOrder,
     classes,
+  };
+}
+
+/**
+ * The first pod that is lost stops the whole Job. Without a grace period, its pods are gone as soon as they are deleted,
+ * even those on a dead node.
+ */
+function gangOf(name: string, template: PodTemplate, pods: number, requeue: boolean): Job {
+  return {
+    kind: "Job",
+    metadata: newMetadata(name, { namespace: "default" }),
+    parallelism: pods,
+    completions: pods,
+    backoffLimit: 0,
+    podReplacementPolicy: "TerminatingOrFailed",
+    completionMode: "NonIndexed",
+    gang: { minCount: pods },
+    ...(requeue && { requeue }),
+    suspend: false,
+    template: { ...template, spec: { ...template.spec, terminationGracePeriodSeconds: 0 } },
+    status: { succeeded: 0, failed: 0 },
   };
 }
 

@@ -15,6 +15,7 @@ import { workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model, PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { VOLCANO_SCHEDULER } from "../../kube/api/gangs.js";
+import { userOf } from "../../kube/api/workloads.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { incompleteKueueWarnings } from "../../policies/kueue/warnings.js";
@@ -218,6 +219,18 @@ function subjectsOf(
     const classes = model.arrivals.flatMap((stream) => stream.classes);
     const owners = [...model.objects.map(({ metadata }) => metadata), ...classes];
     return [[...new Set(owners.map(({ namespace }) => `namespace/${namespace}`))], "a namespace with jobs"];
+  }
+  if (kind === "user") {
+    const classes = model.arrivals.flatMap((stream) => stream.classes);
+    const jobs = [...model.objects, ...classes.flatMap(({ job }) => job ?? [])];
+    const users = [
+      ...classes.map(({ logged }) => logged?.user),
+      ...jobs.map(({ metadata }) => userOf(metadata)),
+    ];
+    return [
+      [...new Set(users)].flatMap((user) => (user === undefined ? [] : `user/${user}`)),
+      "a user with jobs",
+    ];
   }
   if (kind === "priority") return [waitSubjectsOf(model, policies).priority, "the priority of a pod"];
   if (kind === "queue") return [waitSubjectsOf(model, policies).queue, "a ClusterQueue"];

@@ -78,8 +78,13 @@ export function compileTraces(
         continue;
       }
       const listed = readTasks(parts, path, problems, tasks.limit);
-      if (listed.length > 0)
-        add(taskArrivals(`tasks-${index}`, listed, tasks.order ?? "recorded"), placeBelow(at, "tasks"));
+      const { order = "recorded", requeue } = tasks;
+      if (listed.length === 0) continue;
+      add(taskArrivals(`tasks-${index}`, listed, order, requeue), placeBelow(at, "tasks"));
+      if (requeue !== undefined && !listed.some(({ job }) => job)) {
+        const message = "this has no effect, because no task has a value in the column job";
+        addProblem(at, ["tasks", "requeue"], { message, severity: "warning" }, problems);
+      }
     }
   }
   return { nodes, arrivals };
@@ -147,8 +152,9 @@ function warnOfLatePods(arriving: ArrivalModel, horizonUs: Micros, at: Place, pr
   const { atUs } = arriving.process;
   const late = atUs.filter((timeUs) => timeUs >= horizonUs).length;
   if (late === 0) return;
+  const what = arriving.classes.some(({ job }) => job) ? "jobs" : "pods";
   const lastSeconds = Math.ceil((atUs.at(-1) ?? 0) / SECOND);
-  const message = `${late} of ${atUs.length} pods arrive after the horizon and are left out; the last one arrives at ${lastSeconds}s`;
+  const message = `${late} of ${atUs.length} ${what} arrive after the horizon and are left out; the last one arrives at ${lastSeconds}s`;
   addProblem(at, [], { message, severity: "warning" }, problems);
 }
 

@@ -303,7 +303,7 @@ const spec = z.strictObject({
   ),
   finishJobs: optional(
     flag,
-    "Continues each run after the horizon, without further arrivals, until its jobs (Jobs, and bare pods with a run time) have finished. The run also ends if none of the remaining jobs has run for 15 minutes, and their waits are then censored. The default of `metrics.seriesInterval` grows with the run, up to `1d`.",
+    "Continues each run after the horizon, without further arrivals, until its jobs (Jobs, and bare pods with a run time) have finished. The run also ends if none of the remaining jobs has run for 15 minutes and no repair is outstanding, and their waits are then censored. The default of `metrics.seriesInterval` grows with the run, up to `1d`.",
     false,
   ),
   topology: optional(

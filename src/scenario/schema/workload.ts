@@ -117,6 +117,11 @@ const tasks = z.strictObject({
     "recorded",
   ),
   limit: optional(wholeNumber(1), "Uses only this many tasks from the start of the file."),
+  requeue: optional(
+    flag,
+    "What happens to a job (a row with the column `job`) that loses a pod to a failure or to preemption. All its pods are stopped. If `true`, it then runs again in full and keeps its submission time, as with Slurm's `--requeue`. If `false`, it fails.",
+    true,
+  ),
 });
 
 const rollout = withExactlyOneOf(

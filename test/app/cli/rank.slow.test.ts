@@ -16,9 +16,21 @@ const JOBS = [
 ];
 
 beforeAll(async () => {
-  const lines = JOBS.map(([at, run, cpus], id) => `${id} ${at} 0 ${run} ${cpus} -1 -1 ${cpus} -1 -1 1\n`);
-  workspace.write("jobs.swf", lines.join(""));
-  await workspace.inFolder("import", "swf", "jobs.swf", "--cpu", "4", "--nodes", "2", "--out", "trace");
+  const lines = JOBS.map(
+    ([at = 0, run = 0, cpus = 0]) => `t,1,j,1,Terminated,${at},${at + run},${100 * cpus},0\n`,
+  );
+  workspace.write("jobs.csv", lines.join(""));
+  await workspace.inFolder(
+    "import",
+    "alibaba-2018",
+    "jobs.csv",
+    "--cpu",
+    "4",
+    "--nodes",
+    "2",
+    "--out",
+    "trace",
+  );
 });
 
 const compare = (...args: string[]) =>
@@ -31,18 +43,18 @@ describe("a comparison on an imported trace", () => {
     expect(workspace.read("whole/report.html")).toContain("Each policy had 2 runs of up to ");
     expect(answer.rankings[0]).toMatchObject({ metric: "jobWaitMean", of: "cluster" });
     expect(answer.verdict.headline).toContain("mean Job waiting time");
-    expect(answer.question).toContain("jobs.swf");
+    expect(answer.question).toContain("jobs.csv");
     expect(summary.filter(({ censored }: { censored: number }) => censored > 0)).toEqual([]);
   });
 
   it("warns at the import of tasks that fit no node", async () => {
-    workspace.write("large.swf", "1 0 0 60 1 -1 -1 1 -1 4194304 1\n");
+    workspace.write("large.csv", "t,1,j,1,Terminated,1,60,200,1\n");
     const { stderr } = await workspace.inFolder(
       "import",
-      "swf",
-      "large.swf",
-      "--memory",
-      "1Gi",
+      "alibaba-2018",
+      "large.csv",
+      "--cpu",
+      "1",
       "--out",
       "big",
     );

@@ -5,6 +5,7 @@ import { counted } from "../../../base/text-table.js";
 import { milliValue, parseQuantity, wholeValue } from "../../../base/units/quantity.js";
 import { importOpenb, type OpenbImportOptions } from "../../../experiments/import/openb.js";
 import { importSnapshot, type SnapshotImportOptions } from "../../../experiments/import/snapshot.js";
+import { DEFAULT_MACHINE } from "../../../experiments/import/task-table.js";
 import { importTrace, type TraceImportOptions } from "../../../experiments/import/trace.js";
 import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
 import { modelledResources } from "../../../kube/read/resources.js";
@@ -93,24 +94,8 @@ function addTraceCommands(command: Command, run: Run): void {
       .argument("<file...>", `${format.tasks}: the files in order, or glob patterns`)
       .requiredOption("--out <dir>", "folder to write the scenario to");
     if (format.types !== undefined) subcommand.requiredOption("--types <file>", format.types.table);
+    for (const option of format.isJobLog ? jobLogOptions() : machineOptions()) subcommand.addOption(option);
     subcommand
-      .addOption(
-        new Option("--cpu <quantity>", "CPU of a node; fractions in the trace are relative to it")
-          .argParser(cores)
-          .default(64_000, "64"),
-      )
-      .addOption(
-        new Option("--memory <quantity>", "memory of a node; fractions in the trace are relative to it")
-          .argParser(mebibytes)
-          .default(262_144, "256Gi"),
-      )
-      .addOption(
-        wholeNumber(
-          "--nodes <n>",
-          "number of nodes (default: sized so that 70 % of the CPU or memory is requested)",
-          1,
-        ),
-      )
       .option("--from <duration>", "skip tasks that arrive before this time, e.g. 24h", positiveDuration)
       .option(
         "--span <duration>",
@@ -130,6 +115,38 @@ function addTraceCommands(command: Command, run: Run): void {
   }
 }
 
+function machineOptions(): Option[] {
+  return [
+    new Option("--cpu <quantity>", "CPU of a node; fractions in the trace are relative to it")
+      .argParser(cores)
+      .default(DEFAULT_MACHINE.cpuMilli, "64"),
+    new Option("--memory <quantity>", "memory of a node; fractions in the trace are relative to it")
+      .argParser(mebibytes)
+      .default(DEFAULT_MACHINE.memoryMib, "256Gi"),
+    wholeNumber(
+      "--nodes <n>",
+      "number of nodes (default: sized so that 70 % of the CPU or memory is requested)",
+      1,
+    ),
+  ];
+}
+
+function jobLogOptions(): Option[] {
+  const fromHeader = "(default: what gives the machine the size in the log's header)";
+  return [
+    new Option("--cpu <quantity>", `CPU of a node ${fromHeader}`).argParser(cores),
+    new Option("--memory <quantity>", "memory of a node (default: jobs request no memory)").argParser(
+      mebibytes,
+    ),
+    wholeNumber("--nodes <n>", `number of nodes ${fromHeader}`, 1),
+    new Option(
+      "--resample",
+      "sample the jobs anew in each of 8 replications (default: replay them once, as recorded)",
+    ),
+    new Option("--no-requeue", "let a job that loses a node fail (default: it runs again)"),
+  ];
+}
+
 async function convertTrace(
   format: TraceFormat,
   files: readonly string[],
@@ -143,7 +160,7 @@ async function convertTrace(
   terminal.out(tasksFile);
   terminal.out(scenarioFile);
   terminal.out(
-    `${counted(tasks, "task")}, ${counted(pods, "pod")}; next: ${commandFor(terminal, ["compare", scenarioFile])}`,
+    `${counted(tasks, format.isJobLog ? "job" : "task")}, ${counted(pods, "pod")}; next: ${commandFor(terminal, ["compare", scenarioFile])}`,
   );
   return EXIT.success;
 }
