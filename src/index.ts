@@ -106,7 +106,7 @@ export type { Divergence } from "./outages/search/divergence.js";
 export type { WorstCaseOptions } from "./outages/search/worst.js";
 export * from "./policies/authoring.js";
 export { loadPolicy, PolicyFileError } from "./policies/load.js";
-export { PolicyDefinitionError } from "./policies/policy.js";
+export { PolicyDefinitionError } from "./policies/policy-checks.js";
 export { defaultProfile } from "./policies/profiles.js";
 export { POLICY_REGISTRY, registryWith } from "./policies/registry.js";
 export { type BindingConstraint, bindingConstraints } from "./remedies/constraints.js";

@@ -270,7 +270,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
   override run(): void {
     super.run();
     if (this.earlyEnd !== undefined || this.model.finishJobs !== true) return;
-    finishJobs(this.model, this.sim, this.store, this.arrivals, this.failures);
+    finishJobs(this.model, this.sim, this.store, this.arrivals, this.failures, this.scheduler);
     this.endNow();
   }
 

@@ -14,7 +14,10 @@ import type { ClusterStore } from "./store/store.js";
 import type { ApiChange, ApiWrite, ApplyOutcome, NewPod } from "./store/writes.js";
 
 /** The part of the simulation engine that components use: the clock and the event queue. */
-export type Clock = Pick<Simulation<EventName>, "now" | "kinds" | "schedule" | "after" | "idleUntil">;
+export type Clock = Pick<
+  Simulation<EventName>,
+  "now" | "kinds" | "schedule" | "after" | "idleUntil" | "isDueNowBesides"
+>;
 
 /** The combined response of the admission webhooks to the creation of a pod. */
 export interface WebhookAnswer {

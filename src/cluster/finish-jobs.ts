@@ -36,6 +36,7 @@ export function finishJobs(
   store: ClusterStore,
   arrivals: Pick<Arrivals, "isCreating">,
   { repairs }: Pick<Failures, "repairs">,
+  scheduler: { readonly nextRetryUs: Micros },
 ): void {
   /** The pods with a run time that have not ended. */
   let open: PodRecord[] = [];
@@ -54,6 +55,8 @@ export function finishJobs(
     for (const { boundUs, endedUs, durationUs } of open)
       if (boundUs >= 0) busyUntilUs = Math.max(busyUntilUs, endedUs < 0 ? boundUs + durationUs : endedUs);
     open = open.filter(({ endedUs }) => endedUs < 0);
+    // A policy may hold jobs back until a time at which nothing else happens.
+    if (Number.isFinite(scheduler.nextRetryUs)) busyUntilUs = Math.max(busyUntilUs, scheduler.nextRetryUs);
     // The jobs may be waiting for the repair of a failure. One that began after they stopped cannot be the reason.
     const stuckUs =
       STUCK_US +

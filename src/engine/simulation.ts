@@ -44,7 +44,7 @@ export interface NestedSimulation {
 /** A part of a model that has its own handler for each kind of event, and shares the event list with the others. */
 export type SimulationPart<Name extends string> = Pick<
   Simulation<Name>,
-  "now" | "kinds" | "schedule" | "after" | "idleUntil" | "handle" | "fastForward"
+  "now" | "kinds" | "schedule" | "after" | "idleUntil" | "isDueNowBesides" | "handle" | "fastForward"
 >;
 
 export interface SimulationLimits {
@@ -127,6 +127,13 @@ export class Simulation<Name extends string> {
     return this.#list.nextTimeExcept(ignored);
   }
 
+  /** Whether an event of another kind, in any part, is still due at the current time. */
+  isDueNowBesides(name: Name): boolean {
+    return (
+      this.nextTime === this.#now && this.nextTimeExcept((kind) => this.#names[kind] === name) === this.#now
+    );
+  }
+
   /**
    * Returns the time of the earliest event that is not `ignored`, or the end of the run if that is earlier.
    * The event being handled is no longer in the list.
@@ -164,6 +171,7 @@ export class Simulation<Name extends string> {
       schedule: (at, kind, subject, detail) => this.schedule(at, kind, subject, detail),
       after: (delay, kind, subject, detail) => this.after(delay, kind, subject, detail),
       idleUntil: (ignored) => this.idleUntil(ignored),
+      isDueNowBesides: (name) => this.isDueNowBesides(name),
       handle: (handlers) => this.#handleFrom(first, handlers),
       fastForward: (handlers) => this.#fastForwardFrom(first, handlers),
     };

@@ -1,5 +1,6 @@
 /** Makes the errors of a user's policy point at the line in the policy file, instead of at the scheduler that called it. */
 import { PolicyRunError } from "../base/policy-run-error.js";
+import type { JobRules } from "./framework/jobs.js";
 import type { Plugin, PluginFactory } from "./framework/plugin.js";
 
 export interface PolicySource {
@@ -24,11 +25,18 @@ export function withLocatedErrors(factory: PluginFactory, source: PolicySource):
         throw locate(cause, point);
       }
     };
+  const guardedJobRules = ({ queueSort, hold, preempt, started, ended }: JobRules): JobRules => ({
+    ...(queueSort && { queueSort: guarded("queueSort", queueSort) }),
+    ...(hold && { hold: guarded("hold", hold) }),
+    ...(preempt && { preempt: guarded("preempt", preempt) }),
+    ...(started && { started: guarded("started", started) }),
+    ...(ended && { ended: guarded("ended", ended) }),
+  });
   return {
     ...factory,
     create: guarded("create", (args, context): Plugin => {
       const plugin = factory.create(args, context);
-      const { filter, preScore, score, normalizeScore, reserve } = plugin;
+      const { filter, preScore, score, normalizeScore, reserve, jobRules } = plugin;
       // A plugin that is an instance of a class would lose its methods in a copy.
       if (Object.getPrototypeOf(plugin) !== Object.prototype) return plugin;
       return {
@@ -38,6 +46,7 @@ export function withLocatedErrors(factory: PluginFactory, source: PolicySource):
         ...(score && { score: guarded("score", score.bind(plugin)) }),
         ...(normalizeScore && { normalizeScore: guarded("normalizeScore", normalizeScore.bind(plugin)) }),
         ...(reserve && { reserve: guarded("reserve", reserve.bind(plugin)) }),
+        ...(jobRules && { jobRules: guardedJobRules(jobRules) }),
         locateScoreError: (error) => locate(error, normalizeScore === undefined ? "score" : "normalizeScore"),
       };
     }),

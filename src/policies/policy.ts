@@ -1,14 +1,20 @@
 /**
- * Turns a policy definition, as an author writes it, into a plugin factory for the registry. `filter` and
- * `score` are called for one node at a time, with the scheduler's view, the pod and the node's id.
+ * Turns a policy definition, as an author writes it, into a plugin factory for the registry. A policy decides when a
+ * job starts ({@link JobRules}) and where its pods go. `filter` and `score` are called for one node at a time, with the
+ * scheduler's view, the pod and the node's id.
  */
+import { SchedulerCache } from "./framework/cache.js";
 import { type Rejection, resolvable } from "./framework/decision.js";
+import { type JobRules, NO_JOBS, type PolicyJobs } from "./framework/jobs.js";
 import type { DependsOn, Normalizer, Plugin, PluginContext, PluginFactory } from "./framework/plugin.js";
 import type { PodInfo } from "./framework/pod-info.js";
+import { ResourceTable } from "./framework/resources.js";
 import type { SchedulerView } from "./framework/view.js";
+import { type ArgDeclarations, type ArgValues, defaultArgs } from "./policy-args.js";
+import { checkArgValues, checkCreatedRules, checkDefinition, RULE_NAMES } from "./policy-checks.js";
 
-/** The functions that a policy may define. It must define at least one of `filter` and `score`. */
-export interface PolicyRules {
+/** The functions that a policy may define. Without a `score`, the cluster's own scores apply. */
+export interface PolicyRules extends JobRules {
   /**
    * Returns a reason to reject the node, such as `"Insufficient disk bandwidth"`, or undefined to accept it.
    */
@@ -25,51 +31,117 @@ export interface PolicyRules {
   score?(view: SchedulerView, pod: PodInfo, node: number): number;
   /** Normalises the scores in place to integers from 0 to 100. `scores[i]` belongs to `nodes[i]`. */
   normalizeScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array, scores: Float64Array): void;
-  /** Called when the pod is assigned to the node, for policies that keep state. */
+  /** Called when a node is selected for the pod. For a gang, that includes attempts that are then undone. */
   reserve?(view: SchedulerView, pod: PodInfo, node: number): void;
 }
 
+/** What `create` receives. */
+export interface PolicyContext extends PluginContext {
+  /** Returns the simulated time in µs. */
+  readonly now: () => number;
+  /** The cluster as the scheduler sees it. `filter` must use its own `view`, which differs in a preemption dry run. */
+  readonly view: SchedulerView;
+  readonly jobs: PolicyJobs;
+}
+
 /** The argument of {@link definePolicy}. */
-export interface PolicyDefinition extends PolicyRules {
+export interface PolicyDefinition<Args extends ArgDeclarations | undefined = undefined> extends PolicyRules {
   /** The name used in profiles and results: a letter, followed by letters, digits or `-`. */
   readonly name: string;
   /** A one-sentence description. */
   readonly description?: string;
-  readonly dependsOn: DependsOn;
+  /** A remark for the reader, which does not affect results. */
+  readonly dependsOn?: DependsOn;
   /** How raw scores are mapped to 0..100. The default is "none". */
   readonly normalizer?: Normalizer;
+  /** The arguments that a scenario can set. Without this field, `create` receives them unchecked. */
+  readonly args?: Args;
   /** Creates fresh rules for every run. Use it for policies that have state, arguments or random numbers. */
-  create?(context: PluginContext, args: unknown): PolicyRules;
-}
-
-const DEPENDS_ON: readonly DependsOn[] = ["facts", "node", "domain", "cluster"];
-const NORMALIZERS: readonly Normalizer[] = ["none", "byMax", "byMaxReversed", "byMinMax"];
-const NAME = /^[A-Za-z][A-Za-z0-9-]*$/;
-
-/** A policy definition is invalid. The message says what was expected. */
-export class PolicyDefinitionError extends Error {
-  override readonly name = "PolicyDefinitionError";
+  create?(context: PolicyContext, args: ArgValues<Args>): PolicyRules;
 }
 
 /**
  * Creates a plugin factory from a policy definition. Throws {@link PolicyDefinitionError} if the definition
  * is invalid.
  */
-export function definePolicy(definition: PolicyDefinition): PluginFactory {
-  check(definition);
-  const { name, description = "", dependsOn, normalizer = "none" } = definition;
+export function definePolicy<const Args extends ArgDeclarations | undefined = undefined>(
+  definition: PolicyDefinition<Args>,
+): PluginFactory {
+  const warnings = checkDefinition(definition);
+  const { name, description = "", dependsOn = "cluster", normalizer = "none", create } = definition;
+  const declared = create === undefined ? {} : definition.args;
   return {
     name,
     description,
     origin: "user",
-    create: (args, context) => {
-      const rules = definition.create?.(context, args) ?? definition;
-      if (rules.filter === undefined && rules.score === undefined) {
-        throw new PolicyDefinitionError(`policy ${name}: create() must return a filter or a score function`);
-      }
-      return { name, dependsOn, normalizer, ...extensionPoints(name, rules) };
+    ...(declared && { args: declared }),
+    create: (given, context) => {
+      const args = argsOf(name, declared, given) as ArgValues<Args>;
+      const created = definition.create?.(policyContext(context), args);
+      const rules = created ?? definition;
+      const own = create === undefined ? [] : checkCreatedRules(name, created ?? rulesIn(definition));
+      const jobRules = jobRulesOf(name, rules);
+      // Following the jobs takes time, and only `create` can give other functions access to them.
+      const followsJobs = create !== undefined || Object.keys(jobRules).length > 0;
+      return {
+        name,
+        dependsOn,
+        normalizer,
+        warnings: [...warnings, ...own],
+        ...(followsJobs && { jobRules }),
+        ...extensionPoints(name, rules),
+      };
     },
   };
+}
+
+function argsOf(name: string, declared: ArgDeclarations | undefined, given: unknown): unknown {
+  if (declared === undefined) return given;
+  const values = typeof given === "object" && given !== null ? given : {};
+  if (Object.keys(declared).length > 0) checkArgValues(name, declared, values);
+  return { ...defaultArgs(declared), ...values };
+}
+
+/** A `create` that returns nothing leaves the functions of the definition in use. */
+function rulesIn(definition: PolicyRules): object {
+  return Object.fromEntries(RULE_NAMES.map((key) => [key, definition[key]]));
+}
+
+function policyContext(context: PluginContext): PolicyContext {
+  const { now = () => 0, cache = new SchedulerCache(new ResourceTable()), jobs = NO_JOBS } = context;
+  return { ...context, now, view: cache, jobs };
+}
+
+/** Checks each result, because a wrong type would silently give another order. */
+function jobRulesOf(name: string, rules: PolicyRules): JobRules {
+  const invalid = (key: string, result: unknown, expected: string): never => {
+    const text = typeof result === "object" && result !== null ? "another object" : String(result);
+    throw new Error(`policy ${name}: ${key} returned ${text}, expected ${expected}`);
+  };
+  const own: JobRules = {};
+  if (rules.queueSort !== undefined) {
+    own.queueSort = (a, b) => {
+      const order = rules.queueSort?.(a, b);
+      return typeof order === "number" ? order : invalid("queueSort", order, "a number");
+    };
+  }
+  if (rules.hold !== undefined) {
+    own.hold = (view, job) => {
+      const reason = rules.hold?.(view, job) ?? undefined;
+      if (reason === undefined || typeof reason === "string") return reason;
+      return invalid("hold", reason, "a reason or undefined");
+    };
+  }
+  if (rules.preempt !== undefined) {
+    own.preempt = (view, job) => {
+      const victims = rules.preempt?.(view, job) ?? [];
+      if (Array.isArray(victims) && victims.every((one) => Number.isFinite(one?.startedUs))) return victims;
+      return invalid("preempt", victims, "a list of running jobs");
+    };
+  }
+  if (rules.started !== undefined) own.started = (job) => rules.started?.(job);
+  if (rules.ended !== undefined) own.ended = (job) => rules.ended?.(job);
+  return own;
 }
 
 function extensionPoints(name: string, rules: PolicyRules): Partial<Plugin> {
@@ -105,38 +177,4 @@ function filterOf(name: string, rules: PolicyRules): Plugin["filter"] & object {
     }
     return rejection;
   };
-}
-
-/** Checks the definition at run time, because authors may write plain JavaScript. */
-function check(definition: PolicyDefinition): void {
-  const { name } = definition;
-  if (typeof name !== "string" || !NAME.test(name)) {
-    throw new PolicyDefinitionError(
-      `policy name ${JSON.stringify(name)}: expected a letter, then letters, digits or "-"`,
-    );
-  }
-  const { dependsOn, normalizer = "none" } = definition;
-  if (!DEPENDS_ON.includes(dependsOn)) throw invalidValueError(name, "dependsOn", dependsOn, DEPENDS_ON);
-  if (!NORMALIZERS.includes(normalizer)) throw invalidValueError(name, "normalizer", normalizer, NORMALIZERS);
-  for (const key of ["filter", "preScore", "score", "normalizeScore", "reserve", "create"] as const) {
-    const value: unknown = definition[key];
-    if (value !== undefined && typeof value !== "function") {
-      throw new PolicyDefinitionError(`policy ${name}: ${key} is ${typeof value}, expected a function`);
-    }
-  }
-  if (definition.filter === undefined && definition.score === undefined && definition.create === undefined) {
-    throw new PolicyDefinitionError(`policy ${name}: expected a filter, a score or a create function`);
-  }
-}
-
-function invalidValueError(
-  policy: string,
-  key: string,
-  value: unknown,
-  expected: readonly string[],
-): PolicyDefinitionError {
-  const list = expected.map((item) => `"${item}"`).join(", ");
-  return new PolicyDefinitionError(
-    `policy ${policy}: ${key} is ${JSON.stringify(value)}, expected one of ${list}`,
-  );
 }

@@ -95,28 +95,43 @@ export function defaultProfile(
   };
 }
 
-/**
- * Returns the profile in which one policy is compared with others. It keeps the default filters and
- * preemption, evaluates all nodes, and uses only this policy's score. The policy may also be one of
- * kube-scheduler's own score plugins. A policy that orders the queue replaces PrioritySort instead, and nodes
- * are scored as in the default profile.
- */
+/** Returns the profile of a built-in policy in a cluster without a scheduler configuration. */
 export function profileOf(
   policy: string,
   schedulerName = DEFAULT_SCHEDULER_NAME,
   kubernetesVersion = DEFAULT_KUBERNETES_VERSION,
 ): ProfileSpec {
-  const base = defaultProfile(schedulerName, kubernetesVersion);
-  if (POLICY_REGISTRY.some(({ name, ordersQueue }) => name === policy && ordersQueue === true)) {
-    const others = base.plugins.filter(({ name }) => name !== "PrioritySort");
-    return {
-      ...base,
-      plugins: [...others, { name: policy, scoreWeight: 0, filter: true, postFilter: true }],
-    };
+  return withPolicy(defaultProfile(schedulerName, kubernetesVersion), policy);
+}
+
+/**
+ * Returns the profile in which a built-in policy is compared with others. It keeps the cluster's filters and
+ * preemption, so that the same pods fit. A policy that orders the queue replaces the cluster's order. Any other policy,
+ * which may be one of kube-scheduler's own score plugins, evaluates all nodes and is the only one that scores.
+ */
+export function withPolicy(cluster: ProfileSpec, policy: string): ProfileSpec {
+  const ordersQueue = (plugin: string): boolean =>
+    POLICY_REGISTRY.some(({ name, ordersQueue }) => name === plugin && ordersQueue === true);
+  if (ordersQueue(policy)) {
+    const others = cluster.plugins.filter(({ name }) => name !== "PrioritySort" && !ordersQueue(name));
+    return { ...cluster, plugins: [...others, entryOf(policy, 0)] };
   }
-  const plugins = base.plugins.map((entry) => ({ ...entry, scoreWeight: entry.name === policy ? 1 : 0 }));
-  if (!plugins.some((entry) => entry.name === policy)) {
-    plugins.push({ name: policy, scoreWeight: 1, filter: true, postFilter: true });
-  }
-  return { ...base, plugins, percentageOfNodesToScore: 100 };
+  const plugins = cluster.plugins.map((entry) => ({ ...entry, scoreWeight: entry.name === policy ? 1 : 0 }));
+  if (!plugins.some(({ name }) => name === policy)) plugins.push(entryOf(policy, 1));
+  // The name of a plugin stands for the plugin with its default arguments.
+  const { [policy]: _, ...args } = cluster.args;
+  return { ...cluster, plugins, args, percentageOfNodesToScore: 100 };
+}
+
+/** Like {@link withPolicy}, for a policy file. */
+export function withUserPolicy(cluster: ProfileSpec, policy: string): ProfileSpec {
+  return {
+    ...cluster,
+    plugins: [...cluster.plugins, entryOf(policy, 1)],
+    ifPolicyScores: { policy, weights: { [policy]: 1 }, percentageOfNodesToScore: 100 },
+  };
+}
+
+function entryOf(name: string, scoreWeight: number): ProfileSpec["plugins"][number] {
+  return { name, scoreWeight, filter: true, postFilter: true };
 }

@@ -26,9 +26,11 @@ import { volumeRestrictions } from "./kubernetes/volume-restrictions.js";
 import { volumeZone } from "./kubernetes/volume-zone.js";
 import { bestFit } from "./research/best-fit.js";
 import { coscheduling } from "./research/coscheduling.js";
+import { asQueuePolicy } from "./research/define.js";
 import { dominantResourceFairness } from "./research/dominant-resource-fairness.js";
 import { dotProduct } from "./research/dot-product.js";
 import { easyBackfill } from "./research/easy-backfill.js";
+import { fcfs } from "./research/fcfs.js";
 import { firstFit } from "./research/first-fit.js";
 import {
   fgdBestFit,
@@ -41,6 +43,7 @@ import { fgd } from "./research/gpu-cards/fgd.js";
 import { powerOfTwo } from "./research/power-of-two.js";
 import { random } from "./research/random.js";
 import { roundRobin } from "./research/round-robin.js";
+import { shortestJobFirst } from "./research/shortest-job-first.js";
 import { targetLoadPacking } from "./research/target-load-packing.js";
 import { worstFit } from "./research/worst-fit.js";
 
@@ -74,8 +77,7 @@ export const POLICY_REGISTRY: readonly PluginFactory[] = [
   dotProduct,
   targetLoadPacking,
   coscheduling,
-  dominantResourceFairness,
-  easyBackfill,
+  ...[dominantResourceFairness, fcfs, shortestJobFirst, easyBackfill].map(asQueuePolicy),
   fgd,
   fgdBestFit,
   fgdDotProd,

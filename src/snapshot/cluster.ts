@@ -11,11 +11,13 @@ import type { KubernetesObject } from "../kube/api/objects.js";
 import { isTerminal, type Pod } from "../kube/api/pods.js";
 import { compileLabelSelector, isEmptySelector } from "../kube/api/selectors.js";
 import type { PersistentVolume } from "../kube/api/storage.js";
+import { userOf } from "../kube/api/workloads.js";
 import { DeviceCatalog } from "../policies/devices/catalog.js";
 import type { DeviceState } from "../policies/devices/device-state.js";
 import { SchedulerCache } from "../policies/framework/cache.js";
 import { SchedulingFramework } from "../policies/framework/framework.js";
 import { Gangs } from "../policies/framework/gangs.js";
+import { JobTable } from "../policies/framework/job-table.js";
 import { type CompiledNode, compileNode } from "../policies/framework/node.js";
 import { Nominator } from "../policies/framework/nominator.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
@@ -78,6 +80,7 @@ export function hasEnded({ status }: Pod): boolean {
 export class PlacementCluster {
   readonly cache: SchedulerCache;
   readonly gangs: Gangs;
+  readonly jobs: JobTable;
   readonly #options: ClusterOptions;
   readonly #shapes: ShapesByContent;
   readonly #nominator = new Nominator();
@@ -114,6 +117,13 @@ export class PlacementCluster {
     this.gangs = new Gangs(this.cache, this.#nominator, (info) =>
       this.cache.nodeByName(this.pod(keyOfInfo(info)).node ?? ""),
     );
+    this.jobs = new JobTable({
+      cache: this.cache,
+      gangs: this.gangs,
+      now: () => 0,
+      possibleNodes: (info) => this.framework(info)?.possibleNodes(info) ?? [],
+      retryAt: () => {},
+    });
     this.#volumes = volumes;
     if (volumes !== undefined) this.cache.setVolumes(volumes);
     for (const { metadata } of namespaces) this.cache.setNamespaceLabels(metadata.name, metadata.labels);
@@ -125,6 +135,7 @@ export class PlacementCluster {
         new SchedulingFramework(profile, registry, {
           cache: this.cache,
           nominator: this.#nominator,
+          jobs: this.jobs,
           streams,
           podDisruptionBudgets: () => this.#budgets,
         }),
@@ -312,6 +323,7 @@ export class PlacementCluster {
     if (this.#isOnKnownNode(pod)) this.#removeFromNode(pod, this.nodeId(pod.node ?? ""));
     this.#pods.delete(key);
     this.gangs.remove(pod.info);
+    this.jobs.remove(pod.info);
     return pod;
   }
 
@@ -340,6 +352,7 @@ export class PlacementCluster {
       bindPodVolumes(this.#volumes, pod.info, this.cache, id);
     }
     this.cache.addPod(pod.info, id);
+    this.jobs.place(pod.info, id);
   }
 
   /** Deletes the claims of the pod's ephemeral volumes, as the deletion of the pod would. */
@@ -408,11 +421,32 @@ export class PlacementCluster {
     this.#pods.set(pod.key, pod);
     if (pod.node === undefined || this.#isOnKnownNode(pod)) this.gangs.add(pod.info);
     if (this.#isOnKnownNode(pod)) this.cache.addPod(pod.info, this.nodeId(pod.node ?? ""));
+    if (this.jobs.isFollowed) this.#insertJob(pod);
+  }
+
+  /** No time passes, so all jobs count as submitted at 0, in the order of their creation. */
+  #insertJob(pod: PlacedPod): void {
+    const { info, object, node } = pod;
+    const isQueued = this.framework(info) !== undefined && info.shape.schedulingGates.length === 0;
+    if (node === undefined ? !isQueued : !this.#isOnKnownNode(pod)) return;
+    this.jobs.add(info, {
+      name: info.name,
+      user: userOf(object.metadata) ?? info.shape.namespace,
+      submittedUs: 0,
+      sequence: createdUsOf(object),
+      requestedUs: Number.POSITIVE_INFINITY,
+    });
+    if (node !== undefined) this.jobs.place(info, this.nodeId(node));
   }
 
   #isOnKnownNode({ node }: PlacedPod): boolean {
     return node !== undefined && this.#nodes.has(node);
   }
+}
+
+/** A pod without a creationTimestamp is treated as newer than all others. */
+export function createdUsOf({ metadata: { creationTimestamp } }: Pod): number {
+  return creationTimestamp === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(creationTimestamp) * 1000;
 }
 
 export function keyOfInfo({ name, shape }: PodInfo): string {

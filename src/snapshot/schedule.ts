@@ -6,7 +6,7 @@ import type { SchedulingFramework } from "../policies/framework/framework.js";
 import { isGangMember } from "../policies/framework/gangs.js";
 import type { QueuedPod } from "../policies/framework/plugin.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
-import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
+import { createdUsOf, keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { recreated } from "./displacement.js";
 import { pendingPods } from "./explain.js";
 
@@ -109,17 +109,26 @@ class Scheduling {
    * may be retried.
    */
   #pass(keys: readonly string[]): string[] {
-    const moves = keys.some((key) => {
-      const { info } = this.#cluster.pod(key);
-      return this.#cluster.framework(info)?.queueSortMoves === true;
-    });
-    if (!moves) return this.#queue(keys).filter((key) => !this.#attempt(key));
+    const rules = keys
+      .map((key) => this.#cluster.framework(this.#cluster.pod(key).info))
+      .find(Boolean)?.queueRules;
+    if (rules === undefined) return this.#queue(keys).filter((key) => !this.#attempt(key));
+    const { jobs, cache } = this.#cluster;
+    const untried = new Set(keys);
     const left: string[] = [];
-    for (let queue = this.#queue(keys); queue.length > 0; queue = this.#queue(queue)) {
-      const next = queue.shift();
-      if (next !== undefined && !this.#attempt(next)) left.push(next);
+    // Each start can change the order.
+    for (jobs.sort(rules); ; jobs.sort(rules)) {
+      const job = jobs.waiting.find(({ pods }) => pods.some((pod) => untried.has(keyOfInfo(pod))));
+      if (job === undefined) return [...left, ...[...untried].filter((key) => !this.#attempt(key))];
+      const message = rules.hold?.(cache, job);
+      for (const pod of [...job.pods]) {
+        const key = keyOfInfo(pod);
+        if (!untried.delete(key)) continue;
+        if (message !== undefined)
+          this.#end(key, pod, { kind: "pending", message, reasons: podLevelReason("other", message) });
+        if (message !== undefined || !this.#attempt(key)) left.push(key);
+      }
     }
-    return left;
   }
 
   /** Unbinds the pods of incomplete PodGroups, and returns those groups. */
@@ -283,9 +292,6 @@ class Scheduling {
   }
 }
 
-/** A pod without a creationTimestamp is treated as newer than all others. */
 function queuedPod({ object, info }: PlacedPod, sequence: number): QueuedPod {
-  const created = object.metadata.creationTimestamp;
-  const timestampUs = created === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(created) * 1000;
-  return { pod: info, timestampUs, sequence };
+  return { pod: info, timestampUs: createdUsOf(object), sequence };
 }

@@ -13,9 +13,7 @@ it.each([
   0, 0.02, 0.5,
 ])("pops the smallest entry first if a fraction %d of the entries arrives out of order", (fraction) => {
   const random = new RandomStreams(`order/${fraction}`).stream("entries");
-  let isReversed = false;
-  const compare = (a: Entry, b: Entry): number =>
-    (isReversed ? b.rank - a.rank : a.rank - b.rank) || a.id - b.id;
+  const compare = (a: Entry, b: Entry): number => a.rank - b.rank || a.id - b.id;
   const heap = new Heap<Entry>((a, b) => compare(a, b) < 0);
   const expected: Entry[] = [];
   for (let id = 0; id < 12_000; id++) {
@@ -23,11 +21,6 @@ it.each([
     const entry = { rank, id };
     heap.push(entry);
     expected.splice(expected.findLastIndex((other) => compare(other, entry) < 0) + 1, 0, entry);
-    if (id === 7_000) {
-      isReversed = true;
-      heap.reorder();
-      expected.sort(compare);
-    }
     // Pop 0.5 entries per push on average in the first half of the test and 1.5 in the second, so that the
     // heap first grows and then shrinks.
     for (let i = random.below(id < 6_000 ? 2 : 4); i > 0; i--) {

@@ -121,7 +121,7 @@ describe("a user's policy file", () => {
       "empty.ts",
       `import { definePolicy } from "seatrial";
        export default definePolicy({ name: "E", dependsOn: "node" });`,
-      /policy E: expected a filter, a score or a create function/,
+      /policy E: expected at least one of the functions/,
     ],
     ["with an unsupported extension", "policy.yaml", "a: 1", /policy\.yaml: expected a file ending in \.ts/],
   ])("%s is rejected with a message that says what was expected", async (_, name, text, message) => {

@@ -234,6 +234,10 @@ class ProcessClock implements Clock {
     this.#sim.after(delay, kind, this.#firstSubject + subject, detail);
   }
 
+  isDueNowBesides(name: keyof Clock["kinds"]): boolean {
+    return this.#sim.isDueNowBesides(name);
+  }
+
   idleUntil(ignored: (kind: number, subject: number, detail: number) => boolean): Micros {
     return this.#sim.idleUntil(ignored);
   }

@@ -16,23 +16,13 @@ export class Heap<T> {
   #run: T[] = [];
   #head = 0;
 
-  /**
-   * `before(a, b)` must be a strict order that is true if a comes out before b. Call `reorder` if the order
-   * changes while the queue holds entries.
-   */
+  /** `before(a, b)` must be a strict order that is true if a comes out before b. */
   constructor(before: (a: T, b: T) => boolean) {
     this.#before = before;
   }
 
   peek(): T | undefined {
     return this.#isRunFirst() ? this.#run[this.#head] : this.#entries[0];
-  }
-
-  /** Rebuilds the queue after the order has changed. */
-  reorder(): void {
-    const entries = [...this.#run.splice(0).slice(this.#head), ...this.#entries.splice(0)];
-    this.#head = 0;
-    for (const entry of entries) this.push(entry);
   }
 
   push(entry: T): void {

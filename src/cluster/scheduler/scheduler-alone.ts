@@ -10,6 +10,7 @@ import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/v
 import type { ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
+import { JobQueue } from "./job-queue.js";
 import { provisionerNodes, SchedulerView } from "./scheduler-view.js";
 
 /** Whether {@link scheduleAlone} gives the placement of a whole run. `rows` are the results of the cluster's own. */
@@ -50,7 +51,10 @@ export function scheduleAlone(
       placement: undefined,
     },
     new Set(pods.map(({ id }) => id)),
+    { retryAt: () => {}, reportHeld: () => {} },
   );
+  // Such a policy decides by the time and by the rest of the queue.
+  if (view.queue instanceof JobQueue) return undefined;
   const nodes: number[] = [];
   for (const record of pods) {
     view.onChange({ type: "podAdded", pod: { ...record, node: -1, boundUs: -1 } });

@@ -5,11 +5,15 @@
  */
 
 import { assert, present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
 import { isTerminal } from "../../kube/api/pods.js";
+import { userOf } from "../../kube/api/workloads.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
 import { SchedulingFramework } from "../../policies/framework/framework.js";
 import { Gangs } from "../../policies/framework/gangs.js";
+import { JobTable } from "../../policies/framework/job-table.js";
+import type { Submission } from "../../policies/framework/jobs.js";
 import { type CompiledNode, compileNode } from "../../policies/framework/node.js";
 import { isTaintEvent } from "../../policies/framework/node-taints.js";
 import { Nominator } from "../../policies/framework/nominator.js";
@@ -25,11 +29,13 @@ import type { TopologyNode } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
 import type { PolicyModel } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
+import type { ClusterStore } from "../store/store.js";
 import type { ApiChange } from "../store/writes.js";
 import { ClusterDevices } from "./cluster-devices.js";
 import type { InitialPlacement } from "./initial-placement.js";
+import { JobQueue } from "./job-queue.js";
 import { ShapesByTemplate } from "./pod-shapes.js";
-import { SchedulingQueue } from "./scheduling-queue.js";
+import { type PodQueue, type QueueRules, SchedulingQueue, type WaitingPod } from "./scheduling-queue.js";
 
 /** The scheduler's configuration, and the state that survives a change of leader. */
 export interface SchedulerSetup {
@@ -50,6 +56,12 @@ export interface SchedulerSetup {
   readonly placement: InitialPlacement | undefined;
 }
 
+/** What a policy can make the scheduler do. */
+export interface SchedulerCalls {
+  retryAt(timeUs: Micros): void;
+  reportHeld(pod: WaitingPod, reason: string): void;
+}
+
 export class SchedulerView {
   readonly #core: ClusterCore;
   readonly #setup: SchedulerSetup;
@@ -64,13 +76,19 @@ export class SchedulerView {
   readonly cache = new SchedulerCache(this.#resources);
   readonly nominator = new Nominator();
   readonly gangs = new Gangs(this.cache, this.nominator, ({ id }) => this.#cached.get(id) ?? -1);
-  readonly queue: SchedulingQueue;
+  readonly jobs: JobTable;
+  readonly queue: PodQueue;
 
   /**
    * Builds a new leader's view from all objects in the API, except the `unobserved` pods that its watches
    * have not delivered yet.
    */
-  constructor(core: ClusterCore, setup: SchedulerSetup, unobserved: ReadonlySet<number>) {
+  constructor(
+    core: ClusterCore,
+    setup: SchedulerSetup,
+    unobserved: ReadonlySet<number>,
+    calls: SchedulerCalls,
+  ) {
     const { store, model, streams } = core;
     const { policy, registry, budgets, volumes, referenceScan, cpuMilliOf } = setup;
     this.#core = core;
@@ -85,7 +103,13 @@ export class SchedulerView {
     for (const node of store.nodes) if (node.exists) this.#addNode(node.id);
     const { cache, nominator } = this;
     const now = (): number => core.sim.now;
+    const { gangs } = this;
+    const possibleNodes = (pod: PodInfo) =>
+      this.#frameworks.get(pod.shape.schedulerName)?.possibleNodes(pod) ?? [];
+    const jobs = new JobTable({ cache, gangs, now, possibleNodes, retryAt: calls.retryAt });
+    this.jobs = jobs;
     const parts = {
+      jobs,
       cache,
       nominator,
       streams,
@@ -99,13 +123,29 @@ export class SchedulerView {
       (profile) => new SchedulingFramework(profile, registry, parts),
     );
     const anyFramework = present(this.#frameworks.values().next().value, "a policy has at least one profile");
-    this.queue = new SchedulingQueue(model.controlPlane.scheduler, {
+    for (const warning of anyFramework.warnings) setup.warnings.add(warning);
+    const hints: QueueRules = {
       compare: (a, b) => anyFramework.compareQueued(a, b),
-      moves: anyFramework.queueSortMoves,
       listens: (pod, refusedBy, kind) => this.framework(pod).listens(refusedBy, kind),
       mayRequeue: (pod, refusedBy, event) => this.framework(pod).mayRequeue(pod, refusedBy, event),
-    });
+    };
+    const limits = model.controlPlane.scheduler;
+    const { queueRules: rules } = anyFramework;
+    this.queue =
+      rules === undefined
+        ? new SchedulingQueue(limits, hints)
+        : new JobQueue({
+            rules,
+            hints,
+            limits,
+            jobs,
+            cache,
+            now,
+            referenceScan,
+            reportHeld: calls.reportHeld,
+          });
     for (const pod of store.livePods) if (!unobserved.has(pod.id)) this.#podAdded(pod);
+    jobs.settle();
   }
 
   /** Returns the framework of the profile that the pod's `schedulerName` selects. */
@@ -155,6 +195,7 @@ export class SchedulerView {
       default:
         break; // No other change affects scheduling.
     }
+    this.jobs.settle();
   }
 
   #podAdded(pod: PodRecord): void {
@@ -178,14 +219,25 @@ export class SchedulerView {
     }
     const nominatedNode = pod.nominatedNode >= 0 ? pod.nominatedNode : this.#setup.placement?.takeNode(pod);
     if (nominatedNode !== undefined) this.nominator.nominate(info, nominatedNode);
-    this.queue.add(pod, info, this.#core.sim.now, framework.preEnqueue(info) !== undefined);
+    const isGated = framework.preEnqueue(info) !== undefined;
+    if (!isGated) this.addJob(info);
+    this.queue.add(pod, info, this.#core.sim.now, isGated);
+  }
+
+  /** Adds the pod to the jobs that policies see, unless it is among them. */
+  addJob(info: PodInfo): void {
+    if (!this.jobs.isFollowed || this.jobs.of(info) !== undefined) return;
+    const { store } = this.#core;
+    this.jobs.add(info, submissionOf(store.pod(info.id), store));
   }
 
   /** Moves the pod to the active queue if its last scheduling gate was removed. */
   #podGates(pod: PodRecord): void {
     if (this.queue.find(pod.id)?.subQueue !== "gated") return;
     const info = this.#infoOf(pod);
-    if (this.framework(info).preEnqueue(info) === undefined) this.queue.ungate(pod.id, info);
+    if (this.framework(info).preEnqueue(info) !== undefined) return;
+    this.addJob(info);
+    this.queue.ungate(pod.id, info);
   }
 
   /**
@@ -245,6 +297,7 @@ export class SchedulerView {
     if (info === undefined) return;
     this.nominator.denominate(info);
     this.gangs.remove(info, pod.phase === "Succeeded");
+    this.jobs.remove(info, pod.phase === "Succeeded");
     this.unplace(info, () => true);
   }
 
@@ -253,6 +306,8 @@ export class SchedulerView {
     this.nominator.denominate(info);
     this.#cached.set(info.id, node);
     this.cache.addPod(info, node);
+    this.addJob(info);
+    this.jobs.place(info, node);
   }
 
   /**
@@ -264,6 +319,7 @@ export class SchedulerView {
     if (node === undefined || !matches(node)) return;
     this.#cached.delete(info.id);
     this.cache.removePod(info, node);
+    this.jobs.remove(info);
     this.queue.moveOn({ kind: "AssignedPodDelete", pod: info }, this.#core.sim.now);
   }
 
@@ -314,6 +370,19 @@ export class SchedulerView {
       this.#resources,
     );
   }
+}
+
+function submissionOf(pod: PodRecord, store: ClusterStore): Submission {
+  const job = pod.owner.kind === "Job" ? store.job(pod.owner.id) : undefined;
+  const { name, createdUs, id } = job ?? pod;
+  const user = job?.user ?? userOf(pod.template) ?? pod.namespace;
+  return {
+    name,
+    user,
+    submittedUs: createdUs,
+    sequence: id,
+    requestedUs: job?.requestedUs ?? pod.durationUs,
+  };
 }
 
 /** The nodes whose zones get new volumes. A provisioner waits for the first node, so without any, those to come count. */

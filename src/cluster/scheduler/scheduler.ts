@@ -13,9 +13,7 @@ import type { Measurement } from "../../base/metrics/metric-table.js";
 import { podLevelReason } from "../../base/metrics/pending-reasons.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
-import { gracePeriodUs } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
-import { isAtLeast } from "../../kube/api/version.js";
 import type { Decision } from "../../policies/framework/decision.js";
 import type { Diagnosis } from "../../policies/framework/diagnosis.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
@@ -32,8 +30,10 @@ import type { ApiChange } from "../store/writes.js";
 import { ClusterDevices } from "./cluster-devices.js";
 import { DeviceUsage } from "./device-usage.js";
 import { InitialPlacement } from "./initial-placement.js";
+import { JobQueue } from "./job-queue.js";
 import { ObstacleFinder } from "./obstacles.js";
 import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
+import { Preemptions } from "./preemptions.js";
 import { provisionerNodes, type SchedulerSetup, SchedulerView } from "./scheduler-view.js";
 import { attemptCostUs } from "./scheduling-cost.js";
 import type { WaitingPod } from "./scheduling-queue.js";
@@ -42,6 +42,7 @@ import type { WaitingPod } from "./scheduling-queue.js";
 const BACKOFF = 0;
 const UNSCHEDULABLE = 1;
 const PERMIT = 2;
+const RETRY = 3;
 
 /**
  * The set of rejecting plugins that is recorded for a pod that failed at Permit. Any cluster event requeues
@@ -57,8 +58,9 @@ export class Scheduler {
   readonly #inbox = new Inbox();
   readonly #obstacles = new ObstacleFinder();
   readonly #awaitingPermit = new PodsAwaitingPermit();
-  /** The preemptors that are held back until their last victim is seen to terminate, by that victim's id. */
-  readonly #heldBack = new Map<number, WaitingPod[]>();
+  readonly #preemptions: Preemptions;
+  /** The times at which a policy has asked for another attempt. */
+  readonly #retryTimes = new Set<Micros>();
   readonly warnings = new Set<string>();
   /** Called at the start of each scheduling attempt, for tools that compare attempts. */
   onAttempt: ((pod: PodRecord, diagnose: () => Diagnosis) => void) | undefined;
@@ -99,6 +101,10 @@ export class Scheduler {
     this.#setup = { policy, registry, budgets, volumes, referenceScan, warnings, cpuMilliOf, placement };
     const { clientQps, clientBurst } = core.model.controlPlane.scheduler;
     this.#client = core.api.client("kube-scheduler", () => this.#centre, clientQps, clientBurst);
+    this.#preemptions = new Preemptions(core, this.#client, (preemptor) => {
+      this.#view?.queue.activate(preemptor);
+      this.#wake();
+    });
     core.api.onDispatch((centre, change) => {
       if (this.#view === undefined || centre !== this.#centre) return;
       if (this.#inbox.paused) this.#inbox.runOrQueue(() => this.#onChange(change));
@@ -107,7 +113,8 @@ export class Scheduler {
   }
 
   #onChange(change: ApiChange): void {
-    if (change.type === "podDeleting" || change.type === "podRemoved") this.#releasePreemptors(change.pod.id);
+    if (change.type === "podDeleting" || change.type === "podRemoved")
+      this.#preemptions.release(change.pod.id);
     this.#leaderView.onChange(change);
     if (change.type === "podRemoved") {
       const awaiting = this.#awaitingPermit.take(change.pod.id);
@@ -126,6 +133,7 @@ export class Scheduler {
         if (generation !== this.#generation) return;
         if (subject === BACKOFF) this.#flushBackoff();
         else if (subject === UNSCHEDULABLE) this.#flushUnschedulable();
+        else if (subject === RETRY) this.#retry();
         else this.#flushPermit();
       }),
   };
@@ -144,12 +152,17 @@ export class Scheduler {
     this.#unschedulableFlushScheduled = false;
     this.#startedUs = this.#core.sim.now;
     this.#awaitingPermit.clear();
-    this.#heldBack.clear();
+    this.#preemptions.clear();
+    this.#retryTimes.clear();
     this.#client.reset();
     this.#view = new SchedulerView(
       this.#core,
       this.#setup,
       this.#core.api.unobservedPods("kube-scheduler", centre),
+      {
+        retryAt: (timeUs) => this.#retryAt(timeUs),
+        reportHeld: (pod, reason) => this.#reportHeld(pod, reason),
+      },
     );
     ClusterDevices.of(this.#core).latest = this.#view.cache;
     this.#wake();
@@ -195,6 +208,12 @@ export class Scheduler {
     return cache.nodePosition(node) < 0 ? null : cache.node(node).taints;
   }
 
+  /** The time at which the policy will look at the waiting jobs again, or Infinity. */
+  get nextRetryUs(): Micros {
+    if (this.#view === undefined || this.#view.jobs.waiting.length === 0) return Number.POSITIVE_INFINITY;
+    return [...this.#retryTimes].reduce((first, timeUs) => Math.min(first, timeUs), Number.POSITIVE_INFINITY);
+  }
+
   metrics(): readonly Measurement[] {
     return this.#deviceUsage.metrics(this.#core.sim.now);
   }
@@ -230,6 +249,11 @@ export class Scheduler {
     if (generation !== this.#generation) return;
     const { sim } = this.#core;
     const view = this.#leaderView;
+    // A batch system sees all arrivals and ends of one instant before it decides.
+    if (view.queue instanceof JobQueue && sim.isDueNowBesides("scheduler-cycle")) {
+      sim.after(0, sim.kinds["scheduler-cycle"], 0, generation);
+      return;
+    }
     const waiting = view.queue.pop();
     if (waiting === undefined) {
       this.#busy = false;
@@ -246,6 +270,7 @@ export class Scheduler {
         if (member !== undefined) costUs += this.#assume(member, decision);
       }
     }
+    view.jobs.settle();
     sim.after(Math.round(costUs), sim.kinds["scheduler-decided"], 0, generation);
   }
 
@@ -278,7 +303,36 @@ export class Scheduler {
         done();
       } else this.#handleUnschedulable(waiting, decision, done);
     }
+    this.#preemptForPolicy();
     done();
+  }
+
+  /** Stops the jobs that the policy's `preempt` selects for a job that found no node. */
+  #preemptForPolicy(): void {
+    const { queue } = this.#leaderView;
+    const waiting = this.#inFlight[0]?.waiting;
+    if (!(queue instanceof JobQueue) || waiting?.subQueue !== "unschedulable") return;
+    for (const victim of queue.victimsFor(waiting)) this.#preemptions.evict(victim, waiting, () => {});
+  }
+
+  #reportHeld({ record }: WaitingPod, message: string): void {
+    const reasons = podLevelReason("other", message);
+    const { id: pod, nominatedNode } = record;
+    this.#core.observer.unschedulable(record, message, reasons);
+    this.#client.submit({ type: "podUnschedulable", pod, message, reasons, nominatedNode });
+  }
+
+  #retryAt(timeUs: Micros): void {
+    const { sim, model } = this.#core;
+    if (timeUs > model.horizonUs || this.#retryTimes.has(timeUs)) return;
+    this.#retryTimes.add(timeUs);
+    sim.schedule(timeUs, sim.kinds["scheduler-flush"], RETRY, this.#generation);
+  }
+
+  #retry(): void {
+    for (const timeUs of this.#retryTimes) if (timeUs <= this.#core.sim.now) this.#retryTimes.delete(timeUs);
+    this.#leaderView.queue.retryAll();
+    this.#wake();
   }
 
   #next(): void {
@@ -323,6 +377,7 @@ export class Scheduler {
     view.unplace(pod, (assumed) => assumed === node);
     const reasons = podLevelReason("podGroup", message);
     observer.unschedulable(record, message, reasons);
+    view.addJob(pod);
     view.queue.rejected(waiting, REJECTED_BY_PERMIT, sim.now);
     this.#client.submit({ type: "podUnschedulable", pod: record.id, message, reasons, nominatedNode: -1 });
   }
@@ -347,7 +402,10 @@ export class Scheduler {
       // it if it still exists.
       if (record.node < 0) view.unplace(pod, (assumed) => assumed === node);
       if (record.removed) view.queue.delete(record.id);
-      else if (record.node < 0) view.queue.failed(waiting, this.#core.sim.now);
+      else if (record.node < 0) {
+        if (waiting.subQueue === "inFlight") view.addJob(pod);
+        view.queue.failed(waiting, this.#core.sim.now);
+      }
       this.#wake();
     });
   }
@@ -374,7 +432,7 @@ export class Scheduler {
     let nominatedNode = -1;
     if (decision.preemption?.kind === "nominated") {
       nominatedNode = decision.preemption.node;
-      this.#preempt(waiting, nominatedNode, decision.preemption.victims);
+      this.#preemptions.nominate(waiting, nominatedNode, decision.preemption.victims, nominator);
     } else if (decision.preemption?.kind === "notEligible" || decision.preemption?.kind === "failed") {
       nominatedNode = pod.nominatedNode;
     } else {
@@ -396,80 +454,6 @@ export class Scheduler {
         nominatedNode,
       },
       done,
-    );
-  }
-
-  /**
-   * Nominates the node for the preemptor, clears the nominations of lower-priority pods there, and evicts the
-   * victims asynchronously. Each eviction sets the DisruptionTarget condition and then deletes the pod. As in
-   * prepareCandidateAsync in preemption.go, all victims but one are evicted in parallel. The last one
-   * follows, and its removal requeues the preemptor. Since v1.35, victims that are already terminating are left
-   * alone, and the preemptor is held back until the last victim terminates. Before v1.35, it is an error if a victim
-   * no longer exists when its condition is set, and the preemptor is then activated.
-   */
-  #preempt(waiting: WaitingPod, node: number, chosen: readonly PodInfo[]): void {
-    const { store, model } = this.#core;
-    const hasExecutor = isAtLeast(model.kubernetesVersion, "1.35");
-    const victims = hasExecutor ? chosen.filter(({ terminating }) => !terminating) : chosen;
-    const { pod } = waiting;
-    const { nominator } = this.#leaderView;
-    const keepsNominations = hasExecutor && victims.length === 0;
-    for (const lower of keepsNominations ? [] : nominator.lowerPriorityOn(node, pod.shape.priority)) {
-      nominator.denominate(lower);
-      const { message, reasons } = store.pod(lower.id);
-      this.#client.submit({ type: "podUnschedulable", pod: lower.id, message, reasons, nominatedNode: -1 });
-    }
-    nominator.nominate(pod, node);
-    const last = victims.at(-1);
-    let remaining = victims.length - 1;
-    waiting.preempting = remaining > 0;
-    let hasMissedVictim = false;
-    const evictLast = (): void => {
-      waiting.preempting =
-        hasExecutor && last !== undefined && !last.terminating && !store.pod(last.id).removed;
-      if (last === undefined) return;
-      if (waiting.preempting) this.#heldBack.set(last.id, [...(this.#heldBack.get(last.id) ?? []), waiting]);
-      this.#evict(last, waiting, (wasGone) => {
-        this.#releasePreemptors(last.id);
-        if (hasExecutor || !(wasGone || hasMissedVictim)) return;
-        this.#view?.queue.activate(waiting);
-        this.#wake();
-      });
-    };
-    if (remaining <= 0) {
-      evictLast();
-      return;
-    }
-    for (const victim of victims.slice(0, -1)) {
-      this.#evict(victim, waiting, (wasGone) => {
-        hasMissedVictim ||= wasGone;
-        if (--remaining === 0) evictLast();
-      });
-    }
-  }
-
-  #releasePreemptors(victim: number): void {
-    if (this.#heldBack.size === 0) return;
-    for (const waiting of this.#heldBack.get(victim) ?? []) waiting.preempting = false;
-    this.#heldBack.delete(victim);
-  }
-
-  #evict(victim: PodInfo, preemptor: WaitingPod, done: (wasGone: boolean) => void): void {
-    const record = this.#core.store.pod(victim.id);
-    this.#core.observer.evicting(record, {
-      by: "scheduler",
-      preemptor: preemptor.record.workload,
-      priority: preemptor.pod.shape.priority,
-      victimPriority: victim.shape.priority,
-    });
-    const graceUs = gracePeriodUs(record.template.spec);
-    this.#client.submit(
-      { type: "disruptionTarget", pod: victim.id, reason: "PreemptionByScheduler" },
-      (outcome) => {
-        this.#client.submit({ type: "deletePod", pod: victim.id, gracePeriodUs: graceUs }, () =>
-          done(outcome === "notFound"),
-        );
-      },
     );
   }
 

@@ -70,11 +70,6 @@ interface Entry {
 export interface QueueRules {
   /** Returns a negative number if `a` goes first (PrioritySort). */
   compare(a: QueuedPod, b: QueuedPod): number;
-  /**
-   * Whether the queue order can change as other pods are added to or removed from nodes. If so, the active
-   * queue is re-sorted before each pop.
-   */
-  readonly moves?: boolean;
   /** Returns whether an event of this kind can help a pod that these plugins rejected. */
   listens(pod: PodInfo, rejectedBy: ReadonlySet<string>, kind: ClusterEvent): boolean;
   /** Returns whether this particular event may help the pod. */
@@ -82,6 +77,25 @@ export interface QueueRules {
 }
 
 const NO_PLUGINS: ReadonlySet<string> = new Set();
+
+/** What the scheduler needs from a queue. A policy that decides when jobs start gets the one in job-queue.ts. */
+export type PodQueue = Omit<SchedulingQueue, "activeCount" | "gatedCount">;
+
+export function waitingPod(record: PodRecord, pod: PodInfo, now: Micros, sequence: number): WaitingPod {
+  return {
+    record,
+    pod,
+    sequence,
+    timestampUs: now,
+    subQueue: "gone",
+    stamp: 0,
+    rejections: 0,
+    errors: 0,
+    rejectedBy: NO_PLUGINS,
+    preempting: false,
+    backoffUntilUs: 0,
+  };
+}
 
 export class SchedulingQueue {
   readonly #limits: QueueLimits;
@@ -149,19 +163,7 @@ export class SchedulingQueue {
   /** Adds a new unscheduled pod. A `gated` pod is not tried until {@link ungate} is called. */
   add(record: PodRecord, info: PodInfo, now: Micros, gated = false): void {
     if (this.#pods.has(record.id)) return;
-    const pod: WaitingPod = {
-      record,
-      pod: info,
-      sequence: this.#nextSequence++,
-      timestampUs: now,
-      subQueue: "gone",
-      stamp: 0,
-      rejections: 0,
-      errors: 0,
-      rejectedBy: NO_PLUGINS,
-      preempting: false,
-      backoffUntilUs: 0,
-    };
+    const pod = waitingPod(record, info, now, this.#nextSequence++);
     this.#pods.set(record.id, pod);
     if (gated) this.#moveTo(pod, "gated");
     else this.#toActive(pod);
@@ -195,7 +197,6 @@ export class SchedulingQueue {
    * called.
    */
   pop(): WaitingPod | undefined {
-    if (this.#rules.moves === true) this.#active.reorder();
     let pod = this.#take(this.#active, "active");
     if (pod === undefined && this.#limits.popFromBackoff) pod = this.#take(this.#backoff, "backoff");
     if (pod === undefined) return undefined;
@@ -273,6 +274,11 @@ export class SchedulingQueue {
         if (now - pod.timestampUs > this.#limits.unschedulableTimeoutUs) this.#requeue(pod, now);
       }
     }
+  }
+
+  /** Retries all unschedulable pods, at a time that a policy has asked for. */
+  retryAll(): void {
+    for (const group of [...this.#unschedulable.values()]) for (const pod of [...group]) this.activate(pod);
   }
 
   #flush(heap: Heap<Entry>, subQueue: "backoff" | "errorBackoff", now: Micros): void {
@@ -367,6 +373,6 @@ function isFresh({ pod, stamp }: Entry, subQueue: SubQueue): boolean {
  * Returns the key of the pod's group in the unschedulable pool. Pods share a key if they use the same
  * scheduler profile and were rejected by the same plugins.
  */
-function groupOf({ pod, rejectedBy }: WaitingPod): string {
+export function groupOf({ pod, rejectedBy }: WaitingPod): string {
   return `${pod.shape.schedulerName}:${[...rejectedBy].sort().join(",")}`;
 }

@@ -24,7 +24,7 @@ const STEPS_MAX = 200_000;
 export async function tryPolicies({ model, policies }: ScenarioModel, problems: Problems): Promise<void> {
   const failed = new Set<string>();
   for (const policy of policies) {
-    const error = failed.has(policy.file ?? "") ? undefined : await firstError(model, policy);
+    const error = failed.has(policy.file ?? "") ? undefined : await firstError(model, policy, problems);
     if (error === undefined) continue;
     const { file, line, message } = error;
     failed.add(file);
@@ -53,16 +53,29 @@ export async function tryOnSample(
   const text = JSON.stringify(sampleScenario({ name, file: resolve(file) }));
   const { compiled } = loadScenario(SAMPLE_FILE, withTexts(from, ".", [{ path: SAMPLE_FILE, text }]));
   const policy = compiled?.policies[0];
-  const error = policy && (await firstError(compiled.model, policy));
+  const error = policy && (await firstError(compiled.model, { ...policy, file }, problems));
   if (error === undefined) return;
   const isCertain = error.cause instanceof InvalidScoreError && Number.isFinite(error.cause.score);
   const message = `on a sample cluster, ${error.message}`;
   problems.add({ file, line: error.line, path: "", message, severity: isCertain ? "error" : "warning" });
 }
 
-async function firstError(model: Model, policy: PolicyModel): Promise<PolicyRunError | undefined> {
-  if (policy.file === undefined) return undefined;
-  const registry = registryWith([await loadPolicy(policy.file)]);
+/** Adds the policy's warnings to `problems`. A run reports them itself. */
+async function firstError(
+  model: Model,
+  policy: PolicyModel,
+  problems?: Problems,
+): Promise<PolicyRunError | undefined> {
+  const { file } = policy;
+  if (file === undefined) return undefined;
+  const factory = await loadPolicy(file);
+  const create: typeof factory.create = (args, context) => {
+    const plugin = factory.create(args, context);
+    for (const message of plugin.warnings ?? [])
+      problems?.add({ file, path: "", message, severity: "warning" });
+    return plugin;
+  };
+  const registry = registryWith([{ ...factory, create }]);
   const { Cluster } = await import("../../cluster/cluster.js");
   try {
     const options = { stepsMax: STEPS_MAX, audit: false };

@@ -132,7 +132,10 @@ export interface Job {
 const USER_KEY = "seatrial.dev/user";
 
 /** Returns who submitted a Job, according to its annotation or label. */
-export function userOf({ annotations, labels }: ObjectMeta): string | undefined {
+export function userOf({
+  annotations,
+  labels,
+}: Pick<ObjectMeta, "labels" | "annotations">): string | undefined {
   return annotations[USER_KEY] || labels[USER_KEY] || undefined;
 }
 

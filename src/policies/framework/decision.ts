@@ -36,6 +36,13 @@ export function hasReason(rejection: Rejection | undefined, code: SchedulerReaso
   return rejection?.coded?.some((reason) => reason.code === code) === true;
 }
 
+/** Whether the rejection ends when enough pods have left the node. */
+export function isLackOfResources(rejection: Rejection): boolean {
+  return (
+    rejection.code === "Unschedulable" && (hasReason(rejection, "resource") || hasReason(rejection, "pods"))
+  );
+}
+
 /** The result of one scheduling attempt. */
 export type Decision =
   | {

@@ -14,10 +14,12 @@ import { FastScan } from "../fast/fast-scan.js";
 import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
-import type { Decision, Rejection } from "./decision.js";
+import { type Decision, isLackOfResources, type Rejection } from "./decision.js";
 import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
 import { excludedByPreFilter } from "./failure.js";
 import { FilterRunner, type ScanResult } from "./filter-runner.js";
+import type { JobTable } from "./job-table.js";
+import { controlsQueue, type JobRules } from "./jobs.js";
 import type { Nominator } from "./nominator.js";
 import { OpportunisticBatch } from "./opportunistic-batch.js";
 import { Permits } from "./permits.js";
@@ -37,6 +39,8 @@ export interface FrameworkContext {
   readonly cache: SchedulerCache;
   readonly nominator: Nominator;
   readonly streams: RandomStreams;
+  /** If absent, policies see no jobs. */
+  readonly jobs?: JobTable;
   /** Returns the simulated time in µs. If absent, the time is always 0. */
   readonly now?: () => number;
   /** Returns a pod's measured CPU usage in millicores. See {@link PluginContext}. */
@@ -55,8 +59,12 @@ export interface FrameworkContext {
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
   readonly permits: Permits;
-  /** True if the order of pending pods can change when other pods are placed. */
-  readonly queueSortMoves: boolean;
+  /** The rules of the plugin that decides when jobs start, if there is one. */
+  readonly queueRules: JobRules | undefined;
+  readonly warnings: readonly string[];
+  readonly #percentageOfNodesToScore: number;
+  /** The filters of the plugins that do not follow jobs. */
+  readonly #clusterFilters: FilterRunner;
   readonly #context: FrameworkContext;
   readonly #plugins: ReadonlyMap<string, Plugin>;
   readonly #postFilters: PostFilterRunner;
@@ -81,13 +89,14 @@ export class SchedulingFramework {
     this.profile = profile;
     this.#context = context;
     const isReferenceScan = context.referenceScan ?? context.literalScan ?? false;
-    const { streams, cache, now = () => 0, cpuMilliOf = () => undefined } = context;
+    const { streams, cache, jobs, now = () => 0, cpuMilliOf = () => undefined } = context;
     const { kubernetesVersion, typicalPods } = profile;
     const pluginContext = {
       kubernetesVersion,
       streams,
       resources: cache.resources,
       cache,
+      jobs,
       now,
       cpuMilliOf,
       typicalPods,
@@ -106,14 +115,20 @@ export class SchedulingFramework {
     this.#gpuChooser = enabled.find(({ plugin }) => plugin.chooseGpus !== undefined)?.plugin;
     this.#plugins = new Map(enabled.map(({ plugin }) => [plugin.name, plugin]));
     this.permits = new Permits(this.#plugins.values());
-    this.queueSortMoves = enabled.some(({ plugin }) => plugin.queueSortMoves === true);
+    this.warnings = enabled.flatMap(({ plugin }) => plugin.warnings ?? []);
+    const jobRules = enabled.flatMap(({ plugin }) => plugin.jobRules ?? []);
+    for (const rules of jobRules) jobs?.follow(rules);
+    this.queueRules = jobRules.findLast(controlsQueue);
     const filters = enabled
       .filter(({ entry, plugin }) => entry.filter && (plugin.preFilter ?? plugin.filter) !== undefined)
       .map(({ plugin }) => plugin);
     this.#filters = new FilterRunner(filters, context.nominator, isReferenceScan ? undefined : cache);
+    const clusterFilters = filters.filter(({ jobRules }) => jobRules === undefined);
+    this.#clusterFilters = new FilterRunner(clusterFilters, context.nominator);
     this.#referenceScan = new ReferenceScan(cache, this.#filters, this.#buffers);
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
+      .filter(({ entry }) => entry.name !== "DefaultPreemption" || this.queueRules?.preempt === undefined)
       .map(({ plugin }) => plugin);
     const preemptionRandom = streams.counted(`scheduler/preemption/${profile.schedulerName}`);
     this.#postFilters = new PostFilterRunner(
@@ -123,9 +138,16 @@ export class SchedulingFramework {
       preemptionRandom,
       isReferenceScan,
     );
+    const { ifPolicyScores } = profile;
+    const own =
+      this.#plugins.get(ifPolicyScores?.policy ?? "")?.score === undefined ? undefined : ifPolicyScores;
+    this.#percentageOfNodesToScore = (own ?? profile).percentageOfNodesToScore;
     const scorers = enabled
-      .filter(({ entry, plugin }) => entry.scoreWeight > 0 && plugin.score !== undefined)
-      .map(({ entry, plugin }) => ({ plugin, weight: entry.scoreWeight }));
+      .map(({ entry, plugin }) => ({
+        plugin,
+        weight: own ? (own.weights[entry.name] ?? 0) : entry.scoreWeight,
+      }))
+      .filter(({ plugin, weight }) => weight > 0 && plugin.score !== undefined);
     this.#scores = new ScoreRunner(scorers);
     const runners = { filterRunner: this.#filters, scoreRunner: this.#scores };
     if (!isReferenceScan)
@@ -142,7 +164,8 @@ export class SchedulingFramework {
    * clear the lower-priority nominations on that node and call {@link nominate}.
    */
   schedule(pod: PodInfo): Decision {
-    const { cache } = this.#context;
+    const { cache, jobs } = this.#context;
+    jobs?.settle();
     cache.attempts++;
     if (cache.nodeOrder.length === 0) return noNodes();
     const isNominated = cache.nodePosition(pod.nominatedNode) >= 0;
@@ -241,6 +264,16 @@ export class SchedulingFramework {
       yield [node, this.#filters.filterAll(cache, preFilter.cycle, pod, node)];
   }
 
+  /** Returns the nodes that the cluster's filters accept, or reject only for a lack of free resources. */
+  possibleNodes(pod: PodInfo): number[] {
+    const { cache } = this.#context;
+    const preFilter = this.#clusterFilters.preFilter(cache, pod);
+    if (preFilter.kind === "rejected") return [];
+    return [...cache.nodeOrder].filter((node) =>
+      this.#clusterFilters.filterAll(cache, preFilter.cycle, pod, node).every(isLackOfResources),
+    );
+  }
+
   /** Rejects a pod that must not enter the active queue, for example because of scheduling gates. */
   preEnqueue(pod: PodInfo): Rejection | undefined {
     for (const plugin of this.#plugins.values()) {
@@ -326,7 +359,7 @@ export class SchedulingFramework {
 
   /** Returns the number of feasible nodes after which a scan stops. */
   #feasibleNodesWanted(nodes: number): number {
-    return this.#scores.hasScoring ? feasibleNodesToFind(nodes, this.profile.percentageOfNodesToScore) : 1;
+    return this.#scores.hasScoring ? feasibleNodesToFind(nodes, this.#percentageOfNodesToScore) : 1;
   }
 
   /**

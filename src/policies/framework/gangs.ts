@@ -79,6 +79,12 @@ export class Gangs {
     if (live.size + succeeded.size === 0) this.#members.delete(keyOf(pod));
   }
 
+  /** Returns the number of the gang's members that exist or count as succeeded. */
+  memberCount(pod: PodInfo): number {
+    const { live, succeeded } = this.#membersOf(pod);
+    return live.size + succeeded.size;
+  }
+
   /**
    * Runs the cycle for the gang of a Pending pod, and yields the decision for each Pending member. The caller
    * must add a scheduled pod to the cache before it asks for the next decision.

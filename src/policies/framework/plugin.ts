@@ -6,10 +6,12 @@
 import type { RandomStreams } from "../../engine/random.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { GroupedRule } from "../fast/grouped-rule.js";
+import type { ArgDeclarations } from "../policy-args.js";
 import type { TypicalPod } from "../research/gpu-cards/fragmentation.js";
 import type { SchedulerCache } from "./cache.js";
 import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
 import type { Rejection } from "./decision.js";
+import type { JobRules, PolicyJobs } from "./jobs.js";
 import type { PodInfo, PodShape } from "./pod-info.js";
 import type { PostFilterContext, PostFilterResult } from "./post-filter.js";
 import type { ResourceIds } from "./resource-ids.js";
@@ -76,8 +78,10 @@ export interface Plugin<S = unknown, T = unknown> {
    * Orders the active queue: the result is negative if `a` goes first. One plugin per profile implements it.
    */
   queueSort?(a: QueuedPod, b: QueuedPod): number;
-  /** Set if the order of pending pods changes when other pods are placed or removed. */
-  readonly queueSortMoves?: true;
+  /** Set if the plugin follows or controls whole jobs. Rules that control the queue take the place of `queueSort`. */
+  readonly jobRules?: JobRules;
+  /** What is wrong with a user's policy, although it can run. */
+  readonly warnings?: readonly string[];
   /** Returns a rejection to keep the pod out of the active queue, or undefined to admit it. */
   preEnqueue?(pod: PodInfo): Rejection | undefined;
   preFilter?(view: SchedulerView, pod: PodInfo): PreFilterResult<S>;
@@ -165,6 +169,8 @@ export interface PluginContext {
   readonly cache?: SchedulerCache;
   /** Returns the simulated time in µs. It may be absent if only filters are run. */
   readonly now?: () => number;
+  /** The waiting and running jobs, which are followed only if a plugin has `jobRules`. */
+  readonly jobs?: PolicyJobs | undefined;
   /**
    * Returns a pod's CPU usage in millicores as last reported by metrics-server, or undefined if there is no
    * report. Absent if there is no metrics-server.
@@ -186,7 +192,7 @@ export interface PluginFactory {
   readonly origin: "kubernetes" | "research" | "user";
   /**
    * Set if the plugin is a QueueSort policy that replaces PrioritySort. A profile for it keeps
-   * kube-scheduler's default score plugins.
+   * the cluster's score plugins.
    */
   readonly ordersQueue?: true;
   /**
@@ -194,6 +200,8 @@ export interface PluginFactory {
    * runs a metrics-server.
    */
   readonly asksUsage?: true;
+  /** The arguments that a policy declares. If absent, `create` or the configuration reader checks them. */
+  readonly args?: ArgDeclarations;
   /**
    * `args` are the plugin's pluginConfig arguments, already validated and defaulted by the configuration
    * reader.

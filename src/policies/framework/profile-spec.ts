@@ -27,4 +27,13 @@ export interface ProfileSpec {
    * top of a heap of the feasible nodes (since v1.35), the first in node order, or the one with the lowest name.
    */
   readonly tieBreak: "random" | "heap" | "first" | "name";
+  /**
+   * Set for a policy file, of which only its created plugin shows whether it scores. If it does, these values replace
+   * those of the profile, and a plugin without a weight here does not score.
+   */
+  readonly ifPolicyScores?: {
+    readonly policy: string;
+    readonly weights: Readonly<Record<string, number>>;
+    readonly percentageOfNodesToScore: number;
+  };
 }

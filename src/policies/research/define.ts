@@ -8,9 +8,9 @@ import type { FeasibleNodes } from "../fast/feasible-nodes.js";
 import type { GroupedRule } from "../fast/grouped-rule.js";
 import type { SchedulerCache } from "../framework/cache.js";
 import { normalize } from "../framework/normalize.js";
-import type { Plugin, PluginContext, PluginFactory } from "../framework/plugin.js";
+import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
-import { definePolicy, type PolicyDefinition, type PolicyRules } from "../policy.js";
+import { definePolicy, type PolicyContext, type PolicyDefinition, type PolicyRules } from "../policy.js";
 
 export interface ResearchRules extends PolicyRules {
   /** Writes the result of `score` for `nodes[i]` into `scores[i]`. */
@@ -19,7 +19,7 @@ export interface ResearchRules extends PolicyRules {
 
 export interface ResearchDefinition extends PolicyDefinition, ResearchRules {
   readonly description: string;
-  create?(context: PluginContext, args: unknown): ResearchRules;
+  create?(context: PolicyContext, args: unknown): ResearchRules;
   /** Set if the policy reads the pods' measured CPU usage. See {@link PluginFactory}. */
   readonly asksUsage?: true;
 }
@@ -30,7 +30,7 @@ export function defineResearchPolicy(definition: ResearchDefinition): PluginFact
   const factory = definePolicy({
     ...definition,
     ...(create !== undefined && {
-      create: (context: PluginContext, args: unknown) => {
+      create: (context: PolicyContext, args: unknown) => {
         rules = create(context, args);
         return rules;
       },
@@ -39,13 +39,20 @@ export function defineResearchPolicy(definition: ResearchDefinition): PluginFact
   return {
     ...factory,
     origin: "research",
+    args: definition.args ?? {},
     ...(definition.asksUsage === true && { asksUsage: true }),
     create: (args, context) => {
-      const plugin = factory.create(args, context);
+      // These policies do not read the jobs, and `scoreAll` is no mistake in them.
+      const { jobRules: _, warnings: __, ...plugin } = factory.create(args, context);
       const { scoreAll } = rules;
       return scoreAll === undefined ? plugin : { ...plugin, grouped: new BatchScoreRule(plugin, scoreAll) };
     },
   };
+}
+
+/** Marks a policy that decides when jobs start as built in. */
+export function asQueuePolicy(factory: PluginFactory): PluginFactory {
+  return { ...factory, origin: "research", ordersQueue: true };
 }
 
 /**

@@ -1,73 +1,46 @@
-import { present } from "../../base/assert.js";
-import type { SchedulerCache } from "../framework/cache.js";
-import { observePods } from "../framework/observe-pods.js";
-import type { PluginFactory, QueuedPod } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { comparePriority } from "../kubernetes/priority-sort.js";
+import type { PolicyJob } from "../framework/jobs.js";
+import type { SchedulerView } from "../framework/view.js";
+import { oncePerPass } from "../job-helpers.js";
+import { definePolicy } from "../policy.js";
 
 /**
- * Dominant resource fairness (Ghodsi et al., NSDI 2011). A namespace's dominant share is the largest fraction
- * of any cluster resource that its pods request. The next pod comes from the namespace with the smallest
- * dominant share, but pods of higher priority still go first.
+ * Dominant resource fairness (Ghodsi et al., NSDI 2011). A user's dominant share is the largest fraction of any
+ * cluster resource that the user's running jobs request. The next job comes from the user with the smallest dominant
+ * share, but jobs of higher priority still go first. A job without a user counts for its namespace.
  */
-export const dominantResourceFairness: PluginFactory = {
+export const dominantResourceFairness = definePolicy({
   name: "DominantResourceFairness",
-  description: "Schedules pods first from the namespace with the smallest share of its most-used resource.",
-  origin: "research",
-  ordersQueue: true,
-  create: (_, { cache }) => {
-    const shares = new DominantShares(
-      present(cache, "DominantResourceFairness has access to the scheduler cache"),
-    );
+  description:
+    "Starts jobs first from the user or namespace with the smallest share of its most-used resource.",
+  create: (context) => {
+    /** The requests of each user's running jobs, by resource. */
+    const used = new Map<string, Map<number, number>>();
+    const count = ({ user, pods }: PolicyJob, sign: 1 | -1): void => {
+      const amounts = used.get(user) ?? new Map<number, number>();
+      used.set(user, amounts);
+      for (const { resource, amount } of pods.flatMap(({ shape }) => shape.requests))
+        amounts.set(resource, (amounts.get(resource) ?? 0) + sign * amount);
+    };
+    const currentTotals = oncePerPass(context, () => totalsOf(context.view));
+    const shareOf = ({ user }: PolicyJob): number => {
+      let dominant = 0;
+      for (const [resource, amount] of used.get(user) ?? []) {
+        const total = currentTotals()[resource] ?? 0;
+        if (total > 0) dominant = Math.max(dominant, amount / total);
+      }
+      return dominant;
+    };
     return {
-      name: "DominantResourceFairness",
-      dependsOn: "cluster",
-      queueSort: (a: QueuedPod, b: QueuedPod) =>
-        b.pod.shape.priority - a.pod.shape.priority ||
-        shares.of(a.pod.shape.namespace) - shares.of(b.pod.shape.namespace) ||
-        comparePriority(a, b),
-      queueSortMoves: true,
+      queueSort: (a, b) => b.priority - a.priority || (a.user === b.user ? 0 : shareOf(a) - shareOf(b)),
+      started: (job) => count(job, 1),
+      ended: (job) => count(job, -1),
     };
   },
-};
+});
 
-/** Tracks each namespace's share of the cluster's resources. */
-class DominantShares {
-  /** The cluster's total allocatable amount of each resource, indexed by resource id. */
-  readonly #total: number[] = [];
-  readonly #used = new Map<string, number[]>();
-
-  constructor(cache: SchedulerCache) {
-    observePods(cache, {
-      node: (node, delta) => {
-        for (let resource = 0; resource < cache.resources.count; resource++)
-          add(this.#total, resource, delta * cache.allocatable(node, resource));
-      },
-      pod: (pod, delta) => this.#count(pod, delta),
-    });
-  }
-
-  /** Returns the dominant share, from 0 to 1. */
-  of(namespace: string): number {
-    let dominant = 0;
-    for (const [resource, used] of (this.#used.get(namespace) ?? []).entries()) {
-      const total = this.#total[resource] ?? 0;
-      if (total > 0) dominant = Math.max(dominant, used / total);
-    }
-    return dominant;
-  }
-
-  #count({ shape }: PodInfo, delta: 1 | -1): void {
-    let used = this.#used.get(shape.namespace);
-    if (used === undefined) {
-      used = [];
-      this.#used.set(shape.namespace, used);
-    }
-    for (const { resource, amount } of shape.requests) add(used, resource, delta * amount);
-  }
-}
-
-function add(amounts: number[], resource: number, amount: number): void {
-  while (amounts.length <= resource) amounts.push(0);
-  amounts[resource] = (amounts[resource] ?? 0) + amount;
+/** Returns the cluster's allocatable amount of each resource. */
+function totalsOf(view: SchedulerView): number[] {
+  return Array.from({ length: view.resources.count }, (_, resource) =>
+    view.nodeOrder.reduce((sum, node) => sum + view.allocatable(node, resource), 0),
+  );
 }

@@ -1,166 +1,87 @@
-import { present } from "../../base/assert.js";
-import type { SchedulerCache } from "../framework/cache.js";
-import { unresolvable } from "../framework/decision.js";
-import type { PluginFactory, QueuedPod } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
+import type { PolicyJob } from "../framework/jobs.js";
+import { CPU } from "../framework/resource-ids.js";
 import type { SchedulerView } from "../framework/view.js";
+import { firstReservation, oncePerPass, type Reservation, requestedTime, sparePods } from "../job-helpers.js";
+import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.js";
 
-const RESERVED = unresolvable("EasyBackfill", {
-  code: "other",
-  reason: "node(s) kept room for a pod that has waited longer",
-});
-
-/** The plugins whose rejections go away when other pods finish. */
-const TEMPORARY_REJECTERS: ReadonlySet<string> = new Set(["NodeResourcesFit", RESERVED.plugin]);
-
-/**
- * EASY backfilling (Lifka, JSSPP 1995; Mu'alem and Feitelson, IEEE TPDS 12, 2001). Pods are scheduled first
- * come, first served. The first pod that does not fit gets a reservation on the node where it will fit
- * earliest, given the durations of the pods there. A later pod may use that node only if it ends before the
- * reservation starts or fits next to the reserved pod. Declared durations are trusted, and pods without one
- * never free their resources.
- */
-export const easyBackfill: PluginFactory = {
+/** EASY backfilling (Lifka, JSSPP 1995; Mu'alem and Feitelson, IEEE TPDS 12, 2001), in order of submission. */
+export const easyBackfill = definePolicy({
   name: "EasyBackfill",
   description:
-    "Schedules in order of arrival, but lets a later pod go first if that does not delay the first waiting pod.",
-  origin: "research",
-  ordersQueue: true,
-  create: (_, { cache, now }) => {
-    const queue = new BackfillQueue(
-      present(cache, "EasyBackfill has access to the scheduler cache"),
-      present(now, "EasyBackfill has access to the clock"),
-    );
-    return {
-      name: "EasyBackfill",
-      dependsOn: "cluster",
-      queueSort: ({ pod: a }: QueuedPod, { pod: b }: QueuedPod) => compare(a, b),
-      filter: (view, pod, node) => (queue.mayUse(view, pod, node) ? undefined : RESERVED),
-      postFilter: (_context, pod, rejections) => {
-        const nodes = [...rejections].flatMap(([node, { plugin }]) =>
-          TEMPORARY_REJECTERS.has(plugin) ? [node] : [],
-        );
-        queue.wait(pod, nodes);
-        return { kind: "unschedulable", message: "Waits for others to end." };
-      },
-      reserve: (_view, pod) => queue.leave(pod),
-      forget: (pod) => queue.leave(pod),
-    };
-  },
-};
-
-/** Orders by higher priority, then by creation order, regardless of how often a pod was rejected. */
-function compare(a: PodInfo, b: PodInfo): number {
-  return b.shape.priority - a.shape.priority || a.id - b.id;
-}
-
-interface Reservation {
-  readonly pod: PodInfo;
-  readonly node: number;
-  readonly atUs: number;
-}
-
-/** The pods that did not fit, and the reservation for the first of them. */
-class BackfillQueue {
-  readonly #cache: SchedulerCache;
-  readonly #now: () => number;
-  /** For each waiting pod, the nodes that would be feasible once other pods finish. */
-  readonly #waiting = new Map<PodInfo, readonly number[]>();
-  /**
-   * The cached reservation for the first waiting pod. It is undefined if it must be recomputed, and null if
-   * there is none.
-   */
-  #reservation: Reservation | null | undefined = null;
-
-  constructor(cache: SchedulerCache, now: () => number) {
-    this.#cache = cache;
-    this.#now = now;
-  }
-
-  wait(pod: PodInfo, nodes: readonly number[]): void {
-    this.#waiting.set(pod, nodes);
-    this.#reservation = undefined;
-  }
-
-  leave(pod: PodInfo): void {
-    if (this.#waiting.delete(pod)) this.#reservation = undefined;
-  }
-
-  mayUse(view: SchedulerView, pod: PodInfo, node: number): boolean {
-    const reservation = this.#currentReservation();
-    if (reservation === null || reservation.node !== node || compare(pod, reservation.pod) <= 0) return true;
-    if (this.#now() + durationUsOf(pod) <= reservation.atUs) return true;
-    const remaining = this.#runningAt(view, node, reservation.atUs);
-    return fits(view, remaining, [reservation.pod, pod], node, reservation.pod);
-  }
-
-  #currentReservation(): Reservation | null {
-    const cached = this.#reservation;
-    if (cached !== undefined && (cached === null || this.#cache.nodePosition(cached.node) >= 0))
-      return cached;
-    this.#reservation = null;
-    // A pod that can never fit must not prevent the next one from getting a reservation.
-    for (const [pod, nodes] of [...this.#waiting].sort(([a], [b]) => compare(a, b))) {
-      for (const node of nodes) {
-        const atUs = this.#earliest(pod, node);
-        if (atUs < (this.#reservation?.atUs ?? Number.POSITIVE_INFINITY))
-          this.#reservation = { pod, node, atUs };
-      }
-      if (this.#reservation !== null) break;
-    }
-    return this.#reservation;
-  }
-
-  /**
-   * Returns the earliest time at which the pod will fit on the node if no other pod arrives, or Infinity if
-   * it never will.
-   */
-  #earliest(pod: PodInfo, node: number): number {
-    if (this.#cache.nodePosition(node) < 0) return Number.POSITIVE_INFINITY;
-    const ends = [...new Set(this.#cache.podsOn(node).map((other) => this.#endUs(other)))];
-    for (const atUs of [this.#now(), ...ends.sort((a, b) => a - b)]) {
-      if (atUs === Number.POSITIVE_INFINITY) break;
-      if (fits(this.#cache, this.#runningAt(this.#cache, node, atUs), [pod], node, pod)) return atUs;
-    }
-    return Number.POSITIVE_INFINITY;
-  }
-
-  /** Returns the pods that will still be running on the node at `atUs`. */
-  #runningAt(view: SchedulerView, node: number, atUs: number): PodInfo[] {
-    return view.podsOn(node).filter((other) => this.#endUs(other) > atUs);
-  }
-
-  /**
-   * Returns the time at which the pod is expected to end. A pod that is terminating or has exceeded its
-   * declared duration is expected to end now.
-   */
-  #endUs(pod: PodInfo): number {
-    const now = this.#now();
-    if (pod.terminating) return now;
-    const startedUs = Number.isFinite(pod.startTimeUs) ? pod.startTimeUs : now;
-    return Math.max(now, startedUs + durationUsOf(pod));
-  }
-}
-
-function durationUsOf({ durationUs = Number.POSITIVE_INFINITY }: PodInfo): number {
-  return durationUs;
-}
+    "Starts jobs in order of submission, but lets a later job go first if that does not delay the first waiting job.",
+  args: { times: { default: "requested", choices: ["requested", "actual"] } },
+  create: (context, { times }) =>
+    backfilling(context, times === "actual" ? (job) => job.runTimeUs : requestedTime),
+});
 
 /**
- * Returns true if the node can hold `others` and `added` together, checking the pod limit and the resources
- * that `requester` requests.
+ * Returns the rules of EASY for any queue order. The first job that does not fit gets a reservation at the time at
+ * which enough running jobs will have ended. A later job may start only if it ends before then, or leaves enough
+ * capacity for the reserved job. The reservation is for a number of pods, and not for particular nodes.
  */
-function fits(
-  view: SchedulerView,
-  others: readonly PodInfo[],
-  added: readonly PodInfo[],
-  node: number,
-  requester: PodInfo,
-): boolean {
-  const all = [...others, ...added];
-  if (all.length > view.podsMax(node)) return false;
-  return requester.shape.requests.every(
-    ({ resource }) =>
-      all.reduce((sum, { shape }) => sum + shape.requestOf(resource), 0) <= view.allocatable(node, resource),
-  );
+export function backfilling(context: PolicyContext, estimate = requestedTime): PolicyRules {
+  const { jobs } = context;
+  const currentPlan = oncePerPass(context, () => {
+    const reservation = firstReservation(context, estimate);
+    return reservation && new Plan(context, reservation);
+  });
+  /** Returns the plan if the job could delay the reserved one. */
+  const planAtRisk = (job: PolicyJob | undefined): Plan | undefined => {
+    const plan = job === jobs.waiting[0] ? undefined : currentPlan();
+    return job !== undefined && plan?.isThreatenedBy(job) === true ? plan : undefined;
+  };
+  return {
+    hold: (_view, job) =>
+      planAtRisk(job)?.lacksCpuFor(job) === true ? "would delay a job that has waited longer" : undefined,
+    filter: (view, pod, node) => {
+      const plan = planAtRisk(jobs.of(pod));
+      if (plan === undefined || !plan.nodes.has(node)) return undefined;
+      const { podsThatFit } = plan.reservation;
+      const displaced = podsThatFit(view, node) - podsThatFit(view, node, pod);
+      if (displaced === 0 || displaced <= plan.spare(view)) return undefined;
+      return "node(s) kept room for a pod that has waited longer";
+    },
+  };
+}
+
+class Plan {
+  readonly reservation: Reservation;
+  readonly nodes: ReadonlySet<number>;
+  /** The reserved job and those before it in the queue. */
+  readonly #ahead: ReadonlySet<PolicyJob>;
+  /** The millicores that will be free in the whole cluster once the reserved job has started. */
+  readonly #spareCpu: number;
+  #spare: { readonly view: SchedulerView; readonly version: number; readonly pods: number } | undefined;
+
+  constructor({ view, jobs: { waiting, running } }: PolicyContext, reservation: Reservation) {
+    const { job, nodes, outlasts } = reservation;
+    this.reservation = reservation;
+    this.nodes = new Set(nodes);
+    this.#ahead = new Set(waiting.slice(0, waiting.indexOf(job) + 1));
+    let free = 0;
+    for (const node of view.nodeOrder) free += view.allocatable(node, CPU) - view.requested(node, CPU);
+    for (const other of running) if (!outlasts(other)) free += other.requestOf(CPU);
+    this.#spareCpu = free - leastCpuOf(job);
+  }
+
+  isThreatenedBy(job: PolicyJob): boolean {
+    return !this.#ahead.has(job) && this.reservation.outlasts(job);
+  }
+
+  /** A sum that saves most attempts. The filter would reject such a job too, after trying its pods one by one. */
+  lacksCpuFor(job: PolicyJob): boolean {
+    return leastCpuOf(job) > Math.max(0, this.#spareCpu);
+  }
+
+  /** The view includes the members of a gang that have found a node so far. */
+  spare(view: SchedulerView): number {
+    if (this.#spare?.view !== view || this.#spare.version !== view.version)
+      this.#spare = { view, version: view.version, pods: sparePods(view, this.reservation) };
+    return this.#spare.pods;
+  }
+}
+
+/** The least CPU with which the job can start. */
+function leastCpuOf({ pods, size }: PolicyJob): number {
+  return size * pods.reduce((least, { shape }) => Math.min(least, shape.requestOf(CPU)), Number.MAX_VALUE);
 }

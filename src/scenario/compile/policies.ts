@@ -11,7 +11,7 @@ import { loadManifests } from "../../kube/read/manifests.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import { profileOf } from "../../policies/profiles.js";
+import { withPolicy, withUserPolicy } from "../../policies/profiles.js";
 import { pathBeside } from "../paths.js";
 import { pluginArgs } from "../plugin-args.js";
 import { readSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
@@ -120,9 +120,7 @@ function reportUnknownPolicy(at: Place, value: string, { pluginNames, problems }
  * the cluster's configuration, so that pods with any of those names are still scheduled.
  */
 function profilesScoringWith(plugin: string, clusterScheduler: SchedulerConfiguration): ProfileSpec[] {
-  return clusterScheduler.profiles.map(({ schedulerName, kubernetesVersion }) =>
-    profileOf(plugin, schedulerName, kubernetesVersion),
-  );
+  return clusterScheduler.profiles.map((profile) => withPolicy(profile, plugin));
 }
 
 function customPolicy(
@@ -145,6 +143,13 @@ function customPolicy(
     })),
     tieBreak: tieBreak ?? context.tieBreak ?? profile.tieBreak,
     percentageOfNodesToScore: percentageOfNodesToScore ?? profile.percentageOfNodesToScore,
+    ...(profile.ifPolicyScores && {
+      ifPolicyScores: {
+        policy: profile.ifPolicyScores.policy,
+        weights: { ...profile.ifPolicyScores.weights, ...weights },
+        percentageOfNodesToScore: percentageOfNodesToScore ?? profile.ifPolicyScores.percentageOfNodesToScore,
+      },
+    }),
   }));
   const file = policy.file === undefined ? {} : { file: pathBeside(context.file, policy.file) };
   const { without = [] } = policy;
@@ -210,7 +215,7 @@ function profilesOf(
       );
       return undefined;
     }
-    return profilesScoringWith(plugin ?? name, clusterScheduler);
+    return clusterScheduler.profiles.map((profile) => withUserPolicy(profile, plugin ?? name));
   }
   if (plugin === undefined && !context.pluginNames.has(name)) return clusterScheduler.profiles;
   const chosen = plugin ?? name;
