@@ -36,7 +36,7 @@ export function roundOf({ failures }: Model, replication: number): number {
 }
 
 /**
- * Returns a model that has the policy's Kueue objects and reflects its `without` list. The list can contain these values:
+ * Returns a model that has the policy's scheduler settings and Kueue objects, and reflects its `without` list. The list can contain these values:
  *
  * - `horizontal` disables the HorizontalPodAutoscalers.
  * - `nodes` disables the node autoscaler.
@@ -45,14 +45,22 @@ export function roundOf({ failures }: Model, replication: number): number {
  *   are still reported.
  * - `<kind>/<namespace>/<name>` removes that workload.
  */
-export function modelForPolicy(all: Model, { without = [], kueue }: PolicyModel): Model {
-  const model = modelWithout(all, without);
+export function modelForPolicy(all: Model, { without = [], kueue, scheduler }: PolicyModel): Model {
+  const model = withScheduler(modelWithout(all, without), scheduler);
   if (kueue === undefined) return model;
   const replaced = new Set(kueue.map(subjectOf));
   return {
     ...model,
     objects: [...model.objects.filter((object) => !replaced.has(subjectOf(object))), ...kueue],
   };
+}
+
+function withScheduler(model: Model, settings: PolicyModel["scheduler"]): Model {
+  if (settings === undefined) return model;
+  const { controlPlane } = model;
+  const leaderElection = { ...controlPlane.scheduler.leaderElection, ...settings.leaderElection };
+  const scheduler = { ...controlPlane.scheduler, ...settings, leaderElection };
+  return { ...model, controlPlane: { ...controlPlane, scheduler } };
 }
 
 function modelWithout(all: Model, without: readonly string[]): Model {

@@ -3,6 +3,7 @@ import type { VariantVerdict } from "../experiments/execution/kind.js";
 import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
 import type { RunRow } from "../experiments/results/study-runs.js";
 import type { StudyHead } from "../experiments/results/study-tables.js";
+import type { Tuning } from "../experiments/results/tuning.js";
 import type { StudySummary } from "../experiments/statistics/study-summary.js";
 import type { LayoutsView } from "./layouts-view.js";
 import type { Answer } from "./summary/types.js";
@@ -15,6 +16,8 @@ export interface StudyDetails {
   /** The rows of cells.csv, one for each run. */
   readonly runs: readonly RunRow[];
   readonly verdicts: readonly VariantVerdict[];
+  /** Set if the study tunes the scheduler. */
+  readonly tuning?: Tuning;
 }
 
 export interface EtcdDetails {

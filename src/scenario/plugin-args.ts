@@ -21,6 +21,7 @@ import {
   type ScoringStrategy,
 } from "../policies/args.js";
 import { inTreePlugin } from "./plugin-points.js";
+import { addRefusals, argsRules } from "./scheduler-refusals.js";
 import { ARGS_SCHEMAS } from "./schema/scheduler.js";
 import { addProblem, checkShape, type Place, placeBelow, readBelow } from "./shape.js";
 
@@ -63,7 +64,9 @@ export function pluginArgs(
     make: (args: z.infer<Schema>) => unknown,
   ): unknown {
     const args = checkShape(schema, input, place, problems);
-    return args === undefined ? undefined : make(args);
+    if (args === undefined) return undefined;
+    addRefusals(argsRules(plugin, version), input, place, problems);
+    return make(args);
   }
 }
 

@@ -2,12 +2,15 @@
  * The in-tree scheduler plugins of Kubernetes up to v1.36, with their extension points. The
  * sources are pkg/scheduler/apis/config/v1/default_plugins.go and the interfaces that each plugin implements.
  */
+import type { KubernetesVersion } from "../kube/api/version.js";
 import { POLICY_REGISTRY } from "../policies/registry.js";
 import type { ExtensionPoint } from "./schema/scheduler.js";
 
 export interface InTreePlugin {
   readonly name: string;
   readonly points: readonly ExtensionPoint[];
+  /** The first version that has the plugin, if that is not the oldest one that is modelled. */
+  readonly since?: KubernetesVersion;
 }
 
 export const IN_TREE_PLUGINS: readonly InTreePlugin[] = [
@@ -36,10 +39,19 @@ export const IN_TREE_PLUGINS: readonly InTreePlugin[] = [
   { name: "NodeResourcesBalancedAllocation", points: ["preScore", "score"] },
   { name: "ImageLocality", points: ["score"] },
   { name: "DefaultBinder", points: ["bind"] },
-  { name: "NodeDeclaredFeatures", points: ["preFilter", "filter"] },
-  { name: "GangScheduling", points: ["preEnqueue", "permit"] },
-  { name: "TopologyPlacementGenerator", points: ["placementGenerate"] },
-  { name: "PodGroupPodsCount", points: ["placementScore"] },
+  { name: "NodeDeclaredFeatures", points: ["preFilter", "filter"], since: "1.35" },
+  { name: "GangScheduling", points: ["preEnqueue", "permit"], since: "1.35" },
+  { name: "TopologyPlacementGenerator", points: ["placementGenerate"], since: "1.36" },
+  { name: "PodGroupPodsCount", points: ["placementScore"], since: "1.36" },
+];
+
+/** See invalidPluginsByVersion in pkg/scheduler/apis/config/validation. SelectorSpread was removed earlier. */
+export const REMOVED_PLUGINS = [
+  "SelectorSpread",
+  "AzureDiskLimits",
+  "CinderLimits",
+  "EBSLimits",
+  "GCEPDLimits",
 ];
 
 const BY_NAME: ReadonlyMap<string, InTreePlugin> = new Map(

@@ -10,8 +10,11 @@
  */
 
 import { type Micros, SECOND } from "../base/units/time.js";
+import type { SchedulerSettings } from "../cluster/model/control-plane.js";
 import { DEFAULT_KUBERNETES_VERSION, isAtLeast, type KubernetesVersion } from "../kube/api/version.js";
+import { formatPath } from "../kube/read/field.js";
 import { closestOf, type Problems, type Severity } from "../kube/read/problems.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import {
   DEFAULT_SCHEDULER_NAME,
@@ -24,6 +27,7 @@ import { leaderElectionProblems } from "./leader-election.js";
 import { pluginArgs } from "./plugin-args.js";
 import { IN_TREE_PLUGINS, implementsPoint, inTreePlugin } from "./plugin-points.js";
 import { durationUs } from "./scalars.js";
+import { addRefusals, configurationRules } from "./scheduler-refusals.js";
 import {
   EXTENSION_POINTS,
   type ExtensionPoint,
@@ -32,7 +36,7 @@ import {
   type SchedulerConfigurationInput,
   schedulerConfigurationSchema,
 } from "./schema/scheduler.js";
-import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
+import { addProblem, checkShape, type Place, placeBelow, valueAt } from "./shape.js";
 
 /** A configuration with Kubernetes' defaults applied. */
 export interface SchedulerConfiguration {
@@ -83,6 +87,8 @@ export function readSchedulerConfiguration(
     }),
   );
   checkSchedulerNames(profileInputs, place, problems);
+  addRefusals(configurationRules(kubernetesVersion), input, place, problems);
+  warnOfIgnoredFields(input, place, problems);
   if ((input.extenders ?? []).length > 0) {
     const message = "extenders are not simulated, so this has no effect";
     addProblem(place, ["extenders"], { message, severity: unmodelled }, problems);
@@ -103,6 +109,16 @@ export function defaultSchedulerConfiguration(profile: ProfileSpec): SchedulerCo
   return { profiles: [profile], ...timing({}) };
 }
 
+export function schedulerSettings(configuration: SchedulerConfiguration): SchedulerSettings {
+  return {
+    leaderElection: configuration.leaderElection,
+    clientQps: configuration.clientConnection.qps,
+    clientBurst: configuration.clientConnection.burst,
+    backoffInitialUs: configuration.podInitialBackoffUs,
+    backoffMaxUs: configuration.podMaxBackoffUs,
+  };
+}
+
 type TimingInput = Pick<
   SchedulerConfigurationInput,
   "leaderElection" | "clientConnection" | "podInitialBackoffSeconds" | "podMaxBackoffSeconds"
@@ -117,14 +133,37 @@ function timing(input: TimingInput): Omit<SchedulerConfiguration, "profiles"> {
       retryPeriodUs: durationUs(leaderElection.retryPeriod ?? LEADER_ELECTION_DEFAULTS.retryPeriod),
     },
     clientConnection: {
-      // A value of 0 selects the default (SetDefaults_KubeSchedulerConfiguration).
-      qps: clientConnection.qps || SCHEDULER_DEFAULTS.qps,
+      // A value of 0 selects the default (SetDefaults_KubeSchedulerConfiguration). A negative rate disables the limit.
+      qps: Math.max(0, clientConnection.qps || SCHEDULER_DEFAULTS.qps),
       burst: clientConnection.burst || SCHEDULER_DEFAULTS.burst,
     },
     podInitialBackoffUs:
       (input.podInitialBackoffSeconds ?? SCHEDULER_DEFAULTS.podInitialBackoffSeconds) * SECOND,
     podMaxBackoffUs: (input.podMaxBackoffSeconds ?? SCHEDULER_DEFAULTS.podMaxBackoffSeconds) * SECOND,
   };
+}
+
+const IGNORED_FIELDS: readonly YamlPath[] = [
+  ...["parallelism", "enableProfiling", "enableContentionProfiling", "delayCacheUntilActive"].map((key) => [
+    key,
+  ]),
+  ...["resourceLock", "resourceName", "resourceNamespace"].map((key) => ["leaderElection", key]),
+  ...["kubeconfig", "acceptContentTypes", "contentType"].map((key) => ["clientConnection", key]),
+];
+
+/** A configuration that was copied from a cluster has most of these fields, so they share one warning. */
+function warnOfIgnoredFields(input: SchedulerConfigurationInput, place: Place, problems: Problems): void {
+  const ignored = [
+    ...IGNORED_FIELDS,
+    ...(input.leaderElection?.leaderElect === false ? [["leaderElection", "leaderElect"]] : []),
+    ...(input.profiles ?? []).flatMap((_, index) =>
+      ["preFilter", "preScore"].map((point) => ["profiles", index, "plugins", point, "disabled"]),
+    ),
+  ].filter((path) => valueAt(input, path) !== undefined);
+  const [first, ...others] = ignored;
+  if (first === undefined) return;
+  const more = others.length === 0 ? "" : `; neither is ${others.map(formatPath).join(", ")}`;
+  addProblem(place, first, { message: `this field is not simulated${more}`, severity: "warning" }, problems);
 }
 
 /** Scheduler names must be unique, and a profile may omit its name only if it is the only profile. */
@@ -208,6 +247,10 @@ function checkPluginNames(sets: PluginSets, place: Place, context: ReadContext):
           { message: `expected a plugin that implements ${point}`, value: name },
           problems,
         );
+      }
+      if (pluginNames.has(name) && inTreePlugin(name) === undefined) {
+        const message = `${name} is simulated, but kube-scheduler does not start unless it is built with this plugin`;
+        addProblem(place, below, { message, severity: "warning" }, problems);
       }
       if (seen.has(name))
         addProblem(
@@ -340,9 +383,9 @@ function readArgs(input: ProfileInput, place: Place, context: ReadContext): Reco
       );
     }
     seen.add(name);
-    if (UNMODELLED_PLUGINS.includes(name)) {
+    if (UNMODELLED_PLUGINS.includes(name) || name === "VolumeBinding") {
       const message = `the arguments of ${name} are not simulated and have no effect`;
-      addProblem(at, [], { message, severity: unmodelled }, problems);
+      addProblem(at, [], { message, severity: name === "VolumeBinding" ? "warning" : unmodelled }, problems);
     }
     const read = pluginArgs(name, given ?? {}, placeBelow(at, "args"), problems, context.kubernetesVersion);
     if (read !== undefined) args[name] = read;

@@ -2,7 +2,7 @@
  * Overrides fields of a document by path. A study uses this to derive its variants from the base document.
  */
 import type { z } from "zod";
-import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { pathInData } from "./aliases.js";
 import { isSameStep } from "./spellings.js";
 
@@ -13,6 +13,8 @@ export interface Setting {
   readonly value: unknown;
   /** The path, from the document's root, at which the user wrote the value. */
   readonly writtenAt: YamlPath;
+  /** Set if the value is the whole content of this file. */
+  readonly document?: YamlDocument;
 }
 
 /**
@@ -59,13 +61,14 @@ export function parsePath(text: string): YamlPath | undefined {
 }
 
 /**
- * Returns a copy with `value` at `path`. Missing mappings are created. Returns undefined if the path leads
+ * Returns a copy with `value` at `path`. Missing mappings are created, and a list can grow by one item. Returns undefined if the path leads
  * through a missing list item or a value of the wrong type.
  */
 function withValue(data: unknown, path: YamlPath, value: unknown): unknown {
   const [step, ...rest] = path;
   if (step === undefined) return value;
   if (typeof step === "number") {
+    if (Array.isArray(data) && step === data.length && rest.length === 0) return [...data, value];
     if (!Array.isArray(data) || step >= data.length) return undefined;
     const inner = withValue(data[step], rest, value);
     return inner === undefined

@@ -267,7 +267,7 @@ function fittingBranch(issue: z.core.$ZodIssueInvalidUnion): readonly z.core.$Zo
   return ofRightType.sort((a, b) => a.length - b.length)[0];
 }
 
-function valueAt(data: unknown, path: YamlPath): unknown {
+export function valueAt(data: unknown, path: YamlPath): unknown {
   let value = data;
   for (const step of path) {
     if (typeof value !== "object" || value === null) return undefined;

@@ -11,6 +11,7 @@ import { type Problem, Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { readYaml } from "../kube/read/yaml-reader.js";
 import { checkScenario } from "./checks.js";
+import { DEFAULT_POLICY } from "./compile/policies.js";
 import { checkObjectiveFields } from "./objectives.js";
 import { pathBeside } from "./paths.js";
 import { parseScenario, type ScenarioFile, withDerivedScenario } from "./scenario.js";
@@ -19,6 +20,7 @@ import { type StudyInput, studySchema } from "./schema/study.js";
 import { parsePath, type Setting, withSettings } from "./settings.js";
 import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
 import { isSameStep } from "./spellings.js";
+import { isOpenPath, preparedSettings } from "./tuning-settings.js";
 import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "./variants.js";
 
 /** The fixed columns of a study's tables. */
@@ -92,11 +94,12 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
   } else for (const problem of baseProblems.list()) problems.add(problem);
   const varied: VariedDocument = {
     schema: scenarioSchema,
-    data: base?.document.data,
+    data: withPolicies(base),
     noun: "scenario",
     examplePath: "spec.network.entryFailover",
     fixedFields: ["replications", "policies", "seed"],
     columns: COLUMNS,
+    isOpen: isOpenPath,
   };
   const axes = readAxes(vary, varied, place, problems);
   const variants = variantsOf(axes, design, placeBelow(place, "spec", "vary"), problems);
@@ -108,8 +111,18 @@ export function parseStudy(file: string, from: FileSource, problems: Problems): 
     document,
     base,
     axes,
-    variants: variants.map((variant) => ({ ...variant, settings: [...shared, ...variant.settings] })),
+    variants: variants.map((variant) => ({
+      ...variant,
+      settings: preparedSettings(base, [...shared, ...variant.settings], from),
+    })),
   };
+}
+
+/** A path may name the default policy even if the scenario does not list it. */
+function withPolicies(base: ScenarioFile | undefined): unknown {
+  if (base === undefined || base.scenario.spec.policies !== undefined) return base?.document.data;
+  const setting = { path: ["spec", "policies"], value: [DEFAULT_POLICY], writtenAt: [] };
+  return withSettings(scenarioSchema, base.document.data, [setting], () => {});
 }
 
 /**
@@ -174,6 +187,15 @@ export function relocateToStudy(
     path.every((step, index) => isSameStep(step, steps[index])),
   );
   if (setting === undefined) return problem;
+  if (setting.document !== undefined) {
+    const inFile = steps.slice(setting.path.length);
+    return {
+      ...problem,
+      file: setting.document.file,
+      ...setting.document.positionOf(inFile),
+      path: formatPath(inFile),
+    };
+  }
   const { line, column } = document.positionOf(setting.writtenAt);
   const path = formatPath([...setting.path, ...steps.slice(setting.path.length)]);
   return { ...problem, file: document.file, line, column, path };

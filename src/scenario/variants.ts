@@ -53,6 +53,8 @@ export interface VariedDocument {
    * one of these names.
    */
   readonly columns: readonly string[];
+  /** Whether any field may follow this path. Names of list items then stay in the path, and are not checked here. */
+  readonly isOpen?: (path: YamlPath) => boolean;
 }
 
 /**
@@ -180,7 +182,7 @@ function hasPath(axis: AxisInput): axis is Extract<AxisInput, { path: string }> 
 function fieldPath(
   text: string,
   at: YamlPath,
-  { schema, data, noun, examplePath, fixedFields }: VariedDocument,
+  { schema, data, noun, examplePath, fixedFields, isOpen = () => false }: VariedDocument,
   place: Place,
   problems: Problems,
 ): YamlPath | undefined {
@@ -188,7 +190,7 @@ function fieldPath(
     addProblem(place, at, { message, value: text, suggestion }, problems);
     return undefined;
   };
-  const path = resolvePath(text, data, examplePath);
+  const path = resolvePath(text, data, examplePath, isOpen);
   if (typeof path === "string") return refuse(path);
   if (path[0] !== "spec" || path.length < 2) {
     const { exists } = findField(schema, ["spec", ...path]);
@@ -198,7 +200,7 @@ function fieldPath(
     return refuse(`expected a field of the simulated system: the study has its own ${path[1]}`);
   }
   const { exists, depth, known } = findField(schema, path);
-  if (exists) return path;
+  if (exists || isOpen(path)) return path;
   const nearest = closestOf(String(path[depth]), known);
   const meant = nearest === undefined ? undefined : formatPath(path.with(depth, nearest));
   return refuse(`expected the path of a field of the ${noun}`, meant);
@@ -208,7 +210,12 @@ function fieldPath(
  * Splits a path such as `spec.topology.sites[0].centres[north].nodePools[web].count` into steps. A list item is selected
  * by its index or its name. Returns an error message if the path is invalid.
  */
-function resolvePath(text: string, data: unknown, example: string): YamlPath | string {
+function resolvePath(
+  text: string,
+  data: unknown,
+  example: string,
+  isOpen: (path: YamlPath) => boolean,
+): YamlPath | string {
   const step = /(?:^|\.)([A-Za-z_][\w-]*)|\[([0-9]+)\]|\["([^"]*)"\]|\[([\w./-]+)\]/y;
   const path: (string | number)[] = [];
   let here = data;
@@ -216,8 +223,8 @@ function resolvePath(text: string, data: unknown, example: string): YamlPath | s
     const found = step.exec(text);
     if (found === null) return `expected the path of a field, such as "${example}"`;
     let next: string | number = found[1] ?? found[3] ?? found[4] ?? Number(found[2]);
-    if (Array.isArray(here) && typeof next === "string") {
-      const names = here.map((item: unknown) => childOf(item, "name"));
+    if (Array.isArray(here) && typeof next === "string" && !isOpen(path)) {
+      const names = here.map(itemName);
       const index = names.indexOf(next);
       if (index < 0) return `expected ${formatPath(path)} to have "${next}", it has ${names.join(", ")}`;
       next = index;
@@ -226,6 +233,11 @@ function resolvePath(text: string, data: unknown, example: string): YamlPath | s
     here = childOf(here, pathAsWritten(here, [next])[0] ?? next);
   }
   return path;
+}
+
+/** A policy can be a plain name, and a scheduler's profile has a `schedulerName`. */
+export function itemName(item: unknown): unknown {
+  return typeof item === "string" ? item : (childOf(item, "name") ?? childOf(item, "schedulerName"));
 }
 
 export function childOf(data: unknown, step: string | number): unknown {

@@ -87,6 +87,7 @@ export function jsonDocument({
         primaryComparison: primary,
         comparison,
         tornado,
+        ...(details.tuning && { tuning: details.tuning }),
       };
       return { ...identity, answer: details.answer, ...tables, ...variantVerdicts, folder, files };
     }

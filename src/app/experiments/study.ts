@@ -10,14 +10,14 @@ import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkRunCount } from "../../experiments/execution/size-limits.js";
-import { labelsOf, replicationsWanted, type StudyPlan } from "../../experiments/execution/study-plan.js";
+import { replicationsWanted, type StudyPlan } from "../../experiments/execution/study-plan.js";
 import { findWarmUps } from "../../experiments/execution/study-warm-up.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/input/open-study.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { studyChoice, studyRankings } from "../../experiments/results/rankings.js";
-import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
+import { studyRankings } from "../../experiments/results/rankings.js";
+import type { StudyRun } from "../../experiments/results/study-runs.js";
 import {
   policyFileOf,
   readStudyResults,
@@ -25,44 +25,54 @@ import {
   type StudyHead,
   writeStudyResults,
 } from "../../experiments/results/study-tables.js";
+import { CONFIRMATION_FILE, TUNED_FILE, type Tuning, tuningFiles } from "../../experiments/results/tuning.js";
 import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
-import { narrowedTo } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
-import { isOf, StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
-import { summarise } from "../../experiments/statistics/summary.js";
+import { isOf } from "../../experiments/statistics/study-summary.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
+import { confirmWinner } from "./confirm-winner.js";
 import { reportFile } from "./report-page.js";
+import { summariseStudy } from "./summarise-study.js";
 
 interface Setup {
   /** The study's file as the user named it. It is unknown when shards are merged. */
   readonly file?: string;
   /** The file of each policy that has one. */
   readonly filesOfPolicies?: readonly (string | undefined)[];
+  readonly tuning?: Tuning | undefined;
 }
 
+const NOT_RUN: Tuning = { outcome: "notRun" };
+
 export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
-  evaluate(_, outcomes, experimentHead) {
+  evaluate(setup, outcomes, experimentHead) {
     const head = experimentHead as StudyHead;
     const ended = outcomes.filter((run) => run.status !== "skipped");
-    const { summary, runs, verdicts, evaluated, warnings } = summariseStudy(head, ended);
-    const choice = studyChoice(head, summary, ({ variant, policy }) =>
-      (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy),
-    );
+    const { summary, runs, verdicts, choice, warnings } = summariseStudy(head, ended);
+    const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
     const answer = withUnmodelled(
-      studyAnswer(head, studyRankings(head, summary), choice, verdicts),
+      studyAnswer({ ...head, tuning }, studyRankings(head, summary), choice, verdicts),
       head.caveats?.unmodelled,
     );
-    const details: StudyDetails = { kind: "Study", head, answer, summary, runs, verdicts };
-    const pages = () => (head.shard === undefined ? [reportFile(studyReport(details))] : []);
+    const details: StudyDetails = {
+      kind: "Study",
+      head,
+      answer,
+      summary,
+      runs,
+      verdicts,
+      ...(tuning && { tuning }),
+    };
+    const pages = () =>
+      head.shard === undefined ? [...tuningFiles(tuning), reportFile(studyReport(details))] : [];
     return {
       details,
       verdicts,
@@ -133,11 +143,20 @@ export async function openStudyExperiment(
   };
   const inputs = inputsOfStudy(study.file, given, files, compiledVariant(0));
   const head: StudyHead = { seatrial: VERSION, kind: "Study", ...plan, ...caveatsOf(opened), inputs };
+  const setup = { file, filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file) };
+  const runPlan = studyRunPlan(opened);
   return {
     kind: STUDY,
     head,
-    setup: { file, filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file) },
-    plan: studyRunPlan(opened),
+    setup,
+    plan: runPlan,
+    ...(plan.tunedAxes && {
+      followUpFiles: [CONFIRMATION_FILE, TUNED_FILE],
+      followUp: async (outcomes, runner) => {
+        const ended = outcomes.filter((run) => run.status !== "skipped");
+        return { ...setup, tuning: await confirmWinner(opened, head, runPlan, ended, runner) };
+      },
+    }),
     source: {
       command: "run",
       entryFiles: [study.file],
@@ -228,64 +247,4 @@ function primaryOf({ primary }: StudyPlan, metrics: readonly MetricValue[]): Obs
   const row = metrics.find((each) => isOf(primary, each));
   if (row === undefined || row.untouched === true) return null;
   return { value: row.value, censored: row.censored === true };
-}
-
-/** Reads the runs one variant at a time, so that memory does not grow with the number of variants. */
-function summariseStudy(
-  plan: StudyHead,
-  ended: readonly EndedRun<StudyRun>[],
-): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & {
-  readonly evaluated: ReadonlyMap<number, readonly Verdict[]>;
-  readonly warnings: readonly string[];
-} {
-  const summariser = new StudySummariser(plan);
-  const warnings = new Set<string>();
-  const runs: RunRow[] = [];
-  const evaluated = new Map<number, Verdict[]>();
-  let ofVariant: (VariantRun & Pick<StudyRun, "injected">)[] = [];
-  for (const [index, run] of ended.entries()) {
-    const { variant, policyIndex, replication } = run;
-    if (run.status === "failed") runs.push(runRowOf(run, run));
-    else {
-      const result = run.read();
-      runs.push(runRowOf(run, result));
-      for (const warning of result.warnings) warnings.add(warning);
-      ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, ...result });
-    }
-    if (ended[index + 1]?.variant === variant) continue;
-    summariser.add(variant, ofVariant);
-    evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
-    ofVariant = [];
-  }
-  const verdicts = labelsOf(plan).flatMap((values, index) => {
-    const variant = values.map((value, axis) => `${plan.axes[axis]?.name}=${value}`).join(", ") || "base";
-    return (evaluated.get(index) ?? variantVerdicts(plan, index, [])).map((verdict) => ({
-      variant,
-      ...verdict,
-    }));
-  });
-  return { summary: summariser.finish(), runs, verdicts, evaluated, warnings: [...warnings] };
-}
-
-function variantVerdicts(
-  plan: StudyHead,
-  variant: number,
-  runs: readonly (VariantRun & Pick<StudyRun, "injected">)[],
-): Verdict[] {
-  const { objectives, policies, shard, separateFailures } = plan;
-  // A shard has only some of the replications, so objectives are evaluated after the merge.
-  if (objectives === undefined || shard !== undefined) return [];
-  const all = plan.contexts?.[variant];
-  const context =
-    all &&
-    narrowedTo(
-      all,
-      runs.flatMap(({ injected }) => injected ?? all.failures.map(({ name }) => name)),
-    );
-  return evaluateObjectives(
-    objectives,
-    policies,
-    summarise(policies, runs).rows,
-    context ?? separateFailures?.[variant],
-  );
 }

@@ -22,7 +22,7 @@ import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
 
 /** `traces` is the folder that holds the scenarios' trace files. */
-export type ValidateOptions = Pick<ScenarioOptions, "traces">;
+export type ValidateOptions = Pick<ScenarioOptions, "traces" | "kubernetesVersion">;
 
 export interface ValidatedFile {
   readonly file: string;
@@ -41,6 +41,7 @@ export async function validateFiles(
   const from = userFiles();
   const validated: ValidatedFile[] = [];
   for (const file of files) validated.push(await check(file, options, from));
+  for (const { problems } of validated) problems.rejectSchedulerRefusals();
   return validated;
 }
 
@@ -56,7 +57,7 @@ async function check(file: string, options: ValidateOptions, from: FileSource): 
     case "Check":
       return checkConfigFile(file, from);
     case "KubeSchedulerConfiguration":
-      return checkConfiguration(file, from);
+      return checkConfiguration(file, options, from);
     case "manifests": {
       const problems = new Problems();
       const objects = loadManifests([file], from, problems, { toApply: true });
@@ -70,7 +71,11 @@ async function checkScenarioFile(
   options: ValidateOptions,
   from: FileSource,
 ): Promise<ValidatedFile> {
-  const overrides = options.traces === undefined ? {} : { tracesFolder: options.traces };
+  const { traces, kubernetesVersion } = options;
+  const overrides = {
+    ...(traces !== undefined && { tracesFolder: traces }),
+    ...(kubernetesVersion && { kubernetesVersion }),
+  };
   const { compiled, problems, scenario } = loadScenario(file, from, overrides);
   if (compiled === undefined) return { file, what: "scenario", problems };
   await checkPolicyFiles(compiled, problems);
@@ -129,7 +134,7 @@ function checkConfigFile(file: string, from: FileSource): ValidatedFile {
   return { file, what: `settings of seatrial check: ${counts.join(", ")}`, problems };
 }
 
-function checkConfiguration(file: string, from: FileSource): ValidatedFile {
+function checkConfiguration(file: string, options: ValidateOptions, from: FileSource): ValidatedFile {
   const problems = new Problems();
   const [document] = readYaml(from.readFile(file) ?? "", file, problems);
   const builtInNames = new Set(POLICY_REGISTRY.map(({ name }) => name));
@@ -137,7 +142,7 @@ function checkConfiguration(file: string, from: FileSource): ValidatedFile {
   const configuration =
     document === undefined || place === undefined
       ? undefined
-      : readSchedulerConfiguration(document.data, place, builtInNames, problems);
+      : readSchedulerConfiguration(document.data, place, builtInNames, problems, options);
   const profiles = configuration?.profiles.map(({ schedulerName }) => schedulerName) ?? [];
   return { file, what: `scheduler configuration: ${profiles.join(", ")}`, problems };
 }

@@ -143,6 +143,12 @@ export interface ControllerManagerModel {
   readonly maxUnavailableStatefulSet?: true;
 }
 
+/** The part of {@link SchedulerModel} that a KubeSchedulerConfiguration sets. */
+export interface SchedulerSettings
+  extends Pick<SchedulerModel, "clientQps" | "clientBurst" | "backoffInitialUs" | "backoffMaxUs"> {
+  readonly leaderElection: Pick<LeaderElectionModel, "leaseDurationUs" | "renewDeadlineUs" | "retryPeriodUs">;
+}
+
 export interface SchedulerModel {
   readonly instances: readonly number[];
   readonly leaderElection: LeaderElectionModel;

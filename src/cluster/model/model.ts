@@ -22,7 +22,7 @@ import type { DeschedulerPolicy } from "../isolation/rules/descheduler/policy.js
 import type { IsolationModel } from "../isolation/rules/model.js";
 import type { LoadModel } from "../load/rules/model.js";
 import type { ClusterModel } from "./clusters.js";
-import type { ControlPlaneModel } from "./control-plane.js";
+import type { ControlPlaneModel, SchedulerSettings } from "./control-plane.js";
 import type { DataModel } from "./data.js";
 import type { FailureModel } from "./failures.js";
 import type { KubeletModel } from "./kubelet.js";
@@ -121,6 +121,8 @@ export interface PolicyModel {
   readonly without?: readonly string[];
   /** Kueue's objects under this policy. Each replaces the scenario's object of the same kind and name. */
   readonly kueue?: readonly KubernetesObject[];
+  /** What the policy's scheduler configuration sets besides its profiles, if that differs from the cluster's. */
+  readonly scheduler?: SchedulerSettings;
 }
 
 export interface MetricsModel {

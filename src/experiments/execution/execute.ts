@@ -151,7 +151,7 @@ async function executeIn<Details, Setup, Result>(
   }
 
   const { onProgress: _, ...followUpOptions } = options;
-  const isComplete = outcomes.every(({ status }) => status === "done");
+  const isComplete = head.shard === undefined && outcomes.every(({ status }) => status === "done");
   const setup =
     (isComplete ? await experiment.followUp?.(outcomes, followUpOptions) : undefined) ?? experiment.setup;
   const execution = finishExperiment({ kind, head, setup }, outcomes, folder);

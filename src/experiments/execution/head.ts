@@ -31,10 +31,16 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
   ];
   // A changed file or option also changes the fields that are derived from it. Those fields are therefore
   // listed only if no file or option changed.
-  // The caveats and the names of the failures follow from the inputs, and older versions did not store them.
+  // The caveats, the tuned axes and the names of the failures follow from the inputs, and older versions did not store them.
   // Those versions also did not give every failure a run, so their runs can be a part of today's.
   const isOlder = "separateFailures" in head && !("separateFailures" in other);
-  const ignored = ["seatrial", "caveats", "separateFailures", ...(isOlder ? ["replications"] : [])];
+  const ignored = [
+    "seatrial",
+    "caveats",
+    "tunedAxes",
+    "separateFailures",
+    ...(isOlder ? ["replications"] : []),
+  ];
   const fields = differingKeys(other, withCurrentCommand(head)).filter((key) => !ignored.includes(key));
   const derived = fields.length > 1 ? fields.filter((key) => key !== "inputs") : fields;
   return [

@@ -50,7 +50,7 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   readonly sideFolder?: string;
   /** The files that the follow-up adds to the results. */
   readonly followUpFiles?: readonly string[];
-  /** Further simulations that depend on the results. It is called if all runs completed, and returns the setup to evaluate. */
+  /** Further simulations that depend on the results. It is called if all runs completed, except in a shard, and returns the setup to evaluate. */
   followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions): Promise<Setup>;
 }
 

@@ -20,6 +20,8 @@ export interface StudyPlan {
   readonly kubernetesVersion?: string | undefined;
   readonly design: StudyDesign;
   readonly axes: readonly { readonly name: string; readonly values: readonly string[] }[];
+  /** The indices of the axes that change a policy or a scheduler configuration. It is set only if there are any. */
+  readonly tunedAxes?: readonly number[];
   /** The first policy is the baseline. */
   readonly policies: readonly string[];
   readonly primary: MetricName;

@@ -4,6 +4,7 @@
  */
 
 import { extname } from "node:path";
+import { present } from "../../base/assert.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -12,9 +13,11 @@ import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js"
 import { compileObjectives } from "../../scenario/objectives.js";
 import { pathBeside } from "../../scenario/paths.js";
 import { questionOf } from "../../scenario/question.js";
+import { type ExportedPolicy, exportedPolicy } from "../../scenario/scheduler-export.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
 import { parseStudy, relocateToStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
+import { isTuningPath } from "../../scenario/tuning-settings.js";
 import { UniqueProblems } from "../../scenario/unique-problems.js";
 import type { StoppingRule, StudyPlan } from "../execution/study-plan.js";
 import { NO_CONTEXT, type ObjectiveContext, objectiveContext } from "../runner/objective-context.js";
@@ -30,6 +33,7 @@ export interface OpenedStudy {
   readonly plan: StudyPlan;
   /** Compiles a variant. Only the most recent one is cached. */
   readonly compiledVariant: (variant: number) => ScenarioModel;
+  readonly exportedPolicy: (variant: number, policy: string) => ExportedPolicy;
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
   readonly warnings: readonly string[];
@@ -54,19 +58,29 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   }
   const own = optionsOf(study, options);
   let last = { variant: 0, model: first };
+  const compiledVariant = (variant: number): ScenarioModel => {
+    if (last.variant === variant) return last.model;
+    const found = new Problems();
+    const model = compileVariant(study, variant, policies, own, from, found);
+    stopOnErrors(found);
+    // This variant compiled successfully during validation. If it fails now, an input file must have
+    // changed since then.
+    if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
+    last = { variant, model };
+    return model;
+  };
   return {
     study,
     plan: planOf(study, first, contexts, options, questionOf(from.readFile(study.file) ?? "")),
-    compiledVariant: (variant) => {
-      if (last.variant === variant) return last.model;
-      const found = new Problems();
-      const model = compileVariant(study, variant, policies, own, from, found);
-      stopOnErrors(found);
-      // This variant compiled successfully during validation. If it fails now, an input file must have
-      // changed since then.
-      if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
-      last = { variant, model };
-      return model;
+    compiledVariant,
+    exportedPolicy: (variant, name) => {
+      const settings = present(study.variants[variant], "the study has this variant");
+      const parsed = present(variantScenario(study, settings, new Problems()), "a variant that ran is valid");
+      const index = policies.findIndex((policy) => policy.name === name);
+      const input =
+        policies[index]?.written ?? parsed.scenario.spec.policies?.[policyNames(parsed).indexOf(name)];
+      const policy = present(compiledVariant(variant).policies[index], "the study has this policy");
+      return exportedPolicy(input ?? name, policy, parsed, from);
     },
     policies,
     files,
@@ -231,6 +245,9 @@ function planOf(
   const separateFailures = contexts.map((context) => context.separateFailures);
   const turns = separateFailures.reduce((most, { length }) => Math.max(most, length), 1);
   const nameOf = ({ metric, of = "cluster" }: (typeof also)[number]) => ({ metric, of });
+  const tunedAxes = axes.flatMap(({ values }, axis) =>
+    values.some(({ settings }) => settings.some(({ path }) => isTuningPath(path))) ? [axis] : [],
+  );
   return {
     name: written.metadata.name,
     question,
@@ -238,6 +255,7 @@ function planOf(
     kubernetesVersion: model.kubernetesVersion,
     design,
     axes: axes.map(({ name, values }) => ({ name, values: values.map(({ text }) => text) })),
+    ...(tunedAxes.length > 0 && { tunedAxes }),
     policies: policies.map(({ name }) => name),
     primary: nameOf(primary),
     also: also.map(nameOf),

@@ -197,13 +197,14 @@ function hashOf(path: string, from: FileSource): string | null {
 }
 
 function definitionOf(
-  { name, file, without, profiles }: PolicyModel,
+  { name, file, without, scheduler, profiles }: PolicyModel,
   relativePath: (path: string) => string,
 ): object {
   return {
     name,
     ...(file === undefined ? {} : { file: relativePath(file) }),
     ...(without === undefined ? {} : { without }),
+    ...(scheduler === undefined ? {} : { scheduler }),
     profiles: profiles.map(profileEntry),
   };
 }

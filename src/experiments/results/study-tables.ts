@@ -21,6 +21,7 @@ import { type Destination, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 import type { ResultFile } from "./results-folder.js";
 import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
+import { CONFIRMATION_FILE, TUNED_FILE } from "./tuning.js";
 
 /** The tables that every result has. */
 export const STUDY_TABLES = [
@@ -84,7 +85,7 @@ export function writeStudyResults(
       ...policyFileOf(head, run),
     })),
   });
-  return writeTables(destination, tables, manifest, extra, [OBJECTIVES_FILE]);
+  return writeTables(destination, tables, manifest, extra, [OBJECTIVES_FILE, CONFIRMATION_FILE, TUNED_FILE]);
 }
 
 /** Names the policy file that threw a run's error, relative to the study's folder. */

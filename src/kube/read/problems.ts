@@ -38,6 +38,8 @@ export interface Problem {
   readonly omissions?: readonly Unchecked[];
   /** Set on a warning about invalid input that does not stop the command. `--strict` makes it an error. */
   readonly isTolerated?: true;
+  /** Set on a warning about a value that kube-scheduler refuses. `seatrial validate` makes it an error. */
+  readonly stopsScheduler?: true;
   /** Set on the warning about pods for whose `schedulerName` the policy has no profile. */
   readonly isUnknownScheduler?: true;
   readonly severity: Severity;
@@ -93,6 +95,10 @@ export class Problems {
   /** Turns only the warnings about invalid input into errors. */
   rejectTolerated(): void {
     this.#reject(({ isTolerated }) => isTolerated === true);
+  }
+
+  rejectSchedulerRefusals(): void {
+    this.#reject(({ stopsScheduler }) => stopsScheduler === true);
   }
 
   #reject(isRejected: (problem: Problem) => boolean): void {

@@ -1,8 +1,10 @@
 /** The answers of the experiments that compare variants: a Study, an EtcdStudy and a comparison of layouts. */
 
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
+import { listText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import type { VariantChoice } from "../../experiments/results/rankings.js";
+import type { Tuning } from "../../experiments/results/tuning.js";
 import { isMissedIn, rankLayouts } from "../layout-ranking.js";
 import type { LayoutsView } from "../layouts-view.js";
 import type { EvaluatedObjective } from "../report-input.js";
@@ -10,7 +12,8 @@ import { alternativesText, failLabel, meanText, nearestSentence } from "./choice
 import { layoutSentences } from "./layouts.js";
 import { objectiveResults, worstStatus } from "./objectives.js";
 import { verdictOf } from "./prose.js";
-import { phraseOf, rankingSentences } from "./ranking-text.js";
+import { phraseOf, rankingSentences, showsDifference } from "./ranking-text.js";
+import { tuningSentences } from "./tuning.js";
 import type { Answer, Status } from "./types.js";
 
 /**
@@ -22,7 +25,11 @@ export function studyAnswer(
     question,
     rankBy,
     separateFailures,
-  }: Pick<StudyPlan, "question" | "separateFailures"> & { readonly rankBy?: string },
+    tuning,
+  }: Pick<StudyPlan, "question" | "separateFailures"> & {
+    readonly rankBy?: string;
+    readonly tuning?: Tuning | undefined;
+  },
   rankings: readonly Ranking[],
   choice: VariantChoice,
   verdicts: readonly EvaluatedObjective[],
@@ -37,12 +44,28 @@ export function studyAnswer(
       : []),
   ];
   const ruling = variantSentences(choice, rankings[0]);
-  const all =
-    sentences.length === 0
-      ? ["No run finished."]
-      : [...ruling, ...(ruling.length === 0 ? sentences : []), ...notes];
   const { chosen, passes } = choice;
-  return { verdict: verdictOf(statusOf(verdicts), all), question, rankings, choice: { chosen, passes } };
+  const own = ruling.length === 0 ? sentences : ruling;
+  const lead = tuning === undefined ? own : withTuning(own, tuning, rankings, choice, ruling.slice(1));
+  const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
+  const status = statusOf(verdicts);
+  const isUnconfirmed = tuning?.outcome === "notHeld" || tuning?.outcome === "notRun";
+  const verdict = verdictOf(isUnconfirmed ? worstStatus([status, "warn"]) : status, all);
+  return { verdict, question, rankings, choice: { chosen, passes } };
+}
+
+/** What was measured on new seeds replaces the study's own sentences, which overstate the winner's gain. */
+function withTuning(
+  own: readonly string[],
+  tuning: Tuning,
+  [, ...also]: readonly Ranking[],
+  { chosen: [, ...tied] }: VariantChoice,
+  rejections: readonly string[],
+): string[] {
+  if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning)];
+  const ties = tied.length === 0 ? [] : [`In the study, it tied with ${listText(tied, 3)}.`];
+  const sideEffects = rankingSentences(also.filter(showsDifference), "variants").slice(0, 1);
+  return [...tuningSentences(tuning), ...ties, ...rejections, ...sideEffects];
 }
 
 /** Returns nothing if the ranking can speak for itself, because none of its leaders fails a requirement. */

@@ -7,6 +7,7 @@ import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { TUNED_FILE } from "../../experiments/results/tuning.js";
 import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
@@ -53,7 +54,10 @@ export function studyTables(
         `${counted(files.length, "file")} in ${folder}: ${files.join(", ")}`,
       ]),
     ],
-    caveats: prose([assumed]),
+    caveats: [
+      ...prose([assumed]),
+      ...(files.includes(TUNED_FILE) ? [`Configuration: ${folder}/${TUNED_FILE}`] : []),
+    ],
   };
 }
 

@@ -28,7 +28,7 @@ import {
   SCHEDULER_DEFAULTS,
 } from "../defaults.js";
 import { durationUs, fractionOf, variateUs } from "../scalars.js";
-import type { SchedulerConfiguration } from "../scheduler-configuration.js";
+import { type SchedulerConfiguration, schedulerSettings } from "../scheduler-configuration.js";
 import type { ControlPlaneInput } from "../schema/control-plane.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { type Place, placeBelow } from "../shape.js";
@@ -174,18 +174,15 @@ function compileScheduler(
   const defaults = SCHEDULER_DEFAULTS;
   return {
     instances,
+    ...schedulerSettings(configuration),
     leaderElection: {
       ...configuration.leaderElection,
       // cmd/kube-scheduler sets ReleaseOnCancel.
       releaseOnCancel: true,
       restartUs: variateUs(input.restart ?? LEADER_ELECTION_DEFAULTS.restart),
     },
-    clientQps: configuration.clientConnection.qps,
-    clientBurst: configuration.clientConnection.burst,
     cycleUs: variateUs(input.cycle ?? defaults.cycle),
     cyclePerNodeUs: durationUs(input.cyclePerNode ?? defaults.cyclePerNode),
-    backoffInitialUs: configuration.podInitialBackoffUs,
-    backoffMaxUs: configuration.podMaxBackoffUs,
     unschedulableTimeoutUs: durationUs(
       input.podMaxInUnschedulablePodsDuration ?? defaults.podMaxInUnschedulablePodsDuration,
     ),

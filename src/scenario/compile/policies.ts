@@ -14,7 +14,11 @@ import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { withPolicy, withUserPolicy } from "../../policies/profiles.js";
 import { pathBeside } from "../paths.js";
 import { pluginArgs } from "../plugin-args.js";
-import { readSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
+import {
+  readSchedulerConfiguration,
+  type SchedulerConfiguration,
+  schedulerSettings,
+} from "../scheduler-configuration.js";
 import type { PolicyInput } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 
@@ -88,6 +92,10 @@ export function policyNamed(
 ): PolicyModel | undefined {
   const found = input.find((policy) => policy.name === name);
   if (found === undefined) return namedPolicy(name, clusterScheduler, at, context)[0];
+  if (found.scheduler !== undefined) {
+    const message = `only the profiles of ${name} take effect here, and not its rate limit, back-off or leader election`;
+    addProblem(at, [], { message, severity: "warning" }, context.problems);
+  }
   if (found.file === undefined && found.without === undefined && found.kueue === undefined) return found;
   const message = "expected a policy that sets none of file, without and kueue";
   addProblem(at, [], { message, value: name }, context.problems);
@@ -129,8 +137,14 @@ function customPolicy(
   at: Place,
   context: PolicyContext,
 ): PolicyModel[] {
-  const profiles = profilesOf(policy, clusterScheduler, at, context);
-  if (profiles === undefined) return [];
+  const configuration =
+    policy.configuration === undefined
+      ? clusterScheduler
+      : loadSchedulerConfiguration(policy.configuration, placeBelow(at, "configuration"), context);
+  const profiles = configuration && profilesOf(policy, configuration, at, context);
+  if (configuration === undefined || profiles === undefined) return [];
+  const scheduler = schedulerSettings(configuration);
+  const isAsCluster = JSON.stringify(scheduler) === JSON.stringify(schedulerSettings(clusterScheduler));
   const { weights = {}, tieBreak, percentageOfNodesToScore } = policy;
   checkWeights(weights, profiles, at, context);
   const args = argsOf(policy, at, context);
@@ -155,7 +169,14 @@ function customPolicy(
   const { without = [] } = policy;
   const kueue = policy.kueue === undefined ? {} : { kueue: kueueObjects(policy.kueue, at, context) };
   return [
-    { name: policy.name, profiles: tuned, ...file, ...(without.length === 0 ? {} : { without }), ...kueue },
+    {
+      name: policy.name,
+      profiles: tuned,
+      ...file,
+      ...(without.length === 0 ? {} : { without }),
+      ...kueue,
+      ...(!isAsCluster && { scheduler }),
+    },
   ];
 }
 
@@ -197,13 +218,11 @@ function kueueObjects(
 
 function profilesOf(
   { name, configuration, plugin, file }: Exclude<PolicyInput, string>,
-  clusterScheduler: SchedulerConfiguration,
+  scheduler: SchedulerConfiguration,
   at: Place,
   context: PolicyContext,
 ): readonly ProfileSpec[] | undefined {
-  if (configuration !== undefined) {
-    return loadSchedulerConfiguration(configuration, placeBelow(at, "configuration"), context)?.profiles;
-  }
+  if (configuration !== undefined) return scheduler.profiles;
   if (file !== undefined) {
     const path = pathBeside(context.file, file);
     if (context.from.readFile(path) === undefined) {
@@ -215,11 +234,11 @@ function profilesOf(
       );
       return undefined;
     }
-    return clusterScheduler.profiles.map((profile) => withUserPolicy(profile, plugin ?? name));
+    return scheduler.profiles.map((profile) => withUserPolicy(profile, plugin ?? name));
   }
-  if (plugin === undefined && !context.pluginNames.has(name)) return clusterScheduler.profiles;
+  if (plugin === undefined && !context.pluginNames.has(name)) return scheduler.profiles;
   const chosen = plugin ?? name;
-  if (context.pluginNames.has(chosen)) return profilesScoringWith(chosen, clusterScheduler);
+  if (context.pluginNames.has(chosen)) return profilesScoringWith(chosen, scheduler);
   reportUnknownPolicy(placeBelow(at, "plugin"), chosen, context);
   return undefined;
 }

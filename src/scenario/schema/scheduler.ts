@@ -10,6 +10,9 @@ import { duration, durationUs, positiveDuration, wholeNumber } from "../scalars.
 const text = z.string();
 const flag = z.boolean({ error: "expected true or false" });
 
+export const SCHEDULER_API_VERSION = "kubescheduler.config.k8s.io/v1";
+export const EMPTY_CONFIGURATION = { apiVersion: SCHEDULER_API_VERSION, kind: "KubeSchedulerConfiguration" };
+
 export const EXTENSION_POINTS = [
   "preEnqueue",
   "queueSort",
@@ -62,9 +65,7 @@ const profile = z.strictObject({
 });
 
 export const schedulerConfigurationSchema = z.strictObject({
-  apiVersion: z.literal("kubescheduler.config.k8s.io/v1", {
-    error: "expected kubescheduler.config.k8s.io/v1",
-  }),
+  apiVersion: z.literal(SCHEDULER_API_VERSION, { error: `expected ${SCHEDULER_API_VERSION}` }),
   kind: z.literal("KubeSchedulerConfiguration", { error: "expected KubeSchedulerConfiguration" }),
   parallelism: wholeNumber(1).optional(),
   leaderElection: z
@@ -123,7 +124,12 @@ const nodeResourcesFit = z.strictObject({
       requestedToCapacityRatio: z
         .strictObject({
           shape: z
-            .array(z.strictObject({ utilization: wholeNumber(0, 100), score: wholeNumber(0, 10).default(0) }))
+            .array(
+              z.strictObject({
+                utilization: wholeNumber(0, 100).default(0),
+                score: wholeNumber(0, 10).default(0),
+              }),
+            )
             .min(1)
             .refine(
               (points) =>

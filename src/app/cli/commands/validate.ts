@@ -6,9 +6,9 @@
 import type { Command } from "commander";
 import { counted } from "../../../base/text-table.js";
 import { formatProblem, type Problems } from "../../../kube/read/problems.js";
-import { validateFiles } from "../../experiments/validate.js";
+import { type ValidateOptions, validateFiles } from "../../experiments/validate.js";
 import { EXIT } from "../exit.js";
-import { strictOption } from "../options.js";
+import { kubernetesVersionOption, strictOption } from "../options.js";
 import type { Run } from "../program.js";
 import type { Terminal } from "../terminal.js";
 
@@ -23,10 +23,9 @@ Examples:
   seatrial validate manifests/ scheduler.yaml mine.ts
   seatrial validate scenario.yaml --json`;
 
-interface Options {
+interface Options extends ValidateOptions {
   readonly json?: boolean;
   readonly strict?: boolean;
-  readonly traces?: string;
 }
 
 export function addValidateCommand(program: Command, run: Run): void {
@@ -41,6 +40,7 @@ export function addValidateCommand(program: Command, run: Run): void {
       "scenarios, manifests (files, folders or glob patterns), scheduler configurations or policy files",
     )
     .option("--traces <dir>", "folder that holds the scenarios' trace files")
+    .addOption(kubernetesVersionOption("the scenario's, or 1.34 for a scheduler configuration"))
     .addOption(strictOption())
     .option("--json", "print the errors and warnings as JSON")
     .addHelpText("after", EXAMPLES)
@@ -74,6 +74,7 @@ function serialisable({
   omissions: ___,
   isTolerated: ____,
   passesStrict: _____,
+  stopsScheduler: ______,
   ...problem
 }: ReturnType<Problems["list"]>[number]): object {
   return typeof problem.value === "bigint" ? { ...problem, value: String(problem.value) } : problem;

@@ -1,0 +1,106 @@
+/**
+ * Confirms the winner of a study that tunes the scheduler. The best of many variants is partly lucky, so its gain in the
+ * study is too high. The winner and the baseline therefore run again, on seeds that played no part in the choice.
+ */
+import { present } from "../../base/assert.js";
+import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
+import type { OpenedStudy } from "../../experiments/input/open-study.js";
+import { studyRankings, variantNamer } from "../../experiments/results/rankings.js";
+import type { StudyRun } from "../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../experiments/results/study-tables.js";
+import type { Entrant, Tuning } from "../../experiments/results/tuning.js";
+import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
+import type { EndedRun } from "../../experiments/runner/runs.js";
+import { isOf } from "../../experiments/statistics/study-summary.js";
+import { summariseStudy } from "./summarise-study.js";
+
+/** With fewer seeds, even a large gain is rarely clear. */
+const SEEDS_MIN = 5;
+
+/** `plan` must be the one that produced `ended`, because it knows the warm-up of each variant. */
+export async function confirmWinner(
+  opened: OpenedStudy,
+  head: StudyHead,
+  plan: RunPlan<"clusterSummary", StudyRun>,
+  ended: readonly EndedRun<StudyRun>[],
+  { progressOf, ...runner }: FollowUpOptions,
+): Promise<Tuning | undefined> {
+  const entrants = entrantsOf(head, ended);
+  if (entrants === undefined) return { outcome: "noWinner" };
+  const [baseline, winner] = entrants;
+  const turnsOf = ({ variant }: Entrant): number =>
+    Math.max(1, head.separateFailures?.[variant]?.length ?? 1);
+  const used = ended.filter((run) => run.variant === winner.variant && run.policyIndex === 0).length;
+  const seeds = Math.max(SEEDS_MIN, Math.ceil(used / turnsOf(winner)));
+  const entrant = (index: number): Entrant => (index === 0 ? baseline : winner);
+  const onProgress = progressOf?.("confirming the winner");
+  const outcomes = await runPlan<"clusterSummary", StudyRun>(
+    {
+      variantCount: entrants.length,
+      simulation(index) {
+        const { variant, policy } = entrant(index);
+        const simulation = plan.simulation(variant);
+        return { ...simulation, policies: simulation.policies.filter(({ name }) => name === policy) };
+      },
+      runs(index) {
+        // All failures of a round share a seed, and the study had at most `replications` rounds.
+        const turns = turnsOf(entrant(index));
+        const first = head.replications * turns;
+        return Array.from({ length: seeds * turns }, (_, run) => ({
+          policyIndex: 0,
+          replication: first + run,
+        }));
+      },
+      keep: (output, id) => plan.keep(output, { ...id, variant: entrant(id.variant).variant }),
+    },
+    { ...runner, ...(onProgress && { onProgress }) },
+  );
+  const done = outcomes.filter((run) => run.status === "done");
+  if (done.length < outcomes.length) return undefined;
+  const pair = studyOfPair(head, entrants);
+  const { summary, choice } = summariseStudy(pair, done);
+  const isHeld = choice.passes && choice.chosen.join() === "winner";
+  const values = done.flatMap(({ variant: index, replication, read }) => {
+    const measured = read().metrics.filter((row) =>
+      [head.primary, ...head.also].some((name) => isOf(name, row)),
+    );
+    return measured.map((row) => ({ ...row, entrant: entrant(index), replication }));
+  });
+  const trial = { baseline, winner, seeds, ranking: studyRankings(pair, summary)[0], values };
+  if (!isHeld) return { outcome: "notHeld", ...trial };
+  return { outcome: "held", ...trial, exported: opened.exportedPolicy(winner.variant, winner.policy) };
+}
+
+/** Returns the baseline and the winner, or undefined if the study has no other winner than the baseline. */
+function entrantsOf(head: StudyHead, ended: readonly EndedRun<StudyRun>[]): [Entrant, Entrant] | undefined {
+  const { summary, choice } = summariseStudy(head, ended);
+  const nameOf = variantNamer(head);
+  const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
+  if (best === undefined || !choice.passes) return undefined;
+  // The baseline keeps the winner's other settings, so that the gain from more nodes is not credited to the scheduler.
+  const indices = valueIndicesOf(head);
+  const untuned = indices[best.variant]?.map((value, axis) => (head.tunedAxes?.includes(axis) ? 0 : value));
+  const variant = indices.findIndex((one) => one.join() === untuned?.join());
+  const entrant = (variant: number, policy: string): Entrant => ({
+    variant,
+    policy,
+    name: nameOf({ variant, policy }),
+  });
+  const baseline = entrant(variant, present(head.policies[0], "a study has a policy"));
+  return baseline.name === nameOf(best) ? undefined : [baseline, entrant(best.variant, best.policy)];
+}
+
+/** A study of two variants, which are judged by the same rules as all others. */
+function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
+  const { contexts, separateFailures } = head;
+  const ofEntrants = <Item>(all: readonly Item[]): Item[] =>
+    entrants.map(({ variant }) => present(all[variant], "the study has this variant"));
+  return {
+    ...head,
+    axes: [{ name: "entrant", values: ["baseline", "winner"] }],
+    policies: head.policies.slice(0, 1),
+    ...(contexts && { contexts: ofEntrants(contexts) }),
+    ...(separateFailures && { separateFailures: ofEntrants(separateFailures) }),
+  };
+}

@@ -1,0 +1,75 @@
+/** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
+import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { studyChoice, type VariantChoice } from "../../experiments/results/rankings.js";
+import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../experiments/results/study-tables.js";
+import { narrowedTo } from "../../experiments/runner/objective-context.js";
+import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
+import type { EndedRun } from "../../experiments/runner/runs.js";
+import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
+import { summarise } from "../../experiments/statistics/summary.js";
+import type { StudyDetails } from "../../report/experiment-details.js";
+
+/** Reads the runs one variant at a time, so that memory does not grow with the number of variants. */
+export function summariseStudy(
+  plan: StudyHead,
+  ended: readonly EndedRun<StudyRun>[],
+): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & {
+  readonly choice: VariantChoice;
+  readonly warnings: readonly string[];
+} {
+  const summariser = new StudySummariser(plan);
+  const warnings = new Set<string>();
+  const runs: RunRow[] = [];
+  const evaluated = new Map<number, Verdict[]>();
+  let ofVariant: (VariantRun & Pick<StudyRun, "injected">)[] = [];
+  for (const [index, run] of ended.entries()) {
+    const { variant, policyIndex, replication } = run;
+    if (run.status === "failed") runs.push(runRowOf(run, run));
+    else {
+      const result = run.read();
+      runs.push(runRowOf(run, result));
+      for (const warning of result.warnings) warnings.add(warning);
+      ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, ...result });
+    }
+    if (ended[index + 1]?.variant === variant) continue;
+    summariser.add(variant, ofVariant);
+    evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
+    ofVariant = [];
+  }
+  const verdicts = labelsOf(plan).flatMap((values, index) => {
+    const variant = values.map((value, axis) => `${plan.axes[axis]?.name}=${value}`).join(", ") || "base";
+    return (evaluated.get(index) ?? variantVerdicts(plan, index, [])).map((verdict) => ({
+      variant,
+      ...verdict,
+    }));
+  });
+  const summary = summariser.finish();
+  const choice = studyChoice(plan, summary, ({ variant, policy }) =>
+    (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy),
+  );
+  return { summary, runs, verdicts, choice, warnings: [...warnings] };
+}
+
+function variantVerdicts(
+  plan: StudyHead,
+  variant: number,
+  runs: readonly (VariantRun & Pick<StudyRun, "injected">)[],
+): Verdict[] {
+  const { objectives, policies, shard, separateFailures } = plan;
+  // A shard has only some of the replications, so objectives are evaluated after the merge.
+  if (objectives === undefined || shard !== undefined) return [];
+  const all = plan.contexts?.[variant];
+  const context =
+    all &&
+    narrowedTo(
+      all,
+      runs.flatMap(({ injected }) => injected ?? all.failures.map(({ name }) => name)),
+    );
+  return evaluateObjectives(
+    objectives,
+    policies,
+    summarise(policies, runs).rows,
+    context ?? separateFailures?.[variant],
+  );
+}

@@ -1,0 +1,45 @@
+/** The result of confirming the winner of a study that tunes the scheduler, and its files. */
+import type { Ranking } from "../../base/metrics/ranking.js";
+import type { MetricValue } from "../../base/metrics/replication.js";
+import { writeYaml } from "../../kube/read/yaml.js";
+import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
+import { csvChunks } from "./csv.js";
+import type { ResultFile } from "./results-folder.js";
+
+export const CONFIRMATION_FILE = "confirmation.csv";
+export const TUNED_FILE = "tuned-scheduler.yaml";
+export const TUNED_NOTICE = "# Written by a Seatrial study, which confirmed it on new seeds.\n";
+
+export interface Entrant {
+  readonly variant: number;
+  readonly policy: string;
+  readonly name: string;
+}
+
+export interface Confirmation {
+  readonly baseline: Entrant;
+  readonly winner: Entrant;
+  readonly seeds: number;
+  /** The primary metric on the new seeds. The rows are called `baseline` and `winner`. */
+  readonly ranking: Ranking | undefined;
+  readonly values: readonly (MetricValue & { readonly entrant: Entrant; readonly replication: number })[];
+}
+
+export type Tuning =
+  | { readonly outcome: "noWinner" | "notRun" }
+  | ({ readonly outcome: "notHeld" } & Confirmation)
+  | ({ readonly outcome: "held"; readonly exported: ExportedPolicy } & Confirmation);
+
+export function tuningFiles(tuning: Tuning | undefined): ResultFile[] {
+  if (tuning === undefined || !("values" in tuning)) return [];
+  const header = ["variant", "policy", "replication", "metric", "of", "unit", "value", "censored"];
+  const rows = tuning.values.map(
+    ({ entrant: { variant, policy }, replication, metric, of, unit, value, censored }) => [
+      ...[variant, policy, replication],
+      ...[metric, of, unit, value, censored === true],
+    ],
+  );
+  const table = { file: CONFIRMATION_FILE, chunks: csvChunks({ file: CONFIRMATION_FILE, header, rows }) };
+  if (tuning.outcome !== "held" || !("configuration" in tuning.exported)) return [table];
+  return [table, { file: TUNED_FILE, chunks: [TUNED_NOTICE, writeYaml(tuning.exported.configuration)] }];
+}
