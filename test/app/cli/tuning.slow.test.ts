@@ -1,0 +1,101 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { askScheduler, hasScheduler } from "../../real-scheduler.js";
+import { ROOT, Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const example = (name: string): string => readFileSync(join(ROOT, "docs/examples/tuning", name), "utf8");
+const run = (...args: string[]) => workspace.inProcess(...args, "--workers", "0");
+const TUNED = "out/tuned-scheduler.yaml";
+const prose = (text: string): string => text.replace(/\s+/g, " ");
+
+function writeStudy(vary: string, replications = 2): string {
+  const spec = `{ base: scenario.yaml, vary: ${vary}, primary: { metric: nodesUsed }, replications: ${replications} }`;
+  workspace.write("other.yaml", `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: other }\nspec: ${spec}\n`);
+  return "other.yaml";
+}
+
+function rowsOf(file: string): Record<string, string | undefined>[] {
+  const [header = [], ...rows] = workspace.read(file).trim().split("\n").map((line) => line.split(","));
+  return rows.map((row) => Object.fromEntries(header.map((name, index) => [name, row[index]])));
+}
+
+let shown = "";
+beforeAll(async () => {
+  workspace.write("scenario.yaml", example("scenario.yaml").replace("15m", "8m"));
+  workspace.write("task.yaml", example("task.yaml"));
+  workspace.write("scheduler.yaml", `${example("scheduler.yaml")}parallelism: 8\n`);
+  workspace.write("study.yaml", example("study.yaml").replace("[1, 0, 5]", "[1, 0]").replace("replications: 6", "replications: 2"));
+  shown = prose((await run("run", "study.yaml", "--out", "out")).stdout);
+});
+
+describe("the winner of a study that tunes the scheduler", () => {
+  it("is confirmed on replications that the study did not have", () => {
+    expect(shown).toMatch(/^Choose MostAllocated.*, which held on 5 new seeds/);
+    const replications = rowsOf("out/confirmation.csv").map(({ replication }) => replication);
+    expect(replications.join("")).toBe("2345623456");
+  });
+
+  it("gives the same results when its file is fed back", async () => {
+    await run("run", "scenario.yaml", "--policy", join(workspace.folder, TUNED), "--replications", "7", "--out", "back");
+    const again = rowsOf("back/replications.csv").filter(({ metric, of }) => metric === "nodesUsed" && of === "cluster");
+    const valuesOf = (rows: typeof again) => rows.slice(-5).map(({ value }) => value);
+    expect(valuesOf(again)).toEqual(valuesOf(rowsOf("out/confirmation.csv")));
+    expect(workspace.read(TUNED)).toContain("parallelism: 8");
+  });
+
+  it.skipIf(!hasScheduler)("is accepted by a real kube-scheduler", () => {
+    const { isAccepted, log } = askScheduler(workspace.write("copy.yaml", workspace.read(TUNED)));
+    expect(isAccepted, log).toBe(true);
+  });
+
+  it("is confirmed by --resume after its shards are merged", async () => {
+    for (const shard of ["1/2", "2/2"]) await run("run", "study.yaml", "--shard", shard, "--out", `shards/${shard[0]}`);
+    const merged = await workspace.inProcess("merge", "shards/1", "shards/2", "--out", "merged");
+    expect(prose(merged.stdout)).toContain("The winner is not confirmed on new seeds");
+    expect(workspace.has("merged/tuned-scheduler.yaml")).toBe(false);
+    await run("run", "study.yaml", "--resume", "--out", "merged");
+    for (const file of ["confirmation.csv", "tuned-scheduler.yaml", "summary.csv"])
+      expect(workspace.read(`merged/${file}`)).toBe(workspace.read(`out/${file}`));
+  });
+
+  it("is compared with a baseline that has the same nodes", async () => {
+    const pool = "spec.topology.sites[0].centres[0].nodePools[0].count";
+    const study = writeStudy(`{ "${pool}": [12, 8], "spec.policies[0].plugin": [WorstFit, BestFit] }`);
+    const { tuning } = JSON.parse((await run("run", study, "--json", "--out", "nodes")).stdout);
+    expect(tuning.baseline.variant).toBe(tuning.winner.variant - 1);
+    expect(tuning.exported).toEqual({ obstacle: { kind: "plugin", name: "BestFit" } });
+  });
+
+  it("is not written if it won by luck, and an earlier file is removed", async () => {
+    const study = writeStudy('{ "spec.policies[0].tieBreak": [random, first, name] }', 1);
+    const { stdout } = await run("run", study, "--seed", "LUCKY", "--out", "out");
+    expect(prose(stdout)).toMatch(/^WARN .* won the study, but is not confirmed on 5 new seeds/);
+    expect(workspace.has(TUNED)).toBe(false);
+  });
+});
+
+describe("a policy's configuration", () => {
+  it("sets the scheduler's rate limit, as it does for the cluster", async () => {
+    workspace.write("slow.yaml", example("scheduler.yaml").replace("qps: 100, burst: 200", "qps: 0.05, burst: 1"));
+    workspace.write("slowed.yaml", workspace.read("scenario.yaml").replace("scheduler.yaml", "slow.yaml"));
+    const results = async (...args: string[]) => {
+      await run("run", ...args, "--replications", "1", "--out", "limit");
+      return rowsOf("limit/replications.csv").map(({ metric, value }) => `${metric} ${value}`);
+    };
+    const asPolicy = await results("scenario.yaml", "--policy", join(workspace.folder, "slow.yaml"));
+    expect(asPolicy).toEqual(await results("slowed.yaml"));
+    expect(asPolicy).not.toEqual(await results("scenario.yaml"));
+  });
+
+  it("fails validate, but still runs, if kube-scheduler refuses it", async () => {
+    const file = workspace.write("refused.yaml", `${example("scheduler.yaml")}profiles: [{ pluginConfig: [{ name: NodeResourcesFit, args: { scoringStrategy: {} } }] }]\n`);
+    expect((await workspace.inProcess("validate", file)).code).toBe(2);
+    const { code, stderr } = await run("run", "scenario.yaml", "--policy", file, "--replications", "1", "--out", "refused");
+    expect(code).toBe(0);
+    expect(stderr).toContain("kube-scheduler refuses this");
+  });
+});

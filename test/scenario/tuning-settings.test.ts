@@ -1,0 +1,96 @@
+import { describe, expect, it } from "vitest";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { compile } from "../../src/scenario/compile/compile.js";
+import { exportedPolicy } from "../../src/scenario/scheduler-export.js";
+import { parseStudy, relocateToStudy, variantScenario } from "../../src/scenario/study.js";
+import { memory } from "./support.js";
+
+const CLUSTER = "spec.controlPlane.scheduler.configuration";
+const FIT = "profiles[0].pluginConfig[NodeResourcesFit].args";
+const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
+const IN_FILE = "controlPlane: { scheduler: { configuration: s.yaml } }";
+
+/** Compiles the only variant of a study that sets `fields` in a scenario with the line `more`. */
+function variant(fields: Record<string, unknown>, more = "", configuration = "podMaxBackoffSeconds: 20") {
+  const from = memory({
+    "s.yaml": `${HEAD}${configuration}\n`,
+    "scenario.yaml": `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: small }
+spec:
+  horizon: 1m
+  topology: { sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: w, count: 1, allocatable: { cpu: "1", memory: 1Gi } }] }] }] }
+  ${more}`,
+    "study.yaml": `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: study }
+spec:
+  base: scenario.yaml
+  primary: { metric: nodesUsed }
+  vary: { axis: { only: ${JSON.stringify(fields)} } }`,
+  });
+  const problems = new Problems();
+  const study = parseStudy("study.yaml", from, problems);
+  const first = study?.variants[0];
+  const parsed = study && first && variantScenario(study, first, problems);
+  const result = parsed && compile(parsed, from);
+  if (study && first)
+    for (const problem of result?.problems.list() ?? []) problems.add(relocateToStudy(study, first.settings, problem));
+  const policy = result?.compiled?.policies[0];
+  const exported = parsed && policy && exportedPolicy(parsed.scenario.spec.policies?.[0] ?? "default", policy, parsed, from);
+  return { shown: problems.list().map(formatProblem), model: result?.compiled?.model, policy, exported };
+}
+
+describe("a study that varies a scheduler configuration", () => {
+  it("keeps the defaults beside a field that is not written yet", () => {
+    const { shown, policy } = variant({ [`${CLUSTER}.${FIT}.scoringStrategy.resources[memory].weight`]: 3 });
+    expect(shown).toEqual([]);
+    const resources = [{ name: "cpu", weight: 1 }, { name: "memory", weight: 3 }];
+    expect(policy?.profiles[0]?.args).toMatchObject({ NodeResourcesFit: { scoringStrategy: { type: "LeastAllocated", resources } } });
+  });
+
+  it("changes a field of a file, even if a later axis names that file", () => {
+    const { model } = variant({ [`${CLUSTER}.clientConnection.qps`]: 7, [CLUSTER]: "s.yaml" });
+    expect(model?.controlPlane.scheduler).toMatchObject({ clientQps: 7, backoffMaxUs: 20_000_000 });
+  });
+
+  it("starts a policy's configuration from that of the cluster", () => {
+    const { policy } = variant({ "spec.policies[default].configuration.clientConnection.qps": 7 }, IN_FILE);
+    expect(policy?.scheduler).toMatchObject({ clientQps: 7, backoffMaxUs: 20_000_000 });
+  });
+
+  it("reports an error in the file that has it", () => {
+    const { shown } = variant({ [`${CLUSTER}.podInitialBackoffSecond`]: 2 }, IN_FILE, "parallelism: 0");
+    expect(shown).toEqual([
+      "s.yaml:3:14: parallelism: expected a whole number of at least 1, got 0",
+      expect.stringMatching(/^study.yaml:7:.*unknown field; did you mean "podInitialBackoffSeconds"/),
+    ]);
+  });
+
+  it.each(["profiles[defualt]", "profiles[1]"])("does not create %s", (profile) => {
+    const { shown } = variant({ [`${CLUSTER}.${profile}.percentageOfNodesToScore`]: 5 });
+    expect(shown).toEqual([expect.stringMatching(/^study.yaml:7:.*expected a path that exists/)]);
+  });
+});
+
+describe("an exported policy", () => {
+  it("has the user's fields and the policy's changes, and disables a plugin of weight 0", () => {
+    const own = "parallelism: 4\nprofiles: [{ plugins: { score: { enabled: [{ name: ImageLocality, weight: 9 }] } } }]";
+    const changes = {
+      "spec.policies[default].weights": { ImageLocality: 0, NodeAffinity: 7, TaintToleration: 3 },
+      "spec.policies[default].percentageOfNodesToScore": 30,
+    };
+    const score = { enabled: [{ name: "NodeAffinity", weight: 7 }], disabled: [{ name: "ImageLocality" }] };
+    expect(variant(changes, IN_FILE, own).exported).toMatchObject({
+      configuration: { parallelism: 4, profiles: [{ percentageOfNodesToScore: 30, plugins: { score } }] },
+    });
+  });
+
+  it.each([
+    ["spec.policies[0].plugin", "BestFit", "plugin", "BestFit"],
+    ["spec.policies[0].tieBreak", "name", "policyField", "tieBreak"],
+    [`${CLUSTER}.leaderElection.resourceLock`, "endpoints", "refusedField", "leaderElection.resourceLock"],
+  ])("is refused if %s is %s", (path, value, kind, name) => {
+    expect(variant({ [path]: value }).exported).toEqual({ obstacle: { kind, name } });
+  });
+});
