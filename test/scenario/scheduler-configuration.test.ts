@@ -32,7 +32,7 @@ function read(body: string): { configuration: SchedulerConfiguration | undefined
  */
 function pluginSummary(body: string): string[] {
   const { configuration, shown } = read(body);
-  expect(shown).toEqual([]);
+  expect(shown.filter((line) => !line.includes("BestFit is simulated"))).toEqual([]);
   return (configuration?.profiles[0]?.plugins ?? []).map(
     ({ name, scoreWeight, filter, postFilter }) =>
       `${name} ${scoreWeight}${filter ? "" : " -filter"}${postFilter ? "" : " -postFilter"}`,
@@ -466,7 +466,7 @@ describe("an error in a KubeSchedulerConfiguration", () => {
 it("replaces PrioritySort if another queue sort plugin is enabled", () => {
   const body = "profiles:\n  - plugins: { multiPoint: { enabled: [{ name: Coscheduling }] } }\n";
   const { shown, configuration } = read(body);
-  expect(shown).toEqual([]);
+  expect(shown).toEqual([expect.stringMatching(/warning: .*Coscheduling is simulated, but kube-scheduler/)]);
   const names = configuration?.profiles[0]?.plugins.map(({ name }) => name);
   expect(names).toContain("Coscheduling");
   expect(names).not.toContain("PrioritySort");

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { POLICY_REGISTRY } from "../../src/policies/registry.js";
-import { type ReadConfigurationOptions, readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.js";
+import {
+  type ReadConfigurationOptions,
+  readSchedulerConfiguration,
+} from "../../src/scenario/scheduler-configuration.js";
 import { VERDICTS } from "./scheduler-verdicts.js";
 
 function problemsOf(text: string, options?: ReadConfigurationOptions): Problems {
@@ -29,18 +32,28 @@ it("rejects the configurations that the recorded kube-scheduler refused", () => 
 
 it("only warns of a refused value that a simulation can use", () => {
   expect(problemsOf(textWith("resourceLock: endpoints")).list().map(formatProblem)).toContainEqual(
-    expect.stringMatching(/^s.yaml:2:\d+: warning: leaderElection.resourceLock: kube-scheduler refuses this: expected leases, got "endpoints"$/),
+    expect.stringMatching(
+      /^s.yaml:2:\d+: warning: leaderElection.resourceLock: kube-scheduler refuses this: expected leases, got "endpoints"$/,
+    ),
   );
 });
 
-it.each(["bindingTimeout", "placementScore", "NodeDeclaredFeatures"])("accepts %s in Kubernetes 1.36", (part) => {
+it.each([
+  "bindingTimeout",
+  "placementScore",
+  "NodeDeclaredFeatures",
+])("accepts %s in Kubernetes 1.36", (part) => {
   const problems = problemsOf(textWith(part), { kubernetesVersion: "1.36" });
   problems.rejectSchedulerRefusals();
   expect(problems.hasErrors).toBe(false);
 });
 
 it("names all ignored fields in one warning", () => {
-  expect(problemsOf(textWith("enableProfiling")).list().map(({ path, message }) => `${path}: ${message}`)).toEqual([
+  expect(
+    problemsOf(textWith("enableProfiling"))
+      .list()
+      .map(({ path, message }) => `${path}: ${message}`),
+  ).toEqual([
     "enableProfiling: this field is not simulated; neither is enableContentionProfiling, delayCacheUntilActive",
   ]);
 });

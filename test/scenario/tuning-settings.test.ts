@@ -35,9 +35,11 @@ spec:
   const parsed = study && first && variantScenario(study, first, problems);
   const result = parsed && compile(parsed, from);
   if (study && first)
-    for (const problem of result?.problems.list() ?? []) problems.add(relocateToStudy(study, first.settings, problem));
+    for (const problem of result?.problems.list() ?? [])
+      problems.add(relocateToStudy(study, first.settings, problem));
   const policy = result?.compiled?.policies[0];
-  const exported = parsed && policy && exportedPolicy(parsed.scenario.spec.policies?.[0] ?? "default", policy, parsed, from);
+  const exported =
+    parsed && policy && exportedPolicy(parsed.scenario.spec.policies?.[0] ?? "default", policy, parsed, from);
   return { shown: problems.list().map(formatProblem), model: result?.compiled?.model, policy, exported };
 }
 
@@ -45,8 +47,13 @@ describe("a study that varies a scheduler configuration", () => {
   it("keeps the defaults beside a field that is not written yet", () => {
     const { shown, policy } = variant({ [`${CLUSTER}.${FIT}.scoringStrategy.resources[memory].weight`]: 3 });
     expect(shown).toEqual([]);
-    const resources = [{ name: "cpu", weight: 1 }, { name: "memory", weight: 3 }];
-    expect(policy?.profiles[0]?.args).toMatchObject({ NodeResourcesFit: { scoringStrategy: { type: "LeastAllocated", resources } } });
+    const resources = [
+      { name: "cpu", weight: 1 },
+      { name: "memory", weight: 3 },
+    ];
+    expect(policy?.profiles[0]?.args).toMatchObject({
+      NodeResourcesFit: { scoringStrategy: { type: "LeastAllocated", resources } },
+    });
   });
 
   it("changes a field of a file, even if a later axis names that file", () => {
@@ -75,7 +82,8 @@ describe("a study that varies a scheduler configuration", () => {
 
 describe("an exported policy", () => {
   it("has the user's fields and the policy's changes, and disables a plugin of weight 0", () => {
-    const own = "parallelism: 4\nprofiles: [{ plugins: { score: { enabled: [{ name: ImageLocality, weight: 9 }] } } }]";
+    const own =
+      "parallelism: 4\nprofiles: [{ plugins: { score: { enabled: [{ name: ImageLocality, weight: 9 }] } } }]";
     const changes = {
       "spec.policies[default].weights": { ImageLocality: 0, NodeAffinity: 7, TaintToleration: 3 },
       "spec.policies[default].percentageOfNodesToScore": 30,

@@ -8,7 +8,8 @@ import type { ResultFile } from "./results-folder.js";
 
 export const CONFIRMATION_FILE = "confirmation.csv";
 export const TUNED_FILE = "tuned-scheduler.yaml";
-export const TUNED_NOTICE = "# Written by a Seatrial study, which confirmed it on new seeds.\n";
+/** unrecorded-results.ts recognises the file by this line. */
+const TUNED_NOTICE = "# Written by a Seatrial study, which confirmed it on new seeds.\n";
 
 export interface Entrant {
   readonly variant: number;

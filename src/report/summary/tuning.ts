@@ -1,4 +1,5 @@
 /** Says whether the winner of a study that tunes the scheduler held on new seeds, and whether it can be deployed. */
+import { capitalised } from "../../base/words.js";
 import { type Confirmation, TUNED_FILE, type Tuning } from "../../experiments/results/tuning.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
 import { differenceText } from "../terminal/estimates.js";
@@ -37,7 +38,7 @@ function measuredSentences({ ranking, baseline: { name } }: Confirmation): strin
   const ci95High = mean === null || margin === null ? null : mean + margin;
   const size = differenceText({ mean, ci95High, significant, censored: 0, n: winner.runs }, ranking.unit);
   return [
-    `On those, its ${phraseOf(ranking)} is ${meanText(winner, ranking)}, against ${meanText(baseline, ranking)} with ${name}${mean === null ? "" : ` (${size.trim()})`}.`,
+    `${capitalised(phraseOf(ranking))} on those seeds: ${meanText(winner, ranking)}, against ${meanText(baseline, ranking)} with ${name}${mean === null ? "" : ` (${size.trim()})`}.`,
   ];
 }
 

@@ -59,10 +59,11 @@ function withTuning(
   own: readonly string[],
   tuning: Tuning,
   [, ...also]: readonly Ranking[],
-  { chosen: [, ...tied] }: VariantChoice,
+  { chosen }: VariantChoice,
   rejections: readonly string[],
 ): string[] {
   if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning)];
+  const tied = chosen.slice(1).filter((name) => name !== tuning.baseline.name);
   const ties = tied.length === 0 ? [] : [`In the study, it tied with ${listText(tied, 3)}.`];
   const sideEffects = rankingSentences(also.filter(showsDifference), "variants").slice(0, 1);
   return [...tuningSentences(tuning), ...ties, ...rejections, ...sideEffects];

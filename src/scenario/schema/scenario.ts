@@ -51,7 +51,10 @@ const policy = z.union(
     z.string().min(1),
     z.strictObject({
       name: policyName.describe("A unique name, used in results."),
-      configuration: optional(configuration, "A KubeSchedulerConfiguration, as a file path or inline. It replaces the cluster's, including its rate limit, back-off and leader election."),
+      configuration: optional(
+        configuration,
+        "A KubeSchedulerConfiguration, as a file path or inline. It replaces the cluster's, including its rate limit, back-off and leader election.",
+      ),
       plugin: optional(
         z.string().min(1),
         "The only scoring plugin of this policy: a built-in one (see `seatrial policies`) or the one in `file`.",

@@ -14,12 +14,19 @@ const prose = (text: string): string => text.replace(/\s+/g, " ");
 
 function writeStudy(vary: string, replications = 2): string {
   const spec = `{ base: scenario.yaml, vary: ${vary}, primary: { metric: nodesUsed }, replications: ${replications} }`;
-  workspace.write("other.yaml", `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: other }\nspec: ${spec}\n`);
+  workspace.write(
+    "other.yaml",
+    `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: other }\nspec: ${spec}\n`,
+  );
   return "other.yaml";
 }
 
 function rowsOf(file: string): Record<string, string | undefined>[] {
-  const [header = [], ...rows] = workspace.read(file).trim().split("\n").map((line) => line.split(","));
+  const [header = [], ...rows] = workspace
+    .read(file)
+    .trim()
+    .split("\n")
+    .map((line) => line.split(","));
   return rows.map((row) => Object.fromEntries(header.map((name, index) => [name, row[index]])));
 }
 
@@ -28,7 +35,10 @@ beforeAll(async () => {
   workspace.write("scenario.yaml", example("scenario.yaml").replace("15m", "8m"));
   workspace.write("task.yaml", example("task.yaml"));
   workspace.write("scheduler.yaml", `${example("scheduler.yaml")}parallelism: 8\n`);
-  workspace.write("study.yaml", example("study.yaml").replace("[1, 0, 5]", "[1, 0]").replace("replications: 6", "replications: 2"));
+  workspace.write(
+    "study.yaml",
+    example("study.yaml").replace("[1, 0, 5]", "[1, 0]").replace("replications: 6", "replications: 2"),
+  );
   shown = prose((await run("run", "study.yaml", "--out", "out")).stdout);
 });
 
@@ -40,20 +50,32 @@ describe("the winner of a study that tunes the scheduler", () => {
   });
 
   it("gives the same results when its file is fed back", async () => {
-    await run("run", "scenario.yaml", "--policy", join(workspace.folder, TUNED), "--replications", "7", "--out", "back");
-    const again = rowsOf("back/replications.csv").filter(({ metric, of }) => metric === "nodesUsed" && of === "cluster");
+    await run(
+      "run",
+      "scenario.yaml",
+      "--policy",
+      join(workspace.folder, TUNED),
+      "--replications",
+      "7",
+      "--out",
+      "back",
+    );
+    const again = rowsOf("back/replications.csv").filter(
+      ({ metric, of }) => metric === "nodesUsed" && of === "cluster",
+    );
     const valuesOf = (rows: typeof again) => rows.slice(-5).map(({ value }) => value);
     expect(valuesOf(again)).toEqual(valuesOf(rowsOf("out/confirmation.csv")));
     expect(workspace.read(TUNED)).toContain("parallelism: 8");
   });
 
   it.skipIf(!hasScheduler)("is accepted by a real kube-scheduler", () => {
-    const { isAccepted, log } = askScheduler(workspace.write("copy.yaml", workspace.read(TUNED)));
+    const { isAccepted, log } = askScheduler(join(workspace.folder, TUNED));
     expect(isAccepted, log).toBe(true);
   });
 
   it("is confirmed by --resume after its shards are merged", async () => {
-    for (const shard of ["1/2", "2/2"]) await run("run", "study.yaml", "--shard", shard, "--out", `shards/${shard[0]}`);
+    for (const shard of ["1/2", "2/2"])
+      await run("run", "study.yaml", "--shard", shard, "--out", `shards/${shard[0]}`);
     const merged = await workspace.inProcess("merge", "shards/1", "shards/2", "--out", "merged");
     expect(prose(merged.stdout)).toContain("The winner is not confirmed on new seeds");
     expect(workspace.has("merged/tuned-scheduler.yaml")).toBe(false);
@@ -72,7 +94,7 @@ describe("the winner of a study that tunes the scheduler", () => {
 
   it("is not written if it won by luck, and an earlier file is removed", async () => {
     const study = writeStudy('{ "spec.policies[0].tieBreak": [random, first, name] }', 1);
-    const { stdout } = await run("run", study, "--seed", "LUCKY", "--out", "out");
+    const { stdout } = await run("run", study, "--out", "out");
     expect(prose(stdout)).toMatch(/^WARN .* won the study, but is not confirmed on 5 new seeds/);
     expect(workspace.has(TUNED)).toBe(false);
   });
@@ -80,21 +102,34 @@ describe("the winner of a study that tunes the scheduler", () => {
 
 describe("a policy's configuration", () => {
   it("sets the scheduler's rate limit, as it does for the cluster", async () => {
-    workspace.write("slow.yaml", example("scheduler.yaml").replace("qps: 100, burst: 200", "qps: 0.05, burst: 1"));
-    workspace.write("slowed.yaml", workspace.read("scenario.yaml").replace("scheduler.yaml", "slow.yaml"));
+    workspace.write("slow.yaml", `${example("scheduler.yaml")}clientConnection: { qps: 0.05, burst: 1 }\n`);
+    workspace.write("full.yaml", workspace.read("scenario.yaml").replace("mode: ideal", "mode: full"));
+    workspace.write("slowed.yaml", workspace.read("full.yaml").replace("scheduler.yaml", "slow.yaml"));
     const results = async (...args: string[]) => {
       await run("run", ...args, "--replications", "1", "--out", "limit");
       return rowsOf("limit/replications.csv").map(({ metric, value }) => `${metric} ${value}`);
     };
-    const asPolicy = await results("scenario.yaml", "--policy", join(workspace.folder, "slow.yaml"));
+    const asPolicy = await results("full.yaml", "--policy", join(workspace.folder, "slow.yaml"));
     expect(asPolicy).toEqual(await results("slowed.yaml"));
-    expect(asPolicy).not.toEqual(await results("scenario.yaml"));
+    expect(asPolicy).not.toEqual(await results("full.yaml"));
   });
 
   it("fails validate, but still runs, if kube-scheduler refuses it", async () => {
-    const file = workspace.write("refused.yaml", `${example("scheduler.yaml")}profiles: [{ pluginConfig: [{ name: NodeResourcesFit, args: { scoringStrategy: {} } }] }]\n`);
+    const file = workspace.write(
+      "refused.yaml",
+      `${example("scheduler.yaml")}profiles: [{ pluginConfig: [{ name: NodeResourcesFit, args: { scoringStrategy: {} } }] }]\n`,
+    );
     expect((await workspace.inProcess("validate", file)).code).toBe(2);
-    const { code, stderr } = await run("run", "scenario.yaml", "--policy", file, "--replications", "1", "--out", "refused");
+    const { code, stderr } = await run(
+      "run",
+      "scenario.yaml",
+      "--policy",
+      file,
+      "--replications",
+      "1",
+      "--out",
+      "refused",
+    );
     expect(code).toBe(0);
     expect(stderr).toContain("kube-scheduler refuses this");
   });
