@@ -20,15 +20,19 @@ import {
   type ResourceSpec,
   type ScoringStrategy,
 } from "../policies/args.js";
+import { argProblems } from "../policies/policy-args.js";
+import { POLICY_REGISTRY } from "../policies/registry.js";
 import { inTreePlugin } from "./plugin-points.js";
 import { addRefusals, argsRules } from "./scheduler-refusals.js";
 import { ARGS_SCHEMAS } from "./schema/scheduler.js";
 import { addProblem, checkShape, type Place, placeBelow, readBelow } from "./shape.js";
 
+type Args = Readonly<Record<string, unknown>>;
+
 /** Returns the plugin's arguments, or undefined if they are invalid or the simulated plugin uses none. */
 export function pluginArgs(
   plugin: string,
-  input: object,
+  input: Args,
   place: Place,
   problems: Problems,
   version: KubernetesVersion,
@@ -70,17 +74,31 @@ export function pluginArgs(
   }
 }
 
+/** The GPU policies take these. They are tables, which a policy cannot declare. */
+const GPU_ARGS = ["typicalPods", "nodeRanks"];
+
 /**
- * Handles the plugins that have no schema for their arguments. An in-tree plugin of this kind takes no
- * arguments, so any argument is an error. The arguments of out-of-tree plugins are passed on unchecked.
+ * Handles the plugins that have no schema for their arguments. An in-tree plugin of this kind takes none. A built-in
+ * policy gets those that it declares. The arguments of any other plugin are passed on unchecked.
  */
-function otherPluginArgs(plugin: string, input: object, place: Place, problems: Problems): unknown {
-  if (inTreePlugin(plugin) === undefined) return input;
-  const first = Object.keys(input)[0];
-  if (first !== undefined) {
-    addProblem(place, [first], { message: `expected no arguments: ${plugin} takes none` }, problems);
+function otherPluginArgs(plugin: string, input: Args, place: Place, problems: Problems): unknown {
+  if (inTreePlugin(plugin) !== undefined) {
+    for (const name of Object.keys(input).slice(0, 1))
+      addProblem(place, [name], { message: `expected no arguments: ${plugin} takes none` }, problems);
+    return undefined;
   }
-  return undefined;
+  const factory = POLICY_REGISTRY.find(({ name }) => name === plugin);
+  if (factory === undefined) return input;
+  const { args: declared = {} } = factory;
+  const known = factory.args === undefined ? GPU_ARGS : Object.keys(declared);
+  for (const { name, ...problem } of argProblems(declared, input)) {
+    if (known.includes(name) && factory.args === undefined) continue;
+    // A configuration that was written for the upstream plugin has further arguments.
+    const isIgnored = !known.includes(name) && place.at.includes("pluginConfig");
+    const ignored = { message: "this argument is not simulated", severity: "warning" } as const;
+    addProblem(place, [name], { ...problem, ...(isIgnored && ignored) }, problems);
+  }
+  return Object.fromEntries(Object.entries(input).filter(([name]) => known.includes(name)));
 }
 
 type ArgsInput<Plugin extends keyof typeof ARGS_SCHEMAS> = z.infer<(typeof ARGS_SCHEMAS)[Plugin]>;

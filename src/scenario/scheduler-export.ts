@@ -49,9 +49,11 @@ export function exportedPolicy(
   const profiles = policy.profiles.map((wanted, index) => {
     const profile = data.profiles?.[index] ?? { schedulerName: wanted.schedulerName };
     const scoring = withScoring(profile, before[index] ?? wanted, wanted);
-    if (args === undefined) return scoring;
+    // A plugin that is a policy does not get the cluster's arguments.
+    const losesArgs = before[index]?.args[plugin] !== undefined && wanted.args[plugin] === undefined;
+    if (args === undefined && !losesArgs) return scoring;
     const others = scoring.pluginConfig?.filter((entry) => entry.name !== plugin) ?? [];
-    return { ...scoring, pluginConfig: [...others, { name: plugin, args }] };
+    return { ...scoring, pluginConfig: [...others, { name: plugin, args: args ?? {} }] };
   });
   const configuration = { ...data, profiles };
   const { refused } = read(configuration, policy);

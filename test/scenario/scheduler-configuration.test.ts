@@ -267,7 +267,7 @@ describe("a KubeSchedulerConfiguration's arguments", () => {
         },
       },
     ],
-    ["BestFit", "{ anything: 1 }", { anything: 1 }],
+    ["TargetLoadPacking", "{ targetUtilization: 70 }", { targetUtilization: 70 }],
   ])("of %s: %s", (plugin, written, expected) => {
     expect(args(plugin, written)).toEqual(expected);
   });
@@ -448,6 +448,14 @@ describe("an error in a KubeSchedulerConfiguration", () => {
       [
         "scheduler.yaml:3:1: warning: extenders: extenders are not simulated, so this has no effect",
         "scheduler.yaml:5:20: warning: profiles[0].pluginConfig[0]: the arguments of DynamicResources are not simulated and have no effect",
+      ],
+    ],
+    [
+      "arguments of a built-in policy that are wrong or not simulated",
+      "profiles:\n  - pluginConfig: [{ name: Coscheduling, args: { permitWaitingTimeSeconds: -1, podGroupBackoffSeconds: 1 } }]\n",
+      [
+        "scheduler.yaml:4:76: profiles[0].pluginConfig[0].args.permitWaitingTimeSeconds: expected a number of at least 0, got -1",
+        "scheduler.yaml:4:104: warning: profiles[0].pluginConfig[0].args.podGroupBackoffSeconds: this argument is not simulated",
       ],
     ],
     [

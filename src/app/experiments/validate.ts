@@ -77,8 +77,8 @@ async function checkScenarioFile(
     ...(kubernetesVersion && { kubernetesVersion }),
   };
   const { compiled, problems, scenario } = loadScenario(file, from, overrides);
-  if (compiled === undefined) return { file, what: "scenario", problems };
-  await checkPolicyFiles(compiled, problems);
+  if (compiled === undefined || scenario === undefined) return { file, what: "scenario", problems };
+  await checkPolicyFiles(compiled, scenario, problems);
   if (!problems.hasErrors) await tryPolicies(compiled, problems);
   const { topology, objects, clusters } = compiled.model;
   const counts = [
@@ -89,7 +89,7 @@ async function checkScenarioFile(
     counted(compiled.policies.length, "policy", "policies"),
     counted(compiled.replications, "replication"),
   ];
-  const peers = scenario?.scenario.spec.network?.addresses?.peers ?? [];
+  const peers = scenario.scenario.spec.network?.addresses?.peers ?? [];
   const notes = principleExceptions({
     objects,
     hasPolicies: compiled.model.network.container?.network.policies !== undefined,

@@ -99,7 +99,7 @@ export async function compileAndValidate(
 ): Promise<ValidatedScenario> {
   const problems = new Problems();
   const valid = compileOpened(opened, nodePoolCounts, problems);
-  if (valid !== undefined) await checkPolicyFiles(valid.compiled, problems);
+  if (valid !== undefined) await checkPolicyFiles(valid.compiled, opened.parsed, problems);
   if (opened.options.strict === true) problems.rejectUnmodelled();
   stopOnErrors(problems);
   if (valid === undefined) throw new BadInput([`${opened.parsed.file}: expected a valid scenario`]);

@@ -10,6 +10,7 @@ import type { Unmodelled } from "../../base/unmodelled.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { compileObjectives } from "../../scenario/objectives.js";
 import { pathBeside } from "../../scenario/paths.js";
 import { questionOf } from "../../scenario/question.js";
@@ -26,6 +27,7 @@ import { recorded, userFiles } from "./files.js";
 import { compileOpened, type OpenedScenario } from "./open-scenario.js";
 import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
+import { policyFiles } from "./provenance.js";
 import { scenarioFile } from "./shipped.js";
 
 export interface OpenedStudy {
@@ -106,16 +108,18 @@ export async function checkStudy(
   let first: ScenarioModel | undefined;
   const contexts: ObjectiveContext[] = [];
   const namesFailures = study.written.spec.objectives?.some(({ under }) => under !== undefined) === true;
-  for (const variant of study.variants.keys()) {
+  const loaded = new Map<string, Promise<PluginFactory>>();
+  for (const [variant, settings] of study.variants.entries()) {
     const found = new Problems();
     const compiled = compileVariant(study, variant, policies, own, from, found);
     if (variant === 0) first = compiled;
     contexts.push(compiled ? objectiveContext(compiled.model, namesFailures ? undefined : []) : NO_CONTEXT);
-    for (const problem of found.list()) once.add(problem);
+    const parsed =
+      compiled && policyFiles(compiled).length > 0 && variantScenario(study, settings, new Problems());
+    if (parsed) await checkPolicyFiles(compiled, parsed, found, loaded);
+    for (const problem of found.list()) once.add(relocateToStudy(study, settings.settings, problem));
   }
-  if (first === undefined) return read;
-  await checkPolicyFiles(first, problems);
-  return { ...read, first, contexts };
+  return first === undefined ? read : { ...read, first, contexts };
 }
 
 /** Opens one variant as a scenario of its own. */

@@ -6,11 +6,14 @@ import { basename, dirname, extname, isAbsolute, relative } from "node:path";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
+import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
+import { argProblems } from "../../policies/policy-args.js";
 import { POLICY_REGISTRY, registryWith } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { PolicyInput } from "../../scenario/schema/scenario.js";
+import { addProblem } from "../../scenario/shape.js";
 
 export interface ChosenPolicy {
   readonly name: string;
@@ -98,16 +101,23 @@ async function nameInFile(file: string, problems: Problems): Promise<string | un
 
 /**
  * Loads the scenario's policy files in the same way as the worker threads do, so that errors in them are
- * found before any run starts.
+ * found before any run starts. `loaded` saves a study from loading a file for each variant.
  */
-export async function checkPolicyFiles(scenario: ScenarioModel, problems: Problems): Promise<void> {
+export async function checkPolicyFiles(
+  scenario: ScenarioModel,
+  parsed: ScenarioFile,
+  problems: Problems,
+  loaded = new Map<string, Promise<PluginFactory>>(),
+): Promise<void> {
   for (const policy of scenario.policies) {
     if (policy.file === undefined) continue;
     try {
-      const { name } = await loadPolicy(policy.file).then((own) => {
-        registryWith([own]);
-        return own;
-      });
+      const loading = loaded.get(policy.file) ?? loadPolicy(policy.file);
+      loaded.set(policy.file, loading);
+      const factory = await loading;
+      const { name } = factory;
+      registryWith([factory]);
+      checkArgs(policy.name, factory, parsed, problems);
       if (!usesPlugin(policy, name)) {
         const message = `the policy in this file is called "${name}"; expected \`plugin: ${name}\` in the scenario's policy "${policy.name}"`;
         problems.addFileError(policy.file, message);
@@ -116,6 +126,20 @@ export async function checkPolicyFiles(scenario: ScenarioModel, problems: Proble
       problems.addFileError(policy.file, messageOf(error));
     }
   }
+}
+
+function checkArgs(name: string, factory: PluginFactory, parsed: ScenarioFile, problems: Problems): void {
+  const index = policyNames(parsed).indexOf(name);
+  const written = parsed.scenario.spec.policies?.[index];
+  if (typeof written !== "object" || written.args === undefined) return;
+  const place = { document: parsed.document, at: ["spec", "policies", index, "args"] };
+  if (factory.args === undefined) {
+    const message = `${factory.name} declares no args, so a misspelt one would go unnoticed`;
+    addProblem(place, [], { message, severity: "warning" }, problems);
+    return;
+  }
+  for (const problem of argProblems(factory.args, written.args))
+    addProblem(place, [problem.name], problem, problems);
 }
 
 function usesPlugin({ profiles }: PolicyModel, name: string): boolean {

@@ -11,7 +11,7 @@ import type { PodGroupInfo, PodInfo } from "../framework/pod-info.js";
 const TOLERATED_MISSING_FRACTION = 0.1;
 
 /** The default of CoschedulingArgs.permitWaitingTimeSeconds. */
-const TIMEOUT_US = 60_000_000;
+const TIMEOUT_SECONDS = 60;
 
 /**
  * Gang scheduling as in scheduler-plugins (pkg/coscheduling). The pods of a PodGroup keep their nodes and
@@ -23,12 +23,13 @@ export const coscheduling: PluginFactory = {
   description: "Schedules the pods of a PodGroup together or not at all (gang scheduling).",
   origin: "research",
   ordersQueue: true,
+  args: { permitWaitingTimeSeconds: { default: TIMEOUT_SECONDS, min: 0 } },
   create: (args, { cache, now = () => 0 }) => {
     const groups = new Groups();
     observePods(present(cache, "Coscheduling has access to the scheduler cache"), {
       pod: (pod, delta) => groups.placed(pod, delta),
     });
-    const timeoutUs = timeoutOf(args) ?? TIMEOUT_US;
+    const timeoutUs = timeoutOf(args) ?? TIMEOUT_SECONDS * 1_000_000;
     return {
       name: "Coscheduling",
       dependsOn: "cluster",

@@ -11,13 +11,14 @@ import { normalize } from "../framework/normalize.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import { definePolicy, type PolicyContext, type PolicyDefinition, type PolicyRules } from "../policy.js";
+import type { ArgDeclarations } from "../policy-args.js";
 
 export interface ResearchRules extends PolicyRules {
   /** Writes the result of `score` for `nodes[i]` into `scores[i]`. */
   scoreAll?(cache: SchedulerCache, pod: PodInfo, nodes: Int32Array, scores: Float64Array): void;
 }
 
-export interface ResearchDefinition extends PolicyDefinition, ResearchRules {
+export interface ResearchDefinition extends PolicyDefinition<ArgDeclarations | undefined>, ResearchRules {
   readonly description: string;
   create?(context: PolicyContext, args: unknown): ResearchRules;
   /** Set if the policy reads the pods' measured CPU usage. See {@link PluginFactory}. */

@@ -16,12 +16,18 @@ export const targetLoadPacking = defineResearchPolicy({
   description: "Fills nodes up to 40 % of their CPU, based on measured usage instead of requests.",
   dependsOn: "cluster",
   asksUsage: true,
-  create: ({ cpuMilliOf = () => undefined }) => ({
-    score: (view, pod, node) => {
-      const max = view.allocatable(node, CPU);
-      return max === 0 ? 0 : scoreOf((100 * usedWith(view, pod, node, cpuMilliOf)) / max);
-    },
-  }),
+  args: { targetUtilization: { default: TARGET, min: 1, max: 100 } },
+  create: ({ cpuMilliOf = () => undefined }, args) => {
+    const { targetUtilization } = args as { readonly targetUtilization: number };
+    return {
+      score: (view, pod, node) => {
+        const max = view.allocatable(node, CPU);
+        return max === 0
+          ? 0
+          : scoreOf((100 * usedWith(view, pod, node, cpuMilliOf)) / max, targetUtilization);
+      },
+    };
+  },
 });
 
 /** Returns the node's CPU usage in millicores with the pod on it. */
@@ -37,11 +43,11 @@ function usedWith(
 }
 
 /**
- * Maps a node's CPU usage in percent to a score. The score rises from 40 on an idle node to 100 at the target
- * usage. Just above the target it drops to 40, and then falls to 0 at full usage.
+ * Maps a node's CPU usage in percent to a score. The score rises from `target` on an idle node to 100 at the target
+ * usage. Just above the target it drops to `target`, and then falls to 0 at full usage.
  */
-function scoreOf(percent: number): number {
+function scoreOf(percent: number, target: number): number {
   if (percent > 100) return 0;
-  if (percent > TARGET) return Math.round((TARGET * (100 - percent)) / (100 - TARGET));
-  return Math.round(((100 - TARGET) * percent) / TARGET + TARGET);
+  if (percent > target) return Math.round((target * (100 - percent)) / (100 - target));
+  return Math.round(((100 - target) * percent) / target + target);
 }

@@ -11,7 +11,7 @@ import { loadManifests } from "../../kube/read/manifests.js";
 import { closestOf, type Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import { withPolicy, withUserPolicy } from "../../policies/profiles.js";
+import { UNMODELLED_PLUGINS, withPolicy, withUserPolicy } from "../../policies/profiles.js";
 import { pathBeside } from "../paths.js";
 import { pluginArgs } from "../plugin-args.js";
 import {
@@ -188,8 +188,13 @@ function argsOf(
 ): ProfileSpec["args"] {
   if (args === undefined) return {};
   const place = placeBelow(at, "args");
-  if (configuration === undefined && (file !== undefined || pluginNames.has(plugin)))
+  // The arguments of a policy file are checked when the file is loaded.
+  if (file !== undefined) return { [plugin]: args };
+  if (configuration === undefined && pluginNames.has(plugin)) {
+    if (UNMODELLED_PLUGINS.includes(plugin) || plugin === "VolumeBinding")
+      addProblem(place, [], { message: `the arguments of ${plugin} are not simulated` }, problems);
     return { [plugin]: pluginArgs(plugin, args, place, problems, kubernetesVersion) };
+  }
   const message = "expected args only with a plugin or a file; a configuration has them in pluginConfig";
   addProblem(place, [], { message }, problems);
   return {};

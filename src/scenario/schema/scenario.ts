@@ -65,7 +65,7 @@ const policy = z.union(
       ),
       args: optional(
         z.record(z.string(), z.unknown()),
-        "The arguments of the policy's plugin. A plugin of kube-scheduler takes those of its `pluginConfig`.",
+        "The arguments of the policy's plugin, such as `times` of `EasyBackfill`, `permitWaitingTimeSeconds` of `Coscheduling` or `targetUtilization` of `TargetLoadPacking`. A plugin of kube-scheduler takes those of its `pluginConfig`.",
       ),
       weights: optional(
         z.record(z.string(), wholeNumber(0, 100)),

@@ -1,0 +1,108 @@
+import { afterAll, describe, expect, it } from "vitest";
+import { deployment, Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const policy = (declaration: string): string => `export default definePolicy({
+  name: "Tunable",
+  ${declaration}
+  create: (_context, args) => ({
+    score: (view, _pod, node) => (args.pack ? view.podCount(node) : 100 - view.podCount(node)),
+  }),
+});`;
+
+workspace.write("app.yaml", deployment(8));
+workspace.write("declared.ts", policy("args: { pack: { default: false } },"));
+workspace.write("undeclared.ts", policy(""));
+
+/** The policies start in line 9. */
+function scenario(...policies: string[]): string {
+  return workspace.write(
+    "scenario.yaml",
+    `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: small }
+spec:
+  horizon: 2m
+  topology: { sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: w, count: 4, allocatable: { cpu: "8", memory: 32Gi } }] }] }] }
+  workload: { manifests: [app.yaml] }
+  policies:
+${policies.map((one) => `    - ${one}\n`).join("")}`,
+  );
+}
+
+function study(path: string, values: string): string {
+  return workspace.write(
+    "study.yaml",
+    `apiVersion: seatrial.dev/v1alpha1
+kind: Study
+metadata: { name: study }
+spec:
+  base: scenario.yaml
+  vary: { "${path}": ${values} }
+  primary: { metric: nodesUsedAtEnd }
+  replications: 2`,
+  );
+}
+
+async function nodesUsed(...args: string[]): Promise<{ means: number[]; stderr: string }> {
+  const { stdout, stderr } = await workspace.inProcess(
+    ...args,
+    "--replications",
+    "2",
+    "--workers",
+    "0",
+    "--json",
+    "--out",
+    `out-${args[0]}`,
+  );
+  const rows: { metric: string; mean: number }[] = JSON.parse(stdout).summary;
+  return { means: rows.filter(({ metric }) => metric === "nodesUsedAtEnd").map(({ mean }) => mean), stderr };
+}
+
+describe("the args of a policy", () => {
+  it("reach a policy file, with a warning if it declares none", async () => {
+    const file = scenario(
+      "{ name: spread, plugin: Tunable, file: declared.ts }",
+      "{ name: packed, plugin: Tunable, file: undeclared.ts, args: { pack: true } }",
+    );
+    const { means, stderr } = await nodesUsed("compare", file);
+    expect(means).toEqual([4, 1]);
+    expect(stderr).toMatch(/scenario.yaml:10:\d+: warning: .*Tunable declares no args/);
+  });
+
+  it("can be varied by a study, which reports a wrong value of any variant in its own file", async () => {
+    scenario("{ name: Tunable, file: declared.ts }");
+    const path = "spec.policies[Tunable].args.pack";
+    expect((await nodesUsed("run", study(path, "[false, true]"))).means).toEqual([4, 1]);
+    const { code, stderr } = await workspace.inProcess("validate", study(path, "[false, 3]"));
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/study.yaml:6:55: .*args.pack: expected true or false, got 3/);
+  });
+
+  it("reach a built-in policy and a plugin of kube-scheduler", async () => {
+    const file = scenario(
+      "{ name: low, plugin: TargetLoadPacking, args: { targetUtilization: 1 } }",
+      "{ name: high, plugin: TargetLoadPacking, args: { targetUtilization: 100 } }",
+      "{ name: NodeResourcesFit, args: { scoringStrategy: { type: MostAllocated } } }",
+    );
+    const { means } = await nodesUsed("compare", file);
+    expect([means[0], means[2]]).toEqual([4, 1]);
+    expect(means[1]).toBeLessThan(4);
+  });
+
+  it.each([
+    ["{ name: Tunable, file: declared.ts, args: { pak: true } }", 'did you mean "pack"?'],
+    ["{ name: EasyBackfill, args: { times: guessed } }", "expected one of requested, actual"],
+    ["{ name: BestFit, args: { a: 1 } }", "the policy takes none"],
+    ["{ name: Fgd, args: { a: 1 } }", "the policy takes none"],
+    ["{ name: NodeResourcesFit, args: { a: 1 } }", "unknown field"],
+    ["{ name: mine, args: { a: 1 } }", "expected args only with a plugin or a file"],
+  ])("are refused in %s", async (written, message) => {
+    const { code, stderr } = await workspace.inProcess("run", scenario(written), "--workers", "0");
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/scenario.yaml:9:/);
+    expect(stderr).toContain(message);
+  });
+});
