@@ -31,21 +31,34 @@ export function firstReservation(context: PolicyContext, estimate = requestedTim
   // A job that is ending, or has exceeded its estimate, is expected to end at any moment.
   const endUsOf = (job: PolicyJob): number =>
     Math.max(now() + 1, job.isEnding ? 0 : Math.min(job.startedUs, now()) + estimate(job));
-  const ends = [...new Set(jobs.running.map(endUsOf))].filter(Number.isFinite).sort((a, b) => a - b);
-  const lastUs = ends.at(-1);
-  if (lastUs === undefined) return undefined;
+  const ending = jobs.running
+    .map((job) => ({ job, endUs: endUsOf(job) }))
+    .filter(({ endUs }) => Number.isFinite(endUs))
+    .sort((a, b) => a.endUs - b.endUs);
+  if (ending.length === 0) return undefined;
   for (const job of jobs.waiting) {
     if (job.pods.length < job.size) continue;
-    const at = reservationsOf(context, job, endUsOf);
-    const fitsAt = (atUs: number): boolean => sparePods(view, at(atUs)) >= 0;
-    if (!fitsAt(lastUs) || fitsAt(now())) continue;
-    let [low, high] = [0, ends.length - 1];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (fitsAt(ends[middle] ?? lastUs)) high = middle;
-      else low = middle + 1;
+    const nodes = jobs.possibleNodes(job);
+    const gone = new Set<PodInfo>();
+    const podsThatFit = counterOf(job, gone);
+    const counts: number[] = [];
+    let missing = job.size;
+    for (const node of nodes) {
+      counts[node] = podsThatFit(view, node);
+      missing -= counts[node];
     }
-    return at(ends[low] ?? lastUs);
+    if (missing <= 0) continue;
+    for (const [index, { job: ended, endUs }] of ending.entries()) {
+      for (const pod of ended.pods) gone.add(pod);
+      for (const node of new Set(ended.nodes)) {
+        const before = counts[node];
+        if (before === undefined) continue;
+        counts[node] = podsThatFit(view, node);
+        missing -= counts[node] - before;
+      }
+      if (missing <= 0 && ending[index + 1]?.endUs !== endUs)
+        return { job, atUs: endUs, nodes, podsThatFit, outlasts: (other) => endUsOf(other) > endUs };
+    }
   }
   return undefined;
 }
@@ -55,34 +68,28 @@ export function sparePods(view: SchedulerView, { job, nodes, podsThatFit }: Rese
   return nodes.reduce((count, node) => count + podsThatFit(view, node), -job.size);
 }
 
-function reservationsOf(
-  { jobs }: PolicyContext,
-  job: PolicyJob,
-  endUsOf: (job: PolicyJob) => number,
-): (atUs: number) => Reservation {
-  const nodes = jobs.possibleNodes(job);
+/** Returns a function that counts how many of the job's pods fit on a node without the pods in `gone`. */
+function counterOf(job: PolicyJob, gone: ReadonlySet<PodInfo>): Reservation["podsThatFit"] {
   const requests = largestRequests(job);
-  return (atUs) => {
-    const outlasts = (other: PolicyJob | undefined): boolean => other === undefined || endUsOf(other) > atUs;
-    const podsThatFit = (view: SchedulerView, node: number, added?: PodInfo): number => {
-      const staying = view.podsOn(node).filter((pod) => outlasts(jobs.of(pod)));
-      if (added !== undefined) staying.push(added);
-      let count = view.podsMax(node) - staying.length;
-      for (const { resource, amount } of requests) {
-        let free = view.allocatable(node, resource);
-        for (const { shape } of staying) free -= shape.requestOf(resource);
-        count = Math.min(count, Math.floor(free / amount));
-      }
-      return Math.max(0, count);
-    };
-    return { job, atUs, nodes, podsThatFit, outlasts };
+  return (view, node, added) => {
+    const pods = view.podsOn(node);
+    let count = view.podsMax(node) - (added === undefined ? 0 : 1);
+    for (const pod of pods) if (!gone.has(pod)) count--;
+    for (const { resource, amount } of requests) {
+      let free = view.allocatable(node, resource) - (added?.shape.requestOf(resource) ?? 0);
+      for (const pod of pods) if (!gone.has(pod)) free -= pod.shape.requestOf(resource);
+      count = Math.min(count, Math.floor(free / amount));
+    }
+    return Math.max(0, count);
   };
 }
 
 /** The pods of a gang can differ. Each then counts with the largest request for every resource. */
 function largestRequests({ pods }: PolicyJob): PodInfo["shape"]["requests"] {
+  const [first] = pods;
+  if (first !== undefined && pods.every(({ shape }) => shape === first.shape)) return first.shape.requests;
   const amounts = new Map<number, number>();
-  for (const shape of new Set(pods.map((pod) => pod.shape))) {
+  for (const { shape } of pods) {
     for (const { resource, amount } of shape.requests)
       amounts.set(resource, Math.max(amount, amounts.get(resource) ?? 0));
   }
