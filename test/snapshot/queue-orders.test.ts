@@ -1,6 +1,8 @@
 /** Tests the policies that order the scheduling queue, by scheduling the Pending pods of a snapshot. */
 import { describe, expect, it } from "vitest";
+import { definePolicy } from "../../src/policies/policy.js";
 import { profileOf } from "../../src/policies/profiles.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { schedulePending } from "../../src/snapshot/schedule.js";
 import { clusterOf, type Json, nodeJson, objectsOf } from "./support.js";
 
@@ -34,6 +36,28 @@ describe("DominantResourceFairness", () => {
 
   it("differs from the default order, in which the first user takes everything", () => {
     expect(placedBy("PrioritySort", [node, ...users])).toEqual(["b/b0", "b/b1", "b/b2"]);
+  });
+});
+
+describe("a policy that holds jobs back", () => {
+  it("leaves their pods Pending with its reason, and sees the jobs that were placed before", () => {
+    const own = definePolicy({
+      name: "OneEach",
+      create: ({ jobs }) => ({
+        hold: (_view, job) => (jobs.running.some(({ user }) => user === job.user) ? "has a pod" : undefined),
+      }),
+    });
+    const items = [
+      nodeJson("n", { cpu: "9" }),
+      ...["a0", "a1", "b0"].map((name) => pod(name[0] ?? "", name, {})),
+    ];
+    const options = { profiles: [profileOf("OneEach")], registry: registryWith([own]) };
+    const { placements } = schedulePending(clusterOf(objectsOf(items), options));
+    expect(placements.map(({ outcome }) => ("message" in outcome ? outcome.message : outcome.kind))).toEqual([
+      "placed",
+      "has a pod",
+      "placed",
+    ]);
   });
 });
 

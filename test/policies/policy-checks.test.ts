@@ -1,0 +1,73 @@
+/** Tests what `definePolicy` says about mistakes that a type checker would have found. */
+import { describe, expect, expectTypeOf, it } from "vitest";
+import { RandomStreams } from "../../src/engine/random.js";
+import { ResourceTable } from "../../src/policies/framework/resources.js";
+import { definePolicy } from "../../src/policies/policy.js";
+
+const context = { streams: new RandomStreams("checks"), resources: new ResourceTable() };
+const created = (fields: object, args?: object) =>
+  definePolicy({ name: "P", ...fields }).create(args, context);
+const score = () => 0;
+
+describe("a policy", () => {
+  it.each([
+    [{ score, filtre: () => "no" }, /"filtre".*did you mean "filter"/],
+    [{ score, normaliser: "byMax" }, /"normaliser".*did you mean "normalizer"/],
+    [{ create: () => ({ score, postFilter: () => {} }) }, /"postFilter"/],
+    [{ create: () => ({ score }), filter: () => "no" }, /filter is never called; return it from create/],
+    [{ score, preScore: async () => {} }, /preScore is async/],
+    [{ filter: () => undefined, preScore: () => {} }, /preScore is never called, because there is no score/],
+  ])("gets a warning for a field without effect: %o", (fields, warning) => {
+    expect(created(fields).warnings).toEqual([expect.stringMatching(warning)]);
+  });
+
+  it("gets no warning for state beside its functions", () => {
+    expect(created({ create: () => ({ score, count: 0 }) }).warnings).toEqual([]);
+  });
+
+  it.each([
+    [{ filter: async () => undefined }, "filter is async"],
+    [{ create: async () => ({ score }) }, "create is async"],
+    [{ create: () => ({ queuesort: score }) }, "but found queuesort"],
+    [{ create: () => ({ score }), args: { limit: 4 } }, "expected args such as"],
+    [{ score, args: { limit: { default: 4 } } }, "expected a create function"],
+  ])("is refused if it cannot decide anything: %o", (fields, message) => {
+    expect(() => created(fields)).toThrow(message);
+  });
+});
+
+describe("the arguments of a policy", () => {
+  const received: unknown[] = [];
+  const policy = definePolicy({
+    name: "P",
+    args: {
+      limit: { default: 4, min: 1 },
+      by: { default: "cpu", choices: ["cpu", "memory"] },
+      users: { default: ["a"] },
+    },
+    create: (_context, args) => {
+      expectTypeOf(args).toEqualTypeOf<{
+        readonly limit: number;
+        readonly by: "cpu" | "memory";
+        readonly users: readonly string[];
+      }>();
+      received.push(args);
+      return { score };
+    },
+  });
+
+  it("have their defaults unless the scenario sets them", () => {
+    policy.create({ limit: 2 }, context);
+    expect(received).toEqual([{ limit: 2, by: "cpu", users: ["a"] }]);
+  });
+
+  it.each([
+    [{ limit: "2" }, 'args.limit: expected a number, got "2"'],
+    [{ limit: 0 }, "expected a number of at least 1"],
+    [{ by: "gpu" }, "expected one of cpu, memory"],
+    [{ users: [1] }, "expected a list of strings"],
+    [{ limt: 2 }, "args.limt: expected an argument of the policy"],
+  ])("are refused if they are %j", (args, message) => {
+    expect(() => policy.create(args, context)).toThrow(message);
+  });
+});
