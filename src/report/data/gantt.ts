@@ -13,7 +13,8 @@ export function ganttChart(
   { runs, input, nodes: allNodes }: Pick<RunReportInput, "runs" | "input" | "nodes">,
   jobsMax = JOBS_MAX,
 ): AnyChart[] {
-  const shown = runs.flatMap(({ jobs, ...run }) => (jobs === undefined ? [] : { ...run, jobs }));
+  const first = runs.find(({ jobs }) => jobs !== undefined)?.replication;
+  const shown = runs.flatMap(({ jobs, ...run }) => (jobs && run.replication === first ? { ...run, jobs } : []));
   if (allNodes === undefined || shown.length === 0) return [];
   // The chart ends before the first job that is left out, so it is complete for the period that it shows.
   const limit = Math.floor(jobsMax / shown.length);
@@ -36,7 +37,7 @@ export function ganttChart(
   const count = (value: number): string => amountText(value, "times");
   const notes = [
     "A bar is a job on its nodes. Drag to zoom, which shows jobs that are shorter than a pixel.",
-    input.replications > 1 && `This is replication ${shown[0]?.replication}.`,
+    input.replications > 1 && `This is replication ${first}.`,
     nodes.length < allNodes.length &&
       `Nodes without jobs are left out (${count(allNodes.length - nodes.length)}).`,
     Number.isFinite(cutUs) && `The chart ends after ${count(limit)} jobs of a policy; jobs.csv has all.`,

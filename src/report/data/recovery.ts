@@ -1,7 +1,7 @@
 /** The recovery table that opens a report, with every value formatted. */
 
 import { nameText, rangeText } from "../../base/words.js";
-import { hasLostData } from "../../outages/recovery-table.js";
+import { decidingRow, hasLostData } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import { failureGroups, worstStores } from "../failure-groups.js";
 import {
@@ -148,7 +148,7 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
       cell: ({ manualAction: text }) => ({ text, health: text === "yes" ? "degraded" : undefined }),
     },
     ...(tables.some(({ yearly }) => yearly) ? [year] : []),
-    { title: "Result", cell: (row) => objectivesCell(row, areAssumed) },
+    { title: "Result", cell: (row, outcome) => otherServiceCell(row, outcome) ?? objectivesCell(row, areAssumed) },
   ];
 }
 
@@ -182,6 +182,13 @@ function storeColumns(tables: readonly RecoveryTable[]): Column[] {
 
 function etcdCell(outcome: FailureOutcome): RecoveryCell {
   return { text: quorumCell(outcome), health: (outcome.noQuorum?.value ?? 0) > 0 ? "degraded" : undefined };
+}
+
+/** A failure's line has its slowest Service. A bare "met" beside it would be wrong if only a faster one has an objective. */
+function otherServiceCell(row: RecoveryRow, outcome: FailureOutcome): RecoveryCell | undefined {
+  const deciding = row === outcome && row.result === "met" ? decidingRow(outcome) : undefined;
+  if (deciding === undefined || rtoCell(deciding) === rtoCell(row)) return undefined;
+  return { text: `${resultCell(row)} for ${nameText(deciding.of)}`, health: "unknown" };
 }
 
 /** Meeting objectives that the user did not choose is no pass. */

@@ -88,7 +88,7 @@ function Drawing({ data, layout: { panels, lanes }, range, view, width, onZoom }
   );
   const left = useMemo(() => clamp(widestText(nodes, 12) + 10, 60, width / 4), [nodes, width]);
   const scale = { ...range, left, right: width - 24 };
-  const height = clamp(view.nodeCount * Math.max(16, 4 * lanes), 48, panels.length > 1 ? 200 : 400);
+  const height = clamp(view.nodeCount * Math.max(16, 10 * lanes), 48, panels.length > 1 ? 200 : 400);
   const step = height + PANEL_MARGIN;
   // Dragging must not draw the bars again.
   const drawn = useMemo(
