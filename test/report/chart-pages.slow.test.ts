@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { valueText } from "../../src/base/metrics/metric-text.js";
 import type { AnyChart } from "../../src/report/data/chart-types.js";
 import type { ReportData } from "../../src/report/data/report.js";
 import { deployment, Workspace } from "../app/cli/harness.js";
@@ -312,6 +313,22 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     await waits.getByRole("combobox").selectOption({ label: "Jobs of arrival stream large" });
     await waits.getByRole("img", { name: /^Jobs of arrival stream large/ }).waitFor();
     expect(await accessibilityProblems(page)).toEqual([]);
+  });
+
+  it("the Gantt chart describes the job under the pointer as jobs.csv does, and zooms", async () => {
+    const page = await open(fileOf("batch"));
+    const card = page.getByRole("region", { name: "Jobs on nodes" });
+    const plot = card.locator("rect[fill=transparent]").first();
+    const { width = 0, height = 0 } = (await plot.boundingBox()) ?? {};
+    await plot.hover({ position: { x: width / 2, y: height - 35 } });
+    const tip = await page.getByRole("tooltip").innerText();
+    const [row] = rowsOf("batch/jobs.csv", { policy: "default", job: /^Job (\S+)/.exec(tip)?.[1] ?? "" });
+    expect(tip).toContain(`waited ${valueText(Number(Number(row?.waitSeconds).toFixed(3)), "s")}`);
+    expect(await card.getByText("5m", { exact: true }).count()).toBe(2);
+    await page.mouse.down();
+    await plot.hover({ position: { x: width * 0.6, y: 5 } });
+    await page.mouse.up();
+    await expect.poll(() => card.getByText("5m", { exact: true }).count()).toBe(0);
   });
 
   it("a comparison shows values on hover, exports a chart, and opens a policy's run", async () => {

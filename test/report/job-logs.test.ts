@@ -93,7 +93,7 @@ describe("a comparison on a job log", () => {
 it("leads a single run of a job log with its waits", () => {
   expect(answerTo("jobSlowdown", logRun("easy", [2000, 6000])).sentences.slice(0, 3)).toEqual([
     "With easy, the mean wait of jobs is 4,000s and their bounded slowdown is 40.",
-    "Fairness among the 2 users is 0.8, and user bob waits longest: 6,000s on average.",
+    "Fairness is 0.8; of 2 users, user bob waits longest (6,000s on average).",
     "The result is exact for this workload, because no random number affected it.",
   ]);
 });

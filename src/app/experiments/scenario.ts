@@ -224,7 +224,7 @@ export async function openScenarioExperiment(
   const plan = scenarioPlan(withPlayback(scenario), runs, (run, { policyIndex }) => {
     if (primary !== undefined && policyIndex === 0 && run.replication === 0)
       checkMeasured(primary, run.metrics);
-    return renderRun(run);
+    return renderRun(run, replication);
   });
   const experiment: Experiment<ScenarioDetails, Setup, RenderedRun> = {
     kind: SCENARIO,

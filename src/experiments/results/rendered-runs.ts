@@ -10,8 +10,8 @@ import type { RenderedRun } from "./run-table.js";
 import { runTablesOf } from "./scenario-tables.js";
 
 /** Throws if a value is not finite. */
-export function renderRun(run: Replication): RenderedRun {
+export function renderRun(run: Replication, firstReplication = 0): RenderedRun {
   const { pods: _pods, nodes: _nodes, events: _events, jobs, ...compact } = run;
   const csv = new Map(runTablesOf([run], true).map((table) => [table.file, [...rowChunks(table)]]));
-  return { ...compact, ...(jobs && run.replication === 0 && { jobs }), csv };
+  return { ...compact, ...(jobs && run.replication === firstReplication && { jobs }), csv };
 }

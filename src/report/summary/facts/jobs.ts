@@ -24,7 +24,7 @@ export function jobLogFacts(sources: FactSources): Fact[] {
     `With ${results.policy}, the mean wait of jobs is ${mean}${slowdown?.mean ? ` and their bounded slowdown is ${ratio(slowdown.mean)}` : ""}${runs}.`,
     worst &&
       fairness?.mean &&
-      `Fairness among the ${users.length} users is ${ratio(fairness.mean)}, and user ${worst.user} waits longest: ${waitText(worst)} on average.`,
+      `Fairness is ${ratio(fairness.mean)}; of ${users.length} users, user ${worst.user} waits longest (${waitText(worst)} on average).`,
     ...(isExact ? EXACT_SENTENCES : []),
   ];
   return [{ severity: "answer", sentences: sentences.filter((text) => typeof text === "string") }];

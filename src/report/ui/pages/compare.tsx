@@ -73,8 +73,8 @@ function AllPolicies({
         {leading.map((chart) => (
           <ChartGrid key={chart.title} charts={[chart]} />
         ))}
-        {recovery === null && <JobCharts charts={jobCharts} />}
         {overview.length > 0 && <ChartGrid charts={overview} />}
+        {recovery === null && <JobCharts charts={jobCharts} />}
       </div>
     </>
   );
