@@ -1,12 +1,13 @@
 /** Chooses among the policies of a comparison, and collects the figures that are shown for each of them. */
 import { isJobMetric } from "../base/metrics/job-metrics.js";
 import { METRICS } from "../base/metrics/metric-table.js";
-import type { MetricRef, RankedRow, Ranking } from "../base/metrics/ranking.js";
+import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import { contestOf } from "../experiments/results/rankings.js";
 import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
 import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
 import { completingAsMany, PENDING_METRIC, placingAsMuch } from "../experiments/statistics/placed-work.js";
 import { bestMean } from "../experiments/statistics/ranking.js";
+import { isOf } from "../experiments/statistics/study-summary.js";
 import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
 import { inputUnder, type ReportInput } from "./report-input.js";
 import { isJobFailure } from "./summary/facts/conditions.js";
@@ -28,7 +29,9 @@ export type Fault =
 export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   /** In the order of `ranked`. */
   readonly figures: readonly PolicyFigures[];
-  /** Set if the chosen policy is the fairest, but both the mean and the longest wait of users are shorter with another. */
+  /** If fairness decided: a policy whose mean wait is clearly shorter than that of the chosen one. */
+  readonly quicker?: string | undefined;
+  /** Set if even the worst-served user waits less with `quicker`. */
   readonly isFairByDelay?: true;
 }
 
@@ -51,6 +54,8 @@ export interface PolicyFigures {
 
 /** The worst of several runs varies with the moment of the last heartbeat and with the placement. */
 export const WORST_RTO_RESOLUTION_SECONDS = 30;
+
+export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 
 export function choosePolicy(input: ReportInput): PolicyChoice {
   const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
@@ -109,20 +114,21 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
       completedJobs: mean("jobsCompleted"),
     };
   });
-  const [own, quickest] = [choice.chosen[0], quickestRival(rankings, choice.chosen[0])?.name].map(
-    (name) => figures.find(({ policy }) => policy === name)?.worstUser,
-  );
-  const isFairByDelay = own !== undefined && quickest !== undefined && own.seconds > quickest.seconds;
-  return { ...choice, figures, ...(isFairByDelay && { isFairByDelay }) };
+  return { ...choice, figures, ...priceOfFairness(choice, figures, rankings) };
 }
 
-/** If fairness decides: the policy with the shortest mean wait, provided that the wait with `name` is clearly longer. */
-export function quickestRival(rankings: readonly Ranking[], name: string | undefined): RankedRow | undefined {
-  if (rankings[0]?.metric !== "fairness") return undefined;
-  const { rows = [] } = rankings.find(({ metric, of }) => metric === "jobWaitMean" && of === "cluster") ?? {};
-  const [best, own] = [rows[0], rows.find((row) => row.name === name)];
-  if (best?.mean == null || own === undefined) return undefined;
-  return isClearlyLower(best.mean, own.mean ?? Number.POSITIVE_INFINITY, 1) ? best : undefined;
+function priceOfFairness(
+  { chosen: [name], steps }: Choice<string, Fault | MetricRef>,
+  figures: readonly PolicyFigures[],
+  rankings: readonly Ranking[],
+): Pick<PolicyChoice, "quicker" | "isFairByDelay"> {
+  if (!steps.some(({ merit }) => typeof merit !== "string" && merit.metric === "fairness")) return {};
+  const { rows = [] } = rankings.find((one) => isOf(MEAN_WAIT, one)) ?? {};
+  const own = rows.find((row) => row.name === name)?.mean ?? Number.POSITIVE_INFINITY;
+  const quicker = rows.filter(({ mean }) => mean !== null && isClearlyLower(mean, own, 1)).map((row) => row.name);
+  const longest = (of = ""): number => figures.find(({ policy }) => policy === of)?.worstUser?.seconds ?? 0;
+  const better = quicker.find((other) => longest(other) < longest(name));
+  return better === undefined ? { quicker: quicker[0] } : { quicker: better, isFairByDelay: true };
 }
 
 /** It is infinite unless the Service is known to recover. */

@@ -20,7 +20,7 @@ export interface RankingTable {
 }
 
 export interface RankingColumn {
-  readonly kind: "deciding" | "difference" | "rto" | "figure" | "objectives" | "optional";
+  readonly kind: "deciding" | "difference" | "rto" | "figure" | "user" | "objectives" | "optional";
   readonly title: string;
   readonly cells: readonly string[];
   /** The fault that this figure shows. */
@@ -30,7 +30,6 @@ export interface RankingColumn {
 }
 
 const TIES_MAX = 2;
-const WORST_USER = "Worst-served user";
 const LOG_TITLES: Readonly<Record<string, string>> = {
   jobWaitMean: "Mean wait",
   jobSlowdown: "Bounded slowdown",
@@ -97,9 +96,6 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
     columns,
     notes: [
       ...(first.isExact ? EXACT_SENTENCES : basis),
-      ...(figures.some(({ title }) => title === WORST_USER)
-        ? ["The worst-served user has the longest mean wait."]
-        : []),
       ...([first, ...others].some(({ rows }) => rows.some(({ censored }) => censored > 0))
         ? ["> is a lower bound: the runs in parentheses ended too early."]
         : []),
@@ -138,11 +134,11 @@ function figureColumns(
       cells: cellsOf(({ successRate }) => textOf(successRate, "share")),
     },
     {
-      kind: "figure",
-      title: WORST_USER,
+      kind: "user",
+      title: "Mean wait of the worst-served user",
       metric: "",
       cells: cellsOf(({ worstUser }) =>
-        isLog && worstUser ? `${worstUser.user}: ${waitText(worstUser)}` : null,
+        isLog && worstUser ? `${waitText(worstUser)} (user ${worstUser.user})` : null,
       ),
     },
     {

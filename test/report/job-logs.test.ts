@@ -39,7 +39,7 @@ describe("a comparison on a job log", () => {
       ["Bounded slowdown", "38", "40"],
       ["Mean wait", "3,800s", "4,000s"],
       ["Fairness", "0.8", "0.8"],
-      ["Worst-served user", "bob: 5,700s", "bob: 6,000s"],
+      ["Mean wait of the worst-served user", "5,700s (user bob)", "6,000s (user bob)"],
     ]);
     expect(table?.notes.join(" ")).toMatch(/exact for this workload.*--resample/);
   });
@@ -75,6 +75,11 @@ describe("a comparison on a job log", () => {
     const { status, text } = answerTo("fairness", ...runs);
     expect(status).toBe("warn");
     expect(text).toMatch(/^mine has .* but its mean wait is .* not recommended/);
+  });
+
+  it("does not recommend the fairest if a policy other than the quickest serves its worst user better", () => {
+    const runs = [logRun("fcfs", [5000, 5000]), logRun("easy", [3000, 4000]), logRun("greedy", [0, 6000])];
+    expect(answerTo("fairness", ...runs).text).toMatch(/^fcfs has .* 3,500s with easy\..* not recommended/);
   });
 
   it("warns of replaying the same pods only if the arrivals are not random", () => {

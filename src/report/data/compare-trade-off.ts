@@ -47,7 +47,7 @@ export function tradeOffChart(sources: readonly RankingSource[], policies: reado
     {
       type: "tradeOff",
       title: "Trade-off",
-      note: `${conclusionOf(x.ranking, y.ranking)} Lines are 95 % intervals.`,
+      note: `${conclusionOf(x.ranking, y.ranking)}${x.ranking.isExact ? "" : " Lines are 95 % intervals."}`,
       x: axisOf(x),
       y: axisOf(y),
       points: policies.map((name) => ({ name, x: estimateOf(x.rowOf(name)), y: estimateOf(y.rowOf(name)) })),

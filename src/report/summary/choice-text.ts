@@ -10,7 +10,7 @@ import {
   type Fault,
   type PolicyChoice,
   type PolicyFigures,
-  quickestRival,
+  MEAN_WAIT,
   recoverySeconds,
   WORST_RTO_RESOLUTION_SECONDS,
 } from "../policy-choice.js";
@@ -153,7 +153,8 @@ function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
     return `has ${isCount ? `${own} ${noun}` : `the best ${noun}, ${own}`}, against ${other} with ${rival.name}`;
   const size = amountText(Number(Math.abs(change).toPrecision(2)), "share");
   const [less, more] = isCount ? ["fewer", "more"] : [unit === "s" ? "shorter" : "lower", "higher"];
-  return `has ${isCount ? "" : "a "}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
+  const article = /^(?:8|1[18] )/.test(size) ? "an " : "a ";
+  return `has ${isCount ? "" : article}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
 }
 
 export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { metric, unit, isExact }: Ranking): string {
@@ -175,10 +176,9 @@ function priceText(
   const [seconds, rivalSeconds] = [recoverySeconds(own), recoverySeconds(other)];
   if (own !== null && isClearlyLower(rivalSeconds, seconds, WORST_RTO_RESOLUTION_SECONDS))
     return `, but ${outageText(own)}`;
-  const quickest = quickestRival(rankings, name);
-  const waits = rankings.find(({ rows }) => quickest && rows.includes(quickest));
-  const [slower] = waits ? rowsOf(waits, [name]) : [];
-  if (quickest && waits && slower)
+  const waits = rankings.find((one) => isOf(MEAN_WAIT, one));
+  const [slower, quickest] = waits ? rowsOf(waits, [name, choice.quicker ?? ""]) : [];
+  if (waits && slower && quickest)
     return `, but its mean wait is ${meanText(slower, waits)}, against ${meanText(quickest, waits)} with ${quickest.name}`;
   for (const ranking of rankings) {
     const [first, second] = ranking.rows.filter((row) => row.name === name || row.name === rival);

@@ -258,7 +258,7 @@ function worstRunSections(
   width: number,
   program: string | undefined,
 ): Section[] {
-  if (worstRun === null) return [];
+  if (worstRun === null || rankings[0]?.isExact) return [];
   const { policy, replication, text, stages, command } = worstRun;
   const isOnlyRun = runs === 1 && rankings.length === 0;
   if (isOnlyRun && stages.length === 0) return [];

@@ -118,7 +118,7 @@ function usualMetrics(sources: FactSources): MetricRef[] {
           { metric: "requestsLost", of: service.of },
         ];
   const jobs = isJobLog(sources)
-    ? [...LOG_METRICS, "makespan"].map((metric) => ({ metric, of: "cluster" }))
+    ? LOG_METRICS.map((metric) => ({ metric, of: "cluster" }))
     : [];
   return [
     ...requests,
