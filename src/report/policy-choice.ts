@@ -125,7 +125,9 @@ function priceOfFairness(
   if (!steps.some(({ merit }) => typeof merit !== "string" && merit.metric === "fairness")) return {};
   const { rows = [] } = rankings.find((one) => isOf(MEAN_WAIT, one)) ?? {};
   const own = rows.find((row) => row.name === name)?.mean ?? Number.POSITIVE_INFINITY;
-  const quicker = rows.filter(({ mean }) => mean !== null && isClearlyLower(mean, own, 1)).map((row) => row.name);
+  const quicker = rows
+    .filter(({ mean }) => mean !== null && isClearlyLower(mean, own, 1))
+    .map((row) => row.name);
   const longest = (of = ""): number => figures.find(({ policy }) => policy === of)?.worstUser?.seconds ?? 0;
   const better = quicker.find((other) => longest(other) < longest(name));
   return better === undefined ? { quicker: quicker[0] } : { quicker: better, isFairByDelay: true };

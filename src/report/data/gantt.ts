@@ -6,7 +6,7 @@ import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { AnyChart, GanttJob } from "./chart-types.js";
 import type { RunReportInput } from "./run.js";
 
-/** Over all policies. A job takes about 40 bytes of the report. */
+/** Over all policies. A job takes about 50 bytes of the report. */
 const JOBS_MAX = 200_000;
 
 export function ganttChart(
@@ -14,7 +14,9 @@ export function ganttChart(
   jobsMax = JOBS_MAX,
 ): AnyChart[] {
   const first = runs.find(({ jobs }) => jobs !== undefined)?.replication;
-  const shown = runs.flatMap(({ jobs, ...run }) => (jobs && run.replication === first ? { ...run, jobs } : []));
+  const shown = runs.flatMap(({ jobs, ...run }) =>
+    jobs && run.replication === first ? { ...run, jobs } : [],
+  );
   if (allNodes === undefined || shown.length === 0) return [];
   // The chart ends before the first job that is left out, so it is complete for the period that it shows.
   const limit = Math.floor(jobsMax / shown.length);
@@ -36,7 +38,7 @@ export function ganttChart(
   }));
   const count = (value: number): string => amountText(value, "times");
   const notes = [
-    "A bar is a job on its nodes. Drag to zoom, which shows jobs that are shorter than a pixel.",
+    "A bar is a job on its nodes. Drag to zoom, which shows jobs that are smaller than a pixel.",
     input.replications > 1 && `This is replication ${first}.`,
     nodes.length < allNodes.length &&
       `Nodes without jobs are left out (${count(allNodes.length - nodes.length)}).`,

@@ -148,7 +148,10 @@ function columnsOf(tables: readonly RecoveryTable[], areAssumed: boolean): Colum
       cell: ({ manualAction: text }) => ({ text, health: text === "yes" ? "degraded" : undefined }),
     },
     ...(tables.some(({ yearly }) => yearly) ? [year] : []),
-    { title: "Result", cell: (row, outcome) => otherServiceCell(row, outcome) ?? objectivesCell(row, areAssumed) },
+    {
+      title: "Result",
+      cell: (row, outcome) => otherServiceCell(row, outcome) ?? objectivesCell(row, areAssumed),
+    },
   ];
 }
 

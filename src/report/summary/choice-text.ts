@@ -8,9 +8,9 @@ import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import {
   type Fault,
+  MEAN_WAIT,
   type PolicyChoice,
   type PolicyFigures,
-  MEAN_WAIT,
   recoverySeconds,
   WORST_RTO_RESOLUTION_SECONDS,
 } from "../policy-choice.js";

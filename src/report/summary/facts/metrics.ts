@@ -117,9 +117,7 @@ function usualMetrics(sources: FactSources): MetricRef[] {
           ...firstNonZero("rto", service.workloads),
           { metric: "requestsLost", of: service.of },
         ];
-  const jobs = isJobLog(sources)
-    ? LOG_METRICS.map((metric) => ({ metric, of: "cluster" }))
-    : [];
+  const jobs = isJobLog(sources) ? LOG_METRICS.map((metric) => ({ metric, of: "cluster" })) : [];
   return [
     ...requests,
     ...jobs,

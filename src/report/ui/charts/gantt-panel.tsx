@@ -62,7 +62,7 @@ export function Panel({ data, panel, all, view }: PanelProps) {
     const row = bars.filter(({ top, bottom }) => y(top) <= py && py < y(bottom));
     const at = (slack: number) => row.find((one) => x(one.from) - slack <= px && px <= x(one.to) + slack);
     const bar = at(0) ?? at(1);
-    const waiting = `${countText(queue[Math.floor(px - left)] ?? 0, "job")} waiting`;
+    const waiting = waitingText(queue[Math.floor(px - left)] ?? 0);
     const node = data.nodes[Math.floor(firstNode + ((py - TOP) / height) * nodeCount)];
     const lines = bar ? jobLines(bar.job, node, data) : [timeText(secondsAt(scale, px), scale), waiting];
     currentTarget.setAttribute("data-tip", tip(lines)["data-tip"]);
@@ -71,7 +71,7 @@ export function Panel({ data, panel, all, view }: PanelProps) {
     <>
       <text class="chart-strong" x={left} y={14}>
         {panel.policy}
-        <tspan class="chart-small" dx={12}>{`up to ${countText(Math.max(...queue), "job")} waiting`}</tspan>
+        <tspan class="chart-small" dx={12}>{`up to ${waitingText(Math.max(...queue))}`}</tspan>
       </text>
       <Grid
         box={{ left, right, top: QUEUE_TOP, bottom: TOP + height }}
@@ -113,6 +113,10 @@ function queueOf({ waiting }: GanttPanel, scale: TimeScale): number[] {
     while (isBefore(column + 1)) most = Math.max(most, waiting[next++]?.[1] ?? 0);
     return most;
   });
+}
+
+function waitingText(count: number): string {
+  return `${amountText(count, "times")} ${count === 1 ? "job" : "jobs"} waiting`;
 }
 
 function jobLines(job: GanttJob, node: string | undefined, { owners, ownerTitle }: GanttChartData): string[] {

@@ -22,10 +22,10 @@ export function GanttChart({ data }: { readonly data: GanttChartData }) {
   const from = Math.min(...layout.panels.map(({ waiting }) => waiting[0]?.[0] ?? 0));
   const to = cutSeconds ?? Math.max(...layout.panels.map(({ waiting }) => waiting.at(-1)?.[0] ?? 0));
   const extent = { from, to: Math.max(to, from + 1) };
-  const [range, setRange] = useState(extent);
+  const [wanted, show] = useState(extent);
   const [page, setPage] = useState(-1);
   const [owner, setOwner] = useState(-1);
-  const show = (wanted: TimeRange): void => setRange(within(wanted, extent));
+  const range = within(wanted, extent);
   const [length, middle] = [range.to - range.from, (range.from + range.to) / 2];
   const pages = nodes.flatMap((label, node) =>
     node % NODES_PER_PAGE === 0 ? { value: node, label: `${NODES_PER_PAGE} from ${label}` } : [],
