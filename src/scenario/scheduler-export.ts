@@ -101,10 +101,18 @@ function withScoring(profile: ProfileInput, before: ProfileSpec, wanted: Profile
   const enabled = changed.flatMap(({ name, scoreWeight: weight }) => (weight > 0 ? { name, weight } : []));
   const disabled = changed.flatMap(({ name, scoreWeight }) => (scoreWeight === 0 ? { name } : []));
   const score = { enabled: [...kept("enabled"), ...enabled], disabled: [...kept("disabled"), ...disabled] };
+  // In kube-scheduler, a score can fail without its preScore, which the user may have disabled as well.
+  const prepared = profile.plugins?.preScore?.enabled ?? [];
+  const unprepared = enabled
+    .filter(({ name }) => weightBefore(name) === 0 && implementsPoint(name, "preScore"))
+    .flatMap(({ name }) => (prepared.some((one) => one.name === name) ? [] : { name }));
+  const preScore = { ...profile.plugins?.preScore, enabled: [...prepared, ...unprepared] };
   const { percentageOfNodesToScore } = wanted;
   return {
     ...profile,
     ...(percentageOfNodesToScore !== before.percentageOfNodesToScore && { percentageOfNodesToScore }),
-    ...(changed.length > 0 && { plugins: { ...profile.plugins, score } }),
+    ...(changed.length > 0 && {
+      plugins: { ...profile.plugins, ...(unprepared.length > 0 && { preScore }), score },
+    }),
   };
 }

@@ -94,6 +94,21 @@ describe("an exported policy", () => {
     });
   });
 
+  it("enables preScore for a plugin whose score it turns on", () => {
+    const own =
+      'profiles: [{ plugins: { preScore: { disabled: [{ name: "*" }] }, score: { disabled: [{ name: "*" }] } } }]';
+    const { exported } = variant({ "spec.policies[0].weights.PodTopologySpread": 2 }, IN_FILE, own);
+    const preScore = { enabled: [{ name: "PodTopologySpread" }] };
+    expect(exported).toMatchObject({ configuration: { profiles: [{ plugins: { preScore } }] } });
+  });
+
+  it("does not give the cluster's arguments to a plugin that is the policy", () => {
+    const own =
+      "profiles: [{ pluginConfig: [{ name: NodeResourcesFit, args: { scoringStrategy: { type: MostAllocated } } }] }]";
+    const { exported } = variant({ "spec.policies[0].plugin": "NodeResourcesFit" }, IN_FILE, own);
+    expect(JSON.stringify(exported)).toContain('"pluginConfig":[{"name":"NodeResourcesFit","args":{}}]');
+  });
+
   it.each([
     ["spec.policies[0].plugin", "BestFit", "plugin", "BestFit"],
     ["spec.policies[0].tieBreak", "name", "policyField", "tieBreak"],

@@ -67,7 +67,7 @@ export async function confirmWinner(
     );
     return measured.map((row) => ({ ...row, entrant: entrant(index), replication }));
   });
-  const trial = { baseline, winner, seeds, ranking: studyRankings(pair, summary)[0], values };
+  const trial = { baseline, winner, seeds, rankings: studyRankings(pair, summary), values };
   if (!isHeld) return { outcome: "notHeld", ...trial };
   return { outcome: "held", ...trial, exported: opened.exportedPolicy(winner.variant, winner.policy) };
 }

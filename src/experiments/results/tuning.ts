@@ -21,8 +21,8 @@ export interface Confirmation {
   readonly baseline: Entrant;
   readonly winner: Entrant;
   readonly seeds: number;
-  /** The primary metric on the new seeds. The rows are called `baseline` and `winner`. */
-  readonly ranking: Ranking | undefined;
+  /** The primary metric on the new seeds, followed by those of `also`. The rows are called `baseline` and `winner`. */
+  readonly rankings: readonly Ranking[];
   readonly values: readonly (MetricValue & { readonly entrant: Entrant; readonly replication: number })[];
 }
 

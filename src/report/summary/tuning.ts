@@ -1,4 +1,5 @@
 /** Says whether the winner of a study that tunes the scheduler held on new seeds, and whether it can be deployed. */
+import type { Ranking } from "../../base/metrics/ranking.js";
 import { capitalised } from "../../base/words.js";
 import { type Confirmation, TUNED_FILE, type Tuning } from "../../experiments/results/tuning.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
@@ -29,11 +30,18 @@ export function tuningSentences(tuning: Tuning): string[] {
   }
 }
 
-function measuredSentences({ ranking, baseline: { name } }: Confirmation): string[] {
+/** Gives the primary metric, and any other in which the winner is clearly worse. */
+function measuredSentences({ rankings, baseline }: Confirmation): string[] {
+  return rankings
+    .filter(({ rows }, index) => index === 0 || rows.some((row) => row.name === "winner" && row.isBehindBest))
+    .flatMap((ranking) => comparisonSentence(ranking, baseline.name));
+}
+
+function comparisonSentence(ranking: Ranking, name: string): string[] {
   const [baseline, winner] = ["baseline", "winner"].map((role) =>
-    ranking?.rows.find((row) => row.name === role),
+    ranking.rows.find((row) => row.name === role),
   );
-  if (ranking === undefined || baseline === undefined || winner === undefined) return [];
+  if (baseline === undefined || winner === undefined) return [];
   const { mean = null, margin = null, significant = false } = winner.difference ?? {};
   const ci95High = mean === null || margin === null ? null : mean + margin;
   const size = differenceText({ mean, ci95High, significant, censored: 0, n: winner.runs }, ranking.unit);

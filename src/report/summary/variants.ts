@@ -12,7 +12,7 @@ import { alternativesText, failLabel, meanText, nearestSentence } from "./choice
 import { layoutSentences } from "./layouts.js";
 import { objectiveResults, worstStatus } from "./objectives.js";
 import { verdictOf } from "./prose.js";
-import { phraseOf, rankingSentences, showsDifference } from "./ranking-text.js";
+import { phraseOf, rankingSentences } from "./ranking-text.js";
 import { tuningSentences } from "./tuning.js";
 import type { Answer, Status } from "./types.js";
 
@@ -46,7 +46,7 @@ export function studyAnswer(
   const ruling = variantSentences(choice, rankings[0]);
   const { chosen, passes } = choice;
   const own = ruling.length === 0 ? sentences : ruling;
-  const lead = tuning === undefined ? own : withTuning(own, tuning, rankings, choice, ruling.slice(1));
+  const lead = tuning === undefined ? own : withTuning(own, tuning, choice, ruling.slice(1));
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
   const status = statusOf(verdicts);
   const isUnconfirmed = tuning?.outcome === "notHeld" || tuning?.outcome === "notRun";
@@ -58,15 +58,13 @@ export function studyAnswer(
 function withTuning(
   own: readonly string[],
   tuning: Tuning,
-  [, ...also]: readonly Ranking[],
   { chosen }: VariantChoice,
   rejections: readonly string[],
 ): string[] {
   if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning)];
   const tied = chosen.slice(1).filter((name) => name !== tuning.baseline.name);
   const ties = tied.length === 0 ? [] : [`In the study, it tied with ${listText(tied, 3)}.`];
-  const sideEffects = rankingSentences(also.filter(showsDifference), "variants").slice(0, 1);
-  return [...tuningSentences(tuning), ...ties, ...rejections, ...sideEffects];
+  return [...tuningSentences(tuning), ...ties, ...rejections];
 }
 
 /** Returns nothing if the ranking can speak for itself, because none of its leaders fails a requirement. */
