@@ -3,7 +3,7 @@ import type { RankingColumn, RankingTable } from "../ranking-table.js";
 import { type Line, styledLines } from "./styles.js";
 import { headedLines, wrapped } from "./wrap.js";
 
-/** Leaves out the optional columns that do not fit, from the last, and then the difference. */
+/** Leaves out the optional columns that do not fit, from the last, then the difference, and then the worst-served user. */
 export function rankingLines(
   table: RankingTable | undefined,
   width: number,
@@ -18,7 +18,7 @@ export function rankingLines(
   };
   let { columns } = table;
   const ofKind = (wanted: string): RankingColumn[] => columns.filter(({ kind }) => kind === wanted);
-  for (const spare of [...ofKind("optional").reverse(), ...ofKind("difference")])
+  for (const spare of [...ofKind("optional").reverse(), ...ofKind("difference"), ...ofKind("user")])
     if (linesOf(columns).some(({ length }) => length > width))
       columns = columns.filter((one) => one !== spare);
   const lines = linesOf(columns);

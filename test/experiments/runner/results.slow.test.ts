@@ -467,7 +467,7 @@ default,0,0.000042,bind,shop/web-1,web-7
           }
           return write(resultOf(scenarioOf(["default", "spread"], 2), outcomes), events);
         };
-        expect(filesOf(renderRun)).toEqual(filesOf((run) => run));
+        expect(filesOf((run) => renderRun(run))).toEqual(filesOf((run) => run));
       }),
       { seed: 3, numRuns: 20 },
     );
