@@ -34,6 +34,14 @@ export function generatedLog(seed: number, cpus: number, count = 60): LoggedJob[
   });
 }
 
+export function tasksOf(log: readonly LoggedJob[]): string {
+  const rows = log.map(
+    ({ at, run, size, requested = run, user = "u" }, index) =>
+      `${at},${run},${size},1000,0,0,${index + 1},${user},${requested}\n`,
+  );
+  return `at_seconds,seconds,pods,cpu_milli,memory_mib,priority,job,user,requested_seconds\n${rows.join("")}`;
+}
+
 export interface Replay {
   /** An entry of `spec.policies`. A policy of `own` needs `file: own.ts`. */
   readonly policy: string;
@@ -49,10 +57,6 @@ export function replay(
   log: readonly LoggedJob[],
   { policy, own, nodes, cpu = 1, options, workload = "" }: Replay,
 ) {
-  const rows = log.map(
-    ({ at, run, size, requested = run, user = "u" }, index) =>
-      `${at},${run},${size},1000,0,0,${index + 1},${user},${requested}\n`,
-  );
   const { model, policies } = compiledOf(
     `
 apiVersion: seatrial.dev/v1alpha1
@@ -74,7 +78,7 @@ spec:
   policies: [${policy}]
 `,
     {
-      "tasks.csv": `at_seconds,seconds,pods,cpu_milli,memory_mib,priority,job,user,requested_seconds\n${rows.join("")}`,
+      "tasks.csv": tasksOf(log),
       "own.ts": "",
     },
   );

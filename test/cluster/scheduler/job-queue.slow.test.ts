@@ -3,10 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { SECOND } from "../../../src/base/units/time.js";
+import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { backfilling, CPU, definePolicy, type PolicyDefinition } from "../../../src/policies/authoring.js";
 import { loadPolicy } from "../../../src/policies/load.js";
-import { generatedLog, type LoggedJob, replay } from "./job-logs.js";
+import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
+import { generatedLog, type LoggedJob, replay, tasksOf } from "./job-logs.js";
 
 interface Reference {
   readonly order?: (a: LoggedJob, b: LoggedJob) => number;
@@ -127,6 +128,28 @@ describe("the queue of jobs", () => {
       { at: 99, run: 100, size: 1, user: "b" },
     ];
     expect(replay(log, { policy: "DominantResourceFairness", nodes: 3 }).starts).toEqual([0, 0, 200, 100]);
+  });
+});
+
+describe("with real delays and failures, the queue of jobs loses no pod", () => {
+  it.each([
+    ["Fcfs", "{ at: 2m, kind: power, centre: production, for: 4m }"],
+    ["EasyBackfill", "{ at: 2m, kind: power, site: metro, for: 2m }"],
+    ["DominantResourceFairness", "{ at: 2m, kind: pause, scheduler: leader, for: 1m }"],
+  ])("under %s with %s", (policy, failure) => {
+    const [scenario = "", manifests = ""] = threeCentres(`    - ${failure}`, {
+      nodes: 1,
+      horizon: "40m",
+    }).split("---FILE---\n");
+    const withJobs = scenario.replace(
+      "    manifests:",
+      "    traces: [{ tasks: { file: tasks.csv, order: recorded, requeue: true } }]\n$&",
+    );
+    const files = { "web.yaml": manifests, "tasks.csv": tasksOf(generatedLog(3, 12, 20)) };
+    const { cluster } = clusterOf(compiledOf(`${withJobs}  policies: [${policy}]\n`, files), 0, false);
+    cluster.sim.run(40 * MINUTE);
+    expect(cluster.store.jobs.map(({ finished }) => finished)).toEqual(Array(20).fill("Complete"));
+    expect([...cluster.store.livePods].filter(({ ready }) => ready)).toHaveLength(9);
   });
 });
 
