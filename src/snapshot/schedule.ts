@@ -109,9 +109,8 @@ class Scheduling {
    * may be retried.
    */
   #pass(keys: readonly string[]): string[] {
-    const rules = keys
-      .map((key) => this.#cluster.framework(this.#cluster.pod(key).info))
-      .find(Boolean)?.queueRules;
+    const rules = keys.map((key) => this.#cluster.framework(this.#cluster.pod(key).info)).find(Boolean)
+      ?.queuePolicy?.rules;
     if (rules === undefined) return this.#queue(keys).filter((key) => !this.#attempt(key));
     const { jobs, cache } = this.#cluster;
     const untried = new Set(keys);

@@ -10,7 +10,7 @@ const created = (fields: object, args?: object) =>
 const score = () => 0;
 
 describe("a policy", () => {
-  it.each([
+  it.each<[object, RegExp]>([
     [{ score, filtre: () => "no" }, /"filtre".*did you mean "filter"/],
     [{ score, normaliser: "byMax" }, /"normaliser".*did you mean "normalizer"/],
     [{ create: () => ({ score, postFilter: () => {} }) }, /"postFilter"/],

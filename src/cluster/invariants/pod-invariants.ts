@@ -67,7 +67,10 @@ export class PodInvariants {
       readonly sinceUs: Micros;
     }
   >();
-  readonly #jobs = new Map<number, { readonly succeeded: number; readonly failed: number }>();
+  readonly #jobs = new Map<
+    number,
+    { readonly succeeded: number; readonly failed: number; requeues: number }
+  >();
   /**
    * The time since which each node has continuously had a NoExecute taint. `tolerationSeconds` counts from
    * then.
@@ -276,11 +279,12 @@ export class PodInvariants {
   }
 
   #checkJob(id: number): void {
-    const { succeeded, failed, workload } = this.#cluster.store.job(id);
-    const before = this.#jobs.get(id) ?? { succeeded: 0, failed: 0 };
+    const { succeeded, failed, requeues, manifest, workload } = this.#cluster.store.job(id);
+    const before = this.#jobs.get(id) ?? { succeeded: 0, failed: 0, requeues: 0 };
     const grows = succeeded >= before.succeeded && failed >= before.failed;
-    assert(grows, `${workload}: a Job's counts must not decrease`);
-    this.#jobs.set(id, { succeeded, failed });
+    const hasRestarted = manifest.requeue === true && requeues > before.requeues;
+    assert(grows || hasRestarted, `${workload}: a Job's counts must not decrease`);
+    this.#jobs.set(id, { succeeded, failed, requeues });
   }
 
   #checkDeletion(pod: PodRecord): void {

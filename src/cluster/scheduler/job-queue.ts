@@ -25,6 +25,8 @@ import {
 } from "./scheduling-queue.js";
 
 export interface JobQueueParts {
+  /** The name of the policy. */
+  readonly name: string;
   readonly rules: JobRules;
   readonly hints: QueueRules;
   readonly limits: QueueLimits;
@@ -165,7 +167,8 @@ export class JobQueue implements PodQueue {
     const attempts = this.#attemptsOf(job);
     attempts.failed = pod;
     this.#parts.jobs.forgetPossibleNodes(job);
-    if (this.#hasEvent) return;
+    // The policy's own filter may depend on the queue, so it is asked again in every pass.
+    if (this.#hasEvent || plugins.has(this.#parts.name)) return;
     attempts.isParked = true;
     const key = groupOf(pod);
     this.#parked.set(key, (this.#parked.get(key) ?? new Set()).add(attempts));

@@ -130,12 +130,12 @@ export class SchedulerView {
       mayRequeue: (pod, refusedBy, event) => this.framework(pod).mayRequeue(pod, refusedBy, event),
     };
     const limits = model.controlPlane.scheduler;
-    const { queueRules: rules } = anyFramework;
+    const { queuePolicy } = anyFramework;
     this.queue =
-      rules === undefined
+      queuePolicy === undefined
         ? new SchedulingQueue(limits, hints)
         : new JobQueue({
-            rules,
+            ...queuePolicy,
             hints,
             limits,
             jobs,

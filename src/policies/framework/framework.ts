@@ -59,8 +59,8 @@ export interface FrameworkContext {
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
   readonly permits: Permits;
-  /** The rules of the plugin that decides when jobs start, if there is one. */
-  readonly queueRules: JobRules | undefined;
+  /** The plugin that decides when jobs start, if there is one. */
+  readonly queuePolicy: { readonly name: string; readonly rules: JobRules } | undefined;
   readonly warnings: readonly string[];
   readonly #percentageOfNodesToScore: number;
   /** The filters of the plugins that do not follow jobs. */
@@ -116,9 +116,11 @@ export class SchedulingFramework {
     this.#plugins = new Map(enabled.map(({ plugin }) => [plugin.name, plugin]));
     this.permits = new Permits(this.#plugins.values());
     this.warnings = enabled.flatMap(({ plugin }) => plugin.warnings ?? []);
-    const jobRules = enabled.flatMap(({ plugin }) => plugin.jobRules ?? []);
-    for (const rules of jobRules) jobs?.follow(rules);
-    this.queueRules = jobRules.findLast(controlsQueue);
+    const followers = enabled.flatMap(({ plugin: { name, jobRules: rules } }) =>
+      rules ? { name, rules } : [],
+    );
+    for (const { rules } of followers) jobs?.follow(rules);
+    this.queuePolicy = followers.findLast(({ rules }) => controlsQueue(rules));
     const filters = enabled
       .filter(({ entry, plugin }) => entry.filter && (plugin.preFilter ?? plugin.filter) !== undefined)
       .map(({ plugin }) => plugin);
@@ -128,7 +130,9 @@ export class SchedulingFramework {
     this.#referenceScan = new ReferenceScan(cache, this.#filters, this.#buffers);
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
-      .filter(({ entry }) => entry.name !== "DefaultPreemption" || this.queueRules?.preempt === undefined)
+      .filter(
+        ({ entry }) => entry.name !== "DefaultPreemption" || this.queuePolicy?.rules.preempt === undefined,
+      )
       .map(({ plugin }) => plugin);
     const preemptionRandom = streams.counted(`scheduler/preemption/${profile.schedulerName}`);
     this.#postFilters = new PostFilterRunner(

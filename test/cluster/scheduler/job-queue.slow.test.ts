@@ -133,9 +133,9 @@ describe("the queue of jobs", () => {
 
 describe("with real delays and failures, the queue of jobs loses no pod", () => {
   it.each([
-    ["Fcfs", "{ at: 2m, kind: power, centre: production, for: 4m }"],
-    ["EasyBackfill", "{ at: 2m, kind: power, site: metro, for: 2m }"],
-    ["DominantResourceFairness", "{ at: 2m, kind: pause, scheduler: leader, for: 1m }"],
+    ["Fcfs", "{ at: 2m, kind: power, scope: { centre: production }, for: 4m }"],
+    ["EasyBackfill", "{ at: 2m, kind: power, scope: { site: metro }, for: 2m }"],
+    ["DominantResourceFairness", "{ at: 2m, kind: pause, scope: { scheduler: production }, for: 1m }"],
   ])("under %s with %s", (policy, failure) => {
     const [scenario = "", manifests = ""] = threeCentres(`    - ${failure}`, {
       nodes: 1,
@@ -193,6 +193,20 @@ describe("a user's policy", () => {
       }),
     });
     expect(replay([{ at: 0, run: 10, size: 2 }], { ...policy, nodes: 2 }).starts).toEqual([7_200]);
+  });
+
+  it("is asked again about a job that its filter rejected when another job arrives", () => {
+    const policy = mine({
+      create: ({ jobs }) => ({
+        hold: (_view, job) => (job.user === "held" ? "is held" : undefined),
+        filter: () => (jobs.waiting.length < 2 ? "waits for company" : undefined),
+      }),
+    });
+    const log = [
+      { at: 0, run: 10, size: 1 },
+      { at: 30, run: 10, size: 1, user: "held" },
+    ];
+    expect(replay(log, { ...policy, nodes: 2 }).starts).toEqual([30, Number.NaN]);
   });
 
   it("gives its reason to the pods of a job that it never releases", () => {
