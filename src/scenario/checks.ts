@@ -163,9 +163,10 @@ export function checkTimes(spec: ScenarioSpec, report: Report): void {
   for (const [index, failure] of (spec.failures ?? []).entries()) {
     const { at, start, every, notBefore } = failure;
     warnIfLate(["failures", index, "notBefore"], notBefore, "starts");
-    if (typeof at === "string") warnIfLate(["failures", index, "at"], at, "occurs");
-    else
-      for (const [i, time] of (at ?? []).entries()) warnIfLate(["failures", index, "at", i], time, "occurs");
+    // A run that finishes its jobs can still reach these times.
+    const times = spec.finishJobs === true ? [] : (at ?? []);
+    if (typeof times === "string") warnIfLate(["failures", index, "at"], times, "occurs");
+    else for (const [i, time] of times.entries()) warnIfLate(["failures", index, "at", i], time, "occurs");
     if (start !== undefined) warnIfLate(["failures", index, "start"], start, "occurs");
     else warnIfLate(["failures", index, "every"], every, "occurs");
   }

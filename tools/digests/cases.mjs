@@ -52,7 +52,8 @@ export function digestRows(library, root, scenario) {
   const { model, policies } = load(library, file, { horizonUs });
   return policies.map((policy) => {
     const run = library.simulate(model, policy, 0, {});
-    const { digest, steps, etcdSteps: _etcdSteps, isolation, ...others } = run;
+    // The rows of the jobs follow from those of their pods.
+    const { digest, steps, etcdSteps: _etcdSteps, jobs: _jobs, isolation, ...others } = run;
     // If the scenario declares no isolation rules, the audit only checks rules found in the manifests and
     // does not affect the run. Its results are then left out of the hash.
     const tables = model.isolation === undefined ? others : { ...others, isolation };

@@ -66,6 +66,8 @@ export class Client implements ApiClient {
   }
 
   submitNoop(done?: (outcome: RequestOutcome) => void): void {
+    // Such a request only uses up the rate limit, and an ideal control plane has none.
+    if (done === undefined && this.#core.model.controlPlane.mode === "ideal") return;
     this.submit({ type: "noop" }, done);
   }
 

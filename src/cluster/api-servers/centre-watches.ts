@@ -171,8 +171,10 @@ export class CentreWatches {
    * latency and never fails.
    */
   deliverAll(): void {
+    const { store } = this.#core;
     for (let centre = 0; centre < this.#centres.length; centre++)
-      this.#dispatch(centre, this.#core.store.revision);
+      for (const change of store.changes) this.#clients.dispatch(centre, change);
+    store.forgetChanges();
   }
 
   /**

@@ -75,7 +75,7 @@ export class ControllerLoop {
   /**
    * Creates `count` pods in batches of 1, 2, 4 and so on. Each batch is sent when the previous one has
    * completed. After a batch with an error, the remaining pods are left to the next sync. One Event is
-   * recorded for each created pod.
+   * recorded for each created pod, unless there is no rate limit for it to use up.
    */
   createPods(
     owner: number,
@@ -84,16 +84,16 @@ export class ControllerLoop {
     done: (ok: boolean) => void,
   ): void {
     this.expectations.expectCreations(owner, count);
+    const isRateLimited = this.core.model.controlPlane.mode === "full";
     const batch = (from: number, size: number): void => {
       const to = Math.min(count, from + size);
       let waiting = to - from;
       let ok = true;
       const onResponse = (outcome: RequestOutcome): void => {
-        if (outcome === "ok") this.events.event(owner);
-        else {
+        if (outcome !== "ok") {
           ok = false;
           this.expectations.creationObserved(owner);
-        }
+        } else if (isRateLimited) this.events.event(owner);
         if (--waiting > 0) return;
         if (ok && to < count) {
           batch(to, size * 2);

@@ -50,6 +50,10 @@ export class Expectations {
     this.#owners.get(owner)?.deletions.delete(pod);
   }
 
+  forget(owner: number): void {
+    this.#owners.delete(owner);
+  }
+
   reset(): void {
     this.#owners.clear();
   }

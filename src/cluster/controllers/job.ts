@@ -115,13 +115,15 @@ export class JobController implements Controller {
 
   #sync(id: number, done: Done): void {
     const job = this.#core.store.job(id);
-    const state = this.#stateOf(id);
-    state.waiting = false;
     if (job.finished !== "") {
+      this.#states.delete(id);
       this.#pods.delete(id);
+      this.#loop.expectations.forget(id);
       done(true);
       return;
     }
+    const state = this.#stateOf(id);
+    state.waiting = false;
     if (
       job.startedUs < 0 &&
       !job.suspended &&

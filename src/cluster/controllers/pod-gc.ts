@@ -48,6 +48,8 @@ export class PodGc implements Controller {
     const { clientQps, clientBurst } = core.model.controlPlane.controllerManager;
     this.#core = core;
     this.#client = core.api.client(this.name, () => this.#centre, clientQps, clientBurst);
+    // It never runs under an ideal control plane.
+    if (core.model.controlPlane.mode === "ideal") return;
     for (const pod of core.store.livePods) if (isTerminal(pod)) this.#ended.add(pod);
     core.store.listen((change) => {
       if (change.type === "podStatus" && isTerminal(change.pod)) this.#ended.add(change.pod);

@@ -114,6 +114,9 @@ export class PodWorkers {
     if (worker !== undefined) {
       if (pod.removed) this.onRemoved(pod);
       else if (pod.deletingUs >= 0) this.#termination.terminate(worker);
+      // An ideal API never loses a final status, so the kubelet can forget the pod.
+      else if (isTerminal(pod) && worker.stage === "ended" && this.#core.model.controlPlane.mode === "ideal")
+        this.#termination.drop(worker);
       else this.#deps.statuses.write(worker.status);
       return;
     }

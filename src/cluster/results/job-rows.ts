@@ -1,18 +1,14 @@
 /** Builds the rows of jobs.csv. */
 import type { JobAttempt, JobRow } from "../../base/metrics/replication.js";
-import type { PodSpec } from "../../kube/api/pods.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import type { Model } from "../model/model.js";
 import { type JobOutcome, type Period, slowdownOf } from "./jobs.js";
 
 /** Returns the rows in the order of submission. */
 export function jobRows(model: Model, outcomes: readonly JobOutcome[]): JobRow[] {
-  const requests = new Map<PodSpec["containers"], number>();
   const rows = outcomes.map((outcome): JobRow => {
     const { source, job, state, runTimeUs } = outcome;
-    const { spec } = source.template;
-    const cpuMilli = requests.get(spec.containers) ?? roundedAmount(podRequestsOf(spec).effective, "cpu");
-    requests.set(spec.containers, cpuMilli);
+    const cpuMilli = roundedAmount(podRequestsOf(source.template.spec).effective, "cpu");
     const pods = job === undefined ? 1 : Math.min(job.parallelism, job.manifest.completions ?? Infinity);
     return {
       job: job?.loggedId ?? source.name,

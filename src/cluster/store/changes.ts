@@ -2,8 +2,9 @@
 import type { ApiChange, ChangeListener } from "./writes.js";
 
 export class ChangeLog {
-  /** The changes in order. A change's revision is its index + 1. */
+  /** The changes in order. A change's revision is `forgottenCount` + its index + 1. */
   readonly changes: ApiChange[] = [];
+  forgottenCount = 0;
   /** The listeners are called synchronously for each change, in the order in which they were registered. */
   readonly listeners: ChangeListener[] = [];
 

@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../../base/units/time.js";
-import { type Job, userOf } from "../../kube/api/workloads.js";
+import { userOf } from "../../kube/api/workloads.js";
 import { jobProgress } from "../../kube/rules/desired-pods.js";
-import { maxExecutionSeconds } from "../../policies/kueue/jobs.js";
+import { timeLimitSeconds } from "../../policies/kueue/jobs.js";
 import type { JobRecord, PodRecord, Writable } from "./records.js";
 import type { NewJob } from "./writes.js";
 
@@ -42,10 +42,6 @@ export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<
     succeeded: 0,
     failed: 0,
   };
-}
-
-function timeLimitSeconds({ metadata, activeDeadlineSeconds = Number.POSITIVE_INFINITY }: Job): number {
-  return Math.min(activeDeadlineSeconds, maxExecutionSeconds(metadata));
 }
 
 /** Whether the pod was stopped because its Job was suspended by Kueue, or requeued. Such a pod does not count as failed. */

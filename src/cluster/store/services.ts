@@ -9,6 +9,8 @@ import type { ApplyOutcome } from "./writes.js";
 
 const matchesNothing = (): boolean => false;
 
+const NO_SERVICES: readonly number[] = [];
+
 export class ServiceStorage {
   readonly #tables: StoreTables;
   readonly #log: ChangeLog;
@@ -28,6 +30,7 @@ export class ServiceStorage {
    * returned array.
    */
   selecting(namespace: string, labels: Labels): readonly number[] {
+    if (this.#tables.services.length === 0) return NO_SERVICES;
     this.#selectors ??= new SelectorIndex(
       this.#tables.services.map((service) => ({
         namespace: service.namespace,

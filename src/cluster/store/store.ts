@@ -59,13 +59,19 @@ export class ClusterStore {
   readonly daemonSets: readonly DaemonSetRecord[] = this.#tables.daemonSets;
   readonly jobs: readonly JobRecord[] = this.#tables.jobs;
   readonly podDisruptionBudgets: readonly PodDisruptionBudgetRecord[] = this.#tables.podDisruptionBudgets;
-  /** All changes in order. A change's revision is its index + 1. */
+  /** All changes in order. Unless some were forgotten, a change's revision is its index + 1. */
   readonly changes: readonly ApiChange[] = this.#log.changes;
   /** The pods that are not removed, in order of creation. */
   readonly livePods: ReadonlySet<PodRecord> = this.#pods.live;
 
   get revision(): number {
-    return this.changes.length;
+    return this.#log.forgottenCount + this.changes.length;
+  }
+
+  /** Empties `changes`, which saves memory if no watcher can ever fall behind. */
+  forgetChanges(): void {
+    this.#log.forgottenCount += this.changes.length;
+    while (this.#log.changes.length > 0) this.#log.changes.pop();
   }
 
   /**

@@ -102,8 +102,18 @@ export class Arrivals {
     if (manifest !== undefined) {
       const template = templateOf(manifest, name);
       const awaitsAdmission = this.#kueue.queueNameOf(manifest.metadata) !== undefined;
-      const job = { manifest, name, workload, template, durationUs, awaitsAdmission };
-      return { type: "createJob", job: { ...job, arrival: arrival.ordinal, logged: kind.logged } };
+      const [{ ordinal }, { logged }] = [arrival, kind];
+      const job = {
+        manifest,
+        name,
+        workload,
+        template,
+        durationUs,
+        awaitsAdmission,
+        arrival: ordinal,
+        logged,
+      };
+      return { type: "createJob", job };
     }
     const pod: NewPod = {
       namespace: kind.namespace,
@@ -130,7 +140,7 @@ function templateOf(manifest: Job, name: string): PodTemplate {
   const selectsPods =
     (affinity?.podAffinity ?? affinity?.podAntiAffinity ?? topologySpreadConstraints[0]) !== undefined;
   if (manifest.gang === undefined && !selectsPods) return manifest.template;
-  return jobPodTemplate({ ...manifest, metadata: { ...manifest.metadata, name } });
+  return jobPodTemplate(manifest, name);
 }
 
 /**

@@ -29,7 +29,7 @@ export interface ScenarioFrame {
   readonly nodes: number;
 }
 
-/** A run with this many pods needs about 2 GB. */
+/** A run with this many pods needs up to 5 GB. */
 const MANY_PODS = 1_000_000;
 
 export class JobLog {
@@ -133,7 +133,9 @@ spec:
       - tasks: { file: ${TASKS_FILE}, order: ${resample ? "resampled" : "recorded"}, requeue: ${requeue} }
 
   policies:
+    - Fcfs
     - EasyBackfill
+    - ShortestJobFirst
     # EASY plans with the requested times. This variant knows the actual ones:
     # - { name: EasyExact, plugin: EasyBackfill, args: { times: actual } }
 `;

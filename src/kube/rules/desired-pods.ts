@@ -73,7 +73,8 @@ export function desiredJobPods(job: JobProgress, active: number): number {
  * Returns a Job's template with the labels that the API server adds. Services and spread constraints can select them.
  * The pods of a Job with `spec.scheduling` join a group that is named after the Job.
  */
-export function jobPodTemplate({ metadata: { name }, template, gang }: ManagedBy<"Job">): PodTemplate {
+export function jobPodTemplate(job: ManagedBy<"Job">, name = job.metadata.name): PodTemplate {
+  const { template, gang } = job;
   const { spec } = template;
   return {
     ...template,

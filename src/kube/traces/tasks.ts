@@ -107,7 +107,10 @@ function loggedJobOf(row: CsvRow): LoggedJob | undefined {
   const id = row.optionalText("job");
   const user = row.optionalValue("user") || undefined;
   const requestedSeconds = row.optionalAmount("requested_seconds");
-  return id === "" ? undefined : { id, user, requestedSeconds };
+  if (id !== "") return { id, user, requestedSeconds };
+  if ((user ?? requestedSeconds) !== undefined)
+    row.problem("job", "expected a job's number or name in a row with a user or a requested time");
+  return undefined;
 }
 
 /**

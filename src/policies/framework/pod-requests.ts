@@ -44,7 +44,22 @@ export interface PodRequests {
   readonly score: Requests;
 }
 
+/** Every gang has a spec of its own, but the copies of one Job share the parts that determine the requests. */
+const byContainers = new WeakMap<PodSpec["containers"], readonly [PodSpec, PodRequests]>();
+
 export function podRequestsOf(spec: PodSpec): PodRequests {
+  const [other, known] = byContainers.get(spec.containers) ?? [];
+  const isSame =
+    other?.initContainers === spec.initContainers &&
+    other.resources === spec.resources &&
+    other.overhead === spec.overhead;
+  if (known !== undefined && isSame) return known;
+  const requests = computeRequests(spec);
+  byContainers.set(spec.containers, [spec, requests]);
+  return requests;
+}
+
+function computeRequests(spec: PodSpec): PodRequests {
   const effective = total(spec, NO_DEFAULTS, true);
   const defaults = nonZeroDefaults(spec, effective);
   return {

@@ -202,3 +202,11 @@ export function maxExecutionSeconds({ labels }: ObjectMeta): number {
   const seconds = Number(labels[LABEL_MAX_EXECUTION_SECONDS]);
   return Number.isInteger(seconds) && seconds > 0 ? seconds : Number.POSITIVE_INFINITY;
 }
+
+/** Returns the shorter of Kueue's limit and the Job's own, which is the time that its user has asked for. */
+export function timeLimitSeconds({
+  metadata,
+  activeDeadlineSeconds = Number.POSITIVE_INFINITY,
+}: Job): number {
+  return Math.min(activeDeadlineSeconds, maxExecutionSeconds(metadata));
+}

@@ -14,7 +14,7 @@ import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodTemplate } from "../../kube/api/pods.js";
 import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
-import type { Job } from "../../kube/api/workloads.js";
+import { type Job, userOf } from "../../kube/api/workloads.js";
 import type { Field } from "../../kube/read/field.js";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
@@ -39,6 +39,7 @@ import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snaps
 import { withPresentState } from "../../kube/rules/snapshot/present-state.js";
 import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { timeLimitSeconds } from "../../policies/kueue/jobs.js";
 import { addAssumption, addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
 import { pathBeside, pathFrom } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
@@ -384,7 +385,7 @@ function annotatedDuration(job: Job): Pick<ArrivalClass, "durationUs"> {
   return value === undefined ? {} : { durationUs: { kind: "constant", value } };
 }
 
-/** A Job with one pod arrives as a bare pod, unless it is a gang or Kueue may manage it. */
+/** A Job with one pod arrives as a bare pod, unless it is a gang, has a user or a time limit, or Kueue may manage it. */
 function templateOf(object: KubernetesObject, hasQueues: boolean): NamedTemplate[] {
   const { name, namespace } = object.metadata;
   if (object.kind === "Pod") {
@@ -394,7 +395,8 @@ function templateOf(object: KubernetesObject, hasQueues: boolean): NamedTemplate
   if (object.kind !== "Job") return [];
   const isSinglePod =
     object.parallelism === 1 && (object.completions ?? 1) === 1 && object.gang === undefined;
-  if (!isSinglePod || hasQueues || object.metadata.labels[LABEL_QUEUE_NAME] !== undefined) {
+  const isDescribed = userOf(object.metadata) !== undefined || Number.isFinite(timeLimitSeconds(object));
+  if (!isSinglePod || isDescribed || hasQueues || object.metadata.labels[LABEL_QUEUE_NAME] !== undefined) {
     const job = { ...object, status: { succeeded: 0, failed: 0 } };
     return [{ name, namespace, template: object.template, job }];
   }

@@ -80,8 +80,9 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     const audited = ISOLATION_FILES.filter((file) => files.includes(file));
     if (compiled.model.isolation !== undefined) expect(audited).toEqual(ISOLATION_FILES);
     expect(files.includes("queues.csv")).toBe(name === "gpu-teams");
+    expect(files.includes("jobs.csv")).toBe(inline?.["replications.csv"]?.includes(",jobsCompleted,"));
     expect(files.includes("recovery.csv")).toBe(inline?.["failures.csv"]?.trim().includes("\n"));
-    const optional: readonly string[] = [...ISOLATION_FILES, "queues.csv", "recovery.csv"];
+    const optional: readonly string[] = [...ISOLATION_FILES, "jobs.csv", "queues.csv", "recovery.csv"];
     expect(files.filter((file) => !optional.includes(file))).toEqual([
       ".seatrial-files",
       "causes.csv",
