@@ -15,6 +15,7 @@ export type { PolicyContext, PolicyDefinition, PolicyRules } from "./policy.js";
 export { definePolicy } from "./policy.js";
 export { backfilling } from "./research/easy-backfill.js";
 export { strictOrder } from "./research/fcfs.js";
+export type { TypicalPod } from "./research/gpu-cards/fragmentation.js";
 export { demandTimesFree, freeFractionAfter, freeFractionOf } from "./view-helpers.js";
 
 // Deprecated names of release 0.1.0.

@@ -36,7 +36,7 @@ export function withLocatedErrors(factory: PluginFactory, source: PolicySource):
     ...factory,
     create: guarded("create", (args, context): Plugin => {
       const plugin = factory.create(args, context);
-      const { filter, preScore, score, normalizeScore, reserve, jobRules } = plugin;
+      const { filter, preScore, score, normalizeScore, chooseGpus, reserve, jobRules } = plugin;
       // A plugin that is an instance of a class would lose its methods in a copy.
       if (Object.getPrototypeOf(plugin) !== Object.prototype) return plugin;
       return {
@@ -45,6 +45,7 @@ export function withLocatedErrors(factory: PluginFactory, source: PolicySource):
         ...(preScore && { preScore: guarded("preScore", preScore.bind(plugin)) }),
         ...(score && { score: guarded("score", score.bind(plugin)) }),
         ...(normalizeScore && { normalizeScore: guarded("normalizeScore", normalizeScore.bind(plugin)) }),
+        ...(chooseGpus && { chooseGpus: guarded("chooseGpus", chooseGpus.bind(plugin)) }),
         ...(reserve && { reserve: guarded("reserve", reserve.bind(plugin)) }),
         ...(jobRules && { jobRules: guardedJobRules(jobRules) }),
         locateScoreError: (error) => locate(error, normalizeScore === undefined ? "score" : "normalizeScore"),

@@ -9,7 +9,7 @@ export class PolicyDefinitionError extends Error {
 }
 
 /** The functions whose result the scheduler uses, so that they cannot be `async`. */
-const DECISIONS = ["queueSort", "hold", "filter", "score", "preempt"] as const;
+const DECISIONS = ["queueSort", "hold", "filter", "score", "chooseGpus", "preempt"] as const;
 export const RULE_NAMES = [
   ...DECISIONS,
   "preScore",

@@ -3,6 +3,7 @@
  * job starts ({@link JobRules}) and where its pods go. `filter` and `score` are called for one node at a time, with the
  * scheduler's view, the pod and the node's id.
  */
+import { isValidChoice } from "./devices/gpu-cards.js";
 import { SchedulerCache } from "./framework/cache.js";
 import { type Rejection, resolvable } from "./framework/decision.js";
 import { type JobRules, NO_JOBS, type PolicyJobs } from "./framework/jobs.js";
@@ -31,6 +32,11 @@ export interface PolicyRules extends JobRules {
   score?(view: SchedulerView, pod: PodInfo, node: number): number;
   /** Normalises the scores in place to integers from 0 to 100. `scores[i]` belongs to `nodes[i]`. */
   normalizeScore?(view: SchedulerView, pod: PodInfo, nodes: Int32Array, scores: Float64Array): void;
+  /**
+   * Returns the GPUs that a pod gets on its node, as indexes into `view.freeGpuMilli(node)`. Undefined selects the
+   * fitting GPUs with the least free capacity.
+   */
+  chooseGpus?(view: SchedulerView, pod: PodInfo, node: number): readonly number[] | undefined;
   /** Called when a node is selected for the pod. For a gang, that includes attempts that are then undone. */
   reserve?(view: SchedulerView, pod: PodInfo, node: number): void;
 }
@@ -157,8 +163,23 @@ function extensionPoints(name: string, rules: PolicyRules): Partial<Plugin> {
   if (rules.normalizeScore !== undefined) {
     points.normalizeScore = (view, pod, nodes, scores) => rules.normalizeScore?.(view, pod, nodes, scores);
   }
+  if (rules.chooseGpus !== undefined) points.chooseGpus = gpuChoiceOf(name, rules);
   if (rules.reserve !== undefined) points.reserve = (view, pod, node) => rules.reserve?.(view, pod, node);
   return points;
+}
+
+function gpuChoiceOf(name: string, rules: PolicyRules): Plugin["chooseGpus"] & object {
+  return (view, pod, node) => {
+    const cards = rules.chooseGpus?.(view, pod, node);
+    if (cards === undefined) return undefined;
+    const free = view.freeGpuMilli(node);
+    if (Array.isArray(cards) && isValidChoice(free, pod.shape, cards)) return [...cards];
+    const { gpus, gpuMilli } = pod.shape;
+    const wanted = gpus === 1 ? "the index of one GPU" : `the indexes of ${gpus} different GPUs`;
+    throw new Error(
+      `policy ${name}: chooseGpus returned ${JSON.stringify(cards)} for pod ${pod.name}, expected a list of ${wanted} with at least ${gpuMilli} free; node ${view.node(node).name} has ${JSON.stringify(free)}`,
+    );
+  };
 }
 
 /**

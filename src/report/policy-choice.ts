@@ -79,7 +79,7 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
     policies,
     [
       { merit: "finished", cost: (policy) => Number(!input.runs.some((run) => run.policy === policy)) },
-      placingAsMuch(summary, placeholders.length > 0),
+      placingAsMuch(summary, placeholders.length > 0, declaredMetrics[0]),
       ...(isJobMetric(rankings[0]?.metric ?? "") ? [completingAsMany(summary)] : []),
       ...meetingObjectives((policy: string) => input.objectives.filter((one) => one.policy === policy)),
     ],

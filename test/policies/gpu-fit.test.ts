@@ -36,7 +36,7 @@ function canPack(requests: readonly number[], free: readonly number[]): boolean 
 
 const fullest = definePolicy({
   name: "Fullest",
-  dependsOn: "node",
+
   score: (view, _pod, node) => view.podCount(node),
 });
 const ignoring = { ...DEFAULT_NODE_RESOURCES_FIT_ARGS, ignoredResources: [GPU_MILLI] };
@@ -81,6 +81,35 @@ describe.each(POLICIES)("under %s", (_, fixture) => {
         ok(canPack(requests, new Array(gpus[node]).fill(1000)), `seed ${seed}: node ${node} has ${requests}`);
       }
     }
+  });
+});
+
+describe("a user's chooseGpus", () => {
+  function freeAfter(cards: unknown, milli: number): readonly number[] {
+    const own = [definePolicy({ name: "Own", chooseGpus: () => cards as number[] })];
+    const small = new SmallFramework({ a: machine(3) });
+    small.on(0, requesting(600));
+    place(small, small.framework({ only: "Own", own }), small.pod(requesting(milli)));
+    return small.cache.freeGpuMilli(0);
+  }
+
+  it("decides which GPU the pod gets, and by default that is the fullest one that fits", () => {
+    expect(freeAfter([2], 300)).toEqual([400, 1000, 700]);
+    expect(freeAfter(undefined, 300)).toEqual([100, 1000, 1000]);
+  });
+
+  it.each([
+    [[0], 500],
+    [[3], 500],
+    [["1"], 500],
+    [[], 500],
+    [1, 500],
+    [[1, 2], 500],
+    [[1, 1], 2000],
+  ])("may not return %j for a request of %i", (cards, milli) => {
+    expect(() => freeAfter(cards, milli)).toThrow(
+      `chooseGpus returned ${JSON.stringify(cards)} for pod pod-1`,
+    );
   });
 });
 

@@ -2,9 +2,10 @@
 
 import { basename } from "node:path";
 import { formatDuration, MILLISECOND, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
-import { readOpenbNodes, readOpenbPods } from "../../kube/traces/openb.js";
+import { expectedArrivals, readOpenbNodes, readOpenbPods } from "../../kube/traces/openb.js";
 import { stopOnErrors, type Warn } from "../input/bad-input.js";
 import { userFiles } from "../input/files.js";
 import { nameOfPath } from "./names.js";
@@ -24,6 +25,10 @@ export interface OpenbImportOptions extends ImportTarget {
   readonly spacing?: Micros;
   /** Keeps only this many pods. */
   readonly limit?: number;
+  /** If true, the pods arrive in a different order in each replication. */
+  readonly resample?: boolean;
+  /** Pods are shuffled and sampled until they request this multiple of the nodes' GPUs. */
+  readonly load?: number;
 }
 
 /**
@@ -31,6 +36,8 @@ export interface OpenbImportOptions extends ImportTarget {
  * is short, but longer than a scheduling cycle.
  */
 const SPACING = 100 * MILLISECOND;
+/** The number of pods that reach a load is random, so the run leaves time for this multiple of the expected number. */
+const ARRIVALS_MARGIN = 1.5;
 
 export function importOpenb(
   options: OpenbImportOptions,
@@ -38,31 +45,35 @@ export function importOpenb(
 ): ImportedScenario & { readonly pods: number } {
   const problems = new Problems();
   const from = userFiles();
-  if (options.lifetimes === true && options.spacing !== undefined) {
-    problems.addFileError("--spacing", "expected at most one of --lifetimes and --spacing");
+  const { lifetimes = false, load, resample = load !== undefined } = options;
+  for (const flag of ["spacing", "load"] as const) {
+    if (lifetimes && options[flag] !== undefined)
+      problems.addFileError(`--${flag}`, `expected at most one of --lifetimes and --${flag}`);
   }
   const nodes = readInput(options.nodes, from, problems);
   const pods = readInput(options.pods, from, problems);
-  if (nodes !== undefined) readOpenbNodes(nodes, options.nodes, problems);
-  const all =
-    pods === undefined ? [] : readOpenbPods(pods, options.pods, problems, options.lifetimes === true);
+  const machines = nodes === undefined ? [] : readOpenbNodes(nodes, options.nodes, problems);
+  const all = pods === undefined ? [] : readOpenbPods(pods, options.pods, problems, lifetimes);
+  const kept = all.slice(0, options.limit);
+  const gpuMilli = machines.reduce((sum, { gpus }) => sum + gpus * GPU_MILLI_PER_GPU, 0);
+  const usesGpus = gpuMilli > 0 && kept.some((pod) => pod.gpuMilli > 0);
+  if (load !== undefined && !usesGpus && !problems.hasErrors)
+    problems.addFileError("--load", "expected a node with GPUs and a pod that requests some");
   stopOnErrors(problems);
   const spacing = options.spacing ?? SPACING;
-  const kept = all.slice(0, options.limit);
-  const last =
-    options.lifetimes === true
-      ? Math.max(0, ...kept.map((pod) => pod.deletionSeconds * SECOND))
-      : kept.length * spacing;
-  const arrivals = options.lifetimes === true ? "lifetimes: true" : `spacing: ${formatDuration(spacing)}`;
-  const limit = options.limit === undefined ? "" : `\n          limit: ${options.limit}`;
+  const count = load === undefined ? kept.length : ARRIVALS_MARGIN * expectedArrivals(kept, load * gpuMilli);
+  const last = lifetimes ? Math.max(0, ...kept.map((pod) => pod.deletionSeconds * SECOND)) : count * spacing;
+  const arrivals = [
+    lifetimes ? "lifetimes: true" : `spacing: ${formatDuration(spacing)}`,
+    ...(options.limit === undefined ? [] : [`limit: ${options.limit}`]),
+    ...(resample ? ["shuffled: true"] : []),
+    ...(load === undefined ? [] : [`load: ${load}`]),
+  ];
   const copies = [
     { path: `trace/${basename(options.nodes, ".gz")}`, text: nodes ?? "" },
     { path: `trace/${basename(options.pods, ".gz")}`, text: pods ?? "" },
   ];
-  const question =
-    options.lifetimes === true
-      ? `how do scheduling policies compare on the pods of ${basename(options.pods)}`
-      : `which scheduling policy fits the most pods of ${basename(options.pods)} onto the nodes`;
+  const { question, settings, policies } = purposeOf(options, usesGpus);
   const text = `# Question: ${question}?
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -71,7 +82,8 @@ metadata:
 spec:
   seed: "1"
   replications: 4
-  horizon: ${formatDuration((Math.floor(last / MINUTE) + 1) * MINUTE)}${options.lifetimes === true ? "\n  finishJobs: true" : "\n  primary: { metric: podsPlaced }"}
+  horizon: ${formatDuration((Math.floor(last / MINUTE) + 1) * MINUTE)}
+  ${settings.join("\n  ")}
 
   controlPlane: { mode: ideal }
 
@@ -80,11 +92,28 @@ spec:
       - openb:
           nodes: ${copies[0]?.path}
           pods: ${copies[1]?.path}
-          ${arrivals}${limit}
+          ${arrivals.join("\n          ")}
 
-  policies: [default, FirstFit, BestFit, WorstFit, DotProduct]
+  policies: [${policies}]
 `;
   return { ...writeScenario([{ path: "scenario.yaml", text }, ...copies], options, warn), pods: kept.length };
+}
+
+/** Returns the scenario's question, with the settings and policies that answer it. */
+function purposeOf({ pods, lifetimes, load }: OpenbImportOptions, usesGpus: boolean) {
+  const policies = "default, FirstFit, BestFit, WorstFit, DotProduct";
+  const allocation = `{ metric: utilisationAtEnd, of: resource/${GPU_MILLI} }`;
+  if (lifetimes === true) {
+    const question = `how do scheduling policies compare on the pods of ${basename(pods)}`;
+    return { question, settings: ["finishJobs: true"], policies };
+  }
+  if (load !== undefined) {
+    const question = `which scheduling policy allocates the most GPU capacity to the pods of ${basename(pods)}`;
+    return { question, settings: [`primary: ${allocation}`], policies: "Fgd, FgdBestFit, default" };
+  }
+  const question = `which scheduling policy fits the most pods of ${basename(pods)} onto the nodes`;
+  const settings = ["primary: { metric: podsPlaced }", ...(usesGpus ? [`also: [${allocation}]`] : [])];
+  return { question, settings, policies };
 }
 
 function readInput(file: string, from: FileSource, problems: Problems): string | undefined {

@@ -2,6 +2,7 @@
  * Finds the candidates that did less of the work. A policy that leaves pods Pending needs fewer nodes, and one that drops
  * jobs shortens the wait of the others, so neither may win by that.
  */
+import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Criterion } from "./choice.js";
@@ -18,11 +19,13 @@ export const PENDING_METRIC = "podsPendingAtEnd";
 /**
  * Requires a candidate to place as much of the requested resources as any other. Counting pods would favour one that
  * places only small ones, so they are counted only if the allocations cannot be compared, or if another places all.
- * `hasPlaceholders` means that some pods are meant to stay Pending.
+ * `hasPlaceholders` means that some pods are meant to stay Pending. If the `primary` metric itself measures the placed
+ * work, as the GPU allocation does, a lower allocation of another resource does not count.
  */
 export function placingAsMuch(
   rows: readonly WorkRow[],
   hasPlaceholders = false,
+  primary?: MetricRef,
 ): Criterion<string, "placement"> {
   const pending = rowsOf(rows, PENDING_METRIC);
   const [fewest] = pending;
@@ -34,8 +37,10 @@ export function placingAsMuch(
     fewest !== undefined &&
     ((fewest.mean === 0 && own.runs?.every(({ value }) => value > 0) === true) ||
       (resources.length === 0 && isClearlyBelow(fewest, own, comparisons)));
+  const isWorkAsked = primary?.metric === "podsPlaced" || primary?.metric === "utilisationAtEnd";
+  const asked = resources.filter(([row]) => !isWorkAsked || row?.of === primary.of);
   const allocatesLess = (policy: string): boolean =>
-    resources.some((resource) => {
+    asked.some((resource) => {
       const most = resource.at(-1)?.policy ?? policy;
       const isBelow = (own: readonly WorkRow[], a: string, b: string, gap?: number): boolean =>
         isClearlyBelow(rowOf(own, a), rowOf(own, b), comparisons, gap);

@@ -1,8 +1,7 @@
 /**
  * Converts Alibaba's openb trace to nodes and arriving pods. The trace describes a GPU cluster in 2023, and
  * was used to evaluate Fragmentation Gradient Descent (FGD, USENIX ATC '23). GPUs become one extended
- * resource, counted in thousandths of a GPU, so a node with 8 GPUs has 8000. That resource alone does not
- * check whether a request fits on individual cards.
+ * resource, counted in thousandths of a GPU, so a node with 8 GPUs has 8000.
  */
 
 import { fromMilli, fromWhole } from "../../base/units/quantity.js";

@@ -23,6 +23,7 @@ import {
 } from "../../kube/traces/openb.js";
 import { readTasks, taskArrivals } from "../../kube/traces/tasks.js";
 import type { Topology } from "../../topology/topology.js";
+import { addKeyAssumption } from "../assumptions.js";
 import { DEAD_CONNECTION_TIMEOUT } from "../defaults.js";
 import { pathBeside, pathInFolder } from "../paths.js";
 import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
@@ -131,6 +132,10 @@ function compileOpenb(
       const message = `the horizon ends before all pods have arrived; the last one is expected at ${Math.ceil(last / SECOND)}s`;
       addProblem(place, [], { message, severity: "warning" }, problems);
     }
+  }
+  if (openb.shuffled !== true) {
+    const text = "the pods always arrive in the recorded order, so the results hold only for that order";
+    addKeyAssumption(place, ["shuffled"], `${text}; \`shuffled: true\` varies it`, problems);
   }
   const isShuffled = mode.kind === "lifetimes" && openb.shuffled === true;
   return { nodes, arriving: isShuffled ? { ...arriving, order: { kind: "shuffled" } } : arriving };

@@ -188,6 +188,17 @@ describe("import openb", () => {
     expect(summary.find((row: { metric: string }) => row.metric === "podsCreated").mean).toBe(100);
   });
 
+  it("asks for the GPU allocation under shuffled arrivals with --load", async () => {
+    const args = ["import", "openb", "--nodes", nodes, "--pods", pods, "--load", "130%", "--out", "loaded"];
+    expect((await workspace.inProcess(...args)).code).toBe(0);
+    expect(workspace.read("loaded/scenario.yaml")).toMatch(
+      /primary: .*gpu-milli[\s\S]*shuffled: true\s+load: 1.3/,
+    );
+    expect((await workspace.inProcess("validate", "loaded/scenario.yaml")).stderr).toBe("");
+    const both = await workspace.inProcess(...args, "--lifetimes");
+    expect(both).toMatchObject({ code: 2, stderr: expect.stringContaining("one of --lifetimes and --load") });
+  });
+
   it("keeps the trace's lifetimes with --lifetimes", async () => {
     const args = ["import", "openb", "--nodes", nodes, "--pods", pods, "--lifetimes", "--out", "lives"];
     expect((await workspace.inProcess(...args)).code).toBe(0);

@@ -101,6 +101,20 @@ describe("a policy places less than another", () => {
     ]);
     expect(placingAsMuch(summarise(["own", "other"], runs).rows).cost("own") > 0).toBe(isLess);
   });
+
+  it.each([
+    ["utilisationAtEnd", "resource/gpu", false],
+    ["podsPlaced", "cluster", false],
+    ["utilisationAtEnd", "resource/cpu", true],
+    ["nodesUsed", "cluster", true],
+  ])("by its CPU alone, if the question is %s of %s: %s", (metric, of, isLess) => {
+    const runs = [0, 1, 2].flatMap((replication) => [
+      { policy: "own", replication, metrics: placed(5, 0.6, 0.9) },
+      { policy: "other", replication, metrics: placed(5, 0.7, 0.9) },
+    ]);
+    const { cost } = placingAsMuch(summarise(["own", "other"], runs).rows, false, { metric, of });
+    expect(cost("own") > 0).toBe(isLess);
+  });
 });
 
 describe("a study", () => {

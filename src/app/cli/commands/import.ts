@@ -12,7 +12,7 @@ import { modelledResources } from "../../../kube/read/resources.js";
 import type { TraceFormat } from "../../../kube/traces/format.js";
 import { TRACE_FORMATS } from "../../../kube/traces/formats.js";
 import { EXIT } from "../exit.js";
-import { positiveDuration, wholeNumber } from "../options.js";
+import { parseFraction, positiveDuration, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
@@ -75,6 +75,12 @@ export function addImportCommand(program: Command, run: Run): void {
     )
     .option("--spacing <duration>", "time between two arrivals (default: 100ms)", positiveDuration)
     .addOption(wholeNumber("--limit <n>", "import only the first n pods", 1))
+    .option("--resample", "shuffle the pods in each replication (default: they arrive as recorded)")
+    .option(
+      "--load <percent>",
+      "shuffle and sample pods until they request this much of the GPUs, such as 130%, and compare the GPU allocation",
+      parseFraction,
+    )
     .option("--force", "overwrite existing files")
     .addHelpText("after", OPENB_EXAMPLES)
     .action((options: OpenbImportOptions) =>
