@@ -3,9 +3,10 @@
  * job starts ({@link JobRules}) and where its pods go. `filter` and `score` are called for one node at a time, with the
  * scheduler's view, the pod and the node's id.
  */
-import { isValidChoice } from "./devices/gpu-cards.js";
+
 import { SchedulerCache } from "./framework/cache.js";
 import { type Rejection, resolvable } from "./framework/decision.js";
+import { isValidChoice } from "./framework/gpu-cards.js";
 import { type JobRules, NO_JOBS, type PolicyJobs } from "./framework/jobs.js";
 import type { DependsOn, Normalizer, Plugin, PluginContext, PluginFactory } from "./framework/plugin.js";
 import type { PodInfo } from "./framework/pod-info.js";
@@ -175,9 +176,9 @@ function gpuChoiceOf(name: string, rules: PolicyRules): Plugin["chooseGpus"] & o
     const free = view.freeGpuMilli(node);
     if (Array.isArray(cards) && isValidChoice(free, pod.shape, cards)) return [...cards];
     const { gpus, gpuMilli } = pod.shape;
-    const wanted = gpus === 1 ? "the index of one GPU" : `the indexes of ${gpus} different GPUs`;
+    const wanted = gpus === 1 ? "the index of one GPU that has" : `the indexes of ${gpus} GPUs that have`;
     throw new Error(
-      `policy ${name}: chooseGpus returned ${JSON.stringify(cards)} for pod ${pod.name}, expected a list of ${wanted} with at least ${gpuMilli} free; node ${view.node(node).name} has ${JSON.stringify(free)}`,
+      `policy ${name}: chooseGpus returned ${JSON.stringify(cards)} for pod ${pod.name}, expected a list with ${wanted} ${gpuMilli} free; node ${view.node(node).name} has ${JSON.stringify(free)}`,
     );
   };
 }

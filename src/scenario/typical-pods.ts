@@ -7,7 +7,7 @@ import type { PolicyModel } from "../cluster/model/model.js";
 import type { ArrivalModel } from "../cluster/model/workload.js";
 import type { PodTemplate } from "../kube/api/pods.js";
 import { GPU_MILLI, GPU_MODEL_LABEL } from "../kube/api/well-known.js";
-import { gpuDemandOf } from "../policies/devices/gpu-cards.js";
+import { gpuDemandOf } from "../policies/framework/gpu-cards.js";
 import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
 import { type CountedPod, typicalPodsOf } from "../policies/research/gpu-cards/fragmentation.js";
 import type { Topology } from "../topology/topology.js";

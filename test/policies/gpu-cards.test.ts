@@ -3,7 +3,7 @@
  * the expected values are calculated by hand.
  */
 import { describe, expect, it } from "vitest";
-import { fitsCards, gpuDemandOf, leastFreeCards } from "../../src/policies/devices/gpu-cards.js";
+import { fitsCards, gpuDemandOf, leastFreeCards } from "../../src/policies/framework/gpu-cards.js";
 import { Fragmentation, typicalPodsOf } from "../../src/policies/research/gpu-cards/fragmentation.js";
 import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
 

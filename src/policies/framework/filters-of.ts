@@ -1,9 +1,9 @@
 /** Builds only the filters of a profile, for callers that check where a pod fits without scheduling it. */
 import { present } from "../../base/assert.js";
-import { gpuFit } from "../devices/gpu-fit.js";
 import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import { FilterRunner } from "./filter-runner.js";
+import { gpuFit } from "./gpu-fit.js";
 import { Nominator } from "./nominator.js";
 import type { PluginContext, PluginFactory } from "./plugin.js";
 import type { ProfileSpec } from "./profile-spec.js";

@@ -9,7 +9,6 @@
  */
 import { assert } from "../../base/assert.js";
 import type { RandomStreams } from "../../engine/random.js";
-import { gpuFit } from "../devices/gpu-fit.js";
 import { FastScan } from "../fast/fast-scan.js";
 import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
@@ -18,6 +17,7 @@ import { type Decision, isLackOfResources, type Rejection } from "./decision.js"
 import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
 import { excludedByPreFilter } from "./failure.js";
 import { FilterRunner, type ScanResult } from "./filter-runner.js";
+import { gpuFit } from "./gpu-fit.js";
 import type { JobTable } from "./job-table.js";
 import { controlsQueue, type JobRules } from "./jobs.js";
 import type { Nominator } from "./nominator.js";

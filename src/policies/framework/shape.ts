@@ -4,7 +4,7 @@ import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../kube/api/af
 import type { Labels } from "../../kube/api/metadata.js";
 import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
 import { GPU_MILLI } from "../../kube/api/well-known.js";
-import { gpuDemandOf } from "../devices/gpu-cards.js";
+import { gpuDemandOf } from "./gpu-cards.js";
 import {
   compilePreferredNodeAffinity,
   compileRequiredNodeAffinity,

@@ -3,7 +3,7 @@
  * They are implemented as published, including their choice of GPU card.
  */
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { leastFreeCards } from "../../devices/gpu-cards.js";
+import { leastFreeCards } from "../../framework/gpu-cards.js";
 import { type Demand, type GpuNode, gpuCountKey } from "./gpu-node.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 

@@ -1,5 +1,5 @@
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
-import { leastFreeCards } from "../../devices/gpu-cards.js";
+import { leastFreeCards } from "../../framework/gpu-cards.js";
 import { Fragmentation, type GpuFree } from "./fragmentation.js";
 import type { Demand, GpuNode } from "./gpu-node.js";
 import { defineGpuPolicy } from "./gpu-policy.js";

@@ -1,6 +1,6 @@
 /** A node and a pod's demand as the published GPU policies see them. */
 import { GPU_MILLI_PER_GPU, GPU_MODEL_LABEL } from "../../../kube/api/well-known.js";
-import type { GpuDemand } from "../../devices/gpu-cards.js";
+import type { GpuDemand } from "../../framework/gpu-cards.js";
 import type { PodInfo, PodShape } from "../../framework/pod-info.js";
 import { CPU } from "../../framework/resource-ids.js";
 import type { NodeInfo, SchedulerView } from "../../framework/view.js";

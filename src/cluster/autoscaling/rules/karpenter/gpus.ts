@@ -7,7 +7,7 @@ import {
   gpuDemandOf,
   leastFreeCards,
   take,
-} from "../../../../policies/devices/gpu-cards.js";
+} from "../../../../policies/framework/gpu-cards.js";
 import { type Amounts, requestsOf } from "./amounts.js";
 
 /** Returns the free thousandths of each GPU after adding the pods, or undefined if one of them does not fit. */

@@ -4,8 +4,8 @@
  * what fits is the same under every policy. A policy can only choose among the GPUs that fit.
  */
 import { GPU_MILLI, GPU_MILLI_PER_GPU } from "../../kube/api/well-known.js";
-import type { PodInfo, PodShape } from "../framework/pod-info.js";
-import type { SchedulerView } from "../framework/view.js";
+import type { PodInfo, PodShape } from "./pod-info.js";
+import type { SchedulerView } from "./view.js";
 
 /** A demand for `gpus` GPUs with `gpuMilli` thousandths free on each. Both are 0 for a pod without GPUs. */
 export interface GpuDemand {

@@ -1,11 +1,11 @@
 import { GPU_MILLI } from "../../kube/api/well-known.js";
 import { argsOr, DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../args.js";
-import { resolvable } from "../framework/decision.js";
-import type { Plugin } from "../framework/plugin.js";
-import type { ProfileSpec } from "../framework/profile-spec.js";
-import { SKIP } from "../framework/skip.js";
 import { isIgnored } from "../kubernetes/node-resources-fit.js";
+import { resolvable } from "./decision.js";
 import { fitsCards, isFractional } from "./gpu-cards.js";
+import type { Plugin } from "./plugin.js";
+import type { ProfileSpec } from "./profile-spec.js";
+import { SKIP } from "./skip.js";
 
 const NAME = "GpuFit";
 const REJECTION = resolvable(NAME, {
