@@ -96,7 +96,7 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
   const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model);
   const cluster = placementOf(sized, today, now, {
     profiles: policy.profiles,
-    registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file)]),
+    registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file, policy.command)]),
     seed: model.seed,
     survive,
     allowPending,

@@ -1,7 +1,7 @@
 /**
  * Loads a user's policy file, written in TypeScript or JavaScript. It uses jiti, because Node 20 and its
  * worker threads cannot load TypeScript. In a policy file, `import { definePolicy } from "seatrial"` resolves
- * to the authoring API of the running package, wherever the file is.
+ * to the authoring API of the running package, wherever the file is. A file in another language runs as a program.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
@@ -10,8 +10,7 @@ import { decodeText, encodingOf } from "../base/units/text.js";
 import * as authoring from "./authoring.js";
 import type { PluginFactory } from "./framework/plugin.js";
 import { linesOnStack, withLocatedErrors } from "./located-errors.js";
-
-const EXTENSIONS: readonly string[] = [".ts", ".mts", ".js", ".mjs"];
+import { POLICY_EXTENSIONS, PYTHON_EXTENSION } from "./policy-files.js";
 
 /** A policy file cannot be used. The message names the file, the problem and what was expected. */
 export class PolicyFileError extends Error {
@@ -28,10 +27,12 @@ export class PolicyFileError extends Error {
 }
 
 /**
- * Returns the file's default export, or else the only policy that it exports. Throws {@link PolicyFileError}.
+ * Returns the file's default export, or else the only policy that it exports. With a `command`, or for a Python
+ * file, it returns a policy that runs as a child process. Throws {@link PolicyFileError}.
  */
-export async function loadPolicy(file: string): Promise<PluginFactory> {
-  checkFile(file);
+export async function loadPolicy(file: string, command?: readonly string[]): Promise<PluginFactory> {
+  checkFile(file, command);
+  if (command !== undefined || extname(file) === PYTHON_EXTENSION) return loadProgram(file, command);
   const stackNames = [resolve(file), realpathSync(file)].flatMap((path) => [
     path,
     path.replaceAll("\\", "/"),
@@ -56,9 +57,19 @@ export async function loadPolicy(file: string): Promise<PluginFactory> {
   );
 }
 
-function checkFile(file: string): void {
-  if (!EXTENSIONS.includes(extname(file))) {
-    throw new PolicyFileError(file, `expected a file ending in ${EXTENSIONS.join(", ")}`);
+async function loadProgram(file: string, command: readonly string[] | undefined): Promise<PluginFactory> {
+  const { programPolicy } = await import("./programs/program-policy.js");
+  try {
+    return withLocatedErrors(programPolicy(file, command), { file, stackNames: [], text: "" });
+  } catch (cause) {
+    throw new PolicyFileError(file, `cannot be loaded: ${messageOf(cause)}`);
+  }
+}
+
+function checkFile(file: string, command: readonly string[] | undefined): void {
+  if (command === undefined && !POLICY_EXTENSIONS.includes(extname(file))) {
+    const extensions = POLICY_EXTENSIONS.join(", ");
+    throw new PolicyFileError(file, `expected a file ending in ${extensions}, or a command that runs it`);
   }
   if (!existsSync(file)) throw new PolicyFileError(file, "no such file");
   if (!statSync(file).isFile()) throw new PolicyFileError(file, "expected a file, found a folder");

@@ -13,6 +13,7 @@ export interface PolicySource {
 
 export function withLocatedErrors(factory: PluginFactory, source: PolicySource): PluginFactory {
   const locate = (cause: unknown, point: string): PolicyRunError => {
+    if (cause instanceof PolicyRunError) return cause;
     const lines = linesOnStack(cause, source);
     return new PolicyRunError(source.file, lines.length > 0 ? lines : [lineOfPoint(point, source)], cause);
   };

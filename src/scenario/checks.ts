@@ -370,7 +370,10 @@ function lastOccurrenceUs(every: string, count: number, start: string | undefine
 
 function checkPolicies(spec: ScenarioSpec, report: Report): void {
   for (const [index, policy] of (spec.policies ?? []).entries()) {
-    if (typeof policy === "string" || policy.configuration === undefined) continue;
+    if (typeof policy === "string") continue;
+    if (policy.command !== undefined && policy.file === undefined)
+      report(["policies", index, "command"], "expected also file, the program that the command runs");
+    if (policy.configuration === undefined) continue;
     if (policy.plugin === undefined && policy.file === undefined) continue;
     report(["policies", index], "expected either configuration or plugin and file, not both");
   }

@@ -32,6 +32,8 @@ const RULES = [
 const PAGES = ["report/ui", "app/web/page"];
 /** It decides whether a command starts, and cannot affect a result. */
 const FOLDER_LOCK = "experiments/results/folder-lock.ts";
+/** It runs the policies that are child processes. Its timers can fail a run, but cannot change a result. */
+const PROGRAMS = "policies/programs";
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
 /** The way from a run to a recommendation. Each folder may import only those before it, so they form no cycle. */
 const ANALYSES = ["experiments", "outages", "remedies", "snapshot", "capacity", "check"];
@@ -113,6 +115,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/runner/pool.ts",
     "experiments/runner/idle-workers.ts",
     "experiments/runner/worker.ts",
+    PROGRAMS,
   ],
   "node:fs": [
     "app/cli",
@@ -154,11 +157,12 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "kube/read/texts.ts",
     "kube/read/unlisted-files.ts",
     "policies/load.ts",
+    PROGRAMS,
     "report/terminal",
     "scenario/init",
     "scenario/paths.ts",
   ],
-  "node:child_process": ["app/cli", "check/repository/render/programs.ts"],
+  "node:child_process": ["app/cli", PROGRAMS, "check/repository/render/programs.ts"],
   "node:url": ["policies/load.ts", "app/cli", "experiments/execution/job", "experiments/input"],
   "node:timers/promises": ["app/cli"],
   "node:os": [FOLDER_LOCK, "app/cli", "check/repository/render/programs.ts"],
@@ -224,11 +228,12 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
     /\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/,
     "check/repository/render/programs.ts",
     FOLDER_LOCK,
+    PROGRAMS,
   ],
   [/\brandomUUID\b/],
   [/\brandomBytes\b/],
   [/\bgetRandomValues\b/],
-  [/\bsetTimeout\b/, ...PAGES],
+  [/\bsetTimeout\b/, ...PAGES, PROGRAMS],
   [/\bsetInterval\b/, FOLDER_LOCK],
   // The pool yields between two runs in the main thread, so that signals are handled.
   [/\bsetImmediate\b/, "experiments/runner/pool.ts"],

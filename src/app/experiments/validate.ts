@@ -16,6 +16,7 @@ import { loadManifests } from "../../kube/read/manifests.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
+import { POLICY_EXTENSIONS } from "../../policies/policy-files.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
@@ -46,7 +47,7 @@ export async function validateFiles(
 }
 
 async function check(file: string, options: ValidateOptions, from: FileSource): Promise<ValidatedFile> {
-  if ([".ts", ".mts", ".js", ".mjs"].includes(extname(file))) return checkPolicy(file, from);
+  if (POLICY_EXTENSIONS.includes(extname(file))) return checkPolicy(file, from);
   switch (kindOfFile(file, from)) {
     case "Scenario":
       return checkScenarioFile(file, options, from);

@@ -114,6 +114,8 @@ export interface PolicyModel {
   readonly profiles: readonly ProfileSpec[];
   /** The absolute path of a custom policy file. Its plugin is added to the registry before the run. */
   readonly file?: string;
+  /** The program and arguments that run `file` as a child process. */
+  readonly command?: readonly string[];
   /**
    * The autoscalers and workloads that are removed from the scenario when this policy is simulated (see
    * under-policy.ts).

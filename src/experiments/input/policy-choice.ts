@@ -9,6 +9,7 @@ import { closestOf, type Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
 import { argProblems } from "../../policies/policy-args.js";
+import { POLICY_EXTENSIONS } from "../../policies/policy-files.js";
 import { POLICY_REGISTRY, registryWith } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
@@ -23,7 +24,6 @@ export interface ChosenPolicy {
   readonly written?: PolicyInput;
 }
 
-const CODE = [".ts", ".mts", ".js", ".mjs"];
 const CONFIGURATION = [".yaml", ".yml", ".json"];
 
 /** Resolves the arguments in order. Errors are added to `problems`. */
@@ -53,7 +53,7 @@ async function choosePolicy(
   const own = policyNames(parsed);
   if (own.includes(argument)) return { name: argument, argument };
   const extension = extname(argument);
-  if (CODE.includes(extension)) {
+  if (POLICY_EXTENSIONS.includes(extension)) {
     const name = await nameInFile(argument, problems);
     if (name === undefined) return undefined;
     return { name, argument, written: { name, file: relativeToScenario(parsed, argument) } };
@@ -72,7 +72,7 @@ async function choosePolicy(
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   problems.addFileError(
     "--policy",
-    `expected a policy of the scenario, a built-in policy (seatrial policies), or a .ts, .js or .yaml file, got "${argument}"${hint}`,
+    `expected a policy of the scenario, a built-in policy (seatrial policies), or a .ts, .js, .py or .yaml file, got "${argument}"${hint}`,
   );
   return undefined;
 }
@@ -112,8 +112,9 @@ export async function checkPolicyFiles(
   for (const policy of scenario.policies) {
     if (policy.file === undefined) continue;
     try {
-      const loading = loaded.get(policy.file) ?? loadPolicy(policy.file);
-      loaded.set(policy.file, loading);
+      const key = JSON.stringify([policy.file, policy.command]);
+      const loading = loaded.get(key) ?? loadPolicy(policy.file, policy.command);
+      loaded.set(key, loading);
       const factory = await loading;
       const { name } = factory;
       registryWith([factory]);

@@ -68,7 +68,7 @@ async function firstError(
 ): Promise<PolicyRunError | undefined> {
   const { file } = policy;
   if (file === undefined) return undefined;
-  const factory = await loadPolicy(file);
+  const factory = await loadPolicy(file, policy.command);
   const create: typeof factory.create = (args, context) => {
     const plugin = factory.create(args, context);
     for (const message of plugin.warnings ?? [])
@@ -96,6 +96,8 @@ async function firstError(
   } catch (error) {
     // Any other error is the limit on the steps, or is reported by the run itself.
     if (error instanceof PolicyRunError) return error;
+  } finally {
+    factory.close?.();
   }
   return undefined;
 }

@@ -197,12 +197,13 @@ function hashOf(path: string, from: FileSource): string | null {
 }
 
 function definitionOf(
-  { name, file, without, scheduler, profiles }: PolicyModel,
+  { name, file, command, without, scheduler, profiles }: PolicyModel,
   relativePath: (path: string) => string,
 ): object {
   return {
     name,
     ...(file === undefined ? {} : { file: relativePath(file) }),
+    ...(command && { command }),
     ...(without === undefined ? {} : { without }),
     ...(scheduler === undefined ? {} : { scheduler }),
     profiles: profiles.map(profileEntry),

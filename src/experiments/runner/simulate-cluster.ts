@@ -22,10 +22,12 @@ export async function simulateCluster(
     const cluster = runModel(scenario.model, policy, replication, options, registry, onProgress);
     const run = tablesOf(cluster, scenario.model, replication);
     return withFailureCost(run, { model: scenario.model, policy, registry, cluster, options });
+  }).finally(() => {
+    for (const factory of registry.values()) factory.close?.();
   });
 }
 
 /** The built-in plugins, and that of the policy's file if it has one. */
-export async function registryFor({ file }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
-  return registryWith(file === undefined ? [] : [await loadPolicy(file)]);
+export async function registryFor({ file, command }: PolicyModel): Promise<ReturnType<typeof registryWith>> {
+  return registryWith(file === undefined ? [] : [await loadPolicy(file, command)]);
 }

@@ -32,6 +32,7 @@ export class JobTable implements PolicyJobs {
   #possibleNodes = new WeakMap<PolicyJob, readonly number[]>();
   #version = 0;
   #nextId = 0;
+  pass = 0;
 
   constructor(parts: JobTableParts) {
     this.#parts = parts;
@@ -160,6 +161,7 @@ export class JobTable implements PolicyJobs {
   /** Begins a pass over the queue. */
   sort(rules: JobRules): void {
     this.settle();
+    this.pass++;
     this.#version++;
     this.#waiting = this.#waiting.toSorted((a, b) => compareJobs(rules, a, b));
     this.#version++;

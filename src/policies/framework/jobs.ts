@@ -45,6 +45,8 @@ export interface PolicyJobs {
   readonly running: readonly PolicyJob[];
   /** Increases with every pass over the queue, and when a job arrives, starts or ends. Use it to cache a plan. */
   readonly version: number;
+  /** Counts the passes over the queue. Unlike `version`, it is the same in `queueSort` and in the `hold` that follows. */
+  readonly pass: number;
   /** Returns undefined for a pod that has a scheduling gate or belongs to no profile of this scheduler. */
   of(pod: PodInfo): PolicyJob | undefined;
   /** Returns the nodes on which at most a lack of free resources keeps the job's first pod from running. */
@@ -77,6 +79,7 @@ export const NO_JOBS: PolicyJobs = {
   waiting: [],
   running: [],
   version: 0,
+  pass: 0,
   of: () => undefined,
   possibleNodes: () => [],
   retryAt: () => {},

@@ -207,4 +207,6 @@ export interface PluginFactory {
    * reader.
    */
   create(args: unknown, context: PluginContext): Plugin;
+  /** Ends the child processes of the plugins that it has created. Call it after their last use. */
+  close?(): void;
 }

@@ -173,6 +173,7 @@ function customPolicy(
       name: policy.name,
       profiles: tuned,
       ...file,
+      ...(policy.command && { command: policy.command }),
       ...(without.length === 0 ? {} : { without }),
       ...kueue,
       ...(!isAsCluster && { scheduler }),

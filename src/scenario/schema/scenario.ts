@@ -61,7 +61,11 @@ const policy = z.union(
       ),
       file: optional(
         path,
-        "A `.ts` or `.js` file that exports a custom plugin. The exported plugin's name must equal `plugin`. If `plugin` is not set, it must equal `name`.",
+        "A `.ts` or `.js` file that exports a policy, or a program that speaks the [policy protocol](policy-protocol.md): a `.py` file, or any file with a `command`. The policy's own name must equal `plugin`. If `plugin` is not set, it must equal `name`.",
+      ),
+      command: optional(
+        z.array(z.string().min(1), { error: "expected a list such as [ruby, mine.rb]" }).min(1),
+        "The program and arguments that run `file`, such as `[ruby, mine.rb]`. It starts in the folder of `file`, without a shell.",
       ),
       args: optional(
         z.record(z.string(), z.unknown()),

@@ -29,7 +29,7 @@ export async function nodeViews(
 ): Promise<NodeView[]> {
   const names = model.topology.nodes.map((node) => node.name);
   if (!names.includes(name)) throw unknownValue(model.name, "a node of the scenario", name, names);
-  const own = policy.file === undefined ? [] : [await loadPolicy(policy.file)];
+  const own = policy.file === undefined ? [] : [await loadPolicy(policy.file, policy.command)];
   return [...simulateNodeViews(model, policy, names.indexOf(name), replication, registryWith(own))];
 }
 

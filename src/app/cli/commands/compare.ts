@@ -51,7 +51,7 @@ export function addCompareCommand(program: Command, run: Run): void {
     )
     .option(
       "--policy <policy>",
-      "a policy of the scenario, a built-in policy, a .ts or .js file, or a .yaml scheduler configuration; repeatable, the first is the baseline",
+      "a policy of the scenario, a built-in policy, a .ts, .js or .py file, or a .yaml scheduler configuration; repeatable, the first is the baseline",
       collect,
     );
   addRunOptions(command)

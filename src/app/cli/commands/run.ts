@@ -52,7 +52,7 @@ export function addRunCommand(program: Command, run: Run): void {
     )
     .option(
       "--policy <policy>",
-      "a policy of the scenario, a built-in policy, a .ts or .js file, or a .yaml scheduler configuration",
+      "a policy of the scenario, a built-in policy, a .ts, .js or .py file, or a .yaml scheduler configuration",
     )
     .addOption(strictOption())
     .addOption(

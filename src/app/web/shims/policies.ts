@@ -11,6 +11,6 @@ export class PolicyFileError extends Error {
   }
 }
 
-export function loadPolicy(file: string): Promise<PluginFactory> {
+export function loadPolicy(file: string, _command?: readonly string[]): Promise<PluginFactory> {
   return Promise.reject(new PolicyFileError(file));
 }
