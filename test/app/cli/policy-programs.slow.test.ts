@@ -37,9 +37,21 @@ function writeProgram(greeting: object, answer: string): void {
 function writeScenario(policy: string): void {
   const random = new RandomStreams("programs").stream("jobs");
   const rows = Array.from({ length: 40 }, (_, job) =>
-    [20 * job, 50 + random.below(400), 1 + random.below(3), 500 + 250 * random.below(4), 100, 10 * random.below(2), job + 1, random.below(3)].join(),
+    [
+      20 * job,
+      50 + random.below(400),
+      1 + random.below(3),
+      500 + 250 * random.below(4),
+      100,
+      10 * random.below(2),
+      job + 1,
+      random.below(3),
+    ].join(),
   );
-  workspace.write("tasks.csv", `at_seconds,seconds,pods,cpu_milli,memory_mib,priority,job,user\n${rows.join("\n")}\n`);
+  workspace.write(
+    "tasks.csv",
+    `at_seconds,seconds,pods,cpu_milli,memory_mib,priority,job,user\n${rows.join("\n")}\n`,
+  );
   workspace.write(
     "scenario.yaml",
     `apiVersion: seatrial.dev/v1alpha1
@@ -69,7 +81,10 @@ async function resultsOf(policy: string, ...args: string[]): Promise<{ jobs: str
 }
 
 function resultsInTypeScript(create: string): ReturnType<typeof resultsOf> {
-  workspace.write("mine.ts", `export default definePolicy({ name: "Mine", create: ({ jobs, now }) => (${create}) });`);
+  workspace.write(
+    "mine.ts",
+    `export default definePolicy({ name: "Mine", create: ({ jobs, now }) => (${create}) });`,
+  );
   return resultsOf("{ name: Mine, file: mine.ts }");
 }
 
@@ -162,17 +177,29 @@ describe("a faulty policy program", () => {
     ["order", "for (;;);", /within 1s; .*flush stdout, or raise timeoutSeconds/],
     ["order", 'console.log("debug"); return {}', /print other output to stderr\), got debug/],
     ["order", "return { oder: [] }", /got "oder"; did you mean "order"\?/],
-    ["order", "return { order: [0, 0] }", /order: expected the ids of waiting jobs, each at most once, got 0/],
+    [
+      "order",
+      "return { order: [0, 0] }",
+      /order: expected the ids of waiting jobs, each at most once, got 0/,
+    ],
     ["hold", "return { hold: [0] }", /hold: expected an object that maps job ids to reasons, got \[0\]/],
     ["hold", "return { retryAtUs: 0 }", /retryAtUs: expected a time after nowUs/],
     ["score", "return { score: [1] }", /"place" request .*one entry for each candidate \(4\), got \[1\]/],
     ["score", "return { score: [1, 2, 3, 101] }", /the score 101 /],
-    ["filter", "return { filter: [null, false, null, null] }", /filter: expected a reason or null for .*, got false/],
+    [
+      "filter",
+      "return { filter: [null, false, null, null] }",
+      /filter: expected a reason or null for .*, got false/,
+    ],
   ])("that decides on %s with `%s` fails the run", async (decision, answer, message) => {
     writeProgram({ decisions: [decision], timeoutSeconds: answer.startsWith("for") ? 1 : 20 }, answer);
     writeScenario(PROGRAM);
     // An order is needed only if two jobs wait.
-    if (decision === "order") workspace.write("tasks.csv", "at_seconds,seconds,pods,cpu_milli,memory_mib\n0,9,1,9000,1\n0,9,1,9000,1\n");
+    if (decision === "order")
+      workspace.write(
+        "tasks.csv",
+        "at_seconds,seconds,pods,cpu_milli,memory_mib\n0,9,1,9000,1\n0,9,1,9000,1\n",
+      );
     const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", "--out", "none");
     expect(stderr).toMatch(/^error in the policy file .*mine\.cjs: /m);
     expect(stderr).toMatch(message);
@@ -204,7 +231,14 @@ describe("the processes of a policy program", () => {
       for (;;);`,
     );
     writeScenario(PROGRAM);
-    const { child, ended } = workspace.start("run", "scenario.yaml", "--workers", workers, "--out", `${marker}-out`);
+    const { child, ended } = workspace.start(
+      "run",
+      "scenario.yaml",
+      "--workers",
+      workers,
+      "--out",
+      `${marker}-out`,
+    );
     await vi.waitUntil(() => workspace.has(marker), { timeout: 150_000 });
     child.kill("SIGINT");
     expect((await ended).code).toBe(130);

@@ -4,6 +4,7 @@
  */
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
+import { POLICY_EXTENSIONS } from "../../../policies/policy-files.js";
 
 export { recorded, withTexts } from "../../../kube/read/texts.js";
 export { unavailable as refuseToOverwrite, unavailable as writeFiles } from "./unavailable.js";
@@ -19,5 +20,7 @@ export function currentFiles(): readonly TextFile[] {
 }
 
 export function userFiles(): FileSource {
-  return withTexts(NO_FILES, "", current);
+  // The page does not read code from a folder. An empty stand-in leads to the error that says why it cannot run.
+  const readFile = (path: string) => (POLICY_EXTENSIONS.some((end) => path.endsWith(end)) ? "" : undefined);
+  return withTexts({ ...NO_FILES, readFile }, "", current);
 }
