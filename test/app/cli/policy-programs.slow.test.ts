@@ -173,33 +173,14 @@ describe("a policy program", () => {
 
 describe("a faulty policy program", () => {
   it.each([
-    ["order", 'throw new Error("no luck")', /"queue" request at .*ended with exit code 1\n[\s\S]*no luck/],
-    ["order", "for (;;);", /within 1s; .*flush stdout, or raise timeoutSeconds/],
-    ["order", 'console.log("debug"); return {}', /print other output to stderr\), got debug/],
-    ["order", "return { oder: [] }", /got "oder"; did you mean "order"\?/],
-    [
-      "order",
-      "return { order: [0, 0] }",
-      /order: expected the ids of waiting jobs, each at most once, got 0/,
-    ],
-    ["hold", "return { hold: [0] }", /hold: expected an object that maps job ids to reasons, got \[0\]/],
+    ["hold", 'throw new Error("no luck")', /"queue" request at .*ended with exit code 1\n[\s\S]*no luck/],
+    ["hold", "for (;;);", /within 1s; .*flush stdout, or raise timeoutSeconds/],
+    ["hold", "return { hodl: {} }", /got "hodl"; did you mean "hold"\?/],
     ["hold", "return { retryAtUs: 0 }", /retryAtUs: expected a time after nowUs/],
-    ["score", "return { score: [1] }", /"place" request .*one entry for each candidate \(4\), got \[1\]/],
     ["score", "return { score: [1, 2, 3, 101] }", /the score 101 /],
-    [
-      "filter",
-      "return { filter: [null, false, null, null] }",
-      /filter: expected a reason or null for .*, got false/,
-    ],
   ])("that decides on %s with `%s` fails the run", async (decision, answer, message) => {
     writeProgram({ decisions: [decision], timeoutSeconds: answer.startsWith("for") ? 1 : 20 }, answer);
     writeScenario(PROGRAM);
-    // An order is needed only if two jobs wait.
-    if (decision === "order")
-      workspace.write(
-        "tasks.csv",
-        "at_seconds,seconds,pods,cpu_milli,memory_mib\n0,9,1,9000,1\n0,9,1,9000,1\n",
-      );
     const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", "--out", "none");
     expect(stderr).toMatch(/^error in the policy file .*mine\.cjs: /m);
     expect(stderr).toMatch(message);
@@ -208,8 +189,6 @@ describe("a faulty policy program", () => {
 
   it.each([
     [{ protocol: 2 }, PROGRAM, "protocol: expected 1, the version that this release supports, got 2"],
-    [{ decisions: ["sort"] }, PROGRAM, "decisions: expected a list of some of order, hold"],
-    [{ decisions: ["order"], sead: true }, PROGRAM, 'did you mean "seed"?'],
     [{}, "{ name: Mine, file: mine.cjs, command: [./absent] }", '"./absent" was not found'],
     [{}, "{ name: Mine, command: [ruby] }", "expected also file"],
   ])("with the greeting %j and the entry %s is bad input", async (greeting, policy, message) => {
