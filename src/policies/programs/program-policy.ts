@@ -190,7 +190,6 @@ function withStderr(error: unknown, stderr: string): string {
 /** Returns the lines of the file in a traceback of Python, the innermost first. */
 function linesInTraceback(stderr: string, file: string): number[] {
   const frames = [...stderr.matchAll(/^ *File "(.*)", line (\d+)/gm)];
-  return frames
-    .flatMap(([, path = "", line]) => (basename(path) === basename(file) ? Number(line) : []))
-    .reverse();
+  const own = frames.filter(([, path = ""]) => basename(path) === basename(file));
+  return [...new Set(own.map(([, , line]) => Number(line)).reverse())];
 }
