@@ -30,7 +30,7 @@ export interface AuditQuery {
 
 /** Checks running pods against the constraints in their manifests, and against a scenario's rules. */
 export function auditIsolation(options: AuditQuery, warn: Warn): SnapshotAudit {
-  const { snapshot } = openSnapshot({ snapshot: options.snapshot }, warn);
+  const { snapshot } = openSnapshot({ snapshot: options.snapshot }, warn, false);
   const problems = new Problems();
   const file = options.rules ?? options.snapshot.join(" ");
   const document = { file, positionOf: () => ({ line: 1, column: 1 }) };

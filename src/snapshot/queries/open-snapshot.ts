@@ -56,12 +56,19 @@ export function openSnapshot(
     cluster,
   }: SnapshotFiles,
   warn: Warn,
+  usesProfiles = config === undefined,
 ): OpenedSnapshot {
   const problems = new Problems();
   const from = userFiles();
   const [first = "", ...more] = snapshot;
   if (more.length === 0 && isScenario(first, from)) {
-    const state = { isSettled: settled || add.length > 0, atUs: at, kubernetesVersion, cluster };
+    const state = {
+      isSettled: settled || add.length > 0,
+      usesProfiles,
+      atUs: at,
+      kubernetesVersion,
+      cluster,
+    };
     const input = scenarioSnapshot(first, from, state, warn);
     const added = readObjects(add, from, problems, {
       hasDevices: input.snapshot.objects.some(describesDevices),

@@ -49,6 +49,8 @@ export interface OpenedSnapshot {
 export interface ScenarioState {
   /** If true, the scenario's first policy has placed the pods. Otherwise they are Pending. */
   readonly isSettled: boolean;
+  /** Whether the caller will schedule with the profiles of the first policy. */
+  readonly usesProfiles: boolean;
   /**
    * The simulated time at which the snapshot is taken, in the scenario's first replication. If it is
    * undefined, nothing is simulated.
@@ -62,7 +64,7 @@ export interface ScenarioState {
 export function scenarioSnapshot(
   file: string,
   from: FileSource,
-  { isSettled, atUs, kubernetesVersion: given, cluster: wanted }: ScenarioState,
+  { isSettled, usesProfiles, atUs, kubernetesVersion: given, cluster: wanted }: ScenarioState,
   warn: Warn,
 ): OpenedSnapshot {
   const { compiled, scenario, problems } = loadScenario(file, from, given && { kubernetesVersion: given });
@@ -79,6 +81,10 @@ export function scenarioSnapshot(
   const { name, model } = chosenCluster(compiled.model, wanted);
   for (const text of storageAssumptions(model.objects)) warn(`assumed: ${text}`);
   const [policy] = compiled.policies;
+  if (policy?.file !== undefined && (usesProfiles || isSettled || atUs !== undefined))
+    throw new BadInput([
+      `${file}: expected a first policy without a file, got ${policy.name}; questions about a snapshot do not load policy files`,
+    ]);
   if (atUs !== undefined && policy !== undefined) {
     const { horizonUs } = compiled.model;
     if (atUs > horizonUs)

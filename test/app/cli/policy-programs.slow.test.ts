@@ -200,6 +200,15 @@ describe("a faulty policy program", () => {
   });
 });
 
+describe("a question about the snapshot of a scenario", () => {
+  it("refuses a policy file", async () => {
+    writeProgram({ decisions: ["hold"] }, "return {}");
+    writeScenario(PROGRAM);
+    const { code, stderr } = await workspace.inProcess("schedule", "--snapshot", "scenario.yaml");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("do not load policy files")]);
+  });
+});
+
 describe("the processes of a policy program", () => {
   it.each(["0", "1"])("end on Ctrl-C with %s workers, even in an endless loop", async (workers) => {
     const marker = `busy-${workers}`;
