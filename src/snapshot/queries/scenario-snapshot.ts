@@ -50,7 +50,7 @@ export interface ScenarioState {
   /** If true, the scenario's first policy has placed the pods. Otherwise they are Pending. */
   readonly isSettled: boolean;
   /** Whether the caller will schedule with the profiles of the first policy. */
-  readonly usesProfiles: boolean;
+  readonly usesProfiles?: boolean;
   /**
    * The simulated time at which the snapshot is taken, in the scenario's first replication. If it is
    * undefined, nothing is simulated.

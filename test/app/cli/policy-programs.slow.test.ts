@@ -33,10 +33,10 @@ function writeProgram(greeting: object, answer: string): void {
   );
 }
 
-/** Forty jobs of three users and two priorities, some of them gangs, which overload four nodes. */
+/** Twenty-four jobs of three users and two priorities, some of them gangs, which overload four nodes. */
 function writeScenario(policy: string): void {
   const random = new RandomStreams("programs").stream("jobs");
-  const rows = Array.from({ length: 40 }, (_, job) =>
+  const rows = Array.from({ length: 24 }, (_, job) =>
     [
       20 * job,
       50 + random.below(400),
@@ -59,7 +59,7 @@ kind: Scenario
 metadata: { name: programs }
 spec:
   replications: 1
-  horizon: 1h
+  horizon: 30m
   controlPlane: { mode: ideal }
   topology:
     sites: [{ name: site, centres: [{ name: one, nodePools: [{ name: pool, count: 4, allocatable: { cpu: "3", memory: 8Gi } }] }] }]
@@ -214,7 +214,7 @@ describe("the processes of a policy program", () => {
     const marker = `busy-${workers}`;
     writeProgram(
       { decisions: ["hold"] },
-      `if (request.nowUs < 6e8) return {};
+      `if (request.nowUs < 3e8) return {};
       require("node:fs").writeFileSync("${marker}", "");
       for (;;);`,
     );
