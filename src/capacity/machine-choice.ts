@@ -1,5 +1,6 @@
 /** Lets a plan choose among machine types, by adding an empty pool of each type next to each pool that it sizes. */
 import { namePattern } from "../base/name-pattern.js";
+import { closestOf } from "../base/spelling.js";
 import { formatQuantity, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
@@ -9,7 +10,6 @@ import { type MachineType, machineType, machineTypes } from "../kube/machines/ca
 import { CURRENCY, CURRENCY_EXPECTED, commonCurrency } from "../kube/machines/currencies.js";
 import { podLimitAfterChange } from "../kube/machines/pod-limit.js";
 import type { PriceList } from "../kube/machines/prices.js";
-import { closestOf } from "../kube/read/problems.js";
 import { priceOfPool, typeOfPool, withMachineType } from "../scenario/compile/machines.js";
 import { pathBeside } from "../scenario/paths.js";
 import { statedOwnership } from "../scenario/procurement.js";

@@ -1,11 +1,12 @@
 /** Reads the annotations that accept a finding, such as `seatrial.dev/accept-single-replica: REASON`. */
 
 import { IMPORTANCE_LEVELS } from "../base/check/result.js";
+import { closestOf } from "../base/spelling.js";
 import { groupedBy } from "../base/units/lists.js";
 import { stopOnErrors, type Warn } from "../experiments/input/bad-input.js";
 import { Field, formatPath } from "../kube/read/field.js";
 import { identityOf } from "../kube/read/omissions.js";
-import { closestOf, formatProblem, Problems } from "../kube/read/problems.js";
+import { formatProblem, Problems } from "../kube/read/problems.js";
 import { groupOf, isCustomGroup } from "../kube/read/unmodelled.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { controllerOf } from "../kube/rules/snapshot/controllers.js";

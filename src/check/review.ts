@@ -10,7 +10,8 @@ import {
   type ReviewedFinding,
 } from "../base/check/review.js";
 import { namePattern } from "../base/name-pattern.js";
-import { closestOf, formatProblem } from "../kube/read/problems.js";
+import { closestOf } from "../base/spelling.js";
+import { formatProblem } from "../kube/read/problems.js";
 import type { Baseline } from "../scenario/check/baseline.js";
 import { compareWithBaseline } from "./baseline.js";
 import { type AcceptedPattern, type CheckConfig, NO_CONFIG } from "./config.js";

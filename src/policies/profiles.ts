@@ -118,9 +118,7 @@ export function withPolicy(cluster: ProfileSpec, policy: string): ProfileSpec {
   }
   const plugins = cluster.plugins.map((entry) => ({ ...entry, scoreWeight: entry.name === policy ? 1 : 0 }));
   if (!plugins.some(({ name }) => name === policy)) plugins.push(entryOf(policy, 1));
-  // The name of a plugin stands for the plugin with its default arguments.
-  const { [policy]: _, ...args } = cluster.args;
-  return { ...cluster, plugins, args, percentageOfNodesToScore: 100 };
+  return { ...cluster, plugins, percentageOfNodesToScore: 100 };
 }
 
 /** Like {@link withPolicy}, for a policy file. */

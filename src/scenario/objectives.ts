@@ -7,10 +7,10 @@ import { FAILURE_CLASSES, type FailureSelector } from "../base/failures/failure-
 import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metrics/metric-definition.js";
 import { METRICS, type Metric, type MetricTable } from "../base/metrics/metric-table.js";
 import { parseSubject } from "../base/metrics/subject.js";
+import { closestOf } from "../base/spelling.js";
 import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.js";
 import { DOMAINS } from "../cluster/isolation/rules/dimensions.js";
-import { closestOf } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { workloadPrefixes } from "../kube/rules/workload-kinds.js";
 import { fractionOf } from "./scalars.js";

@@ -3,6 +3,7 @@
  * sources are pkg/scheduler/apis/config/v1/default_plugins.go and the interfaces that each plugin implements.
  */
 import type { KubernetesVersion } from "../kube/api/version.js";
+import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import { POLICY_REGISTRY } from "../policies/registry.js";
 import type { ExtensionPoint } from "./schema/scheduler.js";
 
@@ -61,6 +62,15 @@ const BY_NAME: ReadonlyMap<string, InTreePlugin> = new Map(
 /** Returns undefined for a plugin that is not part of Kubernetes. */
 export function inTreePlugin(name: string): InTreePlugin | undefined {
   return BY_NAME.get(name);
+}
+
+/** Returns kube-scheduler's filters that all of `others` run, but one of `profiles` does not. */
+export function missingFilters(profiles: readonly ProfileSpec[], others: readonly ProfileSpec[]): string[] {
+  const filters = (name: string) => (profile: ProfileSpec) =>
+    profile.plugins.some((plugin) => plugin.name === name && plugin.filter);
+  return IN_TREE_PLUGINS.filter(({ name, points }) => {
+    return points.includes("filter") && others.every(filters(name)) && !profiles.every(filters(name));
+  }).map(({ name }) => name);
 }
 
 const QUEUE_SORT_PLUGINS: ReadonlySet<string> = new Set(

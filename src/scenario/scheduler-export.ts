@@ -49,11 +49,9 @@ export function exportedPolicy(
   const profiles = policy.profiles.map((wanted, index) => {
     const profile = data.profiles?.[index] ?? { schedulerName: wanted.schedulerName };
     const scoring = withScoring(profile, before[index] ?? wanted, wanted);
-    // A plugin that is a policy does not get the cluster's arguments.
-    const losesArgs = before[index]?.args[plugin] !== undefined && wanted.args[plugin] === undefined;
-    if (args === undefined && !losesArgs) return scoring;
+    if (args === undefined) return scoring;
     const others = scoring.pluginConfig?.filter((entry) => entry.name !== plugin) ?? [];
-    return { ...scoring, pluginConfig: [...others, { name: plugin, args: args ?? {} }] };
+    return { ...scoring, pluginConfig: [...others, { name: plugin, args }] };
   });
   const configuration = { ...data, profiles };
   const { refused } = read(configuration, policy);

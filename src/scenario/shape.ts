@@ -4,8 +4,9 @@
  */
 
 import type { z } from "zod";
+import { closestOf } from "../base/spelling.js";
 import { Field, formatPath, unquotedHint } from "../kube/read/field.js";
-import { closestOf, Problems, UNKNOWN_FIELD } from "../kube/read/problems.js";
+import { Problems, UNKNOWN_FIELD } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { withStoredNames } from "./aliases.js";
 import { fieldsOf, schemasAt } from "./schema-walk.js";

@@ -3,8 +3,9 @@
  * varied parameter with its values. A variant is a combination of one value from each axis.
  */
 import type { z } from "zod";
+import { closestOf } from "../base/spelling.js";
 import { formatPath } from "../kube/read/field.js";
-import { closestOf, type Problems, showValue } from "../kube/read/problems.js";
+import { type Problems, showValue } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { AxisInput } from "./schema/vary.js";
 import type { Setting } from "./settings.js";

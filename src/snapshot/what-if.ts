@@ -1,5 +1,6 @@
 /** Applies changes to a snapshot: adding nodes, losing zones, draining nodes and applying manifests. */
 
+import { closestOf } from "../base/spelling.js";
 import { counted } from "../base/text-table.js";
 import { listText } from "../base/words.js";
 import { withClaimsReleased } from "../kube/api/devices.js";
@@ -7,7 +8,7 @@ import type { Node } from "../kube/api/nodes.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Pod } from "../kube/api/pods.js";
 import { newlyInjected, withMeshProxies } from "../kube/read/mesh-proxies.js";
-import { closestOf, type Problems } from "../kube/read/problems.js";
+import type { Problems } from "../kube/read/problems.js";
 import { placeOf } from "../kube/read/snapshot.js";
 import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../kube/rules/admission.js";
 import { targetNodeOf } from "../kube/rules/daemon-pods.js";

@@ -3,7 +3,7 @@ import { formatQuantity } from "../../src/base/units/quantity.js";
 import { MILLISECOND, MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { Model, ScenarioModel } from "../../src/cluster/model/model.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
-import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
+import { defaultProfile, profileOf, withUserPolicy } from "../../src/policies/profiles.js";
 import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
 import { edited, memory, messages, WEB_MANIFEST } from "./support.js";
@@ -533,11 +533,12 @@ profiles:
   it("record the user's policy file and the plugin in it", () => {
     const text = "  policies:\n    - { name: mine, file: policies/mine.ts, plugin: Mine }\n  workload:";
     const { policies } = study("  workload:", text, { "policies/mine.ts": "export default 1" });
-    expect(policies).toEqual([{ name: "mine", file: "policies/mine.ts", profiles: [profileOf("Mine")] }]);
+    const profiles = [withUserPolicy(defaultProfile(), "Mine")];
+    expect(policies).toEqual([{ name: "mine", file: "policies/mine.ts", profiles }]);
     // Without `plugin`, the policy's name selects the plugin.
     const own = text.replace("name: mine", "name: Mine").replace(", plugin: Mine", "");
     expect(study("  workload:", own, { "policies/mine.ts": "export default 1" }).policies).toEqual([
-      { name: "Mine", file: "policies/mine.ts", profiles: [profileOf("Mine")] },
+      { name: "Mine", file: "policies/mine.ts", profiles },
     ]);
   });
 

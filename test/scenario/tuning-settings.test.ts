@@ -102,11 +102,13 @@ describe("an exported policy", () => {
     expect(exported).toMatchObject({ configuration: { profiles: [{ plugins: { preScore } }] } });
   });
 
-  it("does not give the cluster's arguments to a plugin that is the policy", () => {
+  it("keeps the cluster's arguments for a plugin that is the policy", () => {
     const own =
       "profiles: [{ pluginConfig: [{ name: NodeResourcesFit, args: { scoringStrategy: { type: MostAllocated } } }] }]";
     const { exported } = variant({ "spec.policies[0].plugin": "NodeResourcesFit" }, IN_FILE, own);
-    expect(JSON.stringify(exported)).toContain('"pluginConfig":[{"name":"NodeResourcesFit","args":{}}]');
+    expect(JSON.stringify(exported)).toContain(
+      '"pluginConfig":[{"name":"NodeResourcesFit","args":{"scoringStrategy":{"type":"MostAllocated"}}}]',
+    );
   });
 
   it.each([

@@ -1,5 +1,6 @@
 /** How the library reports invalid input. */
-import { closestOf, formatProblem, type Problems } from "../../kube/read/problems.js";
+import { closestOf } from "../../base/spelling.js";
+import { formatProblem, type Problems } from "../../kube/read/problems.js";
 
 /** Validation errors, formatted for the user. The command line prints them and exits with code 2. */
 export class BadInput extends Error {

@@ -1,8 +1,9 @@
 /** Determines the kind of a file from the `apiVersion` and `kind` of its first document. */
 
 import { commandLine } from "../../base/command-line.js";
+import { closestOf } from "../../base/spelling.js";
 import type { FileSource } from "../../kube/read/file-source.js";
-import { closestOf, Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { SCENARIO_API_VERSION } from "../../scenario/schema/scenario.js";
 import { BadInput } from "./bad-input.js";

@@ -1,7 +1,9 @@
 /** Reads an EtcdStudy and applies a command's options to it. */
+
+import { closestOf } from "../../base/spelling.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import { closestOf, formatProblem } from "../../kube/read/problems.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";

@@ -4,10 +4,11 @@
  */
 
 import { commandLine } from "../../base/command-line.js";
+import { closestOf } from "../../base/spelling.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { closestOf, formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
+import { formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
 import {
   type CompiledScenario,
   type CompileOverrides,

@@ -5,11 +5,12 @@
 
 import { extname } from "node:path";
 import { present } from "../../base/assert.js";
+import { closestOf } from "../../base/spelling.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { closestOf, formatProblem, Problems } from "../../kube/read/problems.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { compileObjectives } from "../../scenario/objectives.js";
 import { pathBeside } from "../../scenario/paths.js";

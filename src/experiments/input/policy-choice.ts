@@ -3,9 +3,10 @@
  * configuration.
  */
 import { basename, dirname, extname, isAbsolute, relative } from "node:path";
+import { closestOf } from "../../base/spelling.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { closestOf, type Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
 import { argProblems } from "../../policies/policy-args.js";

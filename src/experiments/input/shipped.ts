@@ -2,8 +2,8 @@
 import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageFile } from "../../base/package-files.js";
+import { closestOf } from "../../base/spelling.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
-import { closestOf } from "../../kube/read/problems.js";
 import { BadInput } from "./bad-input.js";
 
 const FOLDER = fileURLToPath(packageFile("scenarios"));

@@ -4,10 +4,11 @@
  * with their line numbers.
  */
 import { assert } from "../../base/assert.js";
+import { closestOf } from "../../base/spelling.js";
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.js";
-import { closestOf, Problems } from "./problems.js";
+import { Problems } from "./problems.js";
 import { lineAndColumn } from "./yaml-parts.js";
 
 /** One row of a table. Reading an invalid cell reports an error, sets `ok` to false and returns 0 or "". */

@@ -3,17 +3,12 @@
  * invalid, the Field reports a problem and returns a harmless default. It never throws, so one pass over a
  * file finds all of its errors.
  */
+
+import { closestOf } from "../../base/spelling.js";
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../../base/units/quantity.js";
 import { omissionAt } from "./omissions.js";
-import {
-  closestOf,
-  OnlyWarnings,
-  type Problem,
-  Problems,
-  type Severity,
-  withoutDuplicates,
-} from "./problems.js";
+import { OnlyWarnings, type Problem, Problems, type Severity, withoutDuplicates } from "./problems.js";
 import { isEncryptedValue } from "./sops.js";
 import type { YamlDocument, YamlPath } from "./yaml-document.js";
 

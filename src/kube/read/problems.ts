@@ -217,5 +217,3 @@ export function showValue(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
   return text.length <= SHOWN_LENGTH_MAX ? text : `${text.slice(0, SHOWN_LENGTH_MAX - 1)}…`;
 }
-
-export { closestOf, editDistance } from "../../base/spelling.js";

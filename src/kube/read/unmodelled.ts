@@ -5,10 +5,11 @@
  */
 
 import type { Unchecked, UncheckedType } from "../../base/check/result.js";
+import { closestOf } from "../../base/spelling.js";
 import type { Field } from "./field.js";
 import { isHarmless } from "./harmless-kinds.js";
 import { omissionAt, passesStrict, topicOf } from "./omissions.js";
-import { closestOf, type Problems } from "./problems.js";
+import type { Problems } from "./problems.js";
 import type { ReadOptions } from "./read-options.js";
 import { isMeshGroup, MESH_OBJECT_EFFECT } from "./unmodelled-meshes.js";
 import { multiClusterEffect } from "./unmodelled-multi-cluster.js";

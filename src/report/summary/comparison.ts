@@ -27,7 +27,7 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
-  /** Set if a policy leads the ranking, or ties, although it did less of the work, or is fair only by delay. */
+  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter. */
   readonly warns?: boolean;
 }
 
@@ -37,13 +37,17 @@ export function comparisonAnswer(
   baseline: FactSources & Pick<ComparisonAnswer, "facts">,
   policies: readonly FactSources[],
 ): ComparisonAnswer {
-  const { rankings = [], declaredMetrics = [], rankedUnder } = input;
+  const { rankings = [], declaredMetrics = [], lenientPolicies = [], rankedUnder } = input;
   const areDeclared = declaredMetrics.length > 0;
   const choice = choosePolicy(input);
   const chosen = choiceSentences(choice, rankings);
   const unfinished = rankings.slice(0, 1).map(unfinishedText).filter(Boolean);
   const isOutageNamed = choice.steps.some(({ merit }) => merit === "recovery");
   const sentences = [
+    ...lenientPolicies.map(
+      ({ policy, filters }) =>
+        `This comparison is not fair: ${policy} turns off the filter of ${listText(filters)}, so other pods fit under it.`,
+    ),
     ...(chosen.length > 0
       ? [...chosen, ...unfinished.map((text) => `${capitalised(text)}.`)]
       : rankingSentences(rankings, "policies", areDeclared)),
@@ -60,6 +64,7 @@ export function comparisonAnswer(
     merit === "placement" || merit === "jobs" ? removed : [],
   );
   const warns =
+    lenientPolicies.length > 0 ||
     choice.isFairByDelay === true ||
     rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
   return {

@@ -1,4 +1,6 @@
 /** Turns the devices of node pools into ResourceSlices and DeviceClasses, and checks the pods' claims. */
+
+import { closestOf } from "../../base/spelling.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import {
@@ -15,7 +17,7 @@ import {
 } from "../../kube/api/devices.js";
 import { newMetadata } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { closestOf, type Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import { quantityOf } from "../scalars.js";
 import type { PoolDevicesInput } from "../schema/devices.js";

@@ -1,9 +1,10 @@
 /** Resolves the centres, sites, clusters and failures that objectives name in `under`. */
 import { FAILURE_CLASSES, type FailureSelector, selects } from "../../base/failures/failure-selectors.js";
+import { closestOf } from "../../base/spelling.js";
 import { termFor } from "../../base/topology-terms.js";
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
 import type { Model } from "../../cluster/model/model.js";
-import { closestOf, Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import { clusterNames } from "../../topology/topology.js";
 import { classifyFailure } from "../failure-classes.js";
 import { compileObjectives, type Objective, selectorsOf } from "../objectives.js";

@@ -2,18 +2,21 @@
  * Compiles the policies of a scenario. Each becomes a set of scheduler profiles, taken from the cluster's
  * scheduler configuration, a file or the plugin registry.
  */
+
+import { closestOf } from "../../base/spelling.js";
 import type { PolicyModel } from "../../cluster/model/model.js";
 import { isKueueKind } from "../../kube/api/kueue.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { loadManifests } from "../../kube/read/manifests.js";
-import { closestOf, type Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { UNMODELLED_PLUGINS, withPolicy, withUserPolicy } from "../../policies/profiles.js";
 import { pathBeside } from "../paths.js";
 import { pluginArgs } from "../plugin-args.js";
+import { missingFilters } from "../plugin-points.js";
 import {
   readSchedulerConfiguration,
   type SchedulerConfiguration,
@@ -143,6 +146,11 @@ function customPolicy(
       : loadSchedulerConfiguration(policy.configuration, placeBelow(at, "configuration"), context);
   const profiles = configuration && profilesOf(policy, configuration, at, context);
   if (configuration === undefined || profiles === undefined) return [];
+  const missing = missingFilters(profiles, clusterScheduler.profiles);
+  if (missing.length > 0) {
+    const message = `turns off the filter of ${missing.join(", ")}, so it places pods that do not fit under other policies; to turn off only a score, disable it in plugins.score`;
+    addProblem(at, ["configuration"], { message, severity: "warning" }, context.problems);
+  }
   const scheduler = schedulerSettings(configuration);
   const isAsCluster = JSON.stringify(scheduler) === JSON.stringify(schedulerSettings(clusterScheduler));
   const { weights = {}, tieBreak, percentageOfNodesToScore } = policy;

@@ -2,8 +2,10 @@
  * Builds the topology from the scenario's sites and node pools, and from the Node objects in manifests,
  * snapshots and traces.
  */
+
+import { closestOf } from "../../base/spelling.js";
 import type { Node } from "../../kube/api/nodes.js";
-import { closestOf, type Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import { placeOf } from "../../kube/read/snapshot.js";
 import {
   type CentreSpec,

@@ -2,7 +2,8 @@
  * Translates the deprecated `sweep` field of an EtcdStudy (version 0.1) into the same list of varied
  * parameters (axes) that the `vary` field produces.
  */
-import { closestOf, type Problems } from "../../kube/read/problems.js";
+import { closestOf } from "../../base/spelling.js";
+import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { parsePath } from "../settings.js";
 import { addProblem, findField, type Place } from "../shape.js";

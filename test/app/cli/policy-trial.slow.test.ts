@@ -89,4 +89,39 @@ describe("the trial of a policy", () => {
     const { code, stderr } = await workspace.inProcess("run", "own.yaml", ...args);
     expect(code, stderr).toBe(0);
   });
+
+  it("makes validate and run name a function that is never called, or not awaited", async () => {
+    writePolicy(
+      "mine.ts",
+      "create: () => ({ score: () => 0, preScore: async () => {}, filtre: () => 'no' })",
+    );
+    for (const command of [
+      ["validate", "mine.ts"],
+      ["run", "own.yaml", "--policy", "Mine", "--workers", "0"],
+    ]) {
+      const { code, stdout, stderr } = await workspace.inProcess(...command);
+      expect((stdout + stderr).replace(/\s+/g, " ")).toMatch(
+        /"filtre".*did you mean "filter".*preScore is async/,
+      );
+      expect(code).toBe(0);
+    }
+  });
+});
+
+describe("a configuration that turns off a filter", () => {
+  it("gets a warning, and makes the verdict say that the comparison is not fair", async () => {
+    const profiles = "[{ plugins: { multiPoint: { disabled: [{ name: NodeResourcesFit }] } } }]";
+    const head = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration";
+    workspace.write("loose.yaml", `${head}\nprofiles: ${profiles}\n`);
+    const policies = ["--policy", "default", "--policy", "loose.yaml"];
+    const { stdout, stderr } = await workspace.inProcess(
+      "compare",
+      "scenario.yaml",
+      ...policies,
+      "--workers",
+      "0",
+    );
+    expect(stderr).toContain("turns off the filter of NodeResourcesFit");
+    expect(stdout).toMatch(/^WARN +This comparison is not fair: loose/);
+  });
 });

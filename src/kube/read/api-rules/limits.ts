@@ -2,9 +2,10 @@
  * Validation of LimitRanges and ResourceQuotas (ValidateLimitRange and ValidateResourceQuotaSpec in
  * pkg/apis/core/validation).
  */
+
+import { closestOf } from "../../../base/spelling.js";
 import { fromWhole } from "../../../base/units/quantity.js";
 import type { Field } from "../field.js";
-import { closestOf } from "../problems.js";
 import { QUALIFIED_NAME } from "./names.js";
 import { amountOf, isResource, isWholeAmount } from "./resources.js";
 import { expectUnique, itemsOf, presentKeys, type Rules, textOf } from "./rule.js";

@@ -2,9 +2,10 @@
  * Validation of resource names and quantities (ValidateContainerResourceName in pkg/apis/core/validation, and
  * its callers), PersistentVolumeClaims, PersistentVolumes and StorageClasses.
  */
+
+import { closestOf } from "../../../base/spelling.js";
 import { fromWhole, parseQuantity, type Quantity } from "../../../base/units/quantity.js";
 import type { Field } from "../field.js";
-import { closestOf } from "../problems.js";
 import { DNS_SUBDOMAIN, expectFormat, QUALIFIED_NAME } from "./names.js";
 import { expectOneOf, expectPresent, itemsOf, presentKeys, type Rules, textOf } from "./rule.js";
 

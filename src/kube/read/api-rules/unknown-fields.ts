@@ -4,9 +4,11 @@
  * object is read as the API server would store it. A field that may have been meant to change the results counts as not
  * simulated. Only the misspelling of a field that the simulation needs is an error.
  */
+
+import { closestOf, editDistance } from "../../../base/spelling.js";
 import { isMapping } from "../../../base/units/plain-data.js";
 import type { Field } from "../field.js";
-import { closestOf, editDistance, UNKNOWN_FIELD } from "../problems.js";
+import { UNKNOWN_FIELD } from "../problems.js";
 import { isInert } from "./inert-fields.js";
 import { itemTypeOf, TYPES } from "./types.js";
 

@@ -1,10 +1,10 @@
 /** Reads a CronJob, with the defaults of pkg/apis/batch/v1/defaults.go. */
 
+import { closestOf } from "../../../base/spelling.js";
 import { parseDuration } from "../../../base/units/time.js";
 import type { CronJob } from "../../api/workloads.js";
 import { CRON_EXPECTED, parseCron } from "../cron.js";
 import type { Field } from "../field.js";
-import { closestOf } from "../problems.js";
 import { findTimeZone, timeZoneNames } from "../time-zones.js";
 import { readMetadata } from "./metadata.js";
 import { readJobSpec } from "./workloads.js";

@@ -1,4 +1,6 @@
 /** Reads ResourceClaims and ResourceClaimTemplates. */
+
+import { closestOf } from "../../../base/spelling.js";
 import type {
   AllocatedDevice,
   DeviceAlternative,
@@ -9,7 +11,6 @@ import type {
   ResourceClaimTemplate,
 } from "../../api/devices.js";
 import type { Field } from "../field.js";
-import { closestOf } from "../problems.js";
 import { readToleration } from "./affinity.js";
 import { expectKeys, expectOneOf, readNodeSelection } from "./device-fields.js";
 import { readSelectors } from "./device-selectors.js";

@@ -1,7 +1,8 @@
 /** Helpers that the readers of devices and of device claims share. */
+
+import { closestOf } from "../../../base/spelling.js";
 import type { NodeSelection } from "../../api/devices.js";
 import type { Field } from "../field.js";
-import { closestOf } from "../problems.js";
 import { readNodeSelectorTerms } from "./affinity.js";
 
 /**

@@ -1,9 +1,10 @@
 /** Reads Karpenter's NodePools and NodeClaims. The defaults and limits are those of the CRDs of Karpenter 1.13. */
+
+import { closestOf } from "../../../base/spelling.js";
 import { HOUR, type Micros, parseDuration } from "../../../base/units/time.js";
 import type { NodeClaim, NodePool, NodePoolBudget, NodePoolRequirement } from "../../api/karpenter.js";
 import { CRON_EXPECTED, parseCron } from "../cron.js";
 import type { Field } from "../field.js";
-import { closestOf } from "../problems.js";
 import { readTaint } from "./affinity.js";
 import { readMetadata, readResourceList } from "./metadata.js";
 import { conditionOf } from "./pod.js";

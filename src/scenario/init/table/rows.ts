@@ -1,8 +1,10 @@
 /** Reads the rows of a table of services. Each cell is checked by itself; table.ts checks the names that refer to others. */
+
+import { closestOf } from "../../../base/spelling.js";
 import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
 import { DNS_LABEL } from "../../../kube/read/api-rules/names.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
-import { closestOf, type Problems } from "../../../kube/read/problems.js";
+import type { Problems } from "../../../kube/read/problems.js";
 import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
 import { COLUMNS, type ColumnName, columnNames, unitIn } from "./columns.js";
