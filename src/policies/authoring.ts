@@ -10,7 +10,7 @@ export { podNumber } from "./framework/pod-number.js";
 export { CPU, EPHEMERAL_STORAGE, MEMORY } from "./framework/resource-ids.js";
 export type { NodeInfo, SchedulerView } from "./framework/view.js";
 export type { Estimate, Reservation } from "./job-helpers.js";
-export { firstReservation, oncePerPass, requestedTime, sparePods } from "./job-helpers.js";
+export { oncePerPass, requestedTime, reservationsAhead, sparePods } from "./job-helpers.js";
 export type { PolicyContext, PolicyDefinition, PolicyRules } from "./policy.js";
 export { definePolicy } from "./policy.js";
 export { backfilling } from "./research/easy-backfill.js";

@@ -11,6 +11,7 @@ import * as authoring from "./authoring.js";
 import type { PluginFactory } from "./framework/plugin.js";
 import { linesOnStack, withLocatedErrors } from "./located-errors.js";
 import { POLICY_EXTENSIONS, PYTHON_EXTENSION } from "./policy-files.js";
+import { withUnseededWarning } from "./unseeded.js";
 
 /** A policy file cannot be used. The message names the file, the problem and what was expected. */
 export class PolicyFileError extends Error {
@@ -48,8 +49,10 @@ export async function loadPolicy(file: string, command?: readonly string[]): Pro
   }
   const policies = policiesOf(module);
   const [policy] = policies;
-  if (policy !== undefined && policies.length === 1)
-    return withLocatedErrors(policy, { file, stackNames, text: decodeText(readFileSync(file)) });
+  if (policy !== undefined && policies.length === 1) {
+    const text = decodeText(readFileSync(file));
+    return withLocatedErrors(withUnseededWarning(policy, text), { file, stackNames, text });
+  }
   const found = policies.length === 0 ? "none" : policies.map(({ name }) => name).join(", ");
   throw new PolicyFileError(
     file,
@@ -60,7 +63,8 @@ export async function loadPolicy(file: string, command?: readonly string[]): Pro
 async function loadProgram(file: string, command: readonly string[] | undefined): Promise<PluginFactory> {
   const { programPolicy } = await import("./programs/program-policy.js");
   try {
-    return withLocatedErrors(programPolicy(file, command), { file, stackNames: [], text: "" });
+    const policy = withUnseededWarning(programPolicy(file, command), readFileSync(file, "utf8"));
+    return withLocatedErrors(policy, { file, stackNames: [], text: "" });
   } catch (cause) {
     throw new PolicyFileError(file, `cannot be loaded: ${messageOf(cause)}`);
   }

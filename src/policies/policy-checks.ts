@@ -40,21 +40,25 @@ export function checkDefinition(definition: object): string[] {
   const unknown = Object.keys(fields).filter((key) => !known.includes(key));
   if (create === undefined) return checkRules(name, definition, unknown, known);
   checkFunction(name, "create", create, true);
-  const beside = RULE_NAMES.filter((key) => fields[key] !== undefined);
-  return [
-    ...unknown.map((key) => unknownText(name, key, known)),
-    ...beside.map((key) => `policy ${name}: ${key} is never called; return it from create`),
-  ];
+  return unknown.map((key) => unknownText(name, key, known));
 }
 
 /** Like {@link checkDefinition}, for the result of `create`. Fields that are not functions may hold its state. */
 export function checkCreatedRules(name: string, rules: object): string[] {
+  const isRule = (key: string): boolean => RULE_NAMES.some((rule) => rule === key);
+  // An object with rules in it is what remains of a forgotten `...`.
+  const hasRules = (value: unknown): boolean =>
+    RULE_NAMES.some(
+      (key) => typeof (value as Readonly<Record<string, unknown>> | null)?.[key] === "function",
+    );
   const unknown = Object.entries(rules).flatMap(([key, value]) =>
-    (typeof value === "function" || key === "normalizer") && !RULE_NAMES.some((rule) => rule === key)
-      ? key
-      : [],
+    !isRule(key) && (typeof value === "function" || key === "normalizer" || hasRules(value)) ? key : [],
   );
-  return checkRules(name, rules, unknown, RULE_NAMES);
+  const fields = rules as Readonly<Record<string, unknown>>;
+  const functions = RULE_NAMES.flatMap((key) =>
+    typeof fields[key] === "function" ? [[key, fields[key]]] : [],
+  );
+  return checkRules(name, Object.fromEntries(functions), unknown, RULE_NAMES);
 }
 
 function checkRules(

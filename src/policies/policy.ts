@@ -86,7 +86,7 @@ export function definePolicy<const Args extends ArgDeclarations | undefined = un
       const args = argsOf(name, declared, given) as ArgValues<Args>;
       const created = definition.create?.(policyContext(context), args);
       const rules = created ?? definition;
-      const own = create === undefined ? [] : checkCreatedRules(name, created ?? rulesIn(definition));
+      const own = create === undefined ? [] : createdWarnings(definition, created);
       const jobRules = jobRulesOf(name, rules);
       // Following the jobs takes time, and only `create` can give other functions access to them.
       const followsJobs = create !== undefined || Object.keys(jobRules).length > 0;
@@ -110,8 +110,19 @@ function argsOf(name: string, declared: ArgDeclarations | undefined, given: unkn
 }
 
 /** A `create` that returns nothing leaves the functions of the definition in use. */
-function rulesIn(definition: PolicyRules): object {
-  return Object.fromEntries(RULE_NAMES.map((key) => [key, definition[key]]));
+function createdWarnings(
+  definition: PolicyRules & { readonly name: string },
+  created?: PolicyRules,
+): string[] {
+  const { name } = definition;
+  const beside = RULE_NAMES.filter((key) => definition[key] !== undefined);
+  if (!created)
+    return checkCreatedRules(name, Object.fromEntries(beside.map((key) => [key, definition[key]])));
+  const unused = beside.filter((key) => created[key] !== definition[key]);
+  return [
+    ...unused.map((key) => `policy ${name}: ${key} is never called; return it from create`),
+    ...checkCreatedRules(name, created),
+  ];
 }
 
 function policyContext(context: PluginContext): PolicyContext {
@@ -126,28 +137,31 @@ function jobRulesOf(name: string, rules: PolicyRules): JobRules {
     throw new Error(`policy ${name}: ${key} returned ${text}, expected ${expected}`);
   };
   const own: JobRules = {};
-  if (rules.queueSort !== undefined) {
+  if (typeof rules.queueSort === "function") {
     own.queueSort = (a, b) => {
       const order = rules.queueSort?.(a, b);
-      return typeof order === "number" ? order : invalid("queueSort", order, "a number");
+      // The difference of two endless run times is NaN. Any other NaN comes from a misspelt field.
+      const mayBeNaN = !Number.isFinite(a.runTimeUs + b.runTimeUs);
+      if (typeof order === "number" && (mayBeNaN || !Number.isNaN(order))) return order;
+      return invalid("queueSort", order, "a number");
     };
   }
-  if (rules.hold !== undefined) {
+  if (typeof rules.hold === "function") {
     own.hold = (view, job) => {
       const reason = rules.hold?.(view, job) ?? undefined;
       if (reason === undefined || typeof reason === "string") return reason;
       return invalid("hold", reason, "a reason or undefined");
     };
   }
-  if (rules.preempt !== undefined) {
+  if (typeof rules.preempt === "function") {
     own.preempt = (view, job) => {
       const victims = rules.preempt?.(view, job) ?? [];
       if (Array.isArray(victims) && victims.every((one) => Number.isFinite(one?.startedUs))) return victims;
       return invalid("preempt", victims, "a list of running jobs");
     };
   }
-  if (rules.started !== undefined) own.started = (job) => rules.started?.(job);
-  if (rules.ended !== undefined) own.ended = (job) => rules.ended?.(job);
+  if (typeof rules.started === "function") own.started = (job) => rules.started?.(job);
+  if (typeof rules.ended === "function") own.ended = (job) => rules.ended?.(job);
   return own;
 }
 
@@ -164,7 +178,7 @@ function extensionPoints(name: string, rules: PolicyRules): Partial<Plugin> {
   if (rules.normalizeScore !== undefined) {
     points.normalizeScore = (view, pod, nodes, scores) => rules.normalizeScore?.(view, pod, nodes, scores);
   }
-  if (rules.chooseGpus !== undefined) points.chooseGpus = gpuChoiceOf(name, rules);
+  if (typeof rules.chooseGpus === "function") points.chooseGpus = gpuChoiceOf(name, rules);
   if (rules.reserve !== undefined) points.reserve = (view, pod, node) => rules.reserve?.(view, pod, node);
   return points;
 }

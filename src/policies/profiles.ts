@@ -113,7 +113,10 @@ export function withPolicy(cluster: ProfileSpec, policy: string): ProfileSpec {
   const ordersQueue = (plugin: string): boolean =>
     POLICY_REGISTRY.some(({ name, ordersQueue }) => name === plugin && ordersQueue === true);
   if (ordersQueue(policy)) {
-    const others = cluster.plugins.filter(({ name }) => name !== "PrioritySort" && !ordersQueue(name));
+    // Coscheduling also keeps the pods of a group together, which belongs to what fits.
+    const isReplaced = (name: string): boolean =>
+      name === "PrioritySort" || name === policy || (ordersQueue(name) && name !== "Coscheduling");
+    const others = cluster.plugins.filter(({ name }) => !isReplaced(name));
     return { ...cluster, plugins: [...others, entryOf(policy, 0)] };
   }
   const plugins = cluster.plugins.map((entry) => ({ ...entry, scoreWeight: entry.name === policy ? 1 : 0 }));

@@ -86,12 +86,22 @@ export const POLICY_REGISTRY: readonly PluginFactory[] = [
   fgdRandom,
 ].map(markBuiltIn);
 
+/** Users' policies could have these names in release 0.3.0, so such a policy takes the place of the built-in one. */
+const REPLACEABLE: readonly string[] = [fcfs.name, shortestJobFirst.name];
+
+/** Whether a user's policy can have this name. */
+export function isFreeName(name: string): boolean {
+  return REPLACEABLE.includes(name) || POLICY_REGISTRY.every((builtIn) => builtIn.name !== name);
+}
+
 /** Returns the built-in policies and the user's policies by name. Throws if two have the same name. */
 export function registryWith(
   userPolicies: readonly PluginFactory[] = [],
 ): ReadonlyMap<string, PluginFactory> {
+  const own = new Set(userPolicies.map(({ name }) => name));
+  const builtIn = POLICY_REGISTRY.filter(({ name }) => !(own.has(name) && isFreeName(name)));
   const byName = new Map<string, PluginFactory>();
-  for (const factory of [...POLICY_REGISTRY, ...userPolicies]) {
+  for (const factory of [...builtIn, ...userPolicies]) {
     if (byName.has(factory.name)) {
       throw new Error(`policy ${factory.name} is already registered; choose another name for your policy`);
     }

@@ -74,7 +74,7 @@ export function preparedSettings(
       const list = valueAt(path);
       const isByName = Array.isArray(list) && typeof step === "string";
       const index = isByName ? list.map(itemName).indexOf(step) : step;
-      // A new profile would place no pods, so its name is a mistake.
+      // A new profile would place no pods, so its name is an error.
       const isNew = isByName && index === -1 && DEFAULTS.has(path.at(-1)) && path.at(-1) !== "profiles";
       path.push(isNew ? list.length : index === -1 ? step : index);
       if (isNew) set({ name: step });

@@ -20,7 +20,7 @@ import { Gangs } from "../policies/framework/gangs.js";
 import { JobTable } from "../policies/framework/job-table.js";
 import { type CompiledNode, compileNode } from "../policies/framework/node.js";
 import { Nominator } from "../policies/framework/nominator.js";
-import type { PluginFactory } from "../policies/framework/plugin.js";
+import type { Plugin, PluginFactory } from "../policies/framework/plugin.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import type { DisruptionBudget } from "../policies/framework/post-filter.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
@@ -128,6 +128,7 @@ export class PlacementCluster {
     if (volumes !== undefined) this.cache.setVolumes(volumes);
     for (const { metadata } of namespaces) this.cache.setNamespaceLabels(metadata.name, metadata.labels);
     const streams = new RandomStreams(options.seed ?? "placement");
+    const queuePlugins = new Map<string, Plugin>();
     const registry = options.registry ?? options.shelf ?? registryWith();
     this.#frameworks = bySchedulerName(
       options.profiles,
@@ -136,6 +137,7 @@ export class PlacementCluster {
           cache: this.cache,
           nominator: this.#nominator,
           jobs: this.jobs,
+          queuePlugins,
           streams,
           podDisruptionBudgets: () => this.#budgets,
         }),
@@ -435,6 +437,7 @@ export class PlacementCluster {
       submittedUs: 0,
       sequence: createdUsOf(object),
       requestedUs: Number.POSITIVE_INFINITY,
+      runTimeUs: Number.POSITIVE_INFINITY,
     });
     if (node !== undefined) this.jobs.place(info, this.nodeId(node));
   }

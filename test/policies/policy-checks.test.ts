@@ -3,6 +3,8 @@ import { describe, expect, expectTypeOf, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import { definePolicy } from "../../src/policies/policy.js";
+import { registryWith } from "../../src/policies/registry.js";
+import { withUnseededWarning } from "../../src/policies/unseeded.js";
 
 const context = { streams: new RandomStreams("checks"), resources: new ResourceTable() };
 const created = (fields: object, args?: object) =>
@@ -15,6 +17,7 @@ describe("a policy", () => {
     [{ score, normaliser: "byMax" }, /"normaliser".*did you mean "normalizer"/],
     [{ create: () => ({ score, postFilter: () => {} }) }, /"postFilter"/],
     [{ create: () => ({ score }), filter: () => "no" }, /filter is never called; return it from create/],
+    [{ create: () => ({ score, backfilling: { hold: () => "no" } }) }, /"backfilling"/],
     [{ score, preScore: async () => {} }, /preScore is async/],
     [{ filter: () => undefined, preScore: () => {} }, /preScore is never called, because there is no score/],
   ])("gets a warning for a field without effect: %o", (fields, warning) => {
@@ -22,7 +25,35 @@ describe("a policy", () => {
   });
 
   it("gets no warning for state beside its functions", () => {
-    expect(created({ create: () => ({ score, count: 0 }) }).warnings).toEqual([]);
+    expect(created({ create: () => ({ score, count: 0, started: 0, hold: 5 }) })).toMatchObject({
+      warnings: [],
+      jobRules: {},
+    });
+  });
+
+  it("gets no warning if create returns nothing, so that its own functions apply", () => {
+    expect(created({ create: () => undefined, score }).warnings).toEqual([]);
+  });
+
+  it("may have the name of a built-in policy only if an earlier release allowed that", () => {
+    const own = definePolicy({ name: "Fcfs", score });
+    expect(registryWith([own]).get("Fcfs")).toBe(own);
+    expect(() => registryWith([own, own])).toThrow("already registered");
+    expect(() => registryWith([definePolicy({ name: "BestFit", score })])).toThrow("already registered");
+  });
+
+  it.each([
+    ["score: () => Math.floor(Math.random() * 100)", true],
+    ["import random\nrandom.shuffle(jobs)", true],
+    ['import random\nrandom.seed(start["seed"])', false],
+    ["// Math.random is not allowed.", false],
+  ])("with the text %j gets a warning and a run that counts as random: %s", (text, isUnseeded) => {
+    const streams = new RandomStreams("unseeded");
+    const plugin = withUnseededWarning(definePolicy({ name: "P", score }), text).create(
+      {},
+      { ...context, streams },
+    );
+    expect([plugin.warnings?.length, streams.used().length]).toEqual(isUnseeded ? [1, 1] : [0, 0]);
   });
 
   it.each([

@@ -17,7 +17,7 @@ import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { loadPolicy, PolicyFileError } from "../../policies/load.js";
 import { POLICY_EXTENSIONS } from "../../policies/policy-files.js";
-import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { isFreeName, POLICY_REGISTRY } from "../../policies/registry.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
@@ -152,6 +152,7 @@ async function checkPolicy(file: string, from: FileSource): Promise<ValidatedFil
   const problems = new Problems();
   try {
     const { name } = await loadPolicy(file);
+    if (!isFreeName(name)) throw new PolicyFileError(file, `expected another name than the built-in ${name}`);
     await tryOnSample(file, name, from, problems);
     return { file, what: `policy ${name}`, problems };
   } catch (error) {

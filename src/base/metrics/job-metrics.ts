@@ -88,7 +88,7 @@ export const JOB_METRICS = {
   },
 } satisfies Record<string, MetricDefinition>;
 
-/** The figures by which the schedulers of a job log are compared. */
+/** The metrics by which the schedulers of a job log are compared. */
 export const LOG_METRICS: readonly string[] = ["jobWaitMean", "jobSlowdown", "fairness"];
 
 export function isJobMetric(name: string): boolean {

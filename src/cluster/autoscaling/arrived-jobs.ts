@@ -14,8 +14,21 @@ export function isArrivedJob({ arrivals }: Model, { owner, workload, template }:
 }
 
 export function replacementOf(pod: PodRecord): NewPod {
-  const { namespace, workload, template, owner, ordinal, revision, onlyNode, durationUs } = pod;
+  const { namespace, workload, template, owner, ordinal, revision, onlyNode, durationUs, fullDurationUs } =
+    pod;
   const incarnation = pod.incarnation + 1;
   const name = `${qualifiedName(workload)}-${ordinal}-${incarnation}`;
-  return { namespace, name, workload, template, owner, ordinal, incarnation, revision, onlyNode, durationUs };
+  return {
+    namespace,
+    name,
+    workload,
+    template,
+    owner,
+    ordinal,
+    incarnation,
+    revision,
+    onlyNode,
+    durationUs,
+    fullDurationUs,
+  };
 }

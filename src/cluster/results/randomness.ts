@@ -1,4 +1,4 @@
-/** Finds out what chance decided in a run, from the random streams that it read. */
+/** Finds out what was random in a run, from the random streams that it read. */
 import type { Randomness } from "../../base/metrics/replication.js";
 import type { Model } from "../model/model.js";
 

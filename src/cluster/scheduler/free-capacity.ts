@@ -27,7 +27,7 @@ export class FreeCapacity {
         Number.POSITIVE_INFINITY,
       );
     }
-    // Preemption may make room.
+    // Preemption may free capacity.
     if (this.#lowestPriority < priority) return false;
     const [cpu, memory] = [shape.requestOf(CPU), shape.requestOf(MEMORY)];
     const key = `${cpu}/${memory}`;

@@ -25,8 +25,8 @@ import {
 } from "./scheduling-queue.js";
 
 export interface JobQueueParts {
-  /** The name of the policy. */
-  readonly name: string;
+  /** The plugins that `rules` come from. */
+  readonly names: readonly string[];
   readonly rules: JobRules;
   readonly hints: QueueRules;
   readonly limits: QueueLimits;
@@ -168,7 +168,7 @@ export class JobQueue implements PodQueue {
     attempts.failed = pod;
     this.#parts.jobs.forgetPossibleNodes(job);
     // The policy's own filter may depend on the queue, so it is asked again in every pass.
-    if (this.#hasEvent || plugins.has(this.#parts.name)) return;
+    if (this.#hasEvent || this.#parts.names.some((name) => plugins.has(name))) return;
     attempts.isParked = true;
     const key = groupOf(pod);
     this.#parked.set(key, (this.#parked.get(key) ?? new Set()).add(attempts));

@@ -17,7 +17,7 @@ import type { Submission } from "../../policies/framework/jobs.js";
 import { type CompiledNode, compileNode } from "../../policies/framework/node.js";
 import { isTaintEvent } from "../../policies/framework/node-taints.js";
 import { Nominator } from "../../policies/framework/nominator.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
+import type { Plugin, PluginFactory } from "../../policies/framework/plugin.js";
 import type { PodInfo } from "../../policies/framework/pod-info.js";
 import { PodShapes } from "../../policies/framework/pod-shapes.js";
 import type { DisruptionBudget } from "../../policies/framework/post-filter.js";
@@ -110,6 +110,7 @@ export class SchedulerView {
     this.jobs = jobs;
     const parts = {
       jobs,
+      queuePlugins: new Map<string, Plugin>(),
       cache,
       nominator,
       streams,
@@ -374,15 +375,10 @@ export class SchedulerView {
 
 function submissionOf(pod: PodRecord, store: ClusterStore): Submission {
   const job = pod.owner.kind === "Job" ? store.job(pod.owner.id) : undefined;
-  const { name, createdUs, id } = job ?? pod;
+  const { name, createdUs, id, durationUs, fullDurationUs = durationUs } = job ?? pod;
   const user = job?.user ?? userOf(pod.template) ?? pod.namespace;
-  return {
-    name,
-    user,
-    submittedUs: createdUs,
-    sequence: id,
-    requestedUs: job?.requestedUs ?? pod.durationUs,
-  };
+  const requestedUs = job?.requestedUs ?? fullDurationUs;
+  return { name, user, submittedUs: createdUs, sequence: id, requestedUs, runTimeUs: fullDurationUs };
 }
 
 /** The nodes whose zones get new volumes. A provisioner waits for the first node, so without any, those to come count. */

@@ -38,6 +38,7 @@ export function jobRecord(job: NewJob, id: number, createdUs: Micros): Writable<
     startedUs: -1,
     activeDeadlineUs: (manifest.activeDeadlineSeconds ?? Number.POSITIVE_INFINITY) * SECOND,
     durationUs,
+    fullDurationUs: job.fullDurationUs,
     pods: new Set(),
     succeeded: 0,
     failed: 0,

@@ -51,6 +51,8 @@ export interface PodRecord {
   readonly onlyNode: number;
   /** How long the containers run once started, or Infinity if they do not exit. */
   readonly durationUs: Micros;
+  /** The run time of an arrival that outlasts the run, whose `durationUs` is therefore Infinity. */
+  readonly fullDurationUs?: Micros | undefined;
   readonly createdUs: Micros;
   /** The ids of the Services that select the pod. */
   readonly services: readonly number[];
@@ -300,6 +302,8 @@ export interface JobRecord {
   /** `status.startTime`, or -1. */
   readonly startedUs: Micros;
   readonly durationUs: Micros;
+  /** The run time of an arrival that outlasts the run, whose `durationUs` is therefore Infinity. */
+  readonly fullDurationUs?: Micros | undefined;
   readonly pods: ReadonlySet<PodRecord>;
   readonly succeeded: number;
   readonly failed: number;

@@ -32,6 +32,7 @@ export class StoredPod implements PodRecord {
   revision: number;
   onlyNode: number;
   durationUs: Micros;
+  fullDurationUs: Micros | undefined;
   createdUs: Micros;
   boundUs: Micros;
   readyUs: Micros;
@@ -56,6 +57,7 @@ export class StoredPod implements PodRecord {
     this.revision = spec.revision;
     this.onlyNode = spec.onlyNode;
     this.durationUs = spec.durationUs;
+    this.fullDurationUs = spec.fullDurationUs;
     this.services = services;
     this.createdUs = now;
     this.boundUs = -1;

@@ -30,6 +30,8 @@ export interface NewPod {
   readonly revision: number;
   readonly onlyNode: number;
   readonly durationUs: Micros;
+  /** The run time of an arrival that outlasts the run, whose `durationUs` is therefore Infinity. */
+  readonly fullDurationUs?: Micros | undefined;
 }
 
 /** The fields from which a Job is created. */
@@ -39,6 +41,7 @@ export interface NewJob {
   readonly workload: string;
   readonly template: PodTemplate;
   readonly durationUs: Micros;
+  readonly fullDurationUs?: NewPod["fullDurationUs"];
   readonly awaitsAdmission: boolean;
   readonly arrival?: number;
   readonly logged?: LoggedJob | undefined;

@@ -98,6 +98,7 @@ export class Arrivals {
     const name = `${model.name}-${arrival.ordinal}`;
     const workload = `arrival/${model.name}`;
     const durationUs = withinRun(arrival.durationUs, this.#core.model.horizonUs);
+    const fullDurationUs = Number.isFinite(durationUs) ? undefined : arrival.durationUs;
     const manifest = this.#manifests.get(kind);
     if (manifest !== undefined) {
       const template = templateOf(manifest, name);
@@ -109,6 +110,7 @@ export class Arrivals {
         workload,
         template,
         durationUs,
+        fullDurationUs,
         awaitsAdmission,
         arrival: ordinal,
         logged,
@@ -126,6 +128,7 @@ export class Arrivals {
       revision: 0,
       onlyNode: -1,
       durationUs,
+      fullDurationUs,
     };
     return { type: "createPod", pod };
   }

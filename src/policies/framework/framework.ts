@@ -19,7 +19,7 @@ import { excludedByPreFilter } from "./failure.js";
 import { FilterRunner, type ScanResult } from "./filter-runner.js";
 import { gpuFit } from "./gpu-fit.js";
 import type { JobTable } from "./job-table.js";
-import { controlsQueue, type JobRules } from "./jobs.js";
+import { combinedRules, controlsQueue, type JobRules } from "./jobs.js";
 import type { Nominator } from "./nominator.js";
 import { OpportunisticBatch } from "./opportunistic-batch.js";
 import { Permits } from "./permits.js";
@@ -41,6 +41,8 @@ export interface FrameworkContext {
   readonly streams: RandomStreams;
   /** If absent, policies see no jobs. */
   readonly jobs?: JobTable;
+  /** The profiles have one queue, so they share the plugins that control it. The first profile fills this map. */
+  readonly queuePlugins?: Map<string, Plugin>;
   /** Returns the simulated time in µs. If absent, the time is always 0. */
   readonly now?: () => number;
   /** Returns a pod's measured CPU usage in millicores. See {@link PluginContext}. */
@@ -59,8 +61,8 @@ export interface FrameworkContext {
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
   readonly permits: Permits;
-  /** The plugin that decides when jobs start, if there is one. */
-  readonly queuePolicy: { readonly name: string; readonly rules: JobRules } | undefined;
+  /** The plugins that decide when jobs start, if there are any. */
+  readonly queuePolicy: { readonly names: readonly string[]; readonly rules: JobRules } | undefined;
   readonly warnings: readonly string[];
   readonly #percentageOfNodesToScore: number;
   /** The filters of the plugins that do not follow jobs. */
@@ -107,7 +109,9 @@ export class SchedulingFramework {
         factory !== undefined,
         `profile ${profile.schedulerName} names ${entry.name}, which is not in the registry`,
       );
-      const plugin = factory.create(profile.args[entry.name], pluginContext);
+      const plugin =
+        context.queuePlugins?.get(entry.name) ?? factory.create(profile.args[entry.name], pluginContext);
+      if (controlsQueue(plugin.jobRules ?? {})) context.queuePlugins?.set(entry.name, plugin);
       return { entry, plugin: withOwnShortcuts(plugin, factory) };
     });
     const fit = gpuFit(profile);
@@ -120,7 +124,11 @@ export class SchedulingFramework {
       rules ? { name, rules } : [],
     );
     for (const { rules } of followers) jobs?.follow(rules);
-    this.queuePolicy = followers.findLast(({ rules }) => controlsQueue(rules));
+    const controllers = followers.filter(({ rules }) => controlsQueue(rules));
+    this.queuePolicy = controllers[0] && {
+      names: controllers.map(({ name }) => name),
+      rules: combinedRules(controllers.map(({ rules }) => rules)),
+    };
     const filters = enabled
       .filter(({ entry, plugin }) => entry.filter && (plugin.preFilter ?? plugin.filter) !== undefined)
       .map(({ plugin }) => plugin);
@@ -143,8 +151,8 @@ export class SchedulingFramework {
       isReferenceScan,
     );
     const { ifPolicyScores } = profile;
-    const own =
-      this.#plugins.get(ifPolicyScores?.policy ?? "")?.score === undefined ? undefined : ifPolicyScores;
+    const policy = enabled.find(({ entry }) => entry.name === ifPolicyScores?.policy)?.plugin;
+    const own = policy?.score === undefined ? undefined : ifPolicyScores;
     this.#percentageOfNodesToScore = (own ?? profile).percentageOfNodesToScore;
     const scorers = enabled
       .map(({ entry, plugin }) => ({

@@ -28,7 +28,9 @@ export class JobTable implements PolicyJobs {
   readonly #starting = new Map<TrackedJob, Map<PodInfo, number>>();
   readonly #running = new Set<PolicyJob>();
   #runningList: readonly PolicyJob[] | undefined;
+  /** It still contains the jobs in `#departed`, because removing each at once would make a burst quadratic. */
   #waiting: TrackedJob[] = [];
+  readonly #departed = new Set<TrackedJob>();
   #possibleNodes = new WeakMap<PolicyJob, readonly number[]>();
   #version = 0;
   #nextId = 0;
@@ -40,7 +42,7 @@ export class JobTable implements PolicyJobs {
 
   /** Call it before the first pod is added. */
   follow(rules: JobRules): void {
-    if (this.#followers.push(rules) > 1) return;
+    if (this.#followers.includes(rules) || this.#followers.push(rules) > 1) return;
     const forgetNodes = (): void => {
       this.#possibleNodes = new WeakMap();
     };
@@ -59,6 +61,7 @@ export class JobTable implements PolicyJobs {
   }
 
   get waiting(): readonly PolicyJob[] {
+    this.#dropDeparted();
     return this.#waiting;
   }
 
@@ -108,6 +111,7 @@ export class JobTable implements PolicyJobs {
       if (key !== undefined) this.#waitingGangs.set(key, job);
     }
     job.pods.push(pod);
+    job.lastPodUs = this.#parts.now();
     this.#byPod.set(pod.id, job);
     this.#version++;
   }
@@ -123,12 +127,11 @@ export class JobTable implements PolicyJobs {
     if (this.#starting.size === 0) return;
     const starting = new Map(this.#starting);
     this.#starting.clear();
-    this.#waiting = this.#waiting.filter((job) => !starting.has(job));
     for (const [job, nodes] of starting) {
       const left = job.pods.filter((pod) => !nodes.has(pod));
       job.start(nodes, this.#parts.now());
       this.#running.add(job);
-      if (job.gangKey !== undefined) this.#waitingGangs.delete(job.gangKey);
+      this.#depart(job);
       for (const pod of left) {
         this.#byPod.delete(pod.id);
         this.add(pod, job);
@@ -147,9 +150,7 @@ export class JobTable implements PolicyJobs {
     this.#changed();
     if (!this.#running.has(job)) {
       job.pods = job.pods.filter(({ id }) => id !== pod.id);
-      if (job.pods.length > 0) return;
-      this.#waiting = this.#waiting.filter((other) => other !== job);
-      if (job.gangKey !== undefined) this.#waitingGangs.delete(job.gangKey);
+      if (job.pods.length === 0) this.#depart(job);
       return;
     }
     job.hasSucceededPod ||= hasSucceeded;
@@ -163,8 +164,20 @@ export class JobTable implements PolicyJobs {
     this.settle();
     this.pass++;
     this.#version++;
+    this.#dropDeparted();
     this.#waiting = this.#waiting.toSorted((a, b) => compareJobs(rules, a, b));
     this.#version++;
+  }
+
+  #depart(job: TrackedJob): void {
+    if (job.gangKey !== undefined) this.#waitingGangs.delete(job.gangKey);
+    if (2 * this.#departed.add(job).size > this.#waiting.length) this.#dropDeparted();
+  }
+
+  #dropDeparted(): void {
+    if (this.#departed.size === 0) return;
+    this.#waiting = this.#waiting.filter((job) => !this.#departed.has(job));
+    this.#departed.clear();
   }
 
   #changed(): void {
@@ -198,6 +211,7 @@ class TrackedJob implements PolicyJob {
   pods: PodInfo[] = [];
   nodes: readonly number[] = [];
   startedUs = Number.POSITIVE_INFINITY;
+  lastPodUs = 0;
   /** The number of its pods that have left their nodes. */
   leftCount = 0;
   hasSucceededPod = false;
@@ -211,7 +225,7 @@ class TrackedJob implements PolicyJob {
     this.submittedUs = submission.submittedUs;
     this.sequence = submission.sequence;
     this.requestedUs = submission.requestedUs;
-    this.runTimeUs = pod.durationUs ?? Number.POSITIVE_INFINITY;
+    this.runTimeUs = submission.runTimeUs;
     this.gangKey = gangKeyOf(pod);
     this.#gangs = gangs;
   }
@@ -228,6 +242,10 @@ class TrackedJob implements PolicyJob {
   }
 
   requestOf(resource: number): number {
+    if (typeof resource !== "number")
+      throw new Error(
+        `requestOf got ${JSON.stringify(resource)}, expected the number of a resource, such as CPU`,
+      );
     return this.pods.reduce((sum, { shape }) => sum + shape.requestOf(resource), 0);
   }
 

@@ -16,6 +16,8 @@ export interface Submission {
   readonly sequence: number;
   /** The run time that the user asked for, and otherwise `runTimeUs`. The job may take longer. */
   readonly requestedUs: number;
+  /** The actual run time, which a real scheduler does not know. It is Infinity if the pods never end. */
+  readonly runTimeUs: number;
 }
 
 export interface PolicyJob extends Submission {
@@ -23,11 +25,11 @@ export interface PolicyJob extends Submission {
   readonly id: number;
   readonly namespace: string;
   readonly priority: number;
-  /** The actual run time, which a real scheduler does not know. It is Infinity if the pods never end. */
-  readonly runTimeUs: number;
   readonly pods: readonly PodInfo[];
   /** The number of pods that must find a node together. It exceeds `pods.length` while a gang is being created. */
   readonly size: number;
+  /** When the latest of its pods reached the scheduler. */
+  readonly lastPodUs: number;
   /** Infinity while the job waits. */
   readonly startedUs: number;
   /** `nodes[i]` is the node of `pods[i]`. It is empty while the job waits. */
@@ -72,6 +74,18 @@ export interface JobRules {
 /** Whether the rules decide when jobs start, so that they need the queue of jobs instead of kube-scheduler's. */
 export function controlsQueue({ queueSort, hold, preempt }: JobRules): boolean {
   return (queueSort ?? hold ?? preempt) !== undefined;
+}
+
+/** Combines the rules of several plugins. The last order and the last `preempt` apply, and any plugin can hold a job. */
+export function combinedRules(all: readonly JobRules[]): JobRules {
+  const holds = all.flatMap(({ hold }) => hold ?? []);
+  const rules: JobRules = Object.assign({}, ...all);
+  if (holds.length < 2) return rules;
+  return {
+    ...rules,
+    hold: (view, job) =>
+      holds.reduce<string | undefined>((reason, hold) => reason ?? hold(view, job), undefined),
+  };
 }
 
 /** For callers that run only a policy's filter. */

@@ -43,7 +43,7 @@ export function defineResearchPolicy(definition: ResearchDefinition): PluginFact
     args: definition.args ?? {},
     ...(definition.asksUsage === true && { asksUsage: true }),
     create: (args, context) => {
-      // These policies do not read the jobs, and `scoreAll` is no mistake in them.
+      // These policies do not read the jobs, and `scoreAll` is a known function in them.
       const { jobRules: _, warnings: __, ...plugin } = factory.create(args, context);
       const { scoreAll } = rules;
       return scoreAll === undefined ? plugin : { ...plugin, grouped: new BatchScoreRule(plugin, scoreAll) };

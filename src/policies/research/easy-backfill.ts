@@ -1,7 +1,7 @@
 import type { PolicyJob } from "../framework/jobs.js";
 import { CPU } from "../framework/resource-ids.js";
 import type { SchedulerView } from "../framework/view.js";
-import { firstReservation, oncePerPass, type Reservation, requestedTime, sparePods } from "../job-helpers.js";
+import { type Reservation, requestedTime, reservationsAhead, sparePods } from "../job-helpers.js";
 import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.js";
 
 /** EASY backfilling (Lifka, JSSPP 1995; Mu'alem and Feitelson, IEEE TPDS 12, 2001), in order of submission. */
@@ -21,14 +21,14 @@ export const easyBackfill = definePolicy({
  */
 export function backfilling(context: PolicyContext, estimate = requestedTime): PolicyRules {
   const { jobs } = context;
-  const currentPlan = oncePerPass(context, () => {
-    const reservation = firstReservation(context, estimate);
-    return reservation && new Plan(context, reservation);
-  });
+  const reservationAhead = reservationsAhead(context, estimate);
+  let last: Plan | undefined;
   /** Returns the plan if the job could delay the reserved one. */
   const planAtRisk = (job: PolicyJob | undefined): Plan | undefined => {
-    const plan = job === jobs.waiting[0] ? undefined : currentPlan();
-    return job !== undefined && plan?.isThreatenedBy(job) === true ? plan : undefined;
+    const reservation = job && reservationAhead(job);
+    if (job === undefined || reservation?.outlasts(job) !== true) return undefined;
+    if (last?.reservation !== reservation) last = new Plan(context, reservation);
+    return last;
   };
   return {
     hold: (_view, job) =>
@@ -47,25 +47,18 @@ export function backfilling(context: PolicyContext, estimate = requestedTime): P
 class Plan {
   readonly reservation: Reservation;
   readonly nodes: ReadonlySet<number>;
-  /** The reserved job and those before it in the queue. */
-  readonly #ahead: ReadonlySet<PolicyJob>;
   /** The millicores that will be free in the whole cluster once the reserved job has started. */
   readonly #spareCpu: number;
   #spare: { readonly view: SchedulerView; readonly version: number; readonly pods: number } | undefined;
 
-  constructor({ view, jobs: { waiting, running } }: PolicyContext, reservation: Reservation) {
+  constructor({ view, jobs: { running } }: PolicyContext, reservation: Reservation) {
     const { job, nodes, outlasts } = reservation;
     this.reservation = reservation;
     this.nodes = new Set(nodes);
-    this.#ahead = new Set(waiting.slice(0, waiting.indexOf(job) + 1));
     let free = 0;
     for (const node of view.nodeOrder) free += view.allocatable(node, CPU) - view.requested(node, CPU);
     for (const other of running) if (!outlasts(other)) free += other.requestOf(CPU);
     this.#spareCpu = free - leastCpuOf(job);
-  }
-
-  isThreatenedBy(job: PolicyJob): boolean {
-    return !this.#ahead.has(job) && this.reservation.outlasts(job);
   }
 
   /** A sum that saves most attempts. The filter would reject such a job too, after trying its pods one by one. */

@@ -1,4 +1,4 @@
-import { firstReservation, oncePerPass } from "../job-helpers.js";
+import { reservationsAhead } from "../job-helpers.js";
 import { definePolicy, type PolicyContext, type PolicyRules } from "../policy.js";
 
 export const fcfs = definePolicy({
@@ -9,13 +9,6 @@ export const fcfs = definePolicy({
 
 /** Returns the rules that let no job overtake the first one that waits for free resources. */
 export function strictOrder(context: PolicyContext): PolicyRules {
-  const { jobs } = context;
-  const allowed = oncePerPass(context, () => {
-    const blocked = firstReservation(context)?.job;
-    return blocked && new Set(jobs.waiting.slice(0, jobs.waiting.indexOf(blocked) + 1));
-  });
-  return {
-    hold: (_view, job) =>
-      job === jobs.waiting[0] || (allowed()?.has(job) ?? true) ? undefined : "waits for an earlier job",
-  };
+  const reservationAhead = reservationsAhead(context);
+  return { hold: (_view, job) => reservationAhead(job) && "waits for an earlier job" };
 }

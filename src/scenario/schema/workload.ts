@@ -37,7 +37,7 @@ const arrivalProcess = exactlyOne({
 const arrivalSource = {
   job: path
     .describe(
-      "A manifest with one Job. Each arrival is a copy of the Job. A Job with one pod and without a gang or a Kueue queue arrives as a bare pod.",
+      "A manifest with one Job. Each arrival is a copy of the Job. A Job with one pod and without a gang, a time limit or a Kueue queue arrives as a bare pod.",
     )
     .optional(),
   pods: path

@@ -90,6 +90,15 @@ describe("the trial of a policy", () => {
     expect(code, stderr).toBe(0);
   });
 
+  it("makes validate refuse the name of a built-in policy", async () => {
+    workspace.write("taken.ts", 'export default definePolicy({ name: "BestFit", score: () => 0 });');
+    const { code, stderr } = await workspace.inProcess("validate", "taken.ts");
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining("expected another name than the built-in BestFit"),
+    ]);
+  });
+
   it("makes validate and run name a function that is never called, or not awaited", async () => {
     writePolicy(
       "mine.ts",

@@ -4,7 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import { backfilling, CPU, definePolicy, type PolicyDefinition } from "../../../src/policies/authoring.js";
+import {
+  backfilling,
+  CPU,
+  definePolicy,
+  type PolicyContext,
+  type PolicyDefinition,
+  type PolicyJob,
+} from "../../../src/policies/authoring.js";
 import { loadPolicy } from "../../../src/policies/load.js";
 import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
 import { generatedLog, type LoggedJob, replay, tasksOf } from "./job-logs.js";
@@ -247,6 +254,12 @@ describe("a user's policy", () => {
 
   it.each([
     [{ queueSort: () => true }, "queueSort returned true, expected a number"],
+    [{ queueSort: () => Number.NaN }, "queueSort returned NaN, expected a number"],
+    [{ queueSort: (job: PolicyJob) => job.requestOf("cpu" as never) }, 'requestOf got "cpu"'],
+    [
+      { create: (context: PolicyContext) => backfilling(context, () => Number.NaN) },
+      "the estimate of a run time is NaN",
+    ],
     [{ hold: () => false }, "hold returned false, expected a reason or undefined"],
     [{ preempt: () => [1] }, "preempt returned another object, expected a list of running jobs"],
   ])("is stopped by an invalid result of %o", (rules, message) => {
