@@ -9,6 +9,8 @@ export class PolicyRunError extends Error {
     super(cause instanceof Error ? cause.message : String(cause), { cause });
     this.file = file;
     this.line = lines[0] ?? 1;
-    this.stack = [String(cause), ...lines.map((line) => `    at ${file}:${line}`)].join("\n");
+    // An invalid answer of a program has no line.
+    const places = lines.length === 0 ? [file] : lines.map((line) => `${file}:${line}`);
+    this.stack = [String(cause), ...places.map((place) => `    at ${place}`)].join("\n");
   }
 }

@@ -154,6 +154,7 @@ function textOf(group: ConditionGroup): string {
       return notReplacedText(row, amounts);
     case "jobFailed": {
       const why = row.cause === null ? "" : `: ${CAUSES[row.cause].replaceAll("`", "")}`;
+      if (row.cause === "notRequeued") return `${rangeText(amounts, "job")} of the log failed${why}`;
       return parseSubject(of).kind === "job"
         ? `${subjectText(of)} failed at ${from}${why}`
         : `${subjectText(of)} had ${rangeText(amounts, "failed Job")}${why}`;

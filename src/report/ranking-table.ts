@@ -56,7 +56,7 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
     const title = (isMain(ranking) && LOG_TITLES[ranking.metric]) || metricTitle(ranking.label, ranking.of);
     const isMarked = kind !== "deciding" && !first.isExact;
     return column(kind, title, ranking, (row) => {
-      const text = meanCell(row, ranking, isMain(ranking));
+      const text = meanCell(row, ranking);
       return isMarked ? withMark(text, row) : text;
     });
   };
@@ -171,13 +171,8 @@ function withMark(text: string, { difference }: RankedRow): string {
   return `${text} ${difference?.significant === true ? SIGNIFICANT : " "}`;
 }
 
-function meanCell(
-  { mean, meanAtLeast = 0, censored, runs }: RankedRow,
-  { unit }: Ranking,
-  inSeconds: boolean,
-): string {
-  const value = mean ?? meanAtLeast;
-  const text = inSeconds && unit === "s" ? waitText({ seconds: value }) : closeAmountText(value, unit);
+function meanCell({ mean, meanAtLeast = 0, censored, runs }: RankedRow, { unit }: Ranking): string {
+  const text = closeAmountText(mean ?? meanAtLeast, unit);
   return mean === null ? `> ${text} (${censored} of ${runs})` : text;
 }
 

@@ -63,8 +63,13 @@ export interface ReportInput {
     | "warnings"
   > &
     Partial<
-      Pick<Replication, "backends" | "facts" | "failureCost" | "isolation" | "series" | "queues" | "endUs">
+      Pick<
+        Replication,
+        "backends" | "facts" | "failureCost" | "isolation" | "jobs" | "series" | "queues" | "endUs"
+      >
     >)[];
+  /** The runs that ended in an error. */
+  readonly failedRuns?: readonly { readonly policy: string; readonly error: string }[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly ComparisonRow[];
   readonly objectives: readonly EvaluatedObjective[];
@@ -139,6 +144,7 @@ export function reportInputOf(
     question,
     terms: model.terms,
     ...tables,
+    failedRuns: result.failed,
     declaredMetrics,
     placeholders,
     lenientPolicies: policies.flatMap(({ name: policy, profiles }) => {

@@ -25,7 +25,7 @@ async function compared(scenario: string, policy: string): Promise<string> {
 it("gives exact figures for a log in recorded order", async () => {
   const text = await compared("recorded", "EasyBackfill");
   expect(text).toMatch(
-    /^Choose EasyBackfill.*\nEasyBackfill .*30s .*\nFcfs .*90s .*exact for this workload/s,
+    /^Choose EasyBackfill.*\nEasyBackfill .*30s .*\nFcfs .*1m 30s .*exact for this workload/s,
   );
 });
 

@@ -37,9 +37,9 @@ describe("a comparison on a job log", () => {
     expect(text).toBe("Choose b: it has a 5 % lower mean Job slowdown than a.");
     expect(table?.columns.map(({ title, cells }) => [title, ...cells])).toEqual([
       ["Bounded slowdown", "38", "40"],
-      ["Mean wait", "3,800s", "4,000s"],
+      ["Mean wait", "1h 03m 20s", "1h 06m 40s"],
       ["Fairness", "0.8", "0.8"],
-      ["Mean wait of the worst-served user", "5,700s (user bob)", "6,000s (user bob)"],
+      ["Mean wait of the worst-served user", "1h 35m (user bob)", "1h 40m (user bob)"],
     ]);
     expect(table?.notes.join(" ")).toMatch(/exact for this workload.*--resample/);
   });
@@ -63,7 +63,7 @@ describe("a comparison on a job log", () => {
   it("names the price of fairness against the quickest policy, even if that is not the baseline", () => {
     const runs = [logRun("slow", [1000, 20_000]), logRun("easy", [200, 4000]), logRun("mine", [3000, 3000])];
     expect(answerTo("fairness", ...runs).headline).toMatch(
-      /^Choose mine: .* but its mean wait is 3,000s, against 2,100s with easy\.$/,
+      /^Choose mine: .* but its mean wait is 50m, against 35m with easy\.$/,
     );
   });
 
@@ -79,7 +79,7 @@ describe("a comparison on a job log", () => {
 
   it("does not recommend the fairest if a policy other than the quickest serves its worst user better", () => {
     const runs = [logRun("fcfs", [5000, 5000]), logRun("easy", [3000, 4000]), logRun("greedy", [0, 6000])];
-    expect(answerTo("fairness", ...runs).text).toMatch(/^fcfs has .* 3,500s with easy\..* not recommended/);
+    expect(answerTo("fairness", ...runs).text).toMatch(/^fcfs has .* 58m 20s with easy\..* not recommended/);
   });
 
   it("warns of replaying the same pods only if the arrivals are not random", () => {
@@ -97,8 +97,8 @@ describe("a comparison on a job log", () => {
 
 it("leads a single run of a job log with its waits", () => {
   expect(answerTo("jobSlowdown", logRun("easy", [2000, 6000])).sentences.slice(0, 3)).toEqual([
-    "With easy, the mean wait of jobs is 4,000s and their bounded slowdown is 40.",
-    "Fairness is 0.8; of 2 users, user bob waits longest (6,000s on average).",
+    "With easy, the mean wait of jobs is 1h 06m 40s and their bounded slowdown is 40.",
+    "Fairness is 0.8; of 2 users, user bob waits longest (1h 40m on average).",
     "The result is exact for this workload, because no random number affected it.",
   ]);
 });
@@ -131,6 +131,7 @@ describe("the Gantt chart", () => {
       ...{ job: name, namespace: "default", user: null, cpuCores, submittedUs: seconds(submitted) },
       endedUs: end && seconds(end),
       runTimeUs: null,
+      requeues: attempts.length - 1,
       state: end === null ? "waiting" : "succeeded",
       attempts: attempts.map(([from, to, nodes]) => ({
         startUs: seconds(from),
@@ -140,13 +141,19 @@ describe("the Gantt chart", () => {
     });
   }
 
-  function chartOf(jobs: JobRow[], jobsMax?: number) {
-    const runs = [partly<RunReportInput["runs"][number]>({ policy: "p", jobs, endUs: seconds(100) })];
-    const [chart] = ganttChart({ runs, input: inputOf([runOf(0, [])]), nodes: [..."abcd"] }, jobsMax);
+  function chartOf(jobs: JobRow[], cpuCores = 1, jobsMax?: number) {
+    const runs = [
+      partly<RunReportInput["runs"][number]>({ policy: "p", jobs, failures: [], endUs: seconds(100) }),
+    ];
+    const [chart] = ganttChart(
+      { runs, input: inputOf([runOf(0, [])]), nodes: [..."abcd"].map((name) => ({ name, cpuCores })) },
+      jobsMax,
+    );
     if (chart?.type !== "gantt") throw new Error("there is no chart");
     const [panel] = ganttLayout(chart).panels;
     const bars = panel?.bars.map(({ job: [name], from, to, top, bottom }) => [name, from, to, top, bottom]);
-    return { ...chart, bars, waiting: panel?.waiting };
+    const killed = panel?.bars.map(({ isKilled }) => isKilled);
+    return { ...chart, bars, killed, waiting: panel?.waiting };
   }
 
   it("draws adjacent nodes as one bar, and counts a job as waiting between attempts and until the end", () => {
@@ -157,6 +164,7 @@ describe("the Gantt chart", () => {
         ["1", 0, 10, 3, 4],
         ["1", 20, 30, 0, 3],
       ],
+      killed: [true, true, false],
       waiting: [
         [0, 0],
         [5, 1],
@@ -174,7 +182,7 @@ describe("the Gantt chart", () => {
       job("2", 3, 0, [0, 9, "b"]),
       job("3", 1, 0.1, [0.3, 9, "b"]),
     ];
-    const { bars, note } = chartOf(jobs);
+    const { bars, note } = chartOf(jobs, 4);
     expect(bars).toEqual([
       ["1", 0, 0.3, 0, 0.25],
       ["2", 0, 9, 0.25, 1],
@@ -183,9 +191,32 @@ describe("the Gantt chart", () => {
     expect(note).toContain("Nodes without jobs are left out (3).");
   });
 
+  it("fills the fraction of a node that is in use, with jobs of any size and in several pieces", () => {
+    const jobs = [job("1", 1, 0, [0, 5, "a"]), job("2", 999, 0, [0, 9, "a"]), job("3", 9000, 5, [5, 9, "a"])];
+    expect(chartOf(jobs, 20_000).bars).toEqual([
+      ["1", 0, 5, 0, 0.00005],
+      ["2", 0, 9, 0.00005, expect.closeTo(0.05, 9)],
+      ["3", 5, 9, 0, 0.00005],
+      ["3", 5, 9, expect.closeTo(0.05, 9), expect.closeTo(0.49995, 9)],
+    ]);
+  });
+
+  it("gives a whole node to a job that starts before the last pod of the previous one has ended", () => {
+    expect(chartOf([job("1", 2, 0, [0, 5.02, "ab"]), job("2", 1, 0, [5, 9, "a"])]).bars).toEqual([
+      ["1", 0, 5.02, 0, 2],
+      ["2", 5, 9, 0, 1],
+    ]);
+  });
+
+  it("follows a job's pods if its nodes have different numbers of them", () => {
+    const attempts = [{ startUs: 0, endUs: seconds(5), nodes: ["a", "b"], pods: [4, 1] }];
+    expect(chartOf([{ ...job("1", 5, 0), pods: 5, attempts }], 4).bars).toEqual([["1", 0, 5, 0, 1.25]]);
+  });
+
   it("ends at the first job that it has no room for, and says so", () => {
     const { cutSeconds, note } = chartOf(
       [0, 10, 20].map((at) => job("j", 1, at, [at, at + 5, "a"])),
+      1,
       2,
     );
     expect(cutSeconds).toBe(20);

@@ -3,6 +3,7 @@
 import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import type { RunError } from "../../experiments/execution/kind.js";
+import { isLivelock } from "../../experiments/runner/experiment.js";
 import type { Terminal } from "./terminal.js";
 
 /** Prints each distinct error once, with the command that repeats the first run that had it. */
@@ -22,7 +23,12 @@ export function reportFailures(failed: readonly RunError[], terminal: Terminal):
       `replication ${replication}`,
     ].join(", ");
     const source = policyFile === undefined ? "internal error in" : `error in the policy file ${policyFile},`;
-    terminal.err(`${source} ${run}: ${error}`);
+    if (policyFile !== undefined && isLivelock(error)) {
+      terminal.err(
+        `the policy file ${policyFile} is the likely cause of an error in ${run}: ${error.split("\n", 1)[0]}`,
+      );
+      terminal.err("check whether it preempts jobs that then start again at once");
+    } else terminal.err(`${source} ${run}: ${error}`);
     if (count > 1) terminal.err(`${counted(count, "run")} ended in this error`);
     if (repeat !== undefined) terminal.err(`repeat it with: ${withProgram(repeat, terminal.program)}`);
   }

@@ -40,6 +40,7 @@ import { planRuns } from "../../experiments/runner/runs.js";
 import { constantWarnings } from "../../experiments/statistics/summary.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
+import { amountOf } from "../../policies/framework/pod-requests.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
@@ -186,7 +187,10 @@ function reportParts(details: ScenarioDetails): RunReportInput {
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
     prices: poolPrices(model),
-    nodes: model.topology.nodes.map(({ name }) => name),
+    nodes: model.topology.nodes.map(({ name, allocatable }) => ({
+      name,
+      cpuCores: amountOf("cpu", allocatable.cpu ?? 0n) / 1000,
+    })),
   };
 }
 

@@ -11,6 +11,7 @@ import { checkStudy } from "../../experiments/input/open-study.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkPolicyFiles } from "../../experiments/input/policy-choice.js";
 import { tryOnSample, tryPolicies } from "../../experiments/input/policy-trial.js";
+import { scenarioFile } from "../../experiments/input/shipped.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { loadManifests } from "../../kube/read/manifests.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -48,6 +49,10 @@ export async function validateFiles(
 
 async function check(file: string, options: ValidateOptions, from: FileSource): Promise<ValidatedFile> {
   if (POLICY_EXTENSIONS.includes(extname(file))) return checkPolicy(file, from);
+  const inside = from.list(file) === undefined ? file : scenarioFile(file, from);
+  // A folder may hold manifests from anywhere, so naming one must not run the code in it.
+  if (inside !== file && kindOfFile(inside, from) === "Scenario")
+    return checkScenarioFile(inside, options, from, { loadsPolicies: false });
   switch (kindOfFile(file, from)) {
     case "Scenario":
       return checkScenarioFile(file, options, from);
@@ -71,6 +76,7 @@ async function checkScenarioFile(
   file: string,
   options: ValidateOptions,
   from: FileSource,
+  { loadsPolicies } = { loadsPolicies: true },
 ): Promise<ValidatedFile> {
   const { traces, kubernetesVersion } = options;
   const overrides = {
@@ -79,8 +85,9 @@ async function checkScenarioFile(
   };
   const { compiled, problems, scenario } = loadScenario(file, from, overrides);
   if (compiled === undefined || scenario === undefined) return { file, what: "scenario", problems };
-  await checkPolicyFiles(compiled, scenario, problems);
-  if (!problems.hasErrors) await tryPolicies(compiled, problems);
+  const skipsPolicies = !loadsPolicies && compiled.policies.some((policy) => policy.file !== undefined);
+  if (!skipsPolicies) await checkPolicyFiles(compiled, scenario, problems);
+  if (!skipsPolicies && !problems.hasErrors) await tryPolicies(compiled, problems);
   const { topology, objects, clusters } = compiled.model;
   const counts = [
     ...(clusters ? [counted(clusters.length, "cluster")] : []),
@@ -96,6 +103,7 @@ async function checkScenarioFile(
     hasPolicies: compiled.model.network.container?.network.policies !== undefined,
     unrouted: peers.filter(({ routed }) => routed === false).map(({ name }) => name),
   });
+  if (skipsPolicies) notes.push(`Its policy files were not loaded. To try them, validate ${file}.`);
   return { file, what: `scenario ${compiled.model.name}: ${counts.join(", ")}`, notes, problems };
 }
 

@@ -149,6 +149,7 @@ export const CAUSES = {
   underWay: "the rollout was still in progress",
   disruptions:
     "evicted, preempted or lost pods exceeded `backoffLimit`, and no `podFailurePolicy` ignores `DisruptionTarget`",
+  notRequeued: "a job that loses a pod runs again only if its trace has `requeue: true`",
   backoffLimit: "failed pods or restarted containers exceeded `backoffLimit`",
   activeDeadline: "`activeDeadlineSeconds` had passed",
   failurePolicy: "a disrupted pod matched a `FailJob` rule of the `podFailurePolicy`",

@@ -251,6 +251,8 @@ export interface JobAttempt {
   readonly endUs: Micros | null;
   /** The names of the nodes, each once, in the cluster's order. */
   readonly nodes: readonly string[];
+  /** The mean number of pods on each of `nodes`. Undefined if the job's pods are divided equally among them. */
+  readonly pods?: readonly number[];
 }
 
 /** One resource of one node, after the warm-up. CPU is in cores, and other resources are in whole units. */

@@ -40,7 +40,9 @@ export function failedJobRows(
   );
 }
 
-function causeOf({ failure, backoffLimit, onDisruption }: JobRecord, disruptedPods: number): CauseName {
+function causeOf(job: JobRecord, disruptedPods: number): CauseName {
+  const { failure, backoffLimit, onDisruption } = job;
+  if (job.loggedId !== undefined) return "notRequeued";
   if (failure?.reason === "DeadlineExceeded") return "activeDeadline";
   if (failure?.reason === "PodFailurePolicy") return "failurePolicy";
   return onDisruption !== "Ignore" && disruptedPods > backoffLimit ? "disruptions" : "backoffLimit";

@@ -1,7 +1,10 @@
 /** Builds the rows of jobs.csv. */
 import type { JobAttempt, JobRow } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Micros } from "../../base/units/time.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import type { Model } from "../model/model.js";
+import type { PodRecord } from "../store/records.js";
 import { type JobOutcome, type Period, slowdownOf } from "./jobs.js";
 
 /** Returns the rows in the order of submission. */
@@ -25,17 +28,25 @@ export function jobRows(model: Model, outcomes: readonly JobOutcome[]): JobRow[]
       slowdown: slowdownOf(outcome) ?? null,
       state,
       requeues: job?.requeues ?? 0,
-      attempts: outcome.periods.map((period) => attemptOf(model, period)),
+      attempts: outcome.periods.map((period) => attemptOf(model, period, pods, outcome.untilUs)),
     };
   });
   return rows.sort((a, b) => a.submittedUs - b.submittedUs);
 }
 
-function attemptOf({ topology }: Model, { startUs, endUs, pods }: Period): JobAttempt {
-  const nodes = [...new Set(pods.map(({ node }) => node))].sort((a, b) => a - b);
+function attemptOf({ topology }: Model, period: Period, parallelism: number, untilUs: Micros): JobAttempt {
+  const { startUs, endUs } = period;
+  const lengthUs = Math.min(endUs, untilUs) - startUs;
+  const presence = ({ boundUs, endedUs }: PodRecord): number =>
+    lengthUs === 0 ? 1 : ((endedUs < 0 ? untilUs : endedUs) - boundUs) / lengthUs;
+  const nodes = [...groupedBy(period.pods, ({ node }) => node)].sort(([a], [b]) => a - b);
+  const pods = nodes.map(([, own]) =>
+    Number(own.reduce((sum, pod) => sum + presence(pod), 0).toPrecision(3)),
+  );
   return {
     startUs,
     endUs: Number.isFinite(endUs) ? endUs : null,
-    nodes: nodes.map((node) => topology.nodes[node]?.name ?? ""),
+    nodes: nodes.map(([node]) => topology.nodes[node]?.name ?? ""),
+    ...(pods.some((count) => count !== parallelism / nodes.length) && { pods }),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Fits the jobs of a supercomputer's log to a machine, and writes the scenario that replays them.
+ * Fits the jobs of a supercomputer's log to a machine.
  *
  * A log says how many processors a job had, but not on which nodes. A job therefore gets one pod for each processor, so
  * that it can use any free ones, and the shape of the nodes does not change when it starts. On a single node, one large
@@ -7,7 +7,7 @@
  */
 import { counted } from "../../base/text-table.js";
 import type { LoggedMachine, TraceTask } from "../../kube/traces/format.js";
-import { DEFAULT_MACHINE, TASKS_FILE } from "./task-table.js";
+import { DEFAULT_MACHINE } from "./task-table.js";
 
 export interface JobLogOptions {
   /** The CPU of a node in millicores, and its memory in MiB. */
@@ -20,13 +20,9 @@ export interface JobLogOptions {
   readonly requeue?: boolean;
 }
 
-/** What the scenario of any trace needs. */
-export interface ScenarioFrame {
-  readonly name: string;
-  readonly files: string;
-  readonly horizon: string;
-  /** The number of nodes that suits the load. */
+export interface LogMachine {
   readonly nodes: number;
+  readonly cpus: number;
 }
 
 /** A run with this many pods needs up to 5 GB. */
@@ -67,13 +63,13 @@ export class JobLog {
   }
 
   /** `nodesForLoad` is the number of nodes to use if neither the header nor the options give one. */
-  #machine(nodesForLoad: number): { readonly nodes: number; readonly cpus: number } {
+  machine(nodesForLoad: number): LogMachine {
     const { nodes = Math.max(nodesForLoad, this.#nodesForLargestJob), cpuMilli } = this.#shape();
     return { nodes, cpus: cpuMilli / 1000 };
   }
 
   warnings(nodesForLoad: number, pods: number): string[] {
-    const { nodes, cpus } = this.#machine(nodesForLoad);
+    const { nodes, cpus } = this.machine(nodesForLoad);
     const size = `${counted(nodes, "node")} of ${counted(cpus, "CPU")}`;
     const logged = this.#processors;
     const isGiven = this.#options.nodes !== undefined && this.#options.cpu !== undefined;
@@ -92,53 +88,6 @@ export class JobLog {
         `${pods} pods need several gigabytes; with --nodes 1, each job is one pod and starts at the same time`,
     ];
     return warnings.flatMap((text) => (text === false ? [] : `warning: ${text}`));
-  }
-
-  scenarioText({ name, files, horizon, nodes: nodesForLoad }: ScenarioFrame): string {
-    const { nodes, cpus } = this.#machine(nodesForLoad);
-    const { memory = DEFAULT_MACHINE.memoryMib, resample = false, requeue = true } = this.#options;
-    return `# Question: how do scheduling policies compare on the jobs of ${files}?
-#
-# Each job is a Job whose pods start together. Its run time includes its start-up, so all delays below are 0.
-apiVersion: seatrial.dev/v1alpha1
-kind: Scenario
-metadata:
-  name: ${name}
-spec:
-  seed: "1"
-  replications: ${resample ? 8 : 1}
-  # The last job arrives before the horizon. Each run then continues until the jobs have finished.
-  horizon: ${horizon}
-  finishJobs: true
-  tieBreak: first
-
-  controlPlane:
-    # Failures need "mode: full" and "managed: true".
-    mode: ideal
-    controllerManager: { sync: 0s, jobSyncDelay: 0s }
-    scheduler: { cycle: 0s, cyclePerNode: 0s }
-  kubelet: { sandbox: 0s, imagePull: 0s, container: 0s, relist: 0s, readiness: 0s, termination: 0s }
-
-  topology:
-    sites:
-      - name: site
-        centres:
-          - name: centre
-            nodePools:
-              - { name: machine, count: ${nodes}, allocatable: { cpu: "${cpus}", memory: ${memory}Mi, pods: "${Math.max(1000, Math.ceil(cpus))}" } }
-
-  workload:
-    traces:
-      # With "order: resampled" and more replications, each samples other jobs for the same submit times.
-      - tasks: { file: ${TASKS_FILE}, order: ${resample ? "resampled" : "recorded"}, requeue: ${requeue} }
-
-  policies:
-    - Fcfs
-    - EasyBackfill
-    - ShortestJobFirst
-    # EASY plans with the requested times. This variant knows the actual ones:
-    # - { name: EasyExact, plugin: EasyBackfill, args: { times: actual } }
-`;
   }
 
   get #processors(): number | undefined {

@@ -4,7 +4,7 @@ import { closeSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Machine, TraceTask } from "../../kube/traces/format.js";
-import { taskLine } from "../../kube/traces/tasks.js";
+import { JOBS_HEADER, TASKS_HEADER, taskLine } from "../../kube/traces/tasks.js";
 import { openPartial, partialPath } from "../results/write-together.js";
 import { CHUNK_LENGTH } from "./streams.js";
 
@@ -16,7 +16,7 @@ export const DEFAULT_MACHINE: Machine = { cpuMilli: 64_000, memoryMib: 262_144 }
 export interface TaskSelection {
   /** Tasks that arrive before this time of the trace are left out. */
   readonly from?: Micros;
-  /** Keeps only tasks that arrive within this time after `from`. */
+  /** Keeps only tasks that arrive within this time after `from`, or else after the first job of a log. */
   readonly span?: Micros;
   /** Keeps only this fraction of the tasks, evenly spaced. */
   readonly fraction?: number;
@@ -27,11 +27,17 @@ export class TaskTable {
   pods = 0;
   /** The number of tasks whose pods do not fit on an empty machine. */
   oversizedCount = 0;
+  /** The first and the last arrival in the whole trace, in seconds. */
+  tracePeriod: readonly [first: number, last: number] | undefined;
+  /** The whole second in which the first task of the table arrives. */
+  firstSeconds = Number.POSITIVE_INFINITY;
   #lastSeconds = 0;
+  /** A job log can start long after time 0, so its period counts from its first job. */
+  readonly #isJobLog: boolean;
   readonly #folder: string;
   readonly #file: number;
   readonly #fromSeconds: number;
-  readonly #untilSeconds: number;
+  readonly #spanSeconds: number;
   readonly #fraction: number;
   #seen = 0;
   /**
@@ -46,17 +52,18 @@ export class TaskTable {
 
   constructor(
     folder: string,
-    header: string,
+    isJobLog: boolean,
     machine: Machine,
-    { from = 0, span, fraction = 1 }: TaskSelection,
+    { from = 0, span = Number.POSITIVE_INFINITY, fraction = 1 }: TaskSelection,
   ) {
     this.#machine = machine;
     this.#folder = folder;
     this.#fromSeconds = from / SECOND;
-    this.#untilSeconds = span === undefined ? Number.POSITIVE_INFINITY : (from + span) / SECOND;
+    this.#spanSeconds = span / SECOND;
+    this.#isJobLog = isJobLog;
     this.#fraction = fraction;
     this.#file = openPartial(join(folder, TASKS_FILE));
-    this.#write(header);
+    this.#write(isJobLog ? JOBS_HEADER : TASKS_HEADER);
   }
 
   get #partial(): string {
@@ -64,8 +71,11 @@ export class TaskTable {
   }
 
   /** Call it once for each task of the trace, in order. */
-  selects(task: TraceTask): boolean {
-    if (task.atSeconds < this.#fromSeconds || task.atSeconds >= this.#untilSeconds) return false;
+  selects({ atSeconds }: TraceTask): boolean {
+    const [first, last] = this.tracePeriod ?? [atSeconds, atSeconds];
+    this.tracePeriod = [Math.min(first, atSeconds), Math.max(last, atSeconds)];
+    const start = this.#isJobLog && this.#fromSeconds === 0 ? first : this.#fromSeconds;
+    if (atSeconds < this.#fromSeconds || atSeconds >= start + this.#spanSeconds) return false;
     const before = Math.floor(this.#seen * this.#fraction);
     this.#seen += 1;
     return Math.floor(this.#seen * this.#fraction) > before;
@@ -75,6 +85,7 @@ export class TaskTable {
     const atSeconds = task.atSeconds - this.#fromSeconds;
     this.count += 1;
     this.pods += task.pods;
+    this.firstSeconds = Math.min(this.firstSeconds, Math.floor(atSeconds));
     this.#lastSeconds = Math.max(this.#lastSeconds, atSeconds);
     const { cpuMilli, memoryMib } = this.#machine;
     if (task.cpuMilli > cpuMilli || task.memoryMib > memoryMib) this.oversizedCount += 1;
@@ -92,7 +103,8 @@ export class TaskTable {
   machinesForLoad(): number {
     const { cpu, memory } = this.#demand;
     const mean = Math.max(cpu.mean(this.horizonSeconds), memory.mean(this.horizonSeconds));
-    return Math.max(1, Math.ceil(mean / TARGET_UTILISATION));
+    const activeFraction = this.#isJobLog ? 1 - this.firstSeconds / this.horizonSeconds : 1;
+    return Math.max(1, Math.ceil(mean / activeFraction / TARGET_UTILISATION));
   }
 
   /** Flushes the table and gives it its final name. */

@@ -14,10 +14,10 @@ import {
   type TraceFormat,
 } from "../../kube/traces/format.js";
 import { LineFeeder } from "../../kube/traces/lines.js";
-import { JOBS_HEADER, TASKS_HEADER } from "../../kube/traces/tasks.js";
 import { BadInput, stopOnErrors, type Warn } from "../input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
-import { JobLog, type JobLogOptions, type ScenarioFrame } from "./job-log.js";
+import { JobLog, type JobLogOptions } from "./job-log.js";
+import { jobLogScenario, type ScenarioFrame } from "./job-log-scenario.js";
 import { nameOfPath } from "./names.js";
 import { decompressedChunks } from "./streams.js";
 import { untarred } from "./tar.js";
@@ -64,7 +64,7 @@ export async function importTrace(
   const { cpu = DEFAULT_MACHINE.cpuMilli, memory = DEFAULT_MACHINE.memoryMib } = options;
   const machine: Machine = { cpuMilli: cpu, memoryMib: memory };
   const log = format.isJobLog && new JobLog(options);
-  const table = new TaskTable(out, log ? JOBS_HEADER : TASKS_HEADER, machine, options);
+  const table = new TaskTable(out, format.isJobLog === true, machine, options);
   try {
     const rows = new RowProblems();
     const emit: TraceContext["emit"] = (task) => {
@@ -89,8 +89,13 @@ export async function importTrace(
     for (const line of lines) observer.warn(line);
     for (const [note, count] of rows.notes) observer.warn(`warning: ${note} (${counted(count, "row")})`);
     for (const line of log?.warnings(table.machinesForLoad(), table.pods) ?? []) observer.warn(line);
-    if (table.count === 0)
-      throw new BadInput([`${files.join(" ")}: expected at least one task, but none was found or selected`]);
+    if (table.count === 0) {
+      const period = table.tracePeriod?.map((seconds) => formatDuration(seconds * SECOND)).join(" to ");
+      const hint = period === undefined ? "" : `; the trace's tasks arrive from ${period}`;
+      throw new BadInput([
+        `${files.join(" ")}: expected at least one task, but none was found or selected${hint}`,
+      ]);
+    }
     if (!log && table.oversizedCount > 0) {
       observer.warn(
         `warning: the pods of ${counted(table.oversizedCount, "task")} are larger than a node, so they never start and all waits are censored; raise --cpu or --memory`,
@@ -106,7 +111,9 @@ export async function importTrace(
     horizon: formatDuration(table.horizonSeconds * SECOND),
     nodes: options.nodes ?? table.machinesForLoad(),
   };
-  const text = log?.scenarioText(frame) ?? scenarioText(format, machine, frame);
+  const text = log
+    ? jobLogScenario(frame, log.machine(frame.nodes), table.firstSeconds, options)
+    : scenarioText(format, machine, frame);
   const [scenario = ""] = writeFiles(out, [{ path: "scenario.yaml", text }], force);
   return { tasksFile: join(out, TASKS_FILE), scenarioFile: scenario, tasks: table.count, pods: table.pods };
 }

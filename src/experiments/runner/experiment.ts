@@ -181,7 +181,7 @@ export function failedScenarioRun(
   return { ...named, error, repeat: repeatCommand(named), ...policyFileIfThrownIn(file, error) };
 }
 
-/** Attributes an error to the user's policy file if the top frame of its stack is in that file. */
+/** Attributes an error to the user's policy file if the top frame of its stack is in that file, or if the run did not advance. */
 export function policyFileIfThrownIn(
   file: string | undefined,
   stack: string,
@@ -189,7 +189,12 @@ export function policyFileIfThrownIn(
   if (file === undefined) return {};
   const frame = stack.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
   const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
-  return frame.includes(name) ? { policyFile: file } : {};
+  return frame.includes(name) || isLivelock(stack) ? { policyFile: file } : {};
+}
+
+/** Takes the text of an error, because a worker returns no more than that. */
+export function isLivelock(error: string): boolean {
+  return error.startsWith("LivelockError:");
 }
 
 function describeRun({ policy, replication, seed }: NamedRun): string {

@@ -194,14 +194,19 @@ export interface GanttChartData extends Chart {
   /** The one that used the most CPU time comes first. */
   readonly owners: readonly string[];
   readonly nodes: readonly string[];
-  readonly schedules: readonly { readonly policy: string; readonly jobs: readonly GanttJob[] }[];
+  readonly schedules: readonly {
+    readonly policy: string;
+    readonly jobs: readonly GanttJob[];
+    /** A failure that is never repaired ends where it starts. */
+    readonly failures: readonly (readonly [name: string, from: number, to: number])[];
+  }[];
   /** Set if the jobs that were submitted after this time are left out. */
   readonly cutSeconds?: number;
 }
 
 /**
  * A tuple keeps the report small. Times are in seconds, and `state` is empty for a job that succeeded. An attempt's
- * nodes are pairs of a first index and a count.
+ * nodes are triples of a first index, a count and the fraction of each node's CPU that the job has.
  */
 export type GanttJob = readonly [
   name: string,
@@ -210,7 +215,7 @@ export type GanttJob = readonly [
   submitted: number,
   elapsed: number,
   state: "" | "waiting" | "running" | "failed",
-  ...attempts: (readonly [afterSubmission: number, length: number, ...nodes: number[]])[],
+  ...attempts: (readonly [afterSubmission: number, length: number, killed: 0 | 1, ...nodes: number[]])[],
 ];
 
 /** Any chart, for the pages that are mostly a list of charts. */

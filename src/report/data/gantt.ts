@@ -3,11 +3,14 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import type { JobRow } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { incidentsOf } from "../incidents.js";
 import type { AnyChart, GanttJob } from "./chart-types.js";
 import type { RunReportInput } from "./run.js";
 
 /** Over all policies. A job takes about 50 bytes of the report. */
 const JOBS_MAX = 200_000;
+/** Keeps a job without a CPU request visible. */
+const NO_CPU_FRACTION = 1 / 32;
 
 export function ganttChart(
   { runs, input, nodes: allNodes }: Pick<RunReportInput, "runs" | "input" | "nodes">,
@@ -24,7 +27,8 @@ export function ganttChart(
   const kept = shown.map(({ jobs }) => jobs.slice(0, limit).filter((job) => job.submittedUs <= cutUs));
   const jobs = kept.flat();
   const used = new Set(jobs.flatMap(({ attempts }) => attempts.flatMap(({ nodes }) => nodes)));
-  const nodes = allNodes.filter((name) => used.has(name));
+  const nodes = allNodes.map(({ name }) => name).filter((name) => used.has(name));
+  const cpuOfNodes = new Map(allNodes.map(({ name, cpuCores }) => [name, cpuCores]));
   const ownerTitle = jobs.some(({ user }) => user !== null) ? "user" : "namespace";
   const ownerOf = (job: JobRow): string => (ownerTitle === "user" ? (job.user ?? "(none)") : job.namespace);
   const owners = [...groupedBy(jobs, ownerOf)]
@@ -32,13 +36,21 @@ export function ganttChart(
     .sort((a, b) => b.work - a.work)
     .map(({ name }) => name);
   const [nodeIndex, ownerIndex] = [indexOf(nodes), indexOf(owners)];
-  const schedules = shown.map(({ policy, endUs = input.horizonUs }, index) => ({
+  const nodeOf: NodeOf = (name) => ({ index: nodeIndex(name), cpuCores: cpuOfNodes.get(name) ?? 0 });
+  const schedules = shown.map(({ policy, endUs = input.horizonUs, ...run }, index) => ({
     policy,
-    jobs: (kept[index] ?? []).map((job) => packed(job, ownerIndex(ownerOf(job)), nodeIndex, endUs)),
+    jobs: (kept[index] ?? []).map((job) => packed(job, ownerIndex(ownerOf(job)), nodeOf, endUs)),
+    failures: incidentsOf({ runs: [{ policy, ...run }] }).map(
+      ({ name, atUs, endedUs, repairDueUs }) =>
+        [name, secondsBetween(0, atUs), secondsBetween(0, endedUs ?? repairDueUs ?? atUs)] as const,
+    ),
   }));
   const count = (value: number): string => amountText(value, "times");
   const notes = [
-    "A bar is a job on its nodes. Drag to zoom, which shows jobs that are smaller than a pixel.",
+    "A bar's height is the job's fraction of the node's CPU. Drag to zoom, which shows jobs that are smaller than a pixel.",
+    jobs.some(({ requeues, state }) => requeues > 0 || state === "failed") &&
+      "An attempt with a dashed border was killed.",
+    schedules.some(({ failures }) => failures.length > 0) && "A red line runs from a failure to its repair.",
     input.replications > 1 && `This is replication ${first}.`,
     nodes.length < allNodes.length &&
       `Nodes without jobs are left out (${count(allNodes.length - nodes.length)}).`,
@@ -58,13 +70,26 @@ function indexOf(names: readonly string[]): (name: string) => number {
   return (name) => indices.get(name) ?? 0;
 }
 
-function packed(row: JobRow, owner: number, nodeIndex: (name: string) => number, runEndUs: Micros): GanttJob {
-  const { job, cpuCores, submittedUs, endedUs, state } = row;
-  const attempts = row.attempts.map(({ startUs, endUs, nodes }): GanttJob[6] => [
-    secondsBetween(submittedUs, startUs),
-    secondsBetween(startUs, endUs ?? runEndUs),
-    ...rangesOf(nodes.map(nodeIndex)),
-  ]);
+type NodeOf = (name: string) => { readonly index: number; readonly cpuCores: number };
+
+function packed(row: JobRow, owner: number, nodeOf: NodeOf, runEndUs: Micros): GanttJob {
+  const { job, cpuCores, submittedUs, endedUs, state, requeues } = row;
+  const attempts = row.attempts.map(({ startUs, endUs, nodes, pods }, nth): GanttJob[6] => {
+    const isFinal = nth === row.attempts.length - 1 && state !== "waiting";
+    const fractions = nodes.map(nodeOf).map((node, at) => {
+      const cpu = cpuCores * (pods ? (pods[at] ?? 0) / row.pods : 1 / nodes.length);
+      return [
+        node.index,
+        cpu > 0 ? Math.min(1, Number((cpu / node.cpuCores).toPrecision(6))) : NO_CPU_FRACTION,
+      ] as const;
+    });
+    return [
+      secondsBetween(submittedUs, startUs),
+      secondsBetween(startUs, endUs ?? runEndUs),
+      (isFinal ? state === "failed" : requeues > 0) ? 1 : 0,
+      ...rangesOf(fractions),
+    ];
+  });
   const times = [secondsBetween(0, submittedUs), secondsBetween(submittedUs, endedUs ?? runEndUs)] as const;
   return [job, owner, cpuCores, ...times, state === "succeeded" ? "" : state, ...attempts];
 }
@@ -74,13 +99,13 @@ function secondsBetween(fromUs: Micros, toUs: Micros): number {
   return (Math.round(toUs / MILLISECOND) - Math.round(fromUs / MILLISECOND)) / 1000;
 }
 
-/** Turns ascending numbers into pairs of a first number and a count. */
-function rangesOf(ascending: readonly number[]): number[] {
-  const ranges: [first: number, count: number][] = [];
-  for (const number of ascending) {
+/** Merges adjacent nodes with the same fraction. */
+function rangesOf(ascending: readonly (readonly [node: number, fraction: number])[]): number[] {
+  const ranges: [first: number, count: number, fraction: number][] = [];
+  for (const [node, fraction] of ascending) {
     const last = ranges.at(-1);
-    if (last !== undefined && last[0] + last[1] === number) last[1]++;
-    else ranges.push([number, 1]);
+    if (last !== undefined && last[0] + last[1] === node && last[2] === fraction) last[1]++;
+    else ranges.push([node, 1, fraction]);
   }
   return ranges.flat();
 }

@@ -83,8 +83,8 @@ export interface RunReportInput {
   readonly command: (replication?: number) => string;
   /** The hourly price of one node, by the name of its pool. */
   readonly prices?: Readonly<Record<string, number>> | undefined;
-  /** The names of all nodes, in the cluster's order. Without them, there is no Gantt chart. */
-  readonly nodes?: readonly string[] | undefined;
+  /** All nodes, in the cluster's order. Without them, there is no Gantt chart. */
+  readonly nodes?: readonly { readonly name: string; readonly cpuCores: number }[] | undefined;
 }
 
 export function runReportOf(parts: RunReportInput): RunReport {

@@ -19,7 +19,6 @@ import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { Headline, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
-import { waitText } from "./users.js";
 
 /** Follows "it" or "each". */
 const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> = {
@@ -157,10 +156,8 @@ function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
   return `has ${isCount ? "" : article}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
 }
 
-export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { metric, unit, isExact }: Ranking): string {
-  const value = mean ?? meanAtLeast;
-  const text =
-    isExact && metric === "jobWaitMean" ? waitText({ seconds: value }) : closeAmountText(value, unit);
+export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { unit }: Ranking): string {
+  const text = closeAmountText(mean ?? meanAtLeast, unit);
   return `${mean === null ? "over " : ""}${text}`;
 }
 

@@ -10,7 +10,7 @@ import { choiceSentences } from "./choice-text.js";
 import { isJobFailure } from "./facts/conditions.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
-import { jobCounts } from "./facts/jobs.js";
+import { jobCounts, requeueSentences } from "./facts/jobs.js";
 import type { RankedFact } from "./facts/table.js";
 import { harmHeadline } from "./headline.js";
 import { statedSentences, withPolicy } from "./prose.js";
@@ -24,7 +24,7 @@ export interface ComparisonAnswer {
   readonly sentences: readonly string[];
   /** What happened under the baseline. It is "" for a single policy, whose `sentences` say that. */
   readonly baseline: string;
-  /** The facts of the baseline. */
+  /** The facts of the baseline. A comparison leaves out those that its `sentences` repeat. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
   /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter. */
@@ -50,9 +50,12 @@ export function comparisonAnswer(
     ),
     ...(chosen.length > 0
       ? [...chosen, ...unfinished.map((text) => `${capitalised(text)}.`)]
-      : rankingSentences(rankings, "policies", areDeclared)),
+      : policies.every(({ results }) => results === baseline.results || results.runs.length === 0)
+        ? [`Only ${baseline.results.policy} has results, so there is nothing to compare.`]
+        : rankingSentences(rankings, "policies", areDeclared)),
     ...unstartedSentences(rankings[0], policies),
     ...isolationSentences(policies),
+    ...requeueSentences(baseline),
     ...failedJobSentences(policies),
     ...(isOutageNamed ? [] : worsePolicySentences(baseline, policies)),
     ...jobSentences(policies),
@@ -67,11 +70,14 @@ export function comparisonAnswer(
     lenientPolicies.length > 0 ||
     choice.isFairByDelay === true ||
     rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
+  const facts = baseline.facts.filter(
+    ({ sentences: [first = ""] }) => !sentences.includes(withPolicy(baseline.results.policy, first)),
+  );
   return {
     warns,
     sentences,
-    baseline: statedSentences(baseline.facts).join(" "),
-    facts: baseline.facts,
+    baseline: statedSentences(facts).join(" "),
+    facts,
     choice,
   };
 }

@@ -11,6 +11,7 @@ import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
+import { withFailedRuns } from "./failed-runs.js";
 import { isMissed, objectiveResults, worstVerdict } from "./objectives.js";
 import { findingsOf, statedSentences } from "./prose.js";
 import { scenarioVerdict } from "./scenario-verdict.js";
@@ -76,7 +77,7 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
       policies.flatMap((own) => own.underFailures ?? own),
     ),
   };
-  return withUnmodelled(summary, input.unmodelled);
+  return withFailedRuns(withUnmodelled(summary, input.unmodelled), input);
 }
 
 /** `inputs` has the runs of each failure. */

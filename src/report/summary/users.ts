@@ -1,6 +1,6 @@
 /** The figures by which the schedulers of a job log are compared, overall and for each user. */
-import { amountText } from "../../base/metrics/metric-text.js";
 import type { ReportInput } from "../report-input.js";
+import { closeAmountText } from "./spread.js";
 
 export interface UserWait {
   readonly user: string;
@@ -24,9 +24,8 @@ export function userWaits({ summary }: Pick<ReportInput, "summary">, policy: str
     .sort((a, b) => b.seconds - a.seconds);
 }
 
-/** Papers on job scheduling give waits in seconds, as in `6,835s`. */
 export function waitText({ seconds, censored = false }: { seconds: number; censored?: boolean }): string {
-  return `${censored ? "> " : ""}${amountText(seconds, "times")}s`;
+  return `${censored ? "> " : ""}${closeAmountText(seconds, "s")}`;
 }
 
 export const EXACT_SENTENCES = [

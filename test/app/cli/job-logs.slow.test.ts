@@ -110,6 +110,56 @@ describe("the replay of a log", () => {
   });
 });
 
+describe("a log that starts late", () => {
+  const DAY = 86_400;
+  const jobs = [0, 1, 2 * DAY].map((after): Logged => [504 * DAY + after, 3600, 4]);
+
+  it("keeps its times, counts --span from its first job, and measures nothing before it", async () => {
+    await importLog("; MaxProcs: 4", jobs, "--span", "1d");
+    expect(await replay(["run"], "submittedSeconds")).toEqual(["43545600", "43545601"]);
+    expect(workspace.read("out/replications.csv")).toMatch(/,utilisation,[^,]*cpu,(1,|0\.99)/);
+  });
+
+  it("says when it starts if no job is selected", async () => {
+    const { code, stderr } = await importLog("; MaxProcs: 4", jobs, "--from", "1d", "--span", "1d");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("arrive from 504d to 506d")]);
+  });
+});
+
+it("validates the scenario of a folder without loading its policy files", async () => {
+  await importLog("; MaxProcs: 1", [[0, 10, 1]]);
+  workspace.write("log/mine.ts", 'throw new Error("it was loaded");');
+  edit("scenario.yaml", (text) => text.replace("- Fcfs", "- { name: Mine, file: mine.ts }"));
+  const { code, stdout, stderr } = await workspace.inFolder("validate", "log");
+  expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+  expect(stdout).toMatch(/valid \(scenario log: .*policy files were not loaded/s);
+  expect((await workspace.inFolder("validate", "log/scenario.yaml")).stderr).toContain("it was loaded");
+});
+
+it("leads a comparison with the policy that crashed", async () => {
+  await importLog(
+    "; MaxProcs: 1",
+    Array.from({ length: 60 }, (_, job): Logged => [100 * job, 10, 1]),
+  );
+  // The error comes after the trial of the first pods.
+  const rules = 'name: "Mine", create: (c) => ({ hold: () => (c.now() > 5e9 ? [].x.y : undefined) })';
+  workspace.write(
+    "mine.js",
+    `import { definePolicy } from "seatrial"; export default definePolicy({ ${rules} });`,
+  );
+  const { stdout } = await workspace.inFolder(
+    "compare",
+    "log",
+    "--policy",
+    "Fcfs",
+    "--policy",
+    "mine.js",
+    "--workers",
+    "0",
+  );
+  expect(stdout).toMatch(/^WARN +The run of Mine ended in an error: .*Only Fcfs has results/s);
+});
+
 describe("a job that loses a pod", () => {
   const COLUMNS = ["job", "submittedSeconds", "startedSeconds", "endedSeconds", "state", "requeues"];
 
@@ -136,6 +186,16 @@ describe("a job that loses a pod", () => {
     expect(start).toBeLessThan(146);
     expect(first).toEqual([expect.closeTo(start + 100, -0.5), 1]);
     expect(lateStart).toBeGreaterThan(3690);
+  });
+
+  it.each([
+    [[], /lost its power at 50s, for 1h; 1 job was requeued\./g],
+    [["--no-requeue"], /1 job of the log failed: .*? requeue: true\./g],
+  ])("is mentioned once in a comparison of a log that is imported with %j", async (flags, expected) => {
+    await importLog("; MaxProcs: 4", [[0, 5000, 3]], ...flags);
+    addFailure("50s", "1h");
+    const { stdout } = await workspace.inFolder("compare", "log", "--workers", "0");
+    expect(stdout.replace(/\s+/g, " ").match(expected)).toHaveLength(1);
   });
 
   it("keeps its place in the queue", async () => {

@@ -16,7 +16,8 @@ const EXAMPLES = `
 The kind field decides how a file is read: as a Scenario, a Study, an EtcdStudy,
 a Check (seatrial.yaml) or a KubeSchedulerConfiguration. Other YAML and JSON
 files, folders and glob patterns are read as Kubernetes manifests, and .ts and
-.js files as policies.
+.js files as policies. A folder with a scenario.yaml stands for that scenario,
+but its policy files are loaded only if you name the file.
 
 Examples:
   seatrial validate scenario.yaml

@@ -1,8 +1,9 @@
 /** How many Jobs completed. A Job that failed is a condition. */
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
-import { boundsText, listText, nameText, subjectText } from "../../../base/words.js";
+import { boundsText, capitalised, listText, nameText, subjectText } from "../../../base/words.js";
 import { hasExactValue } from "../../../experiments/statistics/ranking.js";
+import { incidentSentence, incidentsOf } from "../../incidents.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import { EXACT_SENTENCES, userWaits, waitText } from "../users.js";
 import type { Fact, FactSources } from "./fact.js";
@@ -33,6 +34,20 @@ export function jobLogFacts(sources: FactSources): Fact[] {
 export function isJobLog({ input, results, services }: FactSources): boolean {
   const wait = results.row({ metric: "jobWaitMean", of: "cluster" }) ?? {};
   return services.length === 0 && (hasExactValue(wait) || userWaits(input, results.policy).length > 0);
+}
+
+/** Says what failed during the replay of a log, and how many jobs had to start again under the policies. */
+export function requeueSentences(sources: FactSources): string[] {
+  const { input, results } = sources;
+  const incident = incidentSentence(incidentsOf(input), input.terms);
+  if (incident === "" || results.takesTurns || !isJobLog(sources)) return [];
+  // Only the first replication keeps its jobs.
+  const counts = input.runs.flatMap(({ jobs }) => jobs?.filter(({ requeues }) => requeues > 0).length ?? []);
+  if (!counts.some(Boolean)) return [capitalised(incident)];
+  const jobs = `${boundsText(counts)} ${counts.every((count) => count === 1) ? "job was" : "jobs were"}`;
+  return [
+    `${capitalised(incident).slice(0, -1)}; ${jobs} requeued${input.replications > 1 ? " in the first run" : ""}.`,
+  ];
 }
 
 export function jobFacts({ results }: FactSources): Fact[] {

@@ -26,6 +26,8 @@ export const PANEL_MARGIN = TOP + 28;
 const LABEL_HEIGHT = 16;
 /** Up to this many bars are outlined, and at least a pixel wide. More would hide the idle nodes. */
 const OUTLINED_MAX = 1_500;
+/** An outline would erase a thinner bar. */
+const OUTLINED_HEIGHT_MIN = 4;
 
 interface PanelProps {
   readonly data: GanttChartData;
@@ -64,7 +66,10 @@ export function Panel({ data, panel, all, view }: PanelProps) {
     const bar = at(0) ?? at(1);
     const waiting = waitingText(queue[Math.floor(px - left)] ?? 0);
     const node = data.nodes[Math.floor(firstNode + ((py - TOP) / height) * nodeCount)];
-    const lines = bar ? jobLines(bar.job, node, data) : [timeText(secondsAt(scale, px), scale), waiting];
+    const failures = panel.failures.filter(([, start, end]) => x(start) - 2 <= px && px <= x(end) + 2);
+    const lines = bar
+      ? [...jobLines(bar.job, node, data), bar.isKilled ? "This attempt was killed" : ""]
+      : [timeText(secondsAt(scale, px), scale), waiting, ...failures.map(([name]) => `Failure ${name}`)];
     currentTarget.setAttribute("data-tip", tip(lines)["data-tip"]);
   };
   return (
@@ -88,10 +93,32 @@ export function Panel({ data, panel, all, view }: PanelProps) {
           key={series}
           class="gantt-bars"
           data-series={series < 0 ? "other" : series}
-          data-outlined={isOutlined}
           d={own.map(pathOf).join("")}
         />
       ))}
+      {isOutlined && (
+        <path
+          class="gantt-outlines"
+          d={bars
+            .filter((bar) => y(bar.bottom) - y(bar.top) >= OUTLINED_HEIGHT_MIN)
+            .map(pathOf)
+            .join("")}
+        />
+      )}
+      <path
+        class="gantt-killed"
+        d={bars
+          .filter(({ isKilled }) => isKilled)
+          .map(pathOf)
+          .join("")}
+      />
+      <path
+        class="gantt-failures"
+        d={panel.failures
+          .filter(([, start, end]) => end >= from && start <= to)
+          .map(([, start, end]) => `M${x(start)} ${(QUEUE_BOTTOM + TOP) / 2}H${x(end)}`)
+          .join("")}
+      />
       <rect
         fill="transparent"
         {...{ x: left, y: QUEUE_TOP, width: right - left, height: TOP + height - QUEUE_TOP }}

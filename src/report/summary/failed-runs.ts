@@ -1,0 +1,27 @@
+/** Puts the runs that ended in an error first, because any other result is then incomplete. */
+import type { ReportInput } from "../report-input.js";
+import { verdictOf } from "./prose.js";
+import type { Summary } from "./types.js";
+
+export function withFailedRuns(
+  summary: Summary,
+  { policies, replications, failedRuns = [] }: ReportInput,
+): Summary {
+  const lead = policies.flatMap((policy) => {
+    const own = failedRuns.filter((run) => run.policy === policy);
+    const message = own[0]?.error.split("\n", 1)[0]?.replace(/^\w*Error: |\.$/g, "");
+    const runs = replications === 1 ? "The run" : `${own.length} of ${replications} runs`;
+    return message === undefined ? [] : `${runs} of ${policy} ended in an error: ${message}.`;
+  });
+  if (lead.length === 0) return summary;
+  const { verdict, opening } = summary;
+  const all = [...lead, ...opening.sentences];
+  return {
+    ...summary,
+    verdict: {
+      ...verdict,
+      ...verdictOf(verdict.status === "fail" ? "fail" : "warn", [...lead, ...verdict.sentences]),
+    },
+    opening: { sentences: all.slice(0, 2), notes: [...all.slice(2), ...opening.notes] },
+  };
+}

@@ -1,0 +1,30 @@
+/** Tests who is named as the source of a run's error. */
+import { expect, it } from "vitest";
+import { reportFailures } from "../../../src/app/cli/failed-runs.js";
+import type { Terminal } from "../../../src/app/cli/terminal.js";
+import { PolicyRunError } from "../../../src/base/policy-run-error.js";
+import { LivelockError } from "../../../src/engine/simulation.js";
+import { policyFileIfThrownIn } from "../../../src/experiments/runner/experiment.js";
+import { partly } from "../../hand-made.js";
+
+it.each([
+  [
+    "a program's invalid answer",
+    new PolicyRunError("a.py", [], "bad"),
+    "a.py",
+    "error in the policy file a.py",
+  ],
+  [
+    "a loop with a policy file",
+    new LivelockError("loop"),
+    "a.py",
+    "the policy file a.py is the likely cause",
+  ],
+  ["a loop without one", new LivelockError("loop"), undefined, "internal error"],
+  ["any other error", new Error("bug"), "a.py", "internal error"],
+])("names the source of %s", (_, { stack: error = "" }, file, expected) => {
+  const lines: string[] = [];
+  const terminal = partly<Terminal>({ err: (line) => void lines.push(line) });
+  reportFailures([{ replication: 0, error, ...policyFileIfThrownIn(file, error) }], terminal);
+  expect(lines[0]?.slice(0, expected.length)).toBe(expected);
+});
