@@ -5,7 +5,14 @@ import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import { contestOf } from "../experiments/results/rankings.js";
 import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
 import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
-import { completingAsMany, PENDING_METRIC, placingAsMuch } from "../experiments/statistics/placed-work.js";
+import {
+  completingAsMany,
+  PENDING_METRIC,
+  type PendingRisk,
+  pendingRisk,
+  placingAsMuch,
+  workingAsMuch,
+} from "../experiments/statistics/placed-work.js";
 import { bestMean } from "../experiments/statistics/ranking.js";
 import { isOf } from "../experiments/statistics/study-summary.js";
 import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
@@ -21,6 +28,7 @@ export type Fault =
   | "finished"
   | "placement"
   | "jobs"
+  | "work"
   | "objectives"
   | "isolation"
   | "failedJobs"
@@ -33,6 +41,7 @@ export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   readonly quicker?: string | undefined;
   /** Set if even the worst-served user waits less with `quicker`. */
   readonly isFairByDelay?: true;
+  readonly risk?: PendingRisk | undefined;
 }
 
 export interface PolicyFigures {
@@ -48,6 +57,7 @@ export interface PolicyFigures {
   readonly successRate: number | null;
   readonly pendingPods: number | null;
   readonly completedJobs: number | null;
+  readonly podWaitSeconds: number | null;
   /** The user with the longest mean wait, if the jobs have users. */
   readonly worstUser?: UserWait;
 }
@@ -81,6 +91,7 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
       { merit: "finished", cost: (policy) => Number(!input.runs.some((run) => run.policy === policy)) },
       placingAsMuch(summary, placeholders.length > 0, declaredMetrics[0]),
       ...(isJobMetric(rankings[0]?.metric ?? "") ? [completingAsMany(summary)] : []),
+      workingAsMuch(placeholders.length > 0 ? [] : summary, rankings[0]?.metric),
       ...meetingObjectives((policy: string) => input.objectives.filter((one) => one.policy === policy)),
     ],
     [
@@ -112,9 +123,11 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
       successRate: mean("availability"),
       pendingPods: mean(PENDING_METRIC),
       completedJobs: mean("jobsCompleted"),
+      podWaitSeconds: mean("schedulingWaitMean"),
     };
   });
-  return { ...choice, figures, ...priceOfFairness(choice, figures, rankings) };
+  const risk = placeholders.length > 0 ? undefined : pendingRisk(summary, choice.chosen);
+  return { ...choice, figures, risk, ...priceOfFairness(choice, figures, rankings) };
 }
 
 function priceOfFairness(

@@ -18,7 +18,7 @@ import { recoveryTable, worstTable } from "../outages/recovery-table.js";
 import { trialFactsOf } from "../outages/trial-facts.js";
 import type { RecoveryTable } from "../outages/types.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
-import { missingFilters } from "../scenario/plugin-points.js";
+import { type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export type MetricSummary = Pick<
@@ -79,8 +79,7 @@ export interface ReportInput {
   readonly declaredMetrics?: readonly MetricRef[];
   /** The workloads whose pods are meant to wait. */
   readonly placeholders?: readonly string[];
-  /** The policies that lack a filter of another policy, and so do not agree with it on what fits. */
-  readonly lenientPolicies?: readonly { readonly policy: string; readonly filters: readonly string[] }[];
+  readonly lenientPolicies?: readonly LenientPolicy[];
   /** The applications that cannot replicate synchronously. */
   readonly asyncOnlyStores?: readonly string[];
   /** The applications that have standby clusters, each with the centres of those at the start. */
@@ -147,10 +146,7 @@ export function reportInputOf(
     failedRuns: result.failed,
     declaredMetrics,
     placeholders,
-    lenientPolicies: policies.flatMap(({ name: policy, profiles }) => {
-      const filters = [...new Set(policies.flatMap((other) => missingFilters(profiles, other.profiles)))];
-      return filters.length === 0 ? [] : { policy, filters };
-    }),
+    lenientPolicies: lenientAmong(policies),
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
     ...(model.clusters && { standbyStores: standbyStoresOf(model) }),
     ...(model.load && { untimedServices: untimedServicesOf(model) }),

@@ -3,6 +3,7 @@
  * sources are pkg/scheduler/apis/config/v1/default_plugins.go and the interfaces that each plugin implements.
  */
 import type { KubernetesVersion } from "../kube/api/version.js";
+import type { NodeResourcesFitArgs } from "../policies/args.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import { POLICY_REGISTRY } from "../policies/registry.js";
 import type { ExtensionPoint } from "./schema/scheduler.js";
@@ -46,14 +47,43 @@ export const IN_TREE_PLUGINS: readonly InTreePlugin[] = [
   { name: "PodGroupPodsCount", points: ["placementScore"], since: "1.36" },
 ];
 
-/** See invalidPluginsByVersion in pkg/scheduler/apis/config/validation. SelectorSpread was removed earlier. */
+/** See invalidPluginsByVersion in pkg/scheduler/apis/config/validation. Those up to SelectorSpread were removed earlier. */
 export const REMOVED_PLUGINS = [
+  "DefaultPodTopologySpread",
+  "NodeResourceLimits",
+  "NodeResourcesLeastAllocated",
+  "NodeResourcesMostAllocated",
+  "RequestedToCapacityRatio",
+  "NodeLabel",
+  "NodePreferAvoidPods",
+  "ServiceAffinity",
   "SelectorSpread",
   "AzureDiskLimits",
   "CinderLimits",
   "EBSLimits",
   "GCEPDLimits",
 ];
+
+/**
+ * The plugins whose filter or score fails unless `point` has written its cycle state (getPreFilterState and
+ * getPreScoreState in pkg/scheduler/framework/plugins). The others, such as NodeAffinity, compute a missing state.
+ */
+export const PREPARATIONS = [
+  { point: "preScore", of: "score", plugins: ["TaintToleration", "PodTopologySpread", "InterPodAffinity"] },
+  {
+    point: "preFilter",
+    of: "filter",
+    plugins: [
+      "NodePorts",
+      "NodeResourcesFit",
+      "VolumeRestrictions",
+      "VolumeBinding",
+      "PodTopologySpread",
+      "InterPodAffinity",
+      "DynamicResources",
+    ],
+  },
+] as const;
 
 const BY_NAME: ReadonlyMap<string, InTreePlugin> = new Map(
   IN_TREE_PLUGINS.map((plugin) => [plugin.name, plugin]),
@@ -64,13 +94,39 @@ export function inTreePlugin(name: string): InTreePlugin | undefined {
   return BY_NAME.get(name);
 }
 
-/** Returns kube-scheduler's filters that all of `others` run, but one of `profiles` does not. */
+/** A policy that lacks a filter of another policy, and so does not agree with it on what fits. */
+export interface LenientPolicy {
+  readonly policy: string;
+  readonly filters: readonly string[];
+}
+
+export function lenientAmong(
+  policies: readonly { name: string; profiles: readonly ProfileSpec[] }[],
+): LenientPolicy[] {
+  return policies.flatMap(({ name: policy, profiles }) => {
+    const filters = [...new Set(policies.flatMap((other) => missingFilters(profiles, other.profiles)))];
+    return filters.length === 0 ? [] : { policy, filters };
+  });
+}
+
+/** Returns kube-scheduler's filters that all of `others` run, but one of `profiles` does not, or not for some resource. */
 export function missingFilters(profiles: readonly ProfileSpec[], others: readonly ProfileSpec[]): string[] {
   const filters = (name: string) => (profile: ProfileSpec) =>
     profile.plugins.some((plugin) => plugin.name === name && plugin.filter);
-  return IN_TREE_PLUGINS.filter(({ name, points }) => {
+  const plugins = IN_TREE_PLUGINS.filter(({ name, points }) => {
     return points.includes("filter") && others.every(filters(name)) && !profiles.every(filters(name));
-  }).map(({ name }) => name);
+  });
+  const shared = others.flatMap(ignoredBy);
+  const resources = [...new Set(profiles.flatMap(ignoredBy))].filter(
+    (name) => !shared.includes(name) && !shared.includes(name.replace(/\/.*/, "/*")),
+  );
+  return [...plugins.map(({ name }) => name), ...resources.map((name) => `NodeResourcesFit for ${name}`)];
+}
+
+function ignoredBy({ args }: ProfileSpec): string[] {
+  const { ignoredResources = [], ignoredResourceGroups = [] } = (args.NodeResourcesFit ??
+    {}) as Partial<NodeResourcesFitArgs>;
+  return [...ignoredResources, ...ignoredResourceGroups.map((group) => `${group}/*`)];
 }
 
 const QUEUE_SORT_PLUGINS: ReadonlySet<string> = new Set(

@@ -26,7 +26,7 @@ import {
 import { LEADER_ELECTION_DEFAULTS, SCHEDULER_DEFAULTS } from "./defaults.js";
 import { leaderElectionProblems } from "./leader-election.js";
 import { pluginArgs } from "./plugin-args.js";
-import { IN_TREE_PLUGINS, implementsPoint, inTreePlugin } from "./plugin-points.js";
+import { IN_TREE_PLUGINS, implementsPoint, inTreePlugin, PREPARATIONS } from "./plugin-points.js";
 import { durationUs } from "./scalars.js";
 import { addRefusals, configurationRules } from "./scheduler-refusals.js";
 import {
@@ -210,6 +210,10 @@ function readProfile(
   if (enabled.at.bind.length === 0) {
     addProblem(place, ["plugins"], { message: "expected a bind plugin, such as DefaultBinder" }, problems);
   }
+  for (const { name, point, of } of unpreparedPlugins(input, kubernetesVersion)) {
+    const message = `${name} runs at ${of} but not at ${point}, so kube-scheduler starts, but fails to schedule pods; enable it at ${point} too`;
+    addProblem(place, ["plugins"], { message, severity: "warning" }, problems);
+  }
   const plugins = enabled.order.map((name) => ({
     name,
     scoreWeight: scores(name) ? (enabled.weights.get(name) ?? 1) : 0,
@@ -225,6 +229,16 @@ function readProfile(
     percentageOfNodesToScore: input.percentageOfNodesToScore ?? configuration.percentageOfNodesToScore ?? 0,
     tieBreak: tieBreakOf(kubernetesVersion),
   };
+}
+
+/** Returns the plugins that are not enabled at a `point` that their filter or score needs. */
+export function unpreparedPlugins({ plugins: sets = {} }: ProfileInput, version: KubernetesVersion) {
+  const { at } = expandMultiPoint(sets, version);
+  return PREPARATIONS.flatMap(({ point, of, plugins }) =>
+    plugins
+      .filter((name) => at[of].includes(name) && !at[point].includes(name))
+      .map((name) => ({ name, point, of })),
+  );
 }
 
 type PluginSets = NonNullable<ProfileInput["plugins"]>;

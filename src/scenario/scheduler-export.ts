@@ -8,7 +8,7 @@ import { tieBreakOf } from "../policies/profiles.js";
 import { POLICY_REGISTRY } from "../policies/registry.js";
 import { implementsPoint, inTreePlugin } from "./plugin-points.js";
 import type { ScenarioFile } from "./scenario.js";
-import { readSchedulerConfiguration } from "./scheduler-configuration.js";
+import { readSchedulerConfiguration, unpreparedPlugins } from "./scheduler-configuration.js";
 import type { PolicyInput } from "./schema/scenario.js";
 import {
   EMPTY_CONFIGURATION,
@@ -23,7 +23,14 @@ export interface Obstacle {
   readonly name: string;
 }
 
-export type ExportedPolicy = { readonly configuration: object } | { readonly obstacle: Obstacle };
+export type ExportedPolicy =
+  | {
+      readonly configuration: object;
+      /** What the configuration keeps, although it was not simulated. */
+      readonly hasExtenders: boolean;
+      readonly outOfTreePlugins: readonly string[];
+    }
+  | { readonly obstacle: Obstacle };
 
 /** `written` is the policy as the user wrote it, and `policy` is the result of compiling it. */
 export function exportedPolicy(
@@ -48,16 +55,27 @@ export function exportedPolicy(
   const before = read(data, policy).profiles;
   const profiles = policy.profiles.map((wanted, index) => {
     const profile = data.profiles?.[index] ?? { schedulerName: wanted.schedulerName };
-    const scoring = withScoring(profile, before[index] ?? wanted, wanted);
+    const scoring = withPreparation(withScoring(profile, before[index] ?? wanted, wanted), policy);
     if (args === undefined) return scoring;
     const others = scoring.pluginConfig?.filter((entry) => entry.name !== plugin) ?? [];
     return { ...scoring, pluginConfig: [...others, { name: plugin, args }] };
   });
   const configuration = { ...data, profiles };
   const { refused } = read(configuration, policy);
-  return refused === undefined
-    ? { configuration }
-    : { obstacle: { kind: "refusedField", name: refused.path } };
+  if (refused !== undefined) return { obstacle: { kind: "refusedField", name: refused.path } };
+  const enabled = profiles.flatMap(({ plugins = {} }) =>
+    Object.values(plugins).flatMap((set) => set?.enabled ?? []),
+  );
+  const outOfTreePlugins = [...new Set(enabled.map((one) => one.name))].filter((one) => !inTreePlugin(one));
+  return { configuration, hasExtenders: (data.extenders ?? []).length > 0, outOfTreePlugins };
+}
+
+/** The simulation runs a plugin's preFilter and preScore whenever it needs them, so kube-scheduler must do so too. */
+function withPreparation(profile: ProfileInput, policy: PolicyModel): ProfileInput {
+  const plugins = { ...profile.plugins };
+  for (const { name, point } of unpreparedPlugins(profile, versionOf(policy)))
+    plugins[point] = { ...plugins[point], enabled: [...(plugins[point]?.enabled ?? []), { name }] };
+  return profile.plugins === undefined ? profile : { ...profile, plugins };
 }
 
 function obstacleOf(policy: PolicyModel): Obstacle | undefined {
@@ -99,18 +117,10 @@ function withScoring(profile: ProfileInput, before: ProfileSpec, wanted: Profile
   const enabled = changed.flatMap(({ name, scoreWeight: weight }) => (weight > 0 ? { name, weight } : []));
   const disabled = changed.flatMap(({ name, scoreWeight }) => (scoreWeight === 0 ? { name } : []));
   const score = { enabled: [...kept("enabled"), ...enabled], disabled: [...kept("disabled"), ...disabled] };
-  // In kube-scheduler, a score can fail without its preScore, which the user may have disabled as well.
-  const prepared = profile.plugins?.preScore?.enabled ?? [];
-  const unprepared = enabled
-    .filter(({ name }) => weightBefore(name) === 0 && implementsPoint(name, "preScore"))
-    .flatMap(({ name }) => (prepared.some((one) => one.name === name) ? [] : { name }));
-  const preScore = { ...profile.plugins?.preScore, enabled: [...prepared, ...unprepared] };
   const { percentageOfNodesToScore } = wanted;
   return {
     ...profile,
     ...(percentageOfNodesToScore !== before.percentageOfNodesToScore && { percentageOfNodesToScore }),
-    ...(changed.length > 0 && {
-      plugins: { ...profile.plugins, ...(unprepared.length > 0 && { preScore }), score },
-    }),
+    ...(changed.length > 0 && { plugins: { ...profile.plugins, score } }),
   };
 }

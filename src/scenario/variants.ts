@@ -5,7 +5,7 @@
 import type { z } from "zod";
 import { closestOf } from "../base/spelling.js";
 import { formatPath } from "../kube/read/field.js";
-import { type Problems, showValue } from "../kube/read/problems.js";
+import type { Problems } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { AxisInput } from "./schema/vary.js";
 import type { Setting } from "./settings.js";
@@ -106,12 +106,24 @@ export function listAxis(
   problems: Problems,
 ): Axis {
   const values = written.map((value, index) => {
-    const text = typeof value === "object" && value !== null ? showValue(value) : String(value);
+    const flow = flowText(value);
+    const text = typeof value === "object" && flow.length > LABEL_LENGTH_MAX ? `#${index + 1}` : flow;
     const settings = path === undefined ? [] : [{ path, value, writtenAt: [...at, index] }];
     return { text, label: `${name}=${text}`, settings };
   });
   checkDistinct(values, at, place, problems);
   return { name, values };
+}
+
+/** A longer list or mapping is labelled with its position. */
+const LABEL_LENGTH_MAX = 32;
+
+function flowText(value: unknown): string {
+  if (typeof value !== "object" || value === null) return String(value);
+  if (Array.isArray(value)) return `[${value.map(flowText).join(", ")}]`;
+  return `{${Object.entries(value)
+    .map(([key, field]) => `${key}: ${flowText(field)}`)
+    .join(", ")}}`;
 }
 
 export function checkDistinct(

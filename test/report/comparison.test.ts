@@ -39,8 +39,8 @@ describe("a comparison in which requests failed", () => {
       late: USUAL.map((seconds) => seconds + 1),
     });
     expect(verdict.sentences).toEqual([
-      "Choose early: it has a 3.2 % shorter recovery time (RTO) of shop/cart than late.",
-      "default is not clearly behind.",
+      "early and the baseline, default, show no clear difference in recovery time (RTO) of shop/cart: 1m against 1m 01s.",
+      "early has a 3.2 % shorter recovery time (RTO) of shop/cart than late.",
     ]);
   });
 

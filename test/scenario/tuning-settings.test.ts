@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { compile } from "../../src/scenario/compile/compile.js";
+import { missingFilters } from "../../src/scenario/plugin-points.js";
 import { exportedPolicy } from "../../src/scenario/scheduler-export.js";
 import { parseStudy, relocateToStudy, variantScenario } from "../../src/scenario/study.js";
 import { memory } from "./support.js";
@@ -80,6 +81,20 @@ describe("a study that varies a scheduler configuration", () => {
   });
 });
 
+describe("a configuration that ignores a resource", () => {
+  const profiles = (args: object) => variant({ [`${CLUSTER}.${FIT}`]: args }).policy?.profiles ?? [];
+
+  it("lacks a filter, unless the other ignores that resource's group", () => {
+    const [one, group] = [
+      profiles({ ignoredResources: ["a.io/gpu"] }),
+      profiles({ ignoredResourceGroups: ["a.io"] }),
+    ];
+    expect(missingFilters(one, profiles({}))).toEqual(["NodeResourcesFit for a.io/gpu"]);
+    expect(missingFilters(one, group)).toEqual([]);
+    expect(missingFilters(group, one)).toEqual(["NodeResourcesFit for a.io/*"]);
+  });
+});
+
 describe("an exported policy", () => {
   it("has the user's fields and the policy's changes, and disables a plugin of weight 0", () => {
     const own =
@@ -100,6 +115,31 @@ describe("an exported policy", () => {
     const { exported } = variant({ "spec.policies[0].weights.PodTopologySpread": 2 }, IN_FILE, own);
     const preScore = { enabled: [{ name: "PodTopologySpread" }] };
     expect(exported).toMatchObject({ configuration: { profiles: [{ plugins: { preScore } }] } });
+  });
+
+  it("enables the preScore and preFilter that the configuration lacks, with a warning", () => {
+    const only = "{ enabled: [{ name: PodTopologySpread }, { name: NodeAffinity }] }";
+    const own = `profiles: [{ plugins: { multiPoint: { disabled: [{ name: PodTopologySpread }, { name: NodeAffinity }] }, filter: ${only}, score: ${only} } }]`;
+    const { exported, shown } = variant({ "spec.horizon": "2m" }, IN_FILE, own);
+    const added = { enabled: [{ name: "PodTopologySpread" }] };
+    expect(exported).toMatchObject({
+      configuration: { profiles: [{ plugins: { preScore: added, preFilter: added } }] },
+    });
+    expect(shown).toEqual([
+      expect.stringContaining("PodTopologySpread runs at score but not at preScore"),
+      expect.stringContaining("PodTopologySpread runs at filter but not at preFilter"),
+    ]);
+  });
+
+  it("names what it keeps although it was not simulated, and refuses a removed plugin", () => {
+    const own = (name: string) =>
+      `extenders: [{ urlPrefix: x }]\nprofiles: [{ plugins: { score: { enabled: [{ name: ${name} }] } } }]`;
+    const exported = (name: string) => variant({ "spec.horizon": "2m" }, IN_FILE, own(name)).exported;
+    expect(exported("CompanyScore")).toMatchObject({
+      hasExtenders: true,
+      outOfTreePlugins: ["CompanyScore"],
+    });
+    expect(exported("NodeResourcesMostAllocated")).toMatchObject({ obstacle: { kind: "refusedField" } });
   });
 
   it("keeps the cluster's arguments for a plugin that is the policy", () => {

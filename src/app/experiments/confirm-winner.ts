@@ -13,6 +13,10 @@ import type { Entrant, Tuning } from "../../experiments/results/tuning.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import { isExactRun } from "../../experiments/statistics/summary.js";
+import { formatPath } from "../../kube/read/field.js";
+import { lenientAmong } from "../../scenario/plugin-points.js";
+import { isTuningPath } from "../../scenario/tuning-settings.js";
 import { summariseStudy } from "./summarise-study.js";
 
 /** With fewer seeds, even a large gain is rarely clear. */
@@ -43,16 +47,28 @@ export async function confirmWinner(
         const simulation = plan.simulation(variant);
         return { ...simulation, policies: simulation.policies.filter(({ name }) => name === policy) };
       },
-      runs(index) {
+      runs(index, findRun) {
         // All failures of a round share a seed, and the study had at most `replications` rounds.
         const turns = turnsOf(entrant(index));
         const first = head.replications * turns;
-        return Array.from({ length: seeds * turns }, (_, run) => ({
+        // The first seed shows whether any other could give another result.
+        const needsMore = entrants.some((_, variant) => {
+          const run = findRun({
+            variant,
+            policyIndex: 0,
+            replication: head.replications * turnsOf(entrant(variant)),
+          });
+          return run?.status === "done" && !isExactRun(run.read());
+        });
+        return Array.from({ length: (needsMore ? seeds : 1) * turns }, (_, run) => ({
           policyIndex: 0,
           replication: first + run,
         }));
       },
-      keep: (output, id) => plan.keep(output, { ...id, variant: entrant(id.variant).variant }),
+      keep: (output, id) => ({
+        ...plan.keep(output, { ...id, variant: entrant(id.variant).variant }),
+        facts: { randomness: output.facts?.randomness ?? "cluster" },
+      }),
     },
     { ...runner, ...(onProgress && { onProgress }) },
   );
@@ -67,7 +83,27 @@ export async function confirmWinner(
     );
     return measured.map((row) => ({ ...row, entrant: entrant(index), replication }));
   });
-  const trial = { baseline, winner, seeds, rankings: studyRankings(pair, summary), values };
+  const rankings = studyRankings(pair, summary);
+  const isRepeated =
+    done.every((run) => run.read().facts?.randomness !== "arrivals") &&
+    summary.rows.every((row) => !isOf(head.primary, row) || row.min === row.max);
+  const lenientPolicies = lenientAmong(
+    entrants.flatMap(({ variant, policy, name }) =>
+      opened
+        .compiledVariant(variant)
+        .policies.flatMap((one) => (one.name === policy ? { ...one, name } : [])),
+    ),
+  );
+  const risk = choice.risk && { ...choice.risk, name: winner.name, rival: baseline.name };
+  const doubts = { isRepeated, lenientPolicies, risk, otherChanges: otherChanges(opened, entrants) };
+  const trial = {
+    baseline,
+    winner,
+    seeds: done.every((run) => isExactRun(run.read())) ? 1 : seeds,
+    ...doubts,
+    rankings,
+    values,
+  };
   if (!isHeld) return { outcome: "notHeld", ...trial };
   return { outcome: "held", ...trial, exported: opened.exportedPolicy(winner.variant, winner.policy) };
 }
@@ -91,7 +127,18 @@ function entrantsOf(head: StudyHead, ended: readonly EndedRun<StudyRun>[]): [Ent
   return baseline.name === nameOf(best) ? undefined : [baseline, entrant(best.variant, best.policy)];
 }
 
-/** A study of two variants, which are judged by the same rules as all others. */
+/** One alternative of an axis can set both the scheduler's fields and others, such as the number of nodes. */
+function otherChanges({ study }: OpenedStudy, entrants: readonly Entrant[]): string[] {
+  const [before = new Map(), after = new Map()] = entrants.map(({ variant }) => {
+    const settings = study.variants[variant]?.settings.filter(({ path }) => !isTuningPath(path));
+    return new Map(settings?.map(({ path, value }) => [formatPath(path), JSON.stringify(value)]));
+  });
+  return [...new Set([...before.keys(), ...after.keys()])].filter(
+    (path) => before.get(path) !== after.get(path),
+  );
+}
+
+/** A study of two variants, which are evaluated by the same rules as all others. */
 function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
   const { contexts, separateFailures } = head;
   const ofEntrants = <Item>(all: readonly Item[]): Item[] =>
@@ -99,6 +146,7 @@ function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
   return {
     ...head,
     axes: [{ name: "entrant", values: ["baseline", "winner"] }],
+    tunedAxes: [0],
     policies: head.policies.slice(0, 1),
     ...(contexts && { contexts: ofEntrants(contexts) }),
     ...(separateFailures && { separateFailures: ofEntrants(separateFailures) }),

@@ -25,7 +25,8 @@ import {
   type StudyHead,
   writeStudyResults,
 } from "../../experiments/results/study-tables.js";
-import { CONFIRMATION_FILE, TUNED_FILE, type Tuning, tuningFiles } from "../../experiments/results/tuning.js";
+import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
+import { CONFIRMATION_FILE, type Tuning, tuningFiles } from "../../experiments/results/tuning.js";
 import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";

@@ -1,6 +1,7 @@
 /** The design of a study: its variants, and how many replications each one gets. */
 
 import type { Objective } from "../../scenario/objectives.js";
+import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { type StudyDesign, valueIndices } from "../../scenario/variants.js";
 import type { ObjectiveContext } from "../runner/objective-context.js";
@@ -24,6 +25,8 @@ export interface StudyPlan {
   readonly tunedAxes?: readonly number[];
   /** The first policy is the baseline. */
   readonly policies: readonly string[];
+  /** Those of the first variant. It is set only if there are any. */
+  readonly lenientPolicies?: readonly LenientPolicy[];
   readonly primary: MetricName;
   readonly also: readonly MetricName[];
   /** The number of replications for each variant and policy. If `until` is set, this is the maximum. */

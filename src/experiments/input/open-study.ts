@@ -14,6 +14,7 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { compileObjectives } from "../../scenario/objectives.js";
 import { pathBeside } from "../../scenario/paths.js";
+import { lenientAmong } from "../../scenario/plugin-points.js";
 import { questionOf } from "../../scenario/question.js";
 import { type ExportedPolicy, exportedPolicy } from "../../scenario/scheduler-export.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
@@ -181,11 +182,13 @@ async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
   const { base, document, written } = study;
   const own = policyNames(base);
   const policies: ChosenPolicy[] = [];
-  for (const [index, name] of (written.spec.policies ?? own).entries()) {
-    // The path of a policy file is relative to the study's file.
-    const isPath = !own.includes(name) && extname(name) !== "";
+  // The path of a policy file is relative to the study's file.
+  const choices = (written.spec.policies ?? own).map((name) =>
+    !own.includes(name) && extname(name) !== "" ? pathBeside(file, name) : name,
+  );
+  for (const [index, choice] of choices.entries()) {
     const found = new Problems();
-    const [policy] = await choosePolicies([isPath ? pathBeside(file, name) : name], base, from, found);
+    const [policy] = await choosePolicies([choice], base, from, found, choices);
     const place = { document, at: ["spec", "policies", index] };
     for (const { message } of found.list()) addProblem(place, [], { message }, problems);
     if (policy === undefined) continue;
@@ -253,6 +256,7 @@ function planOf(
   const tunedAxes = axes.flatMap(({ values }, axis) =>
     values.some(({ settings }) => settings.some(({ path }) => isTuningPath(path))) ? [axis] : [],
   );
+  const lenientPolicies = lenientAmong(policies);
   return {
     name: written.metadata.name,
     question,
@@ -262,6 +266,7 @@ function planOf(
     axes: axes.map(({ name, values }) => ({ name, values: values.map(({ text }) => text) })),
     ...(tunedAxes.length > 0 && { tunedAxes }),
     policies: policies.map(({ name }) => name),
+    ...(lenientPolicies.length > 0 && { lenientPolicies }),
     primary: nameOf(primary),
     also: also.map(nameOf),
     // Every failure needs a run.

@@ -27,16 +27,17 @@ export interface ChosenPolicy {
 
 const CONFIGURATION = [".yaml", ".yml", ".json"];
 
-/** Resolves the arguments in order. Errors are added to `problems`. */
+/** Resolves the arguments in order. Errors are added to `problems`. `all` are those whose names must differ. */
 export async function choosePolicies(
   choices: readonly string[],
   parsed: ScenarioFile,
   from: FileSource,
   problems: Problems,
+  all = choices,
 ): Promise<ChosenPolicy[]> {
   const chosen: ChosenPolicy[] = [];
   for (const argument of choices) {
-    const policy = await choosePolicy(argument, parsed, from, problems);
+    const policy = await choosePolicy(argument, all, parsed, from, problems);
     if (policy === undefined) continue;
     if (chosen.some(({ name }) => name === policy.name)) {
       problems.addFileError("--policy", `expected each policy once, ${policy.name} is given twice`);
@@ -47,6 +48,7 @@ export async function choosePolicies(
 
 async function choosePolicy(
   argument: string,
+  all: readonly string[],
   parsed: ScenarioFile,
   from: FileSource,
   problems: Problems,
@@ -64,7 +66,7 @@ async function choosePolicy(
       problems.addFileError("--policy", `expected a file that can be read, got "${argument}"`);
       return undefined;
     }
-    const name = basename(argument, extension);
+    const name = configurationName(argument, all);
     return { name, argument, written: { name, configuration: relativeToScenario(parsed, argument) } };
   }
   const builtIn = [DEFAULT_POLICY, ...POLICY_REGISTRY.map(({ name }) => name)];
@@ -76,6 +78,21 @@ async function choosePolicy(
     `expected a policy of the scenario, a built-in policy (seatrial policies), or a .ts, .js, .py or .yaml file, got "${argument}"${hint}`,
   );
   return undefined;
+}
+
+/** Files of the same name, such as the results of two studies, are told apart by the nearest folder that differs. */
+export function configurationName(file: string, all: readonly string[]): string {
+  const name = basename(file, extname(file));
+  const foldersOf = (path: string): string[] =>
+    dirname(path)
+      .split(/[/\\]/)
+      .filter((step) => !/^\.*$/.test(step))
+      .reverse();
+  const namesakes = all
+    .filter((other) => other !== file && basename(other) === basename(file))
+    .map(foldersOf);
+  const folder = foldersOf(file).find((step, depth) => namesakes.every((other) => other[depth] !== step));
+  return namesakes.length === 0 || folder === undefined ? name : `${folder}-${name}`;
 }
 
 /** Names of the scenario's own policies. */

@@ -9,7 +9,13 @@ import type { VariantVerdict } from "../execution/kind.js";
 import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
 import type { Verdict } from "../runner/objectives.js";
 import { type Choice, type Criterion, choose, meetingObjectives } from "../statistics/choice.js";
-import { PENDING_METRIC, placingAsMuch } from "../statistics/placed-work.js";
+import {
+  PENDING_METRIC,
+  type PendingRisk,
+  pendingRisk,
+  placingAsMuch,
+  workingAsMuch,
+} from "../statistics/placed-work.js";
 import {
   bestMean,
   type Candidate,
@@ -154,25 +160,28 @@ export function studyRankings(plan: StudyPlan, summary: StudySummary): Ranking[]
   return [...rankAll(primary), ...rankAll(also.flat())];
 }
 
-/** Chooses by the primary metric. The variants can differ in their nodes and their load, so only Pending pods compare. */
+/** Chooses by the primary metric. If the variants can differ in their nodes and their load, only Pending pods compare. */
 export function studyChoice(
   plan: StudyPlan,
   summary: StudySummary,
   verdictsOf: (row: VariantRow) => readonly Verdict[],
 ): VariantChoice {
   const nameOf = variantNamer(plan);
-  const pending = summary.rows.filter(({ metric }) => metric === PENDING_METRIC);
+  const rows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
+  const hasSameLoad = plan.axes.every((_, axis) => plan.tunedAxes?.includes(axis));
   const verdicts = new Map(
     summary.rows.filter((row) => isOf(plan.primary, row)).map((row) => [nameOf(row), verdictsOf(row)]),
   );
-  return variantChoice(studyContests(plan, summary)[0]?.[0], [
-    placingAsMuch(pending.map((row) => ({ ...row, policy: nameOf(row) }))),
+  const choice = variantChoice(studyContests(plan, summary)[0]?.[0], [
+    placingAsMuch(rows.filter(({ metric }) => metric === PENDING_METRIC)),
+    workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
     ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
   ]);
+  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)) };
 }
 
-type VariantMerit = "placement" | "objectives" | "primary";
-export type VariantChoice = Choice<string, VariantMerit>;
+type VariantMerit = "placement" | "work" | "objectives" | "primary";
+export type VariantChoice = Choice<string, VariantMerit> & { readonly risk?: PendingRisk | undefined };
 
 function variantChoice(
   primary: Contest | undefined,
@@ -289,9 +298,9 @@ export function etcdRankedName(
   return valueName(rankBy, labels[axes.findIndex((axis) => axis.name === rankBy)] ?? "");
 }
 
-/** A value that is a word names itself. A number, a flag or `none` needs the name of its parameter. */
+/** A value that is a word names itself. A number, a list, a flag or `none` needs the name of its parameter. */
 function valueName(parameter: string, label: string): string {
-  return /^[0-9-]|^(?:true|false|none|on|off|yes|no)$/.test(label) ? `${parameter}=${label}` : label;
+  return /^[0-9#[{-]|^(?:true|false|none|on|off|yes|no)$/.test(label) ? `${parameter}=${label}` : label;
 }
 
 /** Returns nothing if no run has the metric. */

@@ -7,7 +7,7 @@ import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { present } from "../../base/assert.js";
 import { fromTextCell } from "../../base/csv-text.js";
-import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import type { MetricValue, Randomness, Replication } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { CsvLines } from "../../kube/read/csv-lines.js";
 import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.js";
@@ -33,6 +33,8 @@ export interface StudyRun extends Pick<Replication, "metrics" | "digest" | "step
   readonly warmUpUs: number;
   /** The failures that occurred, if an objective may name some. The tables of a shard do not have them. */
   readonly injected?: readonly string[];
+  /** Only the runs that confirm a winner have this. */
+  readonly facts?: { readonly randomness?: Randomness };
 }
 
 /** A row of cells.csv. */

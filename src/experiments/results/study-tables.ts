@@ -21,7 +21,8 @@ import { type Destination, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 import type { ResultFile } from "./results-folder.js";
 import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
-import { CONFIRMATION_FILE, TUNED_FILE } from "./tuning.js";
+import { TUNED_FILE } from "./tuned-file.js";
+import { CONFIRMATION_FILE } from "./tuning.js";
 
 /** The tables that every result has. */
 export const STUDY_TABLES = [

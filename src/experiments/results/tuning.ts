@@ -2,14 +2,14 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { writeYaml } from "../../kube/read/yaml.js";
+import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
+import type { PendingRisk } from "../statistics/placed-work.js";
 import { csvChunks } from "./csv.js";
 import type { ResultFile } from "./results-folder.js";
+import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
 
 export const CONFIRMATION_FILE = "confirmation.csv";
-export const TUNED_FILE = "tuned-scheduler.yaml";
-/** unrecorded-results.ts recognises the file by this line. */
-const TUNED_NOTICE = "# Written by a Seatrial study, which confirmed it on new seeds.\n";
 
 export interface Entrant {
   readonly variant: number;
@@ -21,6 +21,12 @@ export interface Confirmation {
   readonly baseline: Entrant;
   readonly winner: Entrant;
   readonly seeds: number;
+  /** Whether the seeds made no difference, as on a recorded log. They then confirm nothing. */
+  readonly isRepeated: boolean;
+  readonly lenientPolicies: readonly LenientPolicy[];
+  /** The paths outside the scheduler's configuration in which the winner differs from the baseline. */
+  readonly otherChanges: readonly string[];
+  readonly risk?: PendingRisk | undefined;
   /** The primary metric on the new seeds, followed by those of `also`. The rows are called `baseline` and `winner`. */
   readonly rankings: readonly Ranking[];
   readonly values: readonly (MetricValue & { readonly entrant: Entrant; readonly replication: number })[];
@@ -42,5 +48,7 @@ export function tuningFiles(tuning: Tuning | undefined): ResultFile[] {
   );
   const table = { file: CONFIRMATION_FILE, chunks: csvChunks({ file: CONFIRMATION_FILE, header, rows }) };
   if (tuning.outcome !== "held" || !("configuration" in tuning.exported)) return [table];
-  return [table, { file: TUNED_FILE, chunks: [TUNED_NOTICE, writeYaml(tuning.exported.configuration)] }];
+  const basis = tuning.isRepeated ? "tried it on one workload only" : "confirmed it on new seeds";
+  const chunks = [`${TUNED_NOTICE}, which ${basis}.\n`, writeYaml(tuning.exported.configuration)];
+  return [table, { file: TUNED_FILE, chunks }];
 }

@@ -10,6 +10,7 @@ import { chunksOf } from "../../kube/read/files.js";
 import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
 import type { FileState } from "./file-record.js";
 import { unlessSystemError } from "./system-errors.js";
+import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
 
 interface Index {
   readonly seatrial: string;
@@ -67,8 +68,7 @@ export function isRelativeName(name: string): boolean {
 
 function experimentFiles(index: Index, folder: string): string[] {
   return listed(index).filter((name) => {
-    if (name === "tuned-scheduler.yaml")
-      return startOf(folder, name).startsWith("# Written by a Seatrial study");
+    if (name === TUNED_FILE) return startOf(folder, name).startsWith(TUNED_NOTICE);
     if (name === "runs.bin") return SHARD_RUNS.test(startOf(folder, name));
     if (name === "report.html") return REPORT.test(startOf(folder, name));
     return /^[a-z-]+\.csv$/.test(name) && TABLE.test(startOf(folder, name));

@@ -2,6 +2,7 @@
  * Finds the candidates that did less of the work. A policy that leaves pods Pending needs fewer nodes, and one that drops
  * jobs shortens the wait of the others, so neither may win by that.
  */
+import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -29,9 +30,7 @@ export function placingAsMuch(
 ): Criterion<string, "placement"> {
   const pending = rowsOf(rows, PENDING_METRIC);
   const [fewest] = pending;
-  // An allocation is a fraction of the nodes, whose number an autoscaler changes.
-  const isResized = rowsOf(rows, "nodeScalings").some(({ mean }) => mean !== 0);
-  const resources = isResized ? [] : [...groupedBy(rowsOf(rows, "utilisation"), ({ of }) => of).values()];
+  const resources = allocationsOf(rows);
   const comparisons = pending.length - 1;
   const leavesMorePods = (own: WorkRow): boolean =>
     fewest !== undefined &&
@@ -68,6 +67,66 @@ export function completingAsMany(rows: readonly WorkRow[]): Criterion<string, "j
     merit: "jobs",
     cost: (name) => Number(isClearlyBelow(rowOf(completed, name), completed.at(-1), completed.length - 1)),
   };
+}
+
+/** The metrics whose runs {@link workingAsMuch} needs. */
+export const WORK_METRICS = ["podsPending", "podsReady", "jobsCompleted", "utilisation"];
+
+/** Less work than by this fraction can be the price of a real gain, such as that of a slower autoscaler. */
+const WORK_GAP = 0.05;
+
+/**
+ * Requires a candidate to do as much work during the run, which the state at its end does not show. It fails if it
+ * completes fewer jobs, or if it keeps more pods waiting and therefore runs or allocates less. To allocate more of some
+ * resource instead is a trade. A `primary` metric that itself measures the waiting or the service needs no such guard.
+ */
+export function workingAsMuch(rows: readonly WorkRow[], primary = ""): Criterion<string, "work"> {
+  if (isJobMetric(primary) || /^(?:availability$|rto$|schedulingWait)/.test(primary))
+    return { merit: "work", cost: () => 0 };
+  const [waiting, completed] = [rowsOf(rows, "podsPending"), rowsOf(rows, "jobsCompleted")];
+  const resources = allocationsOf(rows);
+  const isBelow = (own: readonly WorkRow[], a = "", b = ""): boolean =>
+    isClearlyBelow(rowOf(own, a), rowOf(own, b), waiting.length - 1, WORK_GAP);
+  const doesLess = (name: string, rival: WorkRow | undefined, measures: readonly WorkRow[][]): boolean =>
+    measures.some((own) => isBelow(own, name, rival?.policy)) &&
+    !resources.some((own) => (rowOf(own, name)?.mean ?? 0) > (rowOf(own, rival?.policy ?? "")?.mean ?? 0));
+  const [quickest] = waiting;
+  // A count of pods favours small ones, so it is the last resort.
+  const running = resources.length + completed.length > 0 ? resources : [rowsOf(rows, "podsReady")];
+  const idle = waiting.filter(({ policy, mean }) => {
+    const isLate = (mean ?? 0) >= (quickest?.mean ?? 0) + 1 && isBelow(waiting, quickest?.policy, policy);
+    return doesLess(policy, completed.at(-1), [completed]) || (isLate && doesLess(policy, quickest, running));
+  });
+  return { merit: "work", cost: (name) => Number(rowOf(idle, name) !== undefined) };
+}
+
+/** A chosen candidate that left pods Pending at the end of some runs, although `rival` never did. */
+export interface PendingRisk {
+  readonly name: string;
+  readonly rival: string;
+  readonly runsWithPending: number;
+  readonly runs: number;
+}
+
+/** The runs can be too few to rule such a candidate out, but that does not show that it is harmless. */
+export function pendingRisk(rows: readonly WorkRow[], chosen: readonly string[]): PendingRisk | undefined {
+  const pending = rowsOf(rows, PENDING_METRIC).filter(({ of }) => of === "cluster");
+  const [fewest] = pending;
+  const { policy: name, runs = [] } =
+    pending.findLast(({ policy, mean }) => mean !== 0 && chosen.includes(policy)) ?? {};
+  if (name === undefined || fewest?.mean !== 0) return undefined;
+  return {
+    name,
+    rival: fewest.policy,
+    runsWithPending: runs.filter(({ value }) => value > 0).length,
+    runs: runs.length,
+  };
+}
+
+/** Returns the rows of each resource. An allocation is a fraction of the nodes, so there are none if their number changes. */
+function allocationsOf(rows: readonly WorkRow[]): WorkRow[][] {
+  const isResized = rowsOf(rows, "nodeScalings").some(({ mean }) => mean !== 0);
+  return isResized ? [] : [...groupedBy(rowsOf(rows, "utilisation"), ({ of }) => of).values()];
 }
 
 /** The lowest mean comes first. */

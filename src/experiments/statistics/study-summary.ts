@@ -8,7 +8,7 @@ import type { MetricValue } from "../../base/metrics/replication.js";
 import type { MetricName, StudyPlan } from "../execution/study-plan.js";
 import { valueIndicesOf } from "../execution/study-plan.js";
 import { rowsByFailure } from "./failure-runs.js";
-import { PENDING_METRIC } from "./placed-work.js";
+import { PENDING_METRIC, WORK_METRICS } from "./placed-work.js";
 import { worstCandidate } from "./ranking.js";
 import { differenceProbability } from "./sign-flips.js";
 import { CONFIDENCE } from "./statistics.js";
@@ -102,7 +102,8 @@ export class StudySummariser {
         if (values === undefined) continue;
         const row = summaryRow(policy, column, values);
         const needsRuns =
-          column.metric === PENDING_METRIC || [primary, ...also].some((name) => isOf(name, column));
+          [PENDING_METRIC, ...WORK_METRICS].includes(column.metric) ||
+          [primary, ...also].some((name) => isOf(name, column));
         const worstFailure = column.worstFailures?.get(policy);
         this.#rows.push({
           variant,

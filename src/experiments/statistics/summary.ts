@@ -135,12 +135,17 @@ export interface Column {
   readonly byPolicy: Map<string, Map<number, Observation>>;
 }
 
+/** Only a workload of jobs is reported as exact. */
+export function isExactRun({ metrics, facts }: Pick<MeasuredRun, "metrics" | "facts">): boolean {
+  return facts?.randomness === "none" && metrics.some(({ metric }) => metric === "jobWaitMean");
+}
+
 /** Groups the runs' values by metric and subject. The groups are in the order in which they first occur. */
 export function collect(replications: readonly MeasuredRun[]): Column[] {
   const columns = new Map<string, Column>();
-  for (const { policy, replication, metrics, facts } of replications) {
-    // Only a workload of jobs is reported as exact.
-    const isExact = facts?.randomness === "none" && metrics.some(({ metric }) => metric === "jobWaitMean");
+  for (const run of replications) {
+    const { policy, replication, metrics } = run;
+    const isExact = isExactRun(run);
     for (const value of metrics) {
       const column = columnOf(columns, value);
       const values = column.byPolicy.get(policy) ?? new Map<number, Observation>();

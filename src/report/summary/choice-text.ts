@@ -4,8 +4,10 @@ import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import {
   type Fault,
   MEAN_WAIT,
@@ -24,6 +26,7 @@ import { unmodelledSentences } from "./unmodelled.js";
 const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> = {
   placement: "places the most of the workload",
   jobs: "completes the most jobs",
+  work: "does the most work",
   objectives: "meets every objective",
   isolation: "keeps the most isolation rules",
   failedJobs: "has the fewest failed Jobs",
@@ -55,10 +58,17 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
   const { ranking, best, rival } = gain;
   const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
   const names = equal.map(({ name }) => name);
-  const close = chosen.filter((name) => !names.includes(name));
+  const baseline = rowsOf(ranking, chosen).find((row) => row.isBaseline && !equal.includes(row));
+  const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
   const price = priceText(best.name, rival.name, choice, rankings, ranking);
-  const lead = choice.isFairByDelay ? best.name : chooseText(names);
+  // A gain over a third policy is no reason to replace the baseline.
+  const lead = choice.isFairByDelay || baseline ? best.name : chooseText(names);
   return [
+    ...(baseline === undefined
+      ? []
+      : [
+          `${best.name} and the baseline, ${baseline.name}, show no clear difference in ${phraseOf(ranking)}: ${meanText(best, ranking)} against ${meanText(baseline, ranking)}.`,
+        ]),
     `${lead} ${gainText(best, rival, ranking)}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
     ...(close.length === 0
@@ -67,6 +77,14 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
     ...avoided,
     ...(rival.isAlwaysBehind && !rival.isBehindBest ? [unconfirmedSentence(best)] : []),
   ];
+}
+
+export function unfairSentence({ policy, filters }: LenientPolicy): string {
+  return `This comparison is not fair: ${policy} turns off the filter of ${listText(filters)}, so other pods fit under it.`;
+}
+
+export function riskSentence({ name, rival, runsWithPending, runs }: PendingRisk): string {
+  return `${name} left pods Pending at the end of ${runsWithPending} of ${runs} runs, and ${rival} never did; add replications before you choose it.`;
 }
 
 interface Gain {
@@ -133,7 +151,7 @@ export function nearestSentence(
   chosen: readonly string[],
   noun: string,
 ): string {
-  const work = steps.some(({ merit }) => merit === "placement" || merit === "jobs")
+  const work = steps.some(({ merit }) => merit === "placement" || merit === "jobs" || merit === "work")
     ? "does all the work and "
     : "";
   const opening = `No ${noun} ${work}meets every objective`;
@@ -213,6 +231,15 @@ function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyCho
     }
     case "jobs":
       return `${avoid}, which ${verb("completes", "complete")} fewer jobs: ${count(worst?.completedJobs)}, against ${count(best?.completedJobs)} with ${best?.policy}.`;
+    case "work": {
+      const work = (one: PolicyFigures | undefined): string =>
+        `with ${one?.policy}, pods wait ${closeAmountText(one?.podWaitSeconds ?? 0, "s")} on average${one?.completedJobs == null ? "" : ` and ${count(one.completedJobs)} jobs complete`}`;
+      const figures =
+        worst?.podWaitSeconds == null || best?.podWaitSeconds == null
+          ? ""
+          : `: ${work(worst)}; ${work(best)}`;
+      return `${avoid}, which ${verb("does", "do")} less of the work${figures}.`;
+    }
     case "objectives": {
       const missing = names.filter((name) => !figuresOf(name, choice)?.isUndecided);
       return missing.length === 0

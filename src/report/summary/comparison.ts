@@ -6,7 +6,7 @@ import { describedConditions } from "../condition-sentences.js";
 import { choosePolicy, type PolicyChoice } from "../policy-choice.js";
 import { horizonText } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
-import { choiceSentences } from "./choice-text.js";
+import { choiceSentences, riskSentence, unfairSentence } from "./choice-text.js";
 import { isJobFailure } from "./facts/conditions.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
@@ -27,7 +27,7 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. A comparison leaves out those that its `sentences` repeat. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
-  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter. */
+  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, lacks a filter or risks Pending pods. */
   readonly warns?: boolean;
 }
 
@@ -40,14 +40,15 @@ export function comparisonAnswer(
   const { rankings = [], declaredMetrics = [], lenientPolicies = [], rankedUnder } = input;
   const areDeclared = declaredMetrics.length > 0;
   const choice = choosePolicy(input);
-  const chosen = choiceSentences(choice, rankings);
+  const isLenientChosen = lenientPolicies.some(({ policy }) => choice.chosen.includes(policy));
+  const advice = isLenientChosen ? [] : choiceSentences(choice, rankings);
+  const risk = advice.length > 0 && choice.passes ? choice.risk : undefined;
+  const [lead = "", ...reasons] = advice;
+  const chosen = risk ? [lead.replace(/^Choose /, "Consider "), riskSentence(risk), ...reasons] : advice;
   const unfinished = rankings.slice(0, 1).map(unfinishedText).filter(Boolean);
   const isOutageNamed = choice.steps.some(({ merit }) => merit === "recovery");
   const sentences = [
-    ...lenientPolicies.map(
-      ({ policy, filters }) =>
-        `This comparison is not fair: ${policy} turns off the filter of ${listText(filters)}, so other pods fit under it.`,
-    ),
+    ...lenientPolicies.map(unfairSentence),
     ...(chosen.length > 0
       ? [...chosen, ...unfinished.map((text) => `${capitalised(text)}.`)]
       : policies.every(({ results }) => results === baseline.results || results.runs.length === 0)
@@ -64,10 +65,11 @@ export function comparisonAnswer(
     ...(rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`]),
   ];
   const idle = choice.steps.flatMap(({ merit, removed }) =>
-    merit === "placement" || merit === "jobs" ? removed : [],
+    merit === "placement" || merit === "jobs" || merit === "work" ? removed : [],
   );
   const warns =
     lenientPolicies.length > 0 ||
+    risk !== undefined ||
     choice.isFairByDelay === true ||
     rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
   const facts = baseline.facts.filter(

@@ -1,13 +1,16 @@
 /** Says whether the winner of a study that tunes the scheduler held on new seeds, and whether it can be deployed. */
 import type { Ranking } from "../../base/metrics/ranking.js";
-import { capitalised } from "../../base/words.js";
-import { type Confirmation, TUNED_FILE, type Tuning } from "../../experiments/results/tuning.js";
+import { capitalised, listText } from "../../base/words.js";
+import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
+import type { Confirmation, Tuning } from "../../experiments/results/tuning.js";
+import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
 import { differenceText } from "../terminal/estimates.js";
-import { meanText } from "./choice-text.js";
+import { meanText, riskSentence, unfairSentence } from "./choice-text.js";
 import { phraseOf } from "./ranking-text.js";
 
-export function tuningSentences(tuning: Tuning): string[] {
+/** `doubts` are the results of {@link tuningDoubts}. A winner that has any is not recommended. */
+export function tuningSentences(tuning: Tuning, doubts: readonly string[] = []): string[] {
   switch (tuning.outcome) {
     case "noWinner":
       return ["No configuration was written, because the study has no winner that changes the scheduler."];
@@ -18,26 +21,54 @@ export function tuningSentences(tuning: Tuning): string[] {
       ];
     case "notHeld":
       return [
-        `${tuning.winner.name} won the study, but is not confirmed on ${tuning.seeds} new seeds, so no configuration was written.`,
+        `${tuning.winner.name} won the study, but is not ${tuning.isRepeated ? "clearly better" : `confirmed on ${tuning.seeds} new seeds`}, so no configuration was written.`,
         ...measuredSentences(tuning),
       ];
-    case "held":
-      return [
-        `Choose ${tuning.winner.name}, which held on ${tuning.seeds} new seeds.`,
-        ...measuredSentences(tuning),
-        exportSentence(tuning.exported),
-      ];
+    case "held": {
+      const { winner, seeds, isRepeated, exported } = tuning;
+      const measured = measuredSentences(tuning);
+      const isAdvised = doubts.length === 0;
+      if (isAdvised)
+        return [
+          `Choose ${winner.name}, which held on ${seeds} new seeds.`,
+          ...measured,
+          exportSentence(exported, isAdvised),
+        ];
+      const lead = isRepeated
+        ? `${winner.name} is best on this workload.`
+        : `${winner.name} held on ${seeds} new seeds.`;
+      return [lead, ...doubts, ...measured, exportSentence(exported, isAdvised)];
+    }
   }
 }
 
-/** Gives the primary metric, and any other in which the winner is clearly worse. */
-function measuredSentences({ rankings, baseline }: Confirmation): string[] {
-  return rankings
-    .filter(({ rows }, index) => index === 0 || rows.some((row) => row.name === "winner" && row.isBehindBest))
-    .flatMap((ranking) => comparisonSentence(ranking, baseline.name));
+/** The reasons not to deploy a winner without a check. `studyRisk` is that of the study's own runs. */
+export function tuningDoubts(tuning: Tuning, studyRisk?: PendingRisk): string[] {
+  if (tuning.outcome !== "held") return [];
+  const { winner, exported, otherChanges, risk = studyRisk } = tuning;
+  const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
+  return [
+    ...tuning.lenientPolicies.map(unfairSentence),
+    risk && riskSentence(risk),
+    otherChanges.length > 0 &&
+      `${winner.name} also changes ${listText(otherChanges)}, so a scheduler configuration alone does not deliver this result.`,
+    tuning.isRepeated &&
+      "That is not confirmed for other workloads, because new seeds give the same result; to sample some from a log, import it with --resample.",
+    outOfTreePlugins.length > 0 &&
+      `The configuration keeps ${listText(outOfTreePlugins)}, which was not simulated, and which the standard kube-scheduler lacks.`,
+    hasExtenders &&
+      "The configuration keeps its extenders, which were not simulated and may change this result.",
+  ].filter((text) => typeof text === "string");
 }
 
-function comparisonSentence(ranking: Ranking, name: string): string[] {
+/** Gives the primary metric, and any other in which the winner is clearly worse. */
+function measuredSentences({ rankings, baseline, isRepeated }: Confirmation): string[] {
+  return rankings
+    .filter(({ rows }, index) => index === 0 || rows.some((row) => row.name === "winner" && row.isBehindBest))
+    .flatMap((ranking) => comparisonSentence(ranking, baseline.name, isRepeated));
+}
+
+function comparisonSentence(ranking: Ranking, name: string, isRepeated: boolean): string[] {
   const [baseline, winner] = ["baseline", "winner"].map((role) =>
     ranking.rows.find((row) => row.name === role),
   );
@@ -46,12 +77,15 @@ function comparisonSentence(ranking: Ranking, name: string): string[] {
   const ci95High = mean === null || margin === null ? null : mean + margin;
   const size = differenceText({ mean, ci95High, significant, censored: 0, n: winner.runs }, ranking.unit);
   return [
-    `${capitalised(phraseOf(ranking))} on those seeds: ${meanText(winner, ranking)}, against ${meanText(baseline, ranking)} with ${name}${mean === null ? "" : ` (${size.trim()})`}.`,
+    `${capitalised(phraseOf(ranking))}${isRepeated ? "" : " on those seeds"}: ${meanText(winner, ranking)}, against ${meanText(baseline, ranking)} with ${name}${mean === null || isRepeated ? "" : ` (${size.trim()})`}.`,
   ];
 }
 
-function exportSentence(exported: ExportedPolicy): string {
-  if ("configuration" in exported) return `To deploy it, give ${TUNED_FILE} to kube-scheduler.`;
+function exportSentence(exported: ExportedPolicy, isAdvised: boolean): string {
+  if ("configuration" in exported)
+    return isAdvised
+      ? `To deploy it, give ${TUNED_FILE} to kube-scheduler.`
+      : `Its configuration is in ${TUNED_FILE}.`;
   const { kind, name } = exported.obstacle;
   const reason = {
     plugin: `kube-scheduler has no plugin ${name}`,

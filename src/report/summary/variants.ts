@@ -8,12 +8,19 @@ import type { Tuning } from "../../experiments/results/tuning.js";
 import { isMissedIn, rankLayouts } from "../layout-ranking.js";
 import type { LayoutsView } from "../layouts-view.js";
 import type { EvaluatedObjective } from "../report-input.js";
-import { alternativesText, failLabel, meanText, nearestSentence } from "./choice-text.js";
+import {
+  alternativesText,
+  failLabel,
+  meanText,
+  nearestSentence,
+  riskSentence,
+  unfairSentence,
+} from "./choice-text.js";
 import { layoutSentences } from "./layouts.js";
 import { objectiveResults, worstStatus } from "./objectives.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, rankingSentences } from "./ranking-text.js";
-import { tuningSentences } from "./tuning.js";
+import { tuningDoubts, tuningSentences } from "./tuning.js";
 import type { Answer, Status } from "./types.js";
 
 /**
@@ -26,7 +33,8 @@ export function studyAnswer(
     rankBy,
     separateFailures,
     tuning,
-  }: Pick<StudyPlan, "question" | "separateFailures"> & {
+    lenientPolicies = [],
+  }: Pick<StudyPlan, "question" | "separateFailures" | "lenientPolicies"> & {
     readonly rankBy?: string;
     readonly tuning?: Tuning | undefined;
   },
@@ -45,12 +53,24 @@ export function studyAnswer(
   ];
   const ruling = variantSentences(choice, rankings[0]);
   const { chosen, passes } = choice;
-  const own = ruling.length === 0 ? sentences : ruling;
-  const lead = tuning === undefined ? own : withTuning(own, tuning, choice, ruling.slice(1));
+  const risk = passes && choice.steps.length > 0 ? choice.risk : undefined;
+  const unfair = lenientPolicies.map(unfairSentence);
+  const [first = "", ...rest] = ruling.length === 0 || (passes && unfair.length > 0) ? sentences : ruling;
+  const own = [
+    ...unfair,
+    ...(risk ? [first.replace(/^Choose /, "Consider "), riskSentence(risk)] : [first]),
+    ...rest,
+  ];
+  const doubts = tuning === undefined ? [] : tuningDoubts(tuning, choice.risk);
+  // A variant that is only first among equals has not won.
+  const isTied = tuning?.outcome === "notHeld" && chosen.includes(tuning.baseline.name);
+  const shown: Tuning | undefined = isTied ? { outcome: "noWinner" } : tuning;
+  const lead = shown === undefined ? own : withTuning(own, shown, choice, doubts, ruling.slice(1));
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
   const status = statusOf(verdicts);
-  const isUnconfirmed = tuning?.outcome === "notHeld" || tuning?.outcome === "notRun";
-  const verdict = verdictOf(isUnconfirmed ? worstStatus([status, "warn"]) : status, all);
+  const isUnconfirmed = shown?.outcome === "notHeld" || shown?.outcome === "notRun";
+  const warns = isUnconfirmed || risk !== undefined || unfair.length + doubts.length > 0;
+  const verdict = verdictOf(warns ? worstStatus([status, "warn"]) : status, all);
   return { verdict, question, rankings, choice: { chosen, passes } };
 }
 
@@ -59,12 +79,13 @@ function withTuning(
   own: readonly string[],
   tuning: Tuning,
   { chosen }: VariantChoice,
+  doubts: readonly string[],
   rejections: readonly string[],
 ): string[] {
   if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning)];
   const tied = chosen.slice(1).filter((name) => name !== tuning.baseline.name);
   const ties = tied.length === 0 ? [] : [`In the study, it tied with ${listText(tied, 3)}.`];
-  return [...tuningSentences(tuning), ...ties, ...rejections];
+  return [...tuningSentences(tuning, doubts), ...ties, ...rejections];
 }
 
 /** Returns nothing if the ranking can speak for itself, because none of its leaders fails a requirement. */
@@ -85,12 +106,23 @@ function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): 
       nearestSentence(choice, chosen, "variant"),
       `With ${chosen[0]}, the ${phraseOf(ranking)} is ${meanOf(chosen[0])}.`,
     ];
-  const isMissed = faults.get(leader?.name ?? "") === "objectives";
+  const [merit, fault] = REQUIREMENTS[faults.get(leader?.name ?? "") ?? "placement"];
+  const isBaselineTied =
+    chosen.length > 1 && ranking.rows.some((row) => row.isBaseline && chosen.includes(row.name));
   return [
-    `Choose ${alternativesText(chosen)}: of the variants that ${isMissed ? "meet every objective" : "place their pods"}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
-    `${leader?.name} has ${meanOf(leader?.name)}, but ${isMissed ? "misses an objective" : "leaves more pods Pending"}.`,
+    isBaselineTied
+      ? `Of the variants that ${merit}, ${listText(chosen, 4)} show no clear difference in ${phraseOf(ranking)}; the best mean is ${meanOf(chosen[0])}.`
+      : `Choose ${alternativesText(chosen)}: of the variants that ${merit}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
+    `${leader?.name} has ${meanOf(leader?.name)}, but ${fault}.`,
   ];
 }
+
+/** What the variants that meet a requirement do, and what one does that fails it. */
+const REQUIREMENTS = {
+  placement: ["place their pods", "leaves more pods Pending"],
+  work: ["do all the work", "does less of the work"],
+  objectives: ["meet every objective", "misses an objective"],
+} as const;
 
 export function layoutsAnswer(view: LayoutsView, verdicts: readonly EvaluatedObjective[]): Answer {
   const ranking = rankLayouts(view);

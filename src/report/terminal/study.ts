@@ -7,7 +7,7 @@ import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
-import { TUNED_FILE } from "../../experiments/results/tuning.js";
+import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
 import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
@@ -17,6 +17,7 @@ import {
   differenceText,
   estimateText,
   NONE,
+  neverText,
   plainValueText,
   shortest,
   significanceNote,
@@ -82,7 +83,12 @@ function titleOf({ metric, of }: StudyPlan["primary"]): string {
   return of === "cluster" ? metric : `${metric} of ${nameText(of)}`;
 }
 
-function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number): string[] {
+function primaryLines(plan: StudyPlan, { summary, tuning }: StudyDetails, width: number): string[] {
+  const isRepeated =
+    tuning !== undefined &&
+    "isRepeated" in tuning &&
+    tuning.isRepeated &&
+    summary.primary.every(({ difference }) => difference.pValue === null);
   const labels = labelsOf(plan);
   const { primary, also } = plan;
   const own = summary.rows.filter((row) => isOf(primary, row));
@@ -96,7 +102,9 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   );
   const difference = (row: VariantRow, isToVariant: boolean): string => {
     const found = differences.get(`${row.variant}/${row.policy}/${isToVariant}`);
-    return found === undefined ? NONE : correctedText(found, compared);
+    if (found === undefined) return NONE;
+    if (!isRepeated) return correctedText(found, compared);
+    return differenceText({ ...found.difference, ci95High: null, significant: false }, found.unit);
   };
   const others = new Map(
     summary.rows.map((row) => [`${row.variant}/${row.policy}/${row.metric}/${row.of}`, row]),
@@ -132,7 +140,12 @@ function primaryLines(plan: StudyPlan, { summary }: StudyDetails, width: number)
   ];
   const lines = headedBlocks({ header, rows, labelColumns: labelHeader.length }, width);
   if (own.length > ROWS_MAX) lines.push(`… ${own.length - ROWS_MAX} more in summary.csv`);
-  if (summary.primary.length > 0) lines.push(...wrapped(significanceNote(compared), width, "  "));
+  if (summary.primary.length > 0 && !isRepeated)
+    lines.push(...wrapped(significanceNote(compared), width, "  "));
+  const [widest] = summary.rows
+    .filter((row) => row.zeroFailureUpper95 !== null && [primary, ...also].some((name) => isOf(name, row)))
+    .sort((a, b) => a.n - b.n);
+  if (widest) lines.push(...wrapped(neverText(widest.n, widest.zeroFailureUpper95 ?? 1), width, "  "));
   return lines;
 }
 

@@ -92,10 +92,22 @@ describe("the winner of a study that tunes the scheduler", () => {
     expect(tuning.exported).toEqual({ obstacle: { kind: "plugin", name: "BestFit" } });
   });
 
-  it("is not written if it won by luck, and an earlier file is removed", async () => {
+  it("is not credited with a change to the nodes in the same alternative", async () => {
+    const fields =
+      '"spec.policies[0].weights.ImageLocality": 9, "spec.topology.sites[0].centres[0].nodePools[0].count": 9';
+    const { stdout } = await run(
+      "run",
+      writeStudy(`{ size: { today: {}, small: { ${fields} } } }`),
+      "--out",
+      "mixed",
+    );
+    expect(prose(stdout)).toMatch(/^WARN small held .* also changes spec.topology.*alone does not deliver/);
+  });
+
+  it("is not written if it only had the best mean, and an earlier file is removed", async () => {
     const study = writeStudy('{ "spec.policies[0].tieBreak": [random, first, name] }', 1);
     const { stdout } = await run("run", study, "--out", "out");
-    expect(prose(stdout)).toMatch(/^WARN .* won the study, but is not confirmed on 5 new seeds/);
+    expect(prose(stdout)).toMatch(/^One run cannot show .* No configuration was written/);
     expect(workspace.has(TUNED)).toBe(false);
   });
 });
