@@ -5,12 +5,13 @@
 import type { z } from "zod";
 import { closestOf } from "../base/spelling.js";
 import { formatPath } from "../kube/read/field.js";
-import type { Problems } from "../kube/read/problems.js";
+import { type Problems, showValue } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { AxisInput } from "./schema/vary.js";
 import type { Setting } from "./settings.js";
 import { addProblem, findField, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
+import { isTuningPath } from "./tuning-settings.js";
 
 /** More variants than this are almost certainly an error in the file. */
 const VARIANTS_MAX = 10_000;
@@ -105,9 +106,15 @@ export function listAxis(
   place: Place,
   problems: Problems,
 ): Axis {
+  const summaries = written.map((value) =>
+    typeof value === "object" && value !== null ? showValue(value) : String(value),
+  );
+  // Stored shards and users' CSV files have the summaries, such as "a list of 2", so they stay where they worked.
+  const showsItems = new Set(summaries).size < written.length || (path !== undefined && isTuningPath(path));
   const values = written.map((value, index) => {
     const flow = flowText(value);
-    const text = typeof value === "object" && flow.length > LABEL_LENGTH_MAX ? `#${index + 1}` : flow;
+    const items = typeof value === "object" && flow.length > LABEL_LENGTH_MAX ? `#${index + 1}` : flow;
+    const text = showsItems ? items : (summaries[index] ?? items);
     const settings = path === undefined ? [] : [{ path, value, writtenAt: [...at, index] }];
     return { text, label: `${name}=${text}`, settings };
   });
