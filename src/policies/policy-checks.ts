@@ -48,15 +48,15 @@ export function checkCreatedRules(name: string, rules: object): string[] {
   const isRule = (key: string): boolean => RULE_NAMES.some((rule) => rule === key);
   // An object with rules in it is what remains of a forgotten `...`.
   const hasRules = (value: unknown): boolean =>
-    RULE_NAMES.some(
-      (key) => typeof (value as Readonly<Record<string, unknown>> | null)?.[key] === "function",
-    );
+    typeof value === "object" &&
+    value !== null &&
+    RULE_NAMES.some((key) => typeof Object.getOwnPropertyDescriptor(value, key)?.value === "function");
   const unknown = Object.entries(rules).flatMap(([key, value]) =>
     !isRule(key) && (typeof value === "function" || key === "normalizer" || hasRules(value)) ? key : [],
   );
   const fields = rules as Readonly<Record<string, unknown>>;
   const functions = RULE_NAMES.flatMap((key) =>
-    typeof fields[key] === "function" ? [[key, fields[key]]] : [],
+    typeof fields[key] === "function" || hasRules(fields[key]) ? [[key, fields[key]]] : [],
   );
   return checkRules(name, Object.fromEntries(functions), unknown, RULE_NAMES);
 }

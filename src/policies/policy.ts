@@ -140,10 +140,11 @@ function jobRulesOf(name: string, rules: PolicyRules): JobRules {
   if (typeof rules.queueSort === "function") {
     own.queueSort = (a, b) => {
       const order = rules.queueSort?.(a, b);
-      // The difference of two endless run times is NaN. Any other NaN comes from a misspelt field.
+      // The difference of two endless run times is NaN.
       const mayBeNaN = !Number.isFinite(a.runTimeUs + b.runTimeUs);
       if (typeof order === "number" && (mayBeNaN || !Number.isNaN(order))) return order;
-      return invalid("queueSort", order, "a number");
+      const hint = Number.isNaN(order) ? "; a misspelt field gives NaN, and so does Infinity - Infinity" : "";
+      return invalid("queueSort", order, `a number${hint}`);
     };
   }
   if (typeof rules.hold === "function") {

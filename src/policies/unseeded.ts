@@ -4,12 +4,14 @@
  */
 import type { PluginFactory } from "./framework/plugin.js";
 
+const COMMENTS = /\/\*[\s\S]*?\*\/|(?:^|\s)(?:\/\/|# ).*/gm;
 const UNSEEDED = /\b(?:Math\.random|Date\.now|performance\.now|time\.time)(?=\()/;
 /** Python's generators are reproducible if the program seeds them. */
 const PYTHON_RANDOM = /^\s*(?:import|from) random\b|\b(?:np|numpy)\.random\b/m;
 const PYTHON_SEED = /\b(?:seed|Random|default_rng)\([^)]/;
 
-export function withUnseededWarning(factory: PluginFactory, text: string): PluginFactory {
+export function withUnseededWarning(factory: PluginFactory, fileText: string): PluginFactory {
+  const text = fileText.replace(COMMENTS, "");
   const isPythonUnseeded = PYTHON_RANDOM.test(text) && !PYTHON_SEED.test(text);
   const source = UNSEEDED.exec(text)?.[0] ?? (isPythonUnseeded ? "random without a seed" : undefined);
   if (source === undefined) return factory;

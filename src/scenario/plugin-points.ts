@@ -65,7 +65,7 @@ export const REMOVED_PLUGINS = [
 ];
 
 /**
- * The plugins whose filter or score fails unless `point` has written its cycle state (getPreFilterState and
+ * The plugins whose filter, score or reserve fails unless `point` has written its cycle state (getPreFilterState and
  * getPreScoreState in pkg/scheduler/framework/plugins). The others, such as NodeAffinity, compute a missing state.
  */
 export const PREPARATIONS = [
@@ -83,6 +83,7 @@ export const PREPARATIONS = [
       "DynamicResources",
     ],
   },
+  { point: "preFilter", of: "reserve", plugins: ["VolumeBinding", "DynamicResources"] },
 ] as const;
 
 const BY_NAME: ReadonlyMap<string, InTreePlugin> = new Map(

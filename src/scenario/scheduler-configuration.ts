@@ -231,14 +231,15 @@ function readProfile(
   };
 }
 
-/** Returns the plugins that are not enabled at a `point` that their filter or score needs. */
+/** Returns the plugins that are not enabled at a `point` that another of their extension points needs. */
 export function unpreparedPlugins({ plugins: sets = {} }: ProfileInput, version: KubernetesVersion) {
   const { at } = expandMultiPoint(sets, version);
-  return PREPARATIONS.flatMap(({ point, of, plugins }) =>
+  const all = PREPARATIONS.flatMap(({ point, of, plugins }) =>
     plugins
       .filter((name) => at[of].includes(name) && !at[point].includes(name))
       .map((name) => ({ name, point, of })),
   );
+  return all.filter((one) => all.find(({ name, point }) => name === one.name && point === one.point) === one);
 }
 
 type PluginSets = NonNullable<ProfileInput["plugins"]>;

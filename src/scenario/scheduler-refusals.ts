@@ -28,6 +28,9 @@ export function configurationRules(version: KubernetesVersion): z.ZodType {
   const profile = z.object({
     schedulerName: z.string().min(1).optional(),
     plugins: some(Object.fromEntries(points.map((point) => [point, pluginSet(point, version)]))).optional(),
+    pluginConfig: z
+      .array(some({ name: z.string().refine(mayHaveArgs, "expected a plugin that still exists") }))
+      .optional(),
   });
   return some({
     parallelism: int32,
@@ -39,6 +42,11 @@ export function configurationRules(version: KubernetesVersion): z.ZodType {
       return new Set(sorters).size <= 1;
     }, "expected the same plugins.queueSort in every profile"),
   });
+}
+
+/** validatePluginConfig checks only the removed plugins of invalidPluginsByVersion, which limited volumes. */
+function mayHaveArgs(plugin: string): boolean {
+  return !["AzureDiskLimits", "CinderLimits", "EBSLimits", "GCEPDLimits"].includes(plugin);
 }
 
 export function argsRules(plugin: string, version: KubernetesVersion): z.ZodType {

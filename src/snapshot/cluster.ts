@@ -431,14 +431,16 @@ export class PlacementCluster {
     const { info, object, node } = pod;
     const isQueued = this.framework(info) !== undefined && info.shape.schedulingGates.length === 0;
     if (node === undefined ? !isQueued : !this.#isOnKnownNode(pod)) return;
-    this.jobs.add(info, {
+    const submission = {
       name: info.name,
       user: userOf(object.metadata) ?? info.shape.namespace,
       submittedUs: 0,
       sequence: createdUsOf(object),
       requestedUs: Number.POSITIVE_INFINITY,
       runTimeUs: Number.POSITIVE_INFINITY,
-    });
+    };
+    // No further pod of an incomplete gang is about to arrive.
+    this.jobs.add(info, submission, Number.NEGATIVE_INFINITY);
     if (node !== undefined) this.jobs.place(info, this.nodeId(node));
   }
 

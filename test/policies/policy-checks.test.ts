@@ -25,7 +25,7 @@ describe("a policy", () => {
   });
 
   it("gets no warning for state beside its functions", () => {
-    expect(created({ create: () => ({ score, count: 0, started: 0, hold: 5 }) })).toMatchObject({
+    expect(created({ create: () => ({ score, count: 0, started: 0, hold: 5, placed: [1] }) })).toMatchObject({
       warnings: [],
       jobRules: {},
     });
@@ -46,7 +46,7 @@ describe("a policy", () => {
     ["score: () => Math.floor(Math.random() * 100)", true],
     ["import random\nrandom.shuffle(jobs)", true],
     ['import random\nrandom.seed(start["seed"])', false],
-    ["// Math.random is not allowed.", false],
+    ["score: () => 0, // It never calls Math.random().", false],
   ])("with the text %j gets a warning and a run that counts as random: %s", (text, isUnseeded) => {
     const streams = new RandomStreams("unseeded");
     const plugin = withUnseededWarning(definePolicy({ name: "P", score }), text).create(
@@ -57,6 +57,7 @@ describe("a policy", () => {
   });
 
   it.each([
+    [{ create: () => ({ score, hold: { hold: () => "no" } }) }, "hold is object, expected a function"],
     [{ filter: async () => undefined }, "filter is async"],
     [{ create: async () => ({ score }) }, "create is async"],
     [{ create: () => ({ queuesort: score }) }, "but found queuesort"],

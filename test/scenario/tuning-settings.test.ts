@@ -131,6 +131,22 @@ describe("an exported policy", () => {
     ]);
   });
 
+  it("enables the preFilter that only a plugin's reserve needs", () => {
+    const off = "{ disabled: [{ name: VolumeBinding }] }";
+    const own = `profiles: [{ plugins: { preFilter: ${off}, filter: ${off} } }]`;
+    const preFilter = { enabled: [{ name: "VolumeBinding" }] };
+    expect(variant({ "spec.horizon": "2m" }, IN_FILE, own).exported).toMatchObject({
+      configuration: { profiles: [{ plugins: { preFilter } }] },
+    });
+  });
+
+  it("is refused if it has arguments for a removed volume plugin", () => {
+    const own = "profiles: [{ pluginConfig: [{ name: EBSLimits }] }]";
+    expect(variant({ "spec.horizon": "2m" }, IN_FILE, own).exported).toMatchObject({
+      obstacle: { kind: "refusedField" },
+    });
+  });
+
   it("names what it keeps although it was not simulated, and refuses a removed plugin", () => {
     const own = (name: string) =>
       `extenders: [{ urlPrefix: x }]\nprofiles: [{ plugins: { score: { enabled: [{ name: ${name} }] } } }]`;

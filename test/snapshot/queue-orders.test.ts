@@ -61,6 +61,25 @@ describe("a policy that holds jobs back", () => {
   });
 });
 
+describe("Fcfs", () => {
+  it("does not wait for the missing pods of a gang, because no time passes", () => {
+    const gang = {
+      apiVersion: "scheduling.k8s.io/v1alpha2",
+      kind: "PodGroup",
+      metadata: { namespace: "a", name: "g" },
+      spec: { schedulingPolicy: { gang: { minCount: 3 } } },
+    };
+    const spec = { containers: [{ name: "c", image: "c" }], schedulingGroup: { podGroupName: "g" } };
+    const items = [
+      nodeJson("n", { cpu: "9" }),
+      gang,
+      { ...pod("a", "member", {}), spec },
+      pod("a", "later", {}),
+    ];
+    expect(placedBy("Fcfs", items)).toEqual(["a/later"]);
+  });
+});
+
 describe("Coscheduling", () => {
   it("releases the nodes of a group that does not fit to the next group", () => {
     const group = (name: string, minMember: number): Json => ({

@@ -84,7 +84,10 @@ export async function confirmWinner(
     return measured.map((row) => ({ ...row, entrant: entrant(index), replication }));
   });
   const rankings = studyRankings(pair, summary);
+  const isExact = done.every((run) => isExactRun(run.read()));
+  // Fixed manifests are the whole workload, whereas a replay of arrivals is only one sample of it.
   const isRepeated =
+    (isExact || opened.compiledVariant(winner.variant).model.arrivals.length > 0) &&
     done.every((run) => run.read().facts?.randomness !== "arrivals") &&
     summary.rows.every((row) => !isOf(head.primary, row) || row.min === row.max);
   const lenientPolicies = lenientAmong(
@@ -99,7 +102,7 @@ export async function confirmWinner(
   const trial = {
     baseline,
     winner,
-    seeds: done.every((run) => isExactRun(run.read())) ? 1 : seeds,
+    seeds: isExact ? 1 : seeds,
     ...doubts,
     rankings,
     values,

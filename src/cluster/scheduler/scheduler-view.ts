@@ -220,6 +220,12 @@ export class SchedulerView {
     }
     const nominatedNode = pod.nominatedNode >= 0 ? pod.nominatedNode : this.#setup.placement?.takeNode(pod);
     if (nominatedNode !== undefined) this.nominator.nominate(info, nominatedNode);
+    const { podGroup } = info.shape;
+    if (this.queue instanceof JobQueue && podGroup !== undefined && podGroup.gang === undefined) {
+      this.#setup.warnings.add(
+        "the pods of a Coscheduling PodGroup are separate jobs to this policy, so later jobs can overtake the group; use a gang to keep its place",
+      );
+    }
     const isGated = framework.preEnqueue(info) !== undefined;
     if (!isGated) this.addJob(info);
     this.queue.add(pod, info, this.#core.sim.now, isGated);
@@ -228,8 +234,8 @@ export class SchedulerView {
   /** Adds the pod to the jobs that policies see, unless it is among them. */
   addJob(info: PodInfo): void {
     if (!this.jobs.isFollowed || this.jobs.of(info) !== undefined) return;
-    const { store } = this.#core;
-    this.jobs.add(info, submissionOf(store.pod(info.id), store));
+    const { store, sim } = this.#core;
+    this.jobs.add(info, submissionOf(store.pod(info.id), store), sim.now);
   }
 
   /** Moves the pod to the active queue if its last scheduling gate was removed. */

@@ -100,8 +100,8 @@ export class JobTable implements PolicyJobs {
     if (timeUs > this.#parts.now()) this.#parts.retryAt(Math.ceil(timeUs));
   }
 
-  /** Adds a waiting pod, unless it is known already. */
-  add(pod: PodInfo, submission: Submission): void {
+  /** Adds a waiting pod that reached the scheduler at `seenUs`, unless it is known already. */
+  add(pod: PodInfo, submission: Submission, seenUs: number): void {
     if (!this.isFollowed || this.#byPod.has(pod.id)) return;
     const key = gangKeyOf(pod);
     let job = key === undefined ? undefined : this.#waitingGangs.get(key);
@@ -111,7 +111,7 @@ export class JobTable implements PolicyJobs {
       if (key !== undefined) this.#waitingGangs.set(key, job);
     }
     job.pods.push(pod);
-    job.lastPodUs = this.#parts.now();
+    job.lastPodUs = seenUs;
     this.#byPod.set(pod.id, job);
     this.#version++;
   }
@@ -134,7 +134,7 @@ export class JobTable implements PolicyJobs {
       this.#depart(job);
       for (const pod of left) {
         this.#byPod.delete(pod.id);
-        this.add(pod, job);
+        this.add(pod, job, job.lastPodUs);
       }
     }
     this.#changed();

@@ -99,7 +99,7 @@ function killProgramsAtExit(): void {
   const running = new Set<number>();
   const note = (pid: number): unknown => (pid > 0 ? running.add(pid) : running.delete(-pid));
   const channel = new BroadcastChannel(PID_CHANNEL);
-  channel.onmessage = (event) => note((event as MessageEvent).data);
+  channel.onmessage = (event) => note((event as { readonly data: number }).data);
   channel.unref();
   process.on("exit", () => {
     // Node.js accepts a BroadcastChannel here, although its type declarations do not.

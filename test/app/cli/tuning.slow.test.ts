@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { askScheduler, hasScheduler } from "../../real-scheduler.js";
-import { ROOT, Workspace } from "./harness.js";
+import { PLACEMENT, ROOT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -47,6 +47,23 @@ describe("the winner of a study that tunes the scheduler", () => {
     expect(shown).toMatch(/^Choose MostAllocated.*, which held on 5 new seeds/);
     const replications = rowsOf("out/confirmation.csv").map(({ replication }) => replication);
     expect(replications.join("")).toBe("2345623456");
+  });
+
+  it("is recommended for fixed manifests, although all seeds give the same result", async () => {
+    const spec = "{ containers: [{ name: c, image: c, resources: { requests: { cpu: 300m } } }] }";
+    const pods = ["a", "b", "c"].map(
+      (name) => `{ apiVersion: v1, kind: Pod, metadata: { name: ${name} }, spec: ${spec} }\n`,
+    );
+    workspace.write("pods.yaml", pods.join("---\n"));
+    workspace.write("fixed.yaml", PLACEMENT);
+    const study = example("study.yaml").replace("scenario.yaml", "fixed.yaml").replace("[1, 0, 5]", "[0]");
+    workspace.write(
+      "fixed-study.yaml",
+      study.replace("nodesUsed", "nodesUsedAtEnd").replace("replications: 6", "replications: 2"),
+    );
+    expect(prose((await run("run", "fixed-study.yaml", "--out", "fixed")).stdout)).toMatch(
+      /^Choose MostAllocated/,
+    );
   });
 
   it("gives the same results when its file is fed back", async () => {

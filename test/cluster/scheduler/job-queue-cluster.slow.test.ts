@@ -16,8 +16,8 @@ interface Setup {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** Runs 50 minutes on one node, and returns for each pod the minute in which it was bound. */
-function boundAt({ policy, allocatable, workload, profiles, controlPlane, files }: Setup): (number | null)[] {
+/** Runs 50 minutes on one node. */
+function runsOf({ policy, allocatable, workload, profiles, controlPlane, files }: Setup) {
   const configuration = {
     apiVersion: "kubescheduler.config.k8s.io/v1",
     kind: "KubeSchedulerConfiguration",
@@ -43,8 +43,13 @@ function boundAt({ policy, allocatable, workload, profiles, controlPlane, files 
   };
   const { model, policies } = compiledOf(JSON.stringify(scenario), { "own.ts": "", ...files });
   const own = typeof policy === "string" ? [] : [definePolicy({ name: "Mine", ...policy })];
-  return policies
-    .flatMap((one) => simulate(model, one, 0, {}, registryWith(own)).pods)
+  return policies.map((one) => simulate(model, one, 0, {}, registryWith(own)));
+}
+
+/** Returns for each pod the minute in which it was bound. */
+function boundAt(setup: Setup): (number | null)[] {
+  return runsOf(setup)
+    .flatMap(({ pods }) => pods)
     .map(({ scheduledUs }) => (scheduledUs === null ? null : Math.floor(scheduledUs / SECOND / 60)));
 }
 
@@ -123,11 +128,9 @@ it("Fcfs does not start a part of a PodGroup in a cluster that has Coscheduling"
   const labels = { "scheduling.x-k8s.io/pod-group": "g" };
   const objects = [group, ...["a", "b", "c"].map((name) => pod(name, { cpu: "2" }, { labels }))];
   const profiles = withQueuePlugin("Coscheduling");
-  expect(boundAt({ policy: "Fcfs", allocatable: {}, workload: { objects }, profiles })).toEqual([
-    null,
-    null,
-    null,
-  ]);
+  const setup = { policy: "Fcfs", allocatable: {}, workload: { objects }, profiles };
+  expect(boundAt(setup)).toEqual([null, null, null]);
+  expect(runsOf(setup)[0]?.warnings).toEqual([expect.stringContaining("later jobs can overtake the group")]);
 });
 
 it("a policy that only holds jobs keeps the order of the cluster's configuration", () => {

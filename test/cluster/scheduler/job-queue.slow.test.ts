@@ -254,7 +254,7 @@ describe("a user's policy", () => {
 
   it.each([
     [{ queueSort: () => true }, "queueSort returned true, expected a number"],
-    [{ queueSort: () => Number.NaN }, "queueSort returned NaN, expected a number"],
+    [{ queueSort: () => Number.NaN }, "a misspelt field gives NaN, and so does Infinity - Infinity"],
     [{ queueSort: (job: PolicyJob) => job.requestOf("cpu" as never) }, 'requestOf got "cpu"'],
     [
       { create: (context: PolicyContext) => backfilling(context, () => Number.NaN) },
