@@ -20,7 +20,8 @@ import { type StudyInput, studySchema } from "./schema/study.js";
 import { parsePath, type Setting, withSettings } from "./settings.js";
 import { addProblem, checkShape, type Place, placeBelow } from "./shape.js";
 import { isSameStep } from "./spellings.js";
-import { isOpenPath, preparedSettings } from "./tuning-settings.js";
+import { isOpenPath } from "./tuning-paths.js";
+import { preparedSettings } from "./tuning-settings.js";
 import { type Axis, childOf, readAxes, type Variant, type VariedDocument, variantsOf } from "./variants.js";
 
 /** The fixed columns of a study's tables. */

@@ -16,9 +16,8 @@ import type { ScenarioFile } from "./scenario.js";
 import { scenarioSchema } from "./schema/scenario.js";
 import { EMPTY_CONFIGURATION } from "./schema/scheduler.js";
 import { type Setting, withSettings } from "./settings.js";
+import { CLUSTER_CONFIGURATION, isOpenPath, isTuningPath } from "./tuning-paths.js";
 import { childOf, itemName } from "./variants.js";
-
-const CLUSTER_CONFIGURATION = ["spec", "controlPlane", "scheduler", "configuration"];
 
 /** What kube-scheduler assumes for a missing field. Otherwise, to set the weight of `cpu` would remove `memory`. */
 const DEFAULTS = new Map<unknown, unknown>([
@@ -29,16 +28,6 @@ const DEFAULTS = new Map<unknown, unknown>([
   ["enabled", []],
   ["disabled", []],
 ]);
-
-/** Whether the path leads to a policy or to the cluster's scheduler configuration, or into one of them. */
-export function isTuningPath(path: YamlPath): boolean {
-  return path[1] === "policies" || CLUSTER_CONFIGURATION.every((step, index) => step === path[index]);
-}
-
-/** Whether the path is that of a configuration or of `args`, or is inside one. The scenario's schema ends there. */
-export function isOpenPath(path: YamlPath): boolean {
-  return isTuningPath(path) && (path[3] === "configuration" || path[3] === "args");
-}
 
 /** Returns settings that have the same effect, and that select list items only by their index. */
 export function preparedSettings(

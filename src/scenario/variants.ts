@@ -11,7 +11,7 @@ import type { AxisInput } from "./schema/vary.js";
 import type { Setting } from "./settings.js";
 import { addProblem, findField, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
-import { isTuningPath } from "./tuning-settings.js";
+import { isTuningPath } from "./tuning-paths.js";
 
 /** More variants than this are almost certainly an error in the file. */
 const VARIANTS_MAX = 10_000;

@@ -16,7 +16,7 @@ import { isOf } from "../../experiments/statistics/study-summary.js";
 import { isExactRun } from "../../experiments/statistics/summary.js";
 import { formatPath } from "../../kube/read/field.js";
 import { lenientAmong } from "../../scenario/plugin-points.js";
-import { isTuningPath } from "../../scenario/tuning-settings.js";
+import { isTuningPath } from "../../scenario/tuning-paths.js";
 import { summariseStudy } from "./summarise-study.js";
 
 /** With fewer seeds, even a large gain is rarely clear. */

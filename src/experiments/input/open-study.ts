@@ -20,7 +20,7 @@ import { type ExportedPolicy, exportedPolicy } from "../../scenario/scheduler-ex
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
 import { parseStudy, relocateToStudy, type StudyFile, variantScenario } from "../../scenario/study.js";
-import { isTuningPath } from "../../scenario/tuning-settings.js";
+import { isTuningPath } from "../../scenario/tuning-paths.js";
 import { UniqueProblems } from "../../scenario/unique-problems.js";
 import type { StoppingRule, StudyPlan } from "../execution/study-plan.js";
 import { NO_CONTEXT, type ObjectiveContext, objectiveContext } from "../runner/objective-context.js";
