@@ -104,7 +104,7 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   };
 }
 
-/** Such a comparison shows the figures that papers publish. */
+/** Such a comparison shows the metrics that papers publish. */
 function isJobLog({ metric, isExact }: Ranking, choice: PolicyChoice | undefined): boolean {
   return isJobMetric(metric) && choice?.figures.some(({ worstUser }) => isExact || worstUser) === true;
 }

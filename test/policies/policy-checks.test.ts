@@ -1,4 +1,4 @@
-/** Tests what `definePolicy` says about mistakes that a type checker would have found. */
+/** Tests what `definePolicy` says about errors that a type checker would have found. */
 import { describe, expect, expectTypeOf, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";

@@ -213,7 +213,7 @@ describe("the Gantt chart", () => {
     expect(chartOf([{ ...job("1", 5, 0), pods: 5, attempts }], 4).bars).toEqual([["1", 0, 5, 0, 1.25]]);
   });
 
-  it("ends at the first job that it has no room for, and says so", () => {
+  it("ends at the first job that exceeds its limit, and says so", () => {
     const { cutSeconds, note } = chartOf(
       [0, 10, 20].map((at) => job("j", 1, at, [at, at + 5, "a"])),
       1,

@@ -1,4 +1,4 @@
-/** The figures by which the schedulers of a job log are compared, overall and for each user. */
+/** The metrics by which the schedulers of a job log are compared, overall and for each user. */
 import type { ReportInput } from "../report-input.js";
 import { closeAmountText } from "./spread.js";
 
