@@ -74,6 +74,17 @@ describe("a comparison of policies", () => {
     expect(text).not.toContain("Choose");
   });
 
+  it("says Consider instead of Choose for a winner that risks Pending pods", () => {
+    const used = (mean: number) => (run: number) => [measurement("nodesUsed", "cluster", mean + run / 10)];
+    const merit = { metric: "nodesUsed", of: "cluster" };
+    const rankings = policyRankings(["base", "own"], rowsOf({ base: used(10), own: used(5) }), [merit]);
+    const steps = [{ merit, removed: ["base"] }];
+    const choice = { chosen: ["own"], passes: true, ranked: ["own", "base"], steps, figures: [] };
+    const risk = { name: "own", rival: "base", runsWithPending: 3, runs: 5 };
+    expect(choiceSentences(choice, rankings)[0]).toMatch(/^Choose own/);
+    expect(choiceSentences({ ...choice, risk }, rankings)[0]).toMatch(/^Consider own/);
+  });
+
   it("tells files of the same name apart by their folder", () => {
     const files = ["a/out/tuned.yaml", "./b/out/tuned.yaml", "tuned.yaml", "c/other.yaml"];
     expect(files.map((file) => configurationName(file, files))).toEqual([

@@ -53,7 +53,7 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
     const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
     const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
     const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
-    return [`${chooseText(chosen)} ${reason}${tested}.`, ...avoided];
+    return [`${chooseText(chosen, choice)} ${reason}${tested}.`, ...avoided];
   }
   const { ranking, best, rival } = gain;
   const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
@@ -62,7 +62,7 @@ export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking
   const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
   const price = priceText(best.name, rival.name, choice, rankings, ranking);
   // A gain over a third policy is no reason to replace the baseline.
-  const lead = choice.isFairByDelay || baseline ? best.name : chooseText(names);
+  const lead = choice.isFairByDelay || baseline ? best.name : chooseText(names, choice);
   return [
     ...(baseline === undefined
       ? []
@@ -125,8 +125,13 @@ function rowsOf({ rows }: Ranking, names: readonly string[]): RankedRow[] {
 }
 
 /** For example `Choose a or b: each`. */
-export function chooseText(names: readonly string[]): string {
-  return `Choose ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
+export function chooseText(names: readonly string[], choice: Pick<PolicyChoice, "risk"> = {}): string {
+  return `${adviceVerb(choice)} ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
+}
+
+/** A candidate that sometimes leaves pods Pending is not recommended outright. */
+export function adviceVerb({ risk }: Pick<PolicyChoice, "risk">): string {
+  return risk === undefined ? "Choose" : "Consider";
 }
 
 const NAMES_MAX = 4;

@@ -44,7 +44,7 @@ export function comparisonAnswer(
   const advice = isLenientChosen ? [] : choiceSentences(choice, rankings);
   const risk = advice.length > 0 && choice.passes ? choice.risk : undefined;
   const [lead = "", ...reasons] = advice;
-  const chosen = risk ? [lead.replace(/^Choose /, "Consider "), riskSentence(risk), ...reasons] : advice;
+  const chosen = risk ? [lead, riskSentence(risk), ...reasons] : advice;
   const unfinished = rankings.slice(0, 1).map(unfinishedText).filter(Boolean);
   const isOutageNamed = choice.steps.some(({ merit }) => merit === "recovery");
   const sentences = [

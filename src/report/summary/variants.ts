@@ -9,6 +9,7 @@ import { isMissedIn, rankLayouts } from "../layout-ranking.js";
 import type { LayoutsView } from "../layouts-view.js";
 import type { EvaluatedObjective } from "../report-input.js";
 import {
+  adviceVerb,
   alternativesText,
   failLabel,
   meanText,
@@ -56,11 +57,7 @@ export function studyAnswer(
   const risk = passes && choice.steps.length > 0 ? choice.risk : undefined;
   const unfair = lenientPolicies.map(unfairSentence);
   const [first = "", ...rest] = ruling.length === 0 || (passes && unfair.length > 0) ? sentences : ruling;
-  const own = [
-    ...unfair,
-    ...(risk ? [first.replace(/^Choose /, "Consider "), riskSentence(risk)] : [first]),
-    ...rest,
-  ];
+  const own = [...unfair, ...(risk ? [first, riskSentence(risk)] : [first]), ...rest];
   const doubts = tuning === undefined ? [] : tuningDoubts(tuning, choice.risk);
   // A variant that is only first among equals has not won.
   const isTied = tuning?.outcome === "notHeld" && chosen.includes(tuning.baseline.name);
@@ -112,7 +109,7 @@ function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): 
   return [
     isBaselineTied
       ? `Of the variants that ${merit}, ${listText(chosen, 4)} show no clear difference in ${phraseOf(ranking)}; the best mean is ${meanOf(chosen[0])}.`
-      : `Choose ${alternativesText(chosen)}: of the variants that ${merit}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
+      : `${adviceVerb(choice)} ${alternativesText(chosen)}: of the variants that ${merit}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
     `${leader?.name} has ${meanOf(leader?.name)}, but ${fault}.`,
   ];
 }
