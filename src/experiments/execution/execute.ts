@@ -4,26 +4,15 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { quoted } from "../../base/shell-word.js";
-import { VERSION } from "../../base/version.js";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
 import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.js";
 import { makeFolder, ResultsFolder, withResultsFolder } from "../results/results-folder.js";
-import { isSystemError } from "../results/system-errors.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
-import { FileJournal } from "../runner/journal.js";
-import {
-  checkJournalFolder,
-  journalFolder,
-  journalHead,
-  RUNS_FILE,
-  removeJournal,
-  setJournalAside,
-} from "../runner/journal-folder.js";
-import { type Journal, type RunnerOptions, type RunProgress, runPlan } from "../runner/runner.js";
+import { checkJournalFolder, journalHead, RUNS_FILE } from "../runner/journal-folder.js";
+import { type Journal, type RunProgress, runPlan } from "../runner/runner.js";
 import type { RunOutcome, Shard } from "../runner/runs.js";
-import { headDifferences, otherVersionOf, withShard } from "./head.js";
+import { headDifferences, withShard } from "./head.js";
 import type {
   Experiment,
   ExperimentHead,
@@ -32,6 +21,7 @@ import type {
   RunError,
   VariantVerdict,
 } from "./kind.js";
+import { discardJournal, openJournal } from "./resume.js";
 import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.js";
 import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
 
@@ -130,8 +120,8 @@ async function executeIn<Details, Setup, Result>(
   const needsJournal = finished === undefined && (resume || experiment.isSingleReplication !== true);
   if (needsJournal) checkJournalFolder(folder.path);
   for (const line of experiment.warnings) onWarning?.(line);
-  if (needsJournal && !resume) keepStoppedRuns(folder.path, onSetAside ?? onWarning);
-  const file = needsJournal ? openJournal(folder.path, head, kind, resume, onWarning) : undefined;
+  const journalling = { resume, keepOnDisk: kind.tables !== undefined, onWarning, onSetAside };
+  const file = needsJournal ? openJournal<Result>(folder.path, head, journalling) : undefined;
   const journal = finished ?? file;
   let outcomes: RunOutcome<Result>[];
   let isJournalled: boolean;
@@ -230,24 +220,6 @@ function completeReplications(folder: string): number | undefined {
   }
 }
 
-/** A new journal replaces the one in the folder, whose runs may have taken hours. */
-function keepStoppedRuns(folder: string, notify: RunnerOptions["onWarning"]): void {
-  try {
-    const aside = setJournalAside(folder);
-    if (aside === undefined) return;
-    const { seatrial = VERSION } = (journalHead(aside) ?? {}) as Partial<ExperimentHead>;
-    const version = seatrial === VERSION ? "" : ` in Seatrial ${seatrial}`;
-    notify?.(
-      `warning: the journal of a stopped experiment was set aside; to continue it, repeat its command${version} with --resume --out ${quoted(aside)}, or else delete that folder`,
-    );
-  } catch (error) {
-    if (!isSystemError(error)) throw error;
-    throw new BadInput([
-      `${journalFolder(folder)}: the journal of a stopped experiment could not be set aside (${error.message}); continue it with --resume, or choose another folder with --out`,
-    ]);
-  }
-}
-
 /**
  * If the same experiment has already finished in `folder`, returns its stored runs as a read-only journal.
  * Returns undefined if it has not, or if the runs cannot be read back.
@@ -261,48 +233,4 @@ function finishedRuns<Details, Setup, Result>(
   if (found === undefined || headDifferences(found, head).length > 0) return undefined;
   const stored = readFinishedRuns(folder, head, kind);
   return stored === undefined ? undefined : { ended: stored.runs, add: (run) => run };
-}
-
-function openJournal<Details, Setup, Result>(
-  folder: string,
-  head: ExperimentHead,
-  kind: ExperimentKind<Details, Setup, Result>,
-  resume: boolean,
-  onWarning: RunnerOptions["onWarning"],
-): FileJournal<Result> {
-  return new FileJournal<Result>(folder, head, {
-    resume: resume && canResume(folder, head, onWarning),
-    keepOnDisk: kind.tables !== undefined,
-    onUnwritable: (reason) =>
-      onWarning?.(`warning: this experiment cannot be resumed if it stops: ${reason}`),
-  });
-}
-
-/** Whether the folder has a journal to continue. Throws {@link BadInput} if the journal is from different inputs. */
-function canResume(folder: string, head: ExperimentHead, onWarning: RunnerOptions["onWarning"]): boolean {
-  const found = journalHead(folder);
-  // Another version may simulate any run differently, and may describe the same inputs differently. None of its
-  // runs is kept, so its inputs do not have to match.
-  const version = otherVersionOf(found ?? finishedHead(folder), head);
-  if (version !== undefined) {
-    onWarning?.(
-      `warning: the runs in ${folder} are from Seatrial ${version}; version ${head.seatrial} may give different results, so all runs are repeated`,
-    );
-    return false;
-  }
-  if (found === undefined) return false;
-  const differences = headDifferences(found, head);
-  if (differences.length === 0) return true;
-  throw new BadInput([
-    `--resume: ${folder} holds the runs of another experiment or of different inputs (changed: ${differences.join(", ")}); undo the change, or leave out --resume to start again`,
-  ]);
-}
-
-function discardJournal(folder: string, onWarning: RunnerOptions["onWarning"]): void {
-  try {
-    removeJournal(folder);
-  } catch (error) {
-    if (!isSystemError(error)) throw error;
-    onWarning?.(`warning: ${journalFolder(folder)} could not be removed: ${error.message}`);
-  }
 }
