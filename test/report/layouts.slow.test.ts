@@ -286,3 +286,24 @@ describe("the matrix of layouts in the terminal", () => {
     expect(lines(true).join("\n")).toMatch(/failure-11.*^layout-28 /ms);
   });
 });
+
+it("shows a failure beside the prices, even if the cells are too wide for a row of each layout", () => {
+  const wide = (name: string, seconds: number): LayoutView => {
+    const stores = ["orders", "documents", "messages", "sessions"].map(
+      (store) => `statefulset/shop/${store}`,
+    );
+    const run = recovers(seconds);
+    const lossy = {
+      ...run,
+      metrics: [...run.metrics, ...stores.map((store) => measurement("rpo", store, 65))],
+    };
+    const machines = Object.fromEntries(
+      Array.from({ length: 40 }, (_, index) => [
+        `node ${index} ${"of a long name ".repeat(4)}lost`,
+        [recovers()],
+      ]),
+    );
+    return { ...layout(name, { "city-lost": [lossy], ...machines }), sketch: { sites: [], pricePerHour: 1 } };
+  };
+  expect(compared(wide("one", 60), wide("two", 600)).lines().join("\n")).toMatch(/^city-lost +1m +10m$/m);
+});

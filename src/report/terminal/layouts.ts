@@ -92,6 +92,14 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
     // An empty line starts a second block of columns.
     let count = 1;
     while (count < columns.length && !linesOf(count + 1).includes("")) count++;
+    // If not even one failure fits beside the price, the layouts stand side by side with the failures that fit.
+    const narrow = valueColumns(ranked, 0);
+    const fitting = failures.findIndex((_, index) =>
+      rowsOf(narrow, index + 1).some(({ length }) => length > width),
+    );
+    const shown = Math.min(rowsMax, fitting);
+    if (count <= measured(early).length && shown > 0)
+      return [...rowsOf(narrow, shown), ...hidden(more(failures.length, shown, "failure"))];
     return [
       ...linesOf(count),
       ...hidden([...more(names.length, rowsMax, "layout"), ...more(columns.length, count, "column")]),
