@@ -179,7 +179,13 @@ export interface DistributionCurve {
 export interface TradeOffChartData extends Chart {
   readonly x: TradeOffAxis;
   readonly y: TradeOffAxis;
-  readonly points: readonly { readonly name: string; readonly x: Estimate; readonly y: Estimate }[];
+  /** `series` gives a point the same colour in charts that have different points. The default is its index. */
+  readonly points: readonly {
+    readonly name: string;
+    readonly x: Estimate;
+    readonly y: Estimate;
+    readonly series?: number;
+  }[];
 }
 
 export interface TradeOffAxis extends Quantity {

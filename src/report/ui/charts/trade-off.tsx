@@ -20,8 +20,9 @@ export function TradeOffChart({ data }: { readonly data: TradeOffChartData }) {
 
 function Drawing({ data, width }: { readonly data: TradeOffChartData; readonly width: number }) {
   // The single runs of two metrics cannot be drawn along one line, so only the means and intervals remain.
-  const points = data.points.map(({ name, x, y }) => ({
+  const points = data.points.map(({ name, x, y, series }, index) => ({
     name,
+    series: (series ?? index) % SERIES_COLOURS,
     x: { ...x, runs: [] },
     y: { ...y, runs: [] },
   }));
@@ -42,7 +43,11 @@ function Drawing({ data, width }: { readonly data: TradeOffChartData; readonly w
   const box = { left, right: width - 24, top: TOP, bottom: BOTTOM };
   const [x, y] = [scaleOf(xAxis, box.left, box.right), scaleOf(yAxis, BOTTOM, TOP)];
   const placed = points.map((point) => ({ ...point, cx: x(point.x.mean ?? 0), cy: y(point.y.mean ?? 0) }));
-  const labels = labelsOf(placed, width);
+  const labels = labelsOf(
+    placed,
+    width,
+    points.some(({ x }) => x.interval !== null),
+  );
   return (
     <svg
       width={width}
@@ -59,10 +64,10 @@ function Drawing({ data, width }: { readonly data: TradeOffChartData; readonly w
         up={yAxis.ticks.map((tick) => [y(tick), tickText(tick, data.y)])}
         title={titleOf(data.x)}
       />
-      {placed.map(({ name, cx, cy, ...means }, index) => (
+      {placed.map(({ name, series, cx, cy, ...means }) => (
         <g
           key={name}
-          data-series={index % SERIES_COLOURS}
+          data-series={series}
           {...tip([
             name,
             ...(["y", "x"] as const).map((key) => `${data[key].title}: ${meanText(means[key], data[key])}`),
@@ -85,11 +90,28 @@ function Drawing({ data, width }: { readonly data: TradeOffChartData; readonly w
           <circle class="chart-mean" cx={cx} cy={cy} r={6} />
         </g>
       ))}
+      {labels.map(({ name, left, right, top }, index) => {
+        const { cx = 0, cy = 0, series } = placed[index] ?? {};
+        // A name that had to move away gets a line to its point.
+        return (
+          Math.abs(top - cy) > LINE_HEIGHT && (
+            <line
+              key={name}
+              class="chart-leader"
+              data-series={series}
+              x1={cx}
+              y1={cy}
+              x2={left > cx ? left - 2 : right + 2}
+              y2={top}
+            />
+          )
+        );
+      })}
       {labels.map(({ name, left, top }, index) => (
         <text
           key={name}
           class="chart-strong chart-halo chart-series"
-          data-series={index % SERIES_COLOURS}
+          data-series={points[index]?.series}
           x={left}
           y={top}
         >
@@ -105,12 +127,16 @@ function titleOf({ title, hint }: TradeOffAxis): string {
 }
 
 /** Puts each name beside its point, on the nearest line that is free of other names and points. */
-function labelsOf(points: readonly { name: string; cx: number; cy: number }[], width: number) {
+function labelsOf(
+  points: readonly { name: string; cx: number; cy: number }[],
+  width: number,
+  hasIntervals: boolean,
+) {
   const taken = points.map(({ cx, cy }) => ({ left: cx - 4, right: cx + 4, top: cy }));
   return points.map(({ name, cx, cy }) => {
     const own = textWidth(name, 13, 600);
-    const left = Math.max(0, cx + 9 + own > width ? cx - 9 - own : cx + 9);
-    const isFree = (top: number): boolean =>
+    const sides = [cx + 9, cx - 9 - own].filter((left) => left >= 0 && left + own <= width);
+    const isFree = ({ left, top }: { left: number; top: number }): boolean =>
       top > TOP - LINE_HEIGHT &&
       top < BOTTOM &&
       !taken.some(
@@ -118,7 +144,11 @@ function labelsOf(points: readonly { name: string; cx: number; cy: number }[], w
           Math.abs(other.top - top) < LINE_HEIGHT - 1 && other.left < left + own && left < other.right,
       );
     const lines = points.flatMap((_, line) => [cy - 9 - line * LINE_HEIGHT, cy + 9 + line * LINE_HEIGHT]);
-    const label = { name, left, right: left + own, top: lines.find(isFree) ?? cy };
+    const places = [...(hasIntervals ? [] : [cy]), ...lines].flatMap((top) =>
+      sides.map((left) => ({ left, top })),
+    );
+    const { left, top } = places.find(isFree) ?? { left: sides[0] ?? 0, top: cy };
+    const label = { name, left, right: left + own, top };
     taken.push(label);
     return label;
   });
