@@ -87,8 +87,8 @@ export class Planner {
     this.cluster = cluster;
     this.task = task;
     this.#bounds = cluster.parts.map((one) => {
-      const { survive, racks, today, drained, part } = one;
-      return { ...task, ...part, demand: one.demand(), survive, racks, today, drained };
+      const { survive, exemptLosses, racks, today, drained, part } = one;
+      return { ...task, ...part, demand: one.demand(), survive, exemptLosses, racks, today, drained };
     });
     const classes = this.#bounds.flatMap(({ demand }) => demand.classes);
     this.podCount = classes.reduce((sum, { pods }) => sum + pods.length, 0);

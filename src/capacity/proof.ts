@@ -10,7 +10,7 @@ import type { FitResult } from "../snapshot/pools/plan-cluster.js";
 import type { Planner } from "./plan.js";
 import { moved, movesOf } from "./search/candidates.js";
 import type { SearchResult } from "./search/search.js";
-import { admits, costOf, countsOf, pointOf, supplyOf } from "./search/space.js";
+import { admits, costOf, countsOf, groupsOf, pointOf, supplyOf } from "./search/space.js";
 import type { Proof, Verification, Verifier } from "./verifier.js";
 
 export interface ProofResult extends Verification {
@@ -86,35 +86,43 @@ function failureIn({ proofs }: Verification): Proof | undefined {
 /**
  * Adds nodes, twice as many each time (`raised` counts the earlier times). Each goes to a pool that can take the
  * workloads that lack nodes: one that is in use, outside the lost zone, and the smallest of those. If no pod is Pending,
- * their spread may be what is missing, so a zone that has such nodes today and none in the plan comes first. Returns
- * null at the limits.
+ * their spread may be what is missing, so a zone that has such nodes today and none in the plan comes first. With
+ * `lostCentres`, such a zone always comes first, because a design can use every centre. Returns null at the limits.
  */
-function withMoreNodes(
+export function withMoreNodes(
   counts: Counts,
-  { lost, left, workloads = [], clusters }: Proof,
+  { lost, left, workloads = [], clusters }: Pick<Proof, "lost" | "left" | "workloads" | "clusters">,
   planner: Planner,
   raised: number,
+  lostCentres?: readonly string[],
 ): Counts | null {
   const { space, task } = planner;
   const start = pointOf(space, counts);
   const nodes = Math.ceil(start.reduce((sum, count) => sum + count, 0) / 100) << Math.max(0, raised - 1);
   const usable = planner.poolsFor(workloads, clusters);
-  const survives = space.pools.map(({ name }) => Number(lost !== `centre ${name.split("/")[0]}`));
+  const isLost = (centre: string): boolean => lostCentres?.includes(centre) ?? lost === `centre ${centre}`;
+  const survives = space.pools.map(({ name }) => Number(!isLost(name.split("/")[0] ?? "")));
   const sizeOf = (move: readonly number[], point: readonly number[]): number =>
     supplyOf({ perNode: move, losesNode: false }, point);
   let point = start;
   for (let added = 0; added < nodes; added++) {
     const from = point;
+    const isInUse = (index: number): boolean =>
+      groupsOf(space).some((group) => group.includes(index) && group.some((other) => from[other] !== 0));
     const emptied = space.pools.map(({ name }, index) =>
-      Number(left.length === 0 && from[index] === 0 && (task.now[name] ?? 0) > 0),
+      Number(
+        (lostCentres ? isInUse(index) : left.length === 0) && from[index] === 0 && (task.now[name] ?? 0) > 0,
+      ),
     );
+    const isUnused = (move: readonly number[]): boolean =>
+      sizeOf(move, from) === 0 && !(lostCentres && sizeOf(move, emptied) > 0);
     const [move] = movesOf(space)
       .filter((one) => sizeOf(one, usable) > 0 && admits(space, moved(from, one, 1)))
       .sort(
         (a, b) =>
           Number(sizeOf(a, survives) === 0) - Number(sizeOf(b, survives) === 0) ||
           Number(sizeOf(a, emptied) === 0) - Number(sizeOf(b, emptied) === 0) ||
-          Number(sizeOf(a, from) === 0) - Number(sizeOf(b, from) === 0) ||
+          Number(isUnused(a)) - Number(isUnused(b)) ||
           sizeOf(a, a) - sizeOf(b, b) ||
           // The cheapest pool did not help the last time, perhaps because a volume ties a pod to another zone.
           (raised === 0 ? costOf(space, a) - costOf(space, b) : 0) ||

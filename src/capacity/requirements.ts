@@ -22,6 +22,8 @@ export interface BoundInput {
   /** The counts of the pools that are not searched. */
   readonly now: Counts;
   readonly survive: readonly Survival[];
+  /** The names of the losses that need not be survived. */
+  readonly exemptLosses?: readonly string[];
   /** The number of nodes that are drained when a loss happens. */
   readonly drained?: number;
   /** How today's nodes spread the replicas. */
@@ -57,8 +59,15 @@ interface Outage {
 const SIZES_MAX = 6;
 
 export function requirementsOf(input: BoundInput): Requirement[] {
-  const spread = (input.today ?? []).flatMap((one) => spreadOf(input, one));
+  // The number of domains that replicas need assumes that each of them can be lost.
+  const spread = (input.today ?? []).flatMap((one) =>
+    hasExemption(input, one.scope) ? [] : spreadOf(input, one),
+  );
   return [...capacitiesOf(input, outagesOf(input)), ...drainedOf(input), ...withoutImplied(spread)];
+}
+
+function hasExemption({ exemptLosses = [] }: Pick<BoundInput, "exemptLosses">, scope: string): boolean {
+  return exemptLosses.some((name) => name.startsWith(`${scope} `));
 }
 
 function capacitiesOf(input: BoundInput, outages: readonly Outage[]): Requirement[] {
@@ -227,7 +236,7 @@ function unitsOf(classes: readonly PodClass[], requestOf: (one: PodClass) => num
 }
 
 /** The first outage is the state with all nodes up. */
-function outagesOf({ demand: { suppliers }, survive, racks }: BoundInput): Outage[] {
+function outagesOf({ demand: { suppliers }, survive, exemptLosses = [], racks }: BoundInput): Outage[] {
   const all = suppliers.map(() => 1);
   const outages: Outage[] = [{ text: "", remaining: all, losesNode: false, keeps: 1 }];
   const addDomains = (label: string, scope: string, lost: (domain: string) => number): number => {
@@ -235,6 +244,7 @@ function outagesOf({ demand: { suppliers }, survive, racks }: BoundInput): Outag
     for (const domain of new Set(domains)) {
       const remaining = domains.map((own) => (own === domain ? 1 - lost(domain) : 1));
       const name = `${scope} ${domain}`;
+      if (exemptLosses.includes(name)) continue;
       outages.push({ name, text: ` after the loss of ${name}`, remaining, losesNode: false, keeps: 0 });
     }
     return new Set(domains).size;
@@ -242,6 +252,7 @@ function outagesOf({ demand: { suppliers }, survive, racks }: BoundInput): Outag
   const addWhole = (label: string, scope: string): void => {
     // A pod that is not replaced is lost in only one of these outages, so their average keeps most such pods.
     const keeps = 1 - 1 / addDomains(label, scope, () => 1);
+    if (hasExemption({ exemptLosses }, scope)) return;
     outages.push({
       text: ` after the loss of a ${scope}`,
       remaining: all.map(() => keeps),

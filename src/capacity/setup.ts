@@ -41,7 +41,18 @@ export interface PlanSetup {
   readonly warnings: readonly string[];
 }
 
-export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<PlanSetup> {
+/** What a plan for one design need not survive. */
+export interface Exemptions {
+  /** The names of losses of centres and sites. */
+  readonly exemptLosses?: readonly string[];
+  /** The clusters that serve nobody while a part of their own nodes is lost. */
+  readonly standbys?: readonly string[];
+}
+
+export async function setUpPlan(
+  given: OpenedScenario<PlanOptions>,
+  { exemptLosses = [], standbys = [] }: Exemptions = {},
+): Promise<PlanSetup> {
   const { options } = given;
   const prices = pricesOf(given);
   const own = { scenario: given.parsed.scenario, pools: searchPools(given, options, prices) };
@@ -94,14 +105,23 @@ export async function setUpPlan(given: OpenedScenario<PlanOptions>): Promise<Pla
   }
   const sized = sizing.applyTo(model);
   const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model);
-  const cluster = placementOf(sized, today, now, {
-    profiles: policy.profiles,
-    registry: registryWith(policy.file === undefined ? [] : [await loadPolicy(policy.file, policy.command)]),
-    seed: model.seed,
-    survive,
-    allowPending,
-    drained: options.drained ?? 0,
-  });
+  const cluster = placementOf(
+    sized,
+    today,
+    now,
+    {
+      profiles: policy.profiles,
+      registry: registryWith(
+        policy.file === undefined ? [] : [await loadPolicy(policy.file, policy.command)],
+      ),
+      seed: model.seed,
+      survive,
+      exemptLosses,
+      allowPending,
+      drained: options.drained ?? 0,
+    },
+    standbys,
+  );
   const isKeepingZones = options.pool === undefined && keepsZones(scenario, survive);
   return {
     opened,
@@ -143,7 +163,13 @@ function percentileOf({ percentile, usage }: PlanOptions): number | undefined {
 }
 
 /** `model` has the workloads that the plan is for, and `today` those that run on the counts `now`. */
-function placementOf(model: Model, today: Model, now: Counts, options: PlanClusterOptions): PlanCluster {
+function placementOf(
+  model: Model,
+  today: Model,
+  now: Counts,
+  options: PlanClusterOptions,
+  standbys: readonly string[] = [],
+): PlanCluster {
   if (model.clusters === undefined) {
     const requests = [...model.traffic, ...(model.discovery?.calls ?? [])];
     const used = new Set(requests.map(({ namespace, service }) => `service/${namespace}/${service}`));
@@ -156,7 +182,11 @@ function placementOf(model: Model, today: Model, now: Counts, options: PlanClust
   }
   const parts = model.clusters.flatMap((one) => {
     const cluster = one.name;
-    const usual = { ...options, survive: partialLosses(one, options.survive), part: { cluster } };
+    const usual = {
+      ...options,
+      survive: standbys.includes(cluster) ? [] : partialLosses(one, options.survive),
+      part: { cluster },
+    };
     const full = scaledUp(model, one);
     return [
       placementOf(one.model, one.model, now, usual),

@@ -91,6 +91,8 @@ export interface FitResult extends Partial<ClusterPart> {
 
 export interface PlanClusterOptions extends ClusterOptions {
   readonly survive: readonly Survival[];
+  /** The names of the losses of centres and sites that need not be survived, such as `site city`. */
+  readonly exemptLosses?: readonly string[];
   readonly part?: ClusterPart;
   /**
    * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
@@ -159,6 +161,10 @@ export class PlanCluster {
 
   get survive(): readonly Survival[] {
     return this.#options.survive;
+  }
+
+  get exemptLosses(): readonly string[] {
+    return this.#options.exemptLosses ?? [];
   }
 
   get drained(): number {
@@ -479,7 +485,7 @@ export class PlanCluster {
   }
 
   losses(counts: Counts): Loss[] {
-    return lossesOf(this.nodes(counts), this.#options.survive);
+    return lossesOf(this.nodes(counts), this.survive).filter(({ name }) => !this.exemptLosses.includes(name));
   }
 
   /** Returns the Pending pods that are not allowed to wait. `isIntact` means that no node is lost or drained. */
