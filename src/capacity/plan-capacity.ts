@@ -59,7 +59,7 @@ async function planIn(
 }
 
 /** The released plan.json of these options has the keys of the search over all pools. */
-const ALL_POOLS_OPTIONS = [
+export const ALL_POOLS_OPTIONS = [
   "survive",
   "growth",
   "growthOf",
@@ -107,7 +107,7 @@ function refuseOptionsForOneCluster({ file, options, parsed }: OpenedScenario<Pl
     ]);
 }
 
-function flagOf(option: string): string {
+export function flagOf(option: string): string {
   return `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 

@@ -20,6 +20,8 @@ export const PLAN_FILES = {
   usage: "usage.csv",
   orders: "orders.csv",
   planned: "planned.yaml",
+  designs: "designs.csv",
+  replay: "replay.html",
 } as const;
 /** The sub-folder for the scenario and the manifests that are made from a running cluster. */
 export const CONVERTED_FOLDER = "snapshot";
@@ -27,9 +29,11 @@ export const CONVERTED_FOLDER = "snapshot";
 export class PlanFolder {
   readonly #file: string;
   readonly #options: PlanOptions;
+  readonly #isOfDesigns: boolean;
   #held: ResultsFolder | undefined;
 
-  constructor(file: string, options: PlanOptions) {
+  constructor(file: string, options: PlanOptions, isOfDesigns = false) {
+    this.#isOfDesigns = isOfDesigns;
     this.#file = file;
     this.#options = options;
   }
@@ -48,6 +52,7 @@ export class PlanFolder {
         PLAN_FILES.json,
         PLAN_FILES.report,
         PLAN_FILES.planned,
+        ...(this.#isOfDesigns ? [PLAN_FILES.designs, PLAN_FILES.replay] : []),
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months, PLAN_FILES.orders]),
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.

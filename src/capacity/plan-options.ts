@@ -19,6 +19,8 @@ export interface PlanOptions extends ScenarioOptions {
   readonly min?: number;
   readonly max?: number;
   readonly survive?: readonly Survival[];
+  /** For a plan of layouts: keeps the trials that ended before the same plan was stopped. */
+  readonly resume?: boolean;
   /**
    * If false, a multi-pool plan only checks that the pods can be scheduled, and does not verify its node
    * counts by simulation. Default: true.
@@ -127,8 +129,8 @@ export class PlanStopped extends Error {
    */
   readonly folder: string;
 
-  constructor(folder: string) {
-    super(`Stopped; the counts evaluated so far are in ${folder}.`);
+  constructor(folder: string, message = `Stopped; the counts evaluated so far are in ${folder}.`) {
+    super(message);
     this.folder = folder;
   }
 }

@@ -73,7 +73,7 @@ export function keepsZones({ spec }: Scenario, survive: readonly Survival[]): bo
   return spec.plan?.pools === undefined && survive.some((loss) => loss !== "anyNode" && loss !== "anyRack");
 }
 
-function isControlPlanePool({ labels = {}, taints = [] }: NodePoolInput): boolean {
+export function isControlPlanePool({ labels = {}, taints = [] }: NodePoolInput): boolean {
   const keys = [...Object.keys(labels), ...taints.map(({ key }) => key)];
   return keys.some(isControlPlaneRole);
 }
@@ -117,7 +117,7 @@ export function searchPools(
 }
 
 /** Node groups are often created once per zone, with names such as `apps-eu-west-1a` or `apps-1a`. */
-function groupOf(name: string): string {
+export function groupOf(name: string): string {
   const [zone = "", pool = ""] = name.split("/");
   const suffix = [zone, zone.slice(zone.lastIndexOf("-") + 1), zone.slice(-1)].find(
     (end) => /[a-z]/.test(end) && pool.endsWith(`-${end}`),

@@ -118,7 +118,7 @@ function scopesOf({ topology }: Model, survive: readonly Survival[]): ScopeInput
 }
 
 /** The file's failures are replaced, so an objective that names one of them gets the same loss by its place instead. */
-async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInput[]> {
+export async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInput[]> {
   const { objectives = [] } = opened.parsed.scenario.spec;
   const isName = (selector: FailureSelector) => typeof selector === "object" && "name" in selector;
   if (!objectives.some((objective) => selectorsOf(objective)?.some(isName))) return objectives;

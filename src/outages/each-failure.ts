@@ -24,7 +24,7 @@ const RUNS_PER_FAILURE = 3;
 /** `recompile` compiles the scenario again with another horizon. */
 export async function withEachFailure(
   valid: ValidatedScenario,
-  { parsed, options, isComparedWithClusters }: OpenedScenario,
+  { parsed, options, isComparedWithClusters, omitsMachines }: OpenedScenario,
   recompile: (horizonUs: Micros) => Promise<ValidatedScenario>,
 ): Promise<ValidatedScenario> {
   const { model: own } = valid.compiled;
@@ -44,6 +44,7 @@ export async function withEachFailure(
     rounds,
     usesPublished: options.publishedRates === true,
     losesOnlyCluster: isComparedWithClusters === true,
+    omitsMachines: omitsMachines === true,
   });
   const tried = new Set(standard.map(keyOf));
   // Without these, the yearly availability would be too high.
@@ -53,10 +54,12 @@ export async function withEachFailure(
     return { ...one, occurrence: { kind: "at", timesUs: [atUs] }, separateRuns: true, ...withRates(rates) };
   });
   const failures = [...standard, ...further];
+  const isRepeated = (one: FailureModel): boolean =>
+    isFitted(own, atUs) && one.repairUs === undefined && isTried(one, tried);
   const namesOf = (kind: FailureModel["occurrence"]["kind"]): string =>
     listText(
       own.failures.flatMap((one) =>
-        ratesOf(one) === undefined && one.occurrence.kind === kind ? one.name : [],
+        ratesOf(one) === undefined && one.occurrence.kind === kind && !isRepeated(one) ? one.name : [],
       ),
     );
   const endUs = earlyEnd?.fromUs ?? horizonUs;
@@ -64,6 +67,7 @@ export async function withEachFailure(
     namesOf("at") !== "" && `replaces the file's ${namesOf("at")}`,
     namesOf("random") !== "" && `cannot use the rates of ${namesOf("random")} without timeToRepair`,
     endUs !== own.horizonUs &&
+      !(earlyEnd && isFitted(own, atUs)) &&
       `ends the runs at ${durationText(endUs)}${earlyEnd ? ", or after their runbooks," : ""} instead of ${durationText(own.horizonUs)} (--horizon)`,
   ].filter((note) => note !== false);
   return {
@@ -97,10 +101,15 @@ function fittingHorizonUs(model: Model, atUs: Micros): Micros {
   return Math.max(atUs + settlingUs(model), hasRandom ? Math.min(horizonUs, atUs + HOUR) : horizonUs);
 }
 
+/** Whether the horizon is exactly the time to settle, as in a file that a plan wrote. It then asks for nothing more. */
+function isFitted(model: Model, atUs: Micros): boolean {
+  return model.horizonUs === atUs + settlingUs(model);
+}
+
 /** A failure that triggers no runbook is simulated for as long as it would be in a file without runbooks. */
 function earlyEndOf(model: Model, atUs: Micros, horizonUs: Micros): Model["earlyEnd"] {
   const unaided = withoutRunbooks(model);
-  const fromUs = fittingHorizonUs(unaided, atUs);
+  const fromUs = fittingHorizonUs(isFitted(model, atUs) ? { ...unaided, horizonUs: 0 } : unaided, atUs);
   return fromUs < horizonUs && model.finishJobs !== true
     ? { fromUs, quietUs: settlingUs(unaided) }
     : undefined;
@@ -114,6 +123,7 @@ export interface TrialOptions {
   readonly usesPublished?: boolean;
   /** Whether the loss of a cluster is tried even if there is no other. */
   readonly losesOnlyCluster?: boolean;
+  readonly omitsMachines?: boolean;
   /** If set, only these losses are tried, and there is no limit on their number. */
   readonly survive?: readonly Survival[];
 }
@@ -124,7 +134,14 @@ export interface TrialOptions {
  */
 export async function failuresToTry(
   { model, policies }: Pick<ScenarioModel, "model" | "policies">,
-  { atUs, rounds, usesPublished = false, losesOnlyCluster = false, survive }: TrialOptions,
+  {
+    atUs,
+    rounds,
+    usesPublished = false,
+    losesOnlyCluster = false,
+    omitsMachines = false,
+    survive,
+  }: TrialOptions,
 ): Promise<FailureModel[]> {
   const lenders = groupedBy(model.failures, keyOf);
   const lentTo = (failure: Subject): Rates[] =>
@@ -145,7 +162,7 @@ export async function failuresToTry(
       `--each-failure: expected at most ${FAILURES_MAX} different failures, got ${kept.length} or more; choose some in spec.failures, with separateRuns: true`,
     ]);
   };
-  const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? true;
+  const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? !omitsMachines;
   for (const policy of needsStates ? policies : []) {
     const registry = await registryFor(policy);
     for (let round = 0; round < rounds; round++) {

@@ -42,7 +42,10 @@ export interface SketchCentre {
   readonly learners: number;
   /** Whether the centre has a separate standby cluster. */
   readonly isStandby: boolean;
-  readonly data: readonly { readonly of: string; readonly role: "primary" | "sync" | "semiSync" | "async" }[];
+  readonly data: readonly {
+    readonly of: string;
+    readonly role: "primary" | "sync" | "semiSync" | "async" | "replica";
+  }[];
 }
 
 export interface LayoutView {

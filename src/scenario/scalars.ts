@@ -322,3 +322,5 @@ function logNormalUs(parameters: z.infer<typeof logNormal>): Variate {
   if (p99 !== undefined) return logNormalOf({ median: medianUs, p99: durationUs(p99) });
   return logNormalOf({ median: medianUs, p90: durationUs(p90 ?? "0") });
 }
+
+export const poolName = z.string().regex(/^[^/]+\/[^/]+$/, { error: 'expected "centre/pool"' });

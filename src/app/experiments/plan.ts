@@ -33,9 +33,17 @@ function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
     [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage),
     [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
   };
+  writePlanFiles(texts, folder);
+}
+
+/** Removes the files that an earlier plan wrote and this one lacks. */
+export function writePlanFiles(
+  texts: Readonly<Record<string, string | false | undefined>>,
+  folder: ResultsFolder,
+): void {
   folder.writeTexts(Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])));
-  for (const [path, text] of Object.entries(texts))
-    if (!text) unlessSystemError(() => folder.removeEarlier(path));
+  for (const path of Object.values(PLAN_FILES))
+    if (!texts[path]) unlessSystemError(() => folder.removeEarlier(path));
 }
 
 /** The content of `plan.json`. */

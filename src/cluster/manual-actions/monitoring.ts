@@ -68,11 +68,11 @@ export class Monitoring {
   }
 
   #lasts(state: OutageState): boolean {
-    if (state.kind === "unreachable")
-      return this.#isUnreachable(
-        state.centres.filter((one) => this.#traffic.answersAt(one)),
-        state.from,
-      );
+    if (state.kind === "unreachable") {
+      const { centres, from, unless } = state;
+      const answering = centres.filter((one) => this.#traffic.answersAt(one));
+      return this.#isUnreachable(answering, from) && !(unless && this.#isUnreachable(unless, from));
+    }
     return this.#successRateOf(state) < (state.below ?? this.#core.model.metrics.recoveryThreshold);
   }
 

@@ -97,7 +97,12 @@ export type AwaitedState =
 
 /** An outage that monitoring outside the cluster reports. `below` is a success rate, and defaults to that of a recovery. */
 export type OutageState =
-  | { readonly kind: "unreachable"; readonly centres: readonly number[]; readonly from?: readonly number[] }
+  | {
+      readonly kind: "unreachable";
+      readonly centres: readonly number[];
+      readonly from?: readonly number[];
+      readonly unless?: readonly number[];
+    }
   | ({ readonly kind: "serviceDown"; readonly below?: number } & ServiceName);
 
 /** The states that an operator can react to, as shown by the API or by monitoring of etcd. */

@@ -47,6 +47,8 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly variantOf?: { readonly file: string; readonly variant: number };
   /** Set for a layout if one of those in its comparison has several clusters. */
   readonly isComparedWithClusters?: boolean;
+  /** With `eachFailure`: leaves out the losses of nodes and racks, which take a simulation to list. */
+  readonly omitsMachines?: boolean;
   readonly hidesWarning?: (problem: Problem) => boolean;
   readonly editManifests?: CompileOverrides["editManifests"];
 }

@@ -99,11 +99,11 @@ function planFiles({ seatrial }: Index, folder: string): string[] {
     .map((name) => `snapshot/manifests/${name}`)
     .filter((name) => hasNoNotice || startOf(folder, name).includes(REDUCED_NOTICE));
   return [
-    ...matching(REPORT, "report.html"),
+    ...matching(REPORT, "report.html", "replay.html"),
+    ...matching(/^design,layout,etcd,/, "designs.csv"),
     ...matching(/^# .*\r?\n#\r?\n# Written by seatrial plan\./, "planned.yaml"),
     ...matching(/^month,date,pods,nodes,cost,currency,/, "plan.csv"),
     ...matching(/^orderByMonth,orderByDate,month,date,action,/, "orders.csv"),
-    ...matching(/^workload,kind,pods,cpuRequestCores,/, "usage.csv"),
     ...matching(/^workload,kind,pods,cpuRequestCores,/, "usage.csv"),
     ...matching(
       SCENARIO,

@@ -1,5 +1,6 @@
 /** The data of the report of `seatrial plan`. */
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import type { LayoutSketch } from "../layouts-view.js";
 import { planAnswer } from "../plan/answer.js";
 import { inputNotes } from "../plan/inputs.js";
 import type { PlanBlock } from "../plan/questions.js";
@@ -16,6 +17,14 @@ export interface PlanReport extends ReportBase {
   readonly charts: readonly AnyChart[];
   readonly blocks: readonly PlanBlock[];
   readonly inputs: readonly Note[];
+  /** For a plan of layouts: the designs that it compares. */
+  readonly drawings?: readonly {
+    readonly name: string;
+    readonly caption: string;
+    readonly sketch: LayoutSketch;
+  }[];
+  /** A page beside the report that replays a failure. */
+  readonly replay?: { readonly file: string; readonly label: string };
 }
 
 export interface PlanFigures {

@@ -109,7 +109,7 @@ function tableSection({ footnotes = [], ...table }: PlanTable): Section {
 }
 
 /** Each note starts on a new line, and a new paragraph if the last one would get too long. */
-function paragraphLines(notes: readonly Note[], program: string | undefined): string[] {
+export function paragraphLines(notes: readonly Note[], program: string | undefined): string[] {
   const lines: string[] = [];
   for (const { text, table, command } of notes) {
     const own = [
@@ -123,7 +123,7 @@ function paragraphLines(notes: readonly Note[], program: string | undefined): st
   return lines;
 }
 
-function assumptionLines(assumptions: readonly string[], count: number): string[] {
+export function assumptionLines(assumptions: readonly string[], count: number): string[] {
   const more = count < assumptions.length ? ` (${assumptions.length - count} more in the report)` : "";
   const items = assumptions.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  "));
   return [`Assumed${more}:`, ...items];

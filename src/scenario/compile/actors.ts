@@ -190,19 +190,22 @@ function triggerOf(
     return { kind: "outage", state, forUs: durationUs(length) };
   }
   if (when?.unreachable !== undefined) {
-    const { location, from, for: length } = when.unreachable;
+    const { location, from, unless, for: length } = when.unreachable;
     const centres = centresOf(location, cluster, placeBelow(place, "unreachable", "location"), problems);
-    if (from === undefined)
-      return { kind: "outage", state: { kind: "unreachable", centres }, forUs: durationUs(length) };
-    const at = placeBelow(place, "unreachable", "from");
-    const observers = centresOf(from, cluster, at, problems);
-    if (observers.some((one) => centres.includes(one)))
-      addProblem(at, [], { message: `expected a location outside ${location}`, value: from }, problems);
-    return {
-      kind: "outage",
-      state: { kind: "unreachable", centres, from: observers },
-      forUs: durationUs(length),
+    const outside = (field: string, value: string): readonly number[] => {
+      const at = placeBelow(place, "unreachable", field);
+      const others = centresOf(value, cluster, at, problems);
+      if (others.some((one) => centres.includes(one)))
+        addProblem(at, [], { message: `expected a location outside ${location}`, value }, problems);
+      return others;
     };
+    const state = {
+      kind: "unreachable",
+      centres,
+      ...(from !== undefined && { from: outside("from", from) }),
+      ...(unless !== undefined && { unless: outside("unless", unless) }),
+    } as const;
+    return { kind: "outage", state, forUs: durationUs(length) };
   }
   if (when !== undefined) {
     const condition = keysGiven(when)[0] as Condition;

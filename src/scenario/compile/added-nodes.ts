@@ -1,9 +1,11 @@
 /** Adds the nodes of the runbook step `addNodes` to the topology. They are absent until the step delivers them. */
-import type { Problems } from "../../kube/read/problems.js";
-import { type Topology, withJoining } from "../../topology/topology.js";
-import type { ActorInput, StepInput } from "../schema/actors.js";
+import { Problems } from "../../kube/read/problems.js";
+import { type Topology, type TopologyNode, withJoining } from "../../topology/topology.js";
+import type { StepInput } from "../schema/actors.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import type { TopologyInput } from "../schema/topology.js";
 import { type Place, placeBelow } from "../shape.js";
-import { joiningSpec } from "./topology.js";
+import { compileTopology, joiningSpec } from "./topology.js";
 
 export interface AddedNodes {
   readonly topology: Topology;
@@ -13,7 +15,7 @@ export interface AddedNodes {
 
 export function withAddedNodes(
   declared: Topology,
-  actors: readonly ActorInput[],
+  { actors = [], topology: input = {} }: ScenarioSpec,
   place: Place,
   problems: Problems,
 ): AddedNodes {
@@ -24,7 +26,9 @@ export function withAddedNodes(
       if (step.addNodes === undefined) continue;
       const { name = byStep.size === 0 ? "added" : `added${byStep.size + 1}` } = step.addNodes;
       const at = placeBelow(place, "actors", index, "do", nth, "addNodes");
-      const spec = joiningSpec({ ...step.addNodes, name }, Number.POSITIVE_INFINITY, topology, at, problems);
+      const template = nodeOfPool(step.addNodes.like, input, place);
+      const known = template ? { ...topology, nodes: [...topology.nodes, template] } : topology;
+      const spec = joiningSpec({ ...step.addNodes, name }, Number.POSITIVE_INFINITY, known, at, problems);
       if (spec === undefined) continue;
       const before = topology.nodes.length;
       const added = withJoining(topology, [spec])
@@ -38,4 +42,20 @@ export function withAddedNodes(
     }
   }
   return { topology, byStep };
+}
+
+/** If `name` is a `centre/pool`, returns a node of that pool under this name. The pool itself may have none. */
+function nodeOfPool(name: string, input: TopologyInput, place: Place): TopologyNode | undefined {
+  if (!name.includes("/")) return undefined;
+  const topology = compileTopology(
+    { ...input, joining: [] },
+    [],
+    [{ pool: name, count: 1 }],
+    place,
+    new Problems(),
+  );
+  const node = topology?.nodes.find(
+    ({ centre, pool }) => `${topology.centres[centre]?.name}/${pool}` === name,
+  );
+  return node && { ...node, name };
 }

@@ -52,7 +52,7 @@ import { compileMesh } from "./meshes.js";
 import { compileNodeGroups } from "./node-groups.js";
 import type { WrittenObjects } from "./objects.js";
 import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
-import { withOverrides } from "./overrides.js";
+import { withOverriddenSizes, withOverrides } from "./overrides.js";
 import { compilePlacement } from "./placement.js";
 import { compileProvider, hasSurgeUpgrade } from "./provider.js";
 import { compileRequestPath } from "./request-path.js";
@@ -136,7 +136,7 @@ export function compileCluster(
   const counts = nodePoolCount === undefined ? nodePoolCounts : [...nodePoolCounts, nodePoolCount];
   const declared = compileTopology(spec.topology ?? {}, allNodes, counts, place, problems);
   if (declared === undefined) return undefined;
-  const added = withAddedNodes(inClusters(declared, entry), spec.actors ?? [], place, problems);
+  const added = withAddedNodes(inClusters(declared, entry), spec, place, problems);
   const machines = hasSurgeUpgrade(spec) ? withSurgeNodes(added.topology) : added.topology;
   const { jobs, cronJobs } = compileCronJobs(
     objects,
@@ -216,6 +216,7 @@ export function compileCluster(
     objects: withOverrides(
       resized.overrides ?? workload.overrides ?? [],
       { ...loaded, objects: isolated.objects },
+      topology,
       context,
     ),
     ...compilePlacement(workload.placement ?? [], loaded, topology, context),
@@ -264,7 +265,8 @@ export function compileCluster(
 
 /** Finds the applications and the users, and completes the Services and volumes for them. */
 export function compileServices(spec: ScenarioSpec, written: WrittenObjects, context: ObjectContext) {
-  const found = findApplications(spec.applications, written, context);
+  const overrides = spec.workload?.overrides ?? [];
+  const found = withOverriddenSizes(findApplications(spec.applications, written, context), overrides);
   const resolved = resolveServices(found.found, written.objects);
   const zoned = withWellKnownZones(resolved.objects, spec.topology, written.nodes);
   const applied = { ...written, objects: withDevices(zoned, spec.topology) };

@@ -7,6 +7,7 @@ import type { Container } from "../../kube/api/containers.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import {
+  isScalable,
   isWorkload,
   managedBy,
   podSpecOf,
@@ -15,16 +16,20 @@ import {
   withSize,
   workloadSize,
 } from "../../kube/rules/workload-kinds.js";
+import type { Topology } from "../../topology/topology.js";
+import type { FoundApplications } from "../applications/find.js";
 import { fullReference } from "../scalars.js";
 import type { OverrideInput } from "../schema/workload.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import type { ObjectContext, ScenarioObjects } from "./objects.js";
+import { spreadOver } from "./zone-spread.js";
 
 type Resources = Container["resources"];
 
 export function withOverrides(
   input: readonly OverrideInput[],
   { objects, complete }: ScenarioObjects,
+  { centres }: Topology,
   { place, problems }: ObjectContext,
 ): readonly KubernetesObject[] {
   if (input.length === 0) return objects;
@@ -34,15 +39,40 @@ export function withOverrides(
     const at = placeBelow(place, "workload", "overrides", nth);
     const index = indices.get(fullReference(override.of)) ?? -1;
     const object = result[index];
+    const known = centres.map(({ name }) => name);
+    for (const [position, value] of (override.centres ?? []).entries())
+      if (!known.includes(value))
+        addUnknown(at, ["centres", position], { what: "a centre", value, known }, problems);
     if (object !== undefined) {
       checkFields(override, object, at, problems);
       result[index] = override.remove === true ? undefined : overridden(object, override);
     } else if (complete) {
-      const known = [...indices.keys()];
-      addUnknown(at, ["of"], { what: "an object in the manifests", value: override.of, known }, problems);
+      const unknown = { what: "an object in the manifests", value: override.of, known: [...indices.keys()] };
+      addUnknown(at, ["of"], unknown, problems);
     }
   }
   return result.filter((object) => object !== undefined);
+}
+
+/** An application's quorum and replication follow from its size, so they must see the overridden replicas. */
+export function withOverriddenSizes(
+  applications: FoundApplications,
+  input: readonly OverrideInput[],
+): FoundApplications {
+  const sizes = new Map(
+    input.flatMap(({ of, replicas }) =>
+      replicas === undefined ? [] : [[fullReference(of), replicas] as const],
+    ),
+  );
+  const found = applications.found.map((application) => {
+    if (!application.members.some(({ workload }) => sizes.has(workload.subject))) return application;
+    const members = application.members.map(({ workload, role }) => ({
+      role,
+      workload: { ...workload, replicas: sizes.get(workload.subject) ?? workload.replicas },
+    }));
+    return { ...application, members };
+  });
+  return { ...applications, found };
 }
 
 function checkFields(
@@ -60,6 +90,8 @@ function checkFields(
   if (spec === undefined) return;
   const hasSize = isWorkload(object) && workloadSize(object) !== undefined;
   if (fields.replicas !== undefined) expect(hasSize, "a workload with replicas");
+  if (fields.centres !== undefined)
+    expect(isScalable(object), "a workload with replicas, because of centres");
   if (fields.completions !== undefined) expect(managedBy("Job", object) !== undefined, "a Job");
   const known = [...spec.initContainers, ...spec.containers].map(({ name }) => name);
   for (const value of Object.keys(fields.containers ?? {}).filter((name) => !known.includes(name)))
@@ -67,9 +99,10 @@ function checkFields(
 }
 
 function overridden(object: KubernetesObject, override: OverrideInput): KubernetesObject {
-  const { replicas, completions } = override;
-  const spec = podSpecOf(object);
-  if (spec === undefined) return object;
+  const { replicas, completions, centres } = override;
+  const own = podSpecOf(object);
+  if (own === undefined) return object;
+  const spec = centres !== undefined && isScalable(object) ? spreadOver(centres, own, object.selector) : own;
   const changed = withPodSpec(object, overriddenSpec(spec, override));
   const sized = replicas !== undefined && isWorkload(changed) ? withSize(changed, replicas) : changed;
   const job = managedBy("Job", sized);

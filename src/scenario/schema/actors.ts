@@ -9,6 +9,7 @@ import {
   locationName,
   name,
   namespacedName,
+  poolName,
   positiveDuration,
   wholeNumber,
   workloadReference,
@@ -179,7 +180,11 @@ const actions = {
   ...dataSteps,
   addNodes: z
     .strictObject({
-      like: locationName.describe("An existing node, whose resources, labels and taints the new nodes copy."),
+      like: z
+        .union([locationName, poolName], { error: 'expected the name of a node, or "centre/pool"' })
+        .describe(
+          "An existing node, whose resources, labels and taints the new nodes copy. It can also be a pool, as `centre/pool`, even one without nodes.",
+        ),
       count: wholeNumber(1, 10_000).describe("The number of new nodes."),
       centre: optional(locationName, "The centre of the new nodes. Default: that of the node in `like`."),
       name: name
@@ -238,6 +243,10 @@ const condition = exactlyOne({
       from: optional(
         locationName,
         "The centre or site that must reach it. Default: the largest group of centres that reach each other.",
+      ),
+      unless: optional(
+        locationName,
+        "Another location. While it is without power or cut off too, the trigger does not fire, because the outage is a larger one or the centres have split into equal groups.",
       ),
       for: outageLength,
     })

@@ -22,6 +22,7 @@ import {
   name,
   path,
   policyName,
+  poolName,
   positiveDuration,
   positiveNumber,
   quantity,
@@ -37,6 +38,7 @@ import { descheduler } from "./descheduler.js";
 import { failure } from "./failures.js";
 import { isolationRule } from "./isolation.js";
 import { kubelet } from "./kubelet.js";
+import { layouts } from "./layouts.js";
 import { network } from "./network.js";
 import { poolUpgrade } from "./node-upgrades.js";
 import { topology } from "./topology.js";
@@ -188,8 +190,6 @@ const metrics = z.strictObject({
   ),
 });
 
-const poolName = z.string().regex(/^[^/]+\/[^/]+$/, { error: 'expected "centre/pool"' });
-
 const planPool = z.strictObject({
   min: optional(wholeNumber(0, 200_000), "The smallest number of nodes to try.", "0"),
   max: wholeNumber(0, 200_000).describe("The largest number of nodes to try."),
@@ -253,6 +253,7 @@ const plan = z
       "The monthly growth for `seatrial plan --months`, by `namespace/name`, namespace, or `load` for all workloads. The most specific rate applies. `--growth`, `--growth-of` and `--forecast` replace these rates for the workloads that they cover.",
       {},
     ),
+    layouts: optional(layouts, "The choices and the times for `seatrial plan --layouts`."),
   })
   .refine(
     ({ pool, min, max }) =>

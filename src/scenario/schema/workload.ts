@@ -253,6 +253,10 @@ const override = z.strictObject({
   ),
   resources: optional(resources, "The pod-level resources."),
   schedulerName: optional(z.string().min(1), "The scheduler of the pods."),
+  centres: optional(
+    z.array(locationName).min(1),
+    "The centres over which the pods are spread evenly. They get a required node affinity for these zones, and a topology spread constraint with `maxSkew: 1` and `DoNotSchedule`. Those replace the pods' own rules on zones and regions, and an anti-affinity between zones becomes one between nodes.",
+  ),
   remove: optional(flag, "For a ResourceQuota: if `true`, it is not enforced.", false),
 });
 

@@ -42,6 +42,12 @@ describe("a trigger", () => {
     expect(runOf({ when: unreachable(location) }, [failure]).runbooks !== undefined).toBe(isTriggered);
   });
 
+  it("does not fire for a centre while the location in `unless` is lost too", () => {
+    const when = { unreachable: { location: "a", unless: "b", for: "1m" } };
+    expect(runOf({ when }, [{ ...CITY_LOST, scope: { centre: "a" } }]).runbooks).toHaveLength(1);
+    expect(runOf({ when }, [CITY_LOST]).runbooks).toBeUndefined();
+  });
+
   it("sees a city that is cut off only from the remote centre, and waits until it is connected again", () => {
     const actor = {
       when: { unreachable: { location: "city", from: "far", for: "1m" } },
@@ -104,9 +110,12 @@ describe("a step", () => {
     expect(minutes(runbooks?.[0]?.endUs)).toBeGreaterThan(8);
   });
 
-  it("adds nodes that take the Pending pods", () => {
+  it.each([
+    { like: "a-app-0", centre: "far" },
+    { like: "far/app" },
+  ])("adds nodes %j that take the Pending pods", (template) => {
     const scale = { scale: { ...SCALE_STANDBY.scale, replicas: 10 } };
-    const add = { addNodes: { like: "a-app-0", centre: "far", count: 2 }, duration: "4m" };
+    const add = { addNodes: { ...template, count: 2 }, duration: "4m" };
     const { pods } = runOf({ do: [scale, add] });
     const onAdded = pods.filter(({ node }) => node.startsWith("far-added-"));
     expect(onAdded).toHaveLength(6);
@@ -143,6 +152,7 @@ it.each([
   [{ when: unreachable("town") }, "a centre or a site"],
   [{ do: [{ addNodes: { like: "far-app-0", count: 1 } }] }, "expected duration"],
   [{ do: [{ addNodes: { like: "far-app-9", count: 1 }, duration: "1m" }] }, "far-app-9"],
+  [{ do: [{ addNodes: { like: "far/db", count: 1 }, duration: "1m" }] }, "far/db"],
   [{ do: [{ wait: "1m", duration: "1m" }] }, "expected no duration for a wait"],
   [{ do: [{ duration: "1m" }] }, "expected exactly one of"],
   [{ do: [{ waitUntil: { etcdHasLeader: true } }] }, "a control plane with etcd members"],

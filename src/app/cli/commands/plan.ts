@@ -5,6 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
+import { BadInput } from "../../../experiments/input/bad-input.js";
 import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import { bestSoFarLine, evaluationLine, planLines, searchHeading } from "../../../report/terminal/plan.js";
@@ -44,6 +45,9 @@ Examples:
   # Size all pools to survive the loss of any zone, verified by simulation
   seatrial plan scenario.yaml --survive anyZone
 
+  # Find the cheapest design that meets the RTO and RPO
+  seatrial plan scenario.yaml --layouts
+
   # Choose among machine types for a snapshot, at peak load
   seatrial plan cluster.yaml --survive anyZone --hpa-max \\
     --types 'm6i.*' 'c6i.*' --prices prices.csv
@@ -58,6 +62,7 @@ Examples:
 
 interface Flags extends Omit<PlanOptions & StudyOptions, "policy"> {
   readonly policy?: string;
+  readonly layouts?: boolean;
 }
 
 export function addPlanCommand(program: Command, run: Run): void {
@@ -65,7 +70,7 @@ export function addPlanCommand(program: Command, run: Run): void {
     .command("plan")
     .summary("find the fewest nodes that meet the objectives")
     .description(
-      "Finds the smallest node count of one pool that meets every objective of the scenario, or the cheapest node counts of all pools that survive a failure.",
+      "Finds the smallest node count of one pool that meets every objective of the scenario, or the cheapest node counts of all pools that survive a failure. With --layouts, it finds the cheapest design.",
     )
     .argument("<file>", "a scenario with objectives, or a cluster snapshot (kubectl get -o yaml)")
     .optionsGroup("What to survive:")
@@ -86,6 +91,15 @@ export function addPlanCommand(program: Command, run: Run): void {
       "--utilisation <percent>",
       "keep CPU and memory requests below this part of allocatable, also after a loss, e.g. 80%",
       parseUtilisation,
+    )
+    .optionsGroup("Which design:")
+    .option(
+      "--layouts",
+      "find the cheapest arrangement of clusters, etcd members and replicas that meets the objectives",
+    )
+    .option(
+      "--resume",
+      "with --layouts: keep the trials that finished before the same command was stopped or killed",
     )
     .optionsGroup("Which load to plan for:")
     .option("--hpa-max", "size for every HorizontalPodAutoscaler at its maxReplicas")
@@ -224,12 +238,13 @@ function parseUtilisation(text: string): number {
 }
 
 async function plan(file: string, flags: Flags, terminal: Terminal): Promise<number> {
-  const { policy, ...rest } = flags;
+  const { policy, layouts, ...rest } = flags;
   const options = policy === undefined ? rest : { ...rest, policy: [policy] };
   const isSilent = flags.quiet === true || flags.json === true;
+  if (flags.resume === true && layouts !== true) throw new BadInput(["--resume: expected --layouts too"]);
   return interruptible(async ({ signal }) => {
     try {
-      const found = await planCapacity(file, options, {
+      const execution: PlanExecution = {
         ...poolOf(flags),
         signal,
         onSearching: searchProgress(terminal, isSilent),
@@ -237,7 +252,9 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
         onWriteError: (line) => terminal.err(line),
         ...(flags.quiet === true ? {} : { onSimulating: (label) => progressLine(terminal, label) }),
         ...(isSilent ? {} : searchOutput(terminal)),
-      });
+      };
+      if (layouts === true) return await planLayouts(file, options, execution, terminal);
+      const found = await planCapacity(file, options, execution);
       if (flags.json === true) terminal.out(planJson(found));
       else if (!isSilent) terminal.styled(planLines(found, terminal.program));
       await openReport(flags, join(found.folder, REPORT_FILE), terminal);
@@ -248,6 +265,23 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
       return EXIT.internal;
     }
   });
+}
+
+async function planLayouts(
+  file: string,
+  options: PlanOptions & Omit<Flags, "policy">,
+  execution: PlanExecution,
+  terminal: Terminal,
+): Promise<number> {
+  const [{ designJson, planDesign }, { designLines }] = await Promise.all([
+    import("../../experiments/plan-design.js"),
+    import("../../../report/terminal/designs.js"),
+  ]);
+  const found = await planDesign(file, options, execution);
+  if (options.json === true) terminal.out(designJson(found));
+  else if (options.quiet !== true) terminal.styled(designLines(found, terminal.program));
+  await openReport(options, join(found.folder, REPORT_FILE), terminal);
+  return found.best === undefined ? EXIT.missed : EXIT.success;
 }
 
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */

@@ -143,7 +143,7 @@ function ClusterBar({ cluster, x, width }: Bar) {
 }
 
 function dataText({ of, role }: SketchCluster["data"][number]): string {
-  return `${of}: ${role === "primary" ? role : role === "own" ? "its own data" : `${role} copy`}`;
+  return `${of}: ${role === "primary" || role === "replica" ? role : role === "own" ? "its own data" : `${role} copy`}`;
 }
 
 function Centre({

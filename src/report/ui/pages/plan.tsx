@@ -1,4 +1,5 @@
 /** The report of `seatrial plan`. On paper, it is laid out to fit two pages. */
+import "./layouts.css";
 import "./plan.css";
 import { shortenedRows } from "../../../base/text-table.js";
 import { capitalised } from "../../../base/words.js";
@@ -6,9 +7,11 @@ import type { PlanReport } from "../../data/plan.js";
 import type { Note } from "../../data/report.js";
 import { ChartGrid } from "../charts/chart-grid.js";
 import { FixedChartWidth } from "../charts/frame.js";
-import { Page } from "../common/page.js";
+import { Button } from "../common/controls.js";
+import { Card, Page } from "../common/page.js";
 import { useIsPrinting } from "../common/use-printing.js";
 import { Verdict } from "../verdict/verdict.js";
+import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
 import { Notes, NotesCard, PrintButton } from "./notes.js";
 
 /** Half of an A4 page at the zoom of plan.css, without the padding of a card. */
@@ -17,7 +20,7 @@ const PRINTED_CHART_WIDTH = 468;
 const [PRINTED_LINES, TABLE_FRAME_LINES, TABLE_ROWS_MIN] = [64, 3, 8];
 
 export function PlanPage({ data }: { readonly data: PlanReport }) {
-  const { name, verdict, checks, charts, blocks, inputs } = data;
+  const { name, verdict, checks, charts, blocks, inputs, drawings = [], replay } = data;
   const isPrinting = useIsPrinting();
   const limit = rowLimit([...checks, ...blocks.flatMap(({ notes }) => notes), ...inputs]);
   const card = ({ title, notes }: PlanReport["blocks"][number]) => (
@@ -33,7 +36,15 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
     ? verdict.assumptions.map((text) => ({ text: `${capitalised(text)}.` }))
     : [];
   return (
-    <Page name={name} actions={<PrintButton />}>
+    <Page
+      name={name}
+      actions={
+        <>
+          {replay && <Button onClick={() => location.assign(replay.file)}>{replay.label}</Button>}
+          <PrintButton />
+        </>
+      }
+    >
       <div class="plan">
         <Verdict {...verdict} {...(isPrinting && { assumptions: [] })}>
           {checks.length > 0 && <Notes notes={checks} />}
@@ -44,11 +55,33 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
           </FixedChartWidth.Provider>
           <div class="plan-tables">{withTables.map(card)}</div>
         </div>
+        {drawings.length > 0 && <Drawings drawings={drawings} />}
         <ChartGrid charts={[]}>{blocks.filter((block) => !withTables.includes(block)).map(card)}</ChartGrid>
         {card({ title: "Assumptions", notes: assumptions })}
         {card({ title: "Inputs", notes: inputs })}
       </div>
     </Page>
+  );
+}
+
+function Drawings({ drawings }: Required<Pick<PlanReport, "drawings">>) {
+  const sketches = drawings.map(({ sketch }) => sketch);
+  const hasClusters = showsClusters(sketches);
+  return (
+    <Card title="The designs" note={sketchLegend(sketches)}>
+      <div class="plan-drawings">
+        {drawings.map(({ name, caption, sketch }) => (
+          <figure key={name}>
+            <svg width={sketchWidth(sketch)} height={sketchHeight(hasClusters)} role="img" aria-label={name}>
+              <Sketch sketch={sketch} hasClusters={hasClusters} />
+            </svg>
+            <figcaption>
+              <strong>{name}</strong> {caption}
+            </figcaption>
+          </figure>
+        ))}
+      </div>
+    </Card>
   );
 }
 

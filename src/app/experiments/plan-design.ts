@@ -1,0 +1,134 @@
+/** Finds the cheapest design, and writes `planned.yaml`, `designs.csv`, `plan.json`, the report and the replay of a failure. */
+import { join } from "node:path";
+import { selects } from "../../base/failures/failure-selectors.js";
+import { VERSION } from "../../base/version.js";
+import { recoverySeconds } from "../../capacity/designs/misses.js";
+import { type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
+import { PLAN_FILES } from "../../capacity/plan-folder.js";
+import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
+import type { ResultsFolder } from "../../experiments/results/results-folder.js";
+import { runPlan } from "../../experiments/runner/runner.js";
+import { designReport } from "../../report/data/designs.js";
+import type { ReportData } from "../../report/data/report.js";
+import { claimText, designAnswer } from "../../report/designs/answer.js";
+import { designRow, designsCsv } from "../../report/designs/table.js";
+import { objectiveText } from "../../report/designs/words.js";
+import { writePlanFiles } from "./plan.js";
+import { reportFile } from "./report-page.js";
+import { openScenarioExperiment, runReport, SCENARIO } from "./scenario.js";
+
+export function planDesign(
+  file: string,
+  options: PlanOptions,
+  execution: PlanExecution,
+): Promise<DesignPlan> {
+  return findDesign(file, options, execution, (plan, folder) => writeDesign(plan, folder, execution));
+}
+
+async function writeDesign(plan: DesignPlan, folder: ResultsFolder, execution: PlanExecution): Promise<void> {
+  const page = (data: ReportData): string => [...reportFile(data).chunks].join("");
+  const planned = plan.planned && plannedComment(plan) + plan.planned.text;
+  // The replay is a run of the file as users get it.
+  if (planned) folder.writeTexts([{ path: PLAN_FILES.planned, text: planned }]);
+  const replay = await replayOf(plan, execution);
+  const link = replay && { file: PLAN_FILES.replay, label: `Replay: ${replay.failure}` };
+  const texts = {
+    [PLAN_FILES.planned]: planned,
+    [PLAN_FILES.json]: `${designJson(plan)}\n`,
+    [PLAN_FILES.designs]: designsCsv(plan),
+    [PLAN_FILES.report]: page(designReport(plan, link)),
+    [PLAN_FILES.replay]: replay && page(replay.report),
+  };
+  writePlanFiles(texts, folder);
+}
+
+/** The content of `plan.json`. */
+export function designJson(plan: DesignPlan): string {
+  const { basis, goal, best, tradeOffs, conflict, otherCapacity } = plan;
+  const { verdict, warnings, changes, assumptions } = designAnswer(plan);
+  const summaryOf = ({ assessment, value }: NonNullable<DesignPlan["tradeOffs"][number]["looser"]>) => {
+    const { layout, etcd, stores, pricePerMonth, writeLatencyMs } = designRow(assessment, plan);
+    return { value: value ?? null, layout, etcd, stores, pricePerMonth, writeLatencyMs };
+  };
+  const objectives = goal.objectives.map((objective, index) => {
+    const { value = null, looser, stricter } = tradeOffs[index] ?? {};
+    const conflicts = conflict.some((one) => one.objective === index);
+    return {
+      objective: objectiveText(objective, plan),
+      value,
+      conflicts,
+      looser: looser ? summaryOf(looser) : null,
+      stricter: stricter ? summaryOf(stricter) : null,
+    };
+  });
+  const other = otherCapacity?.best && {
+    fraction: otherCapacity.fraction,
+    pricePerMonth: designRow(otherCapacity.best, plan).pricePerMonth,
+  };
+  const designs = plan.designs.map((one) => designRow(one, plan));
+  const answer = {
+    verdict: verdict.join(" "),
+    warnings,
+    chosen: best ? designRow(best, plan) : null,
+    changes,
+  };
+  const capacity = { fraction: goal.capacity, other: other ?? null };
+  return JSON.stringify(
+    {
+      seatrial: VERSION,
+      kind: "layouts",
+      name: basis.model.name,
+      ...answer,
+      capacity,
+      objectives,
+      designs,
+      assumptions,
+    },
+    undefined,
+    2,
+  );
+}
+
+/** The first line is the question that `seatrial run` shows above its answer. */
+function plannedComment(plan: DesignPlan): string {
+  const lines = [
+    `Is this a design that ${claimText(plan)}?`,
+    "",
+    "Written by seatrial plan. The next plan replaces the file, so edit a copy.",
+    "The failures take turns, so replications counts the runs of all of them. The runbooks lack the way back.",
+  ];
+  return lines.map((line) => `${`# ${line}`.trim()}\n`).join("");
+}
+
+/** Runs the failure of `planned.yaml` from which the design takes longest to recover. */
+async function replayOf(
+  { best, planned, goal, folder, basis }: DesignPlan,
+  { workers, signal }: PlanExecution,
+) {
+  const indexOf = (key: string | undefined): number =>
+    planned?.failures.findIndex((one) => one.key === key) ?? -1;
+  const seconds = (trial: NonNullable<typeof best>["trials"][number]): number =>
+    Math.min(recoverySeconds(trial, goal) ?? 0, Number.MAX_VALUE);
+  const [slowest] = (best?.trials ?? [])
+    .filter(({ failure }) => indexOf(failure.key) >= 0)
+    .sort((a, b) => seconds(b) - seconds(a));
+  if (slowest === undefined) return undefined;
+  const { traces } = basis.opened.options;
+  const options = { replication: indexOf(slowest.failure.key), ...(traces && { traces }) };
+  const { plan, setup, head } = await openScenarioExperiment(
+    join(folder, PLAN_FILES.planned),
+    options,
+    "first",
+  );
+  const outcomes = await runPlan(plan, { workers: Math.min(1, workers), ...(signal && { signal }) });
+  if (outcomes.some(({ status }) => status !== "done")) return undefined;
+  const { failure } = slowest;
+  // The objectives for the other failures would show as not tested.
+  const objectives = setup.objectives.flatMap((one) => {
+    const under = one.under?.filter((selector) => selects(selector, failure)) ?? [];
+    return under.length === 0 ? [] : { ...one, under };
+  });
+  const question = `What happens to the planned design under ${failure.name}?`;
+  const { details } = SCENARIO.evaluate({ ...setup, objectives, question }, outcomes, head);
+  return { failure: failure.name, report: runReport(details) };
+}

@@ -1,0 +1,59 @@
+/** Discards a design without a simulation. A rule belongs here only if the design's trial would fail too. */
+import { namePattern } from "../../base/name-pattern.js";
+import { SECOND } from "../../base/units/time.js";
+import type { Basis } from "./basis.js";
+import { type Design, hasOneCluster, primaryCluster } from "./design.js";
+import { type Goal, isAmong, type PlaceLoss } from "./goal.js";
+import type { Bounds, Miss } from "./misses.js";
+import { keepsQuorum, runbooksOf } from "./runbooks.js";
+import { isQuorum, replicasIn, type StoreChoice } from "./stores.js";
+
+/** Counts the quorums and the copies that each lost centre or site leaves. */
+export function certainMisses(design: Design, basis: Basis, goal: Goal, bounds: Bounds): Miss[] {
+  if (design.layout === "today") return [];
+  const isSingle = hasOneCluster(design);
+  const runbooks = runbooksOf(design, basis, goal);
+  const ofCluster: Miss[] =
+    isSingle && goal.recovered.includes("anyCluster")
+      ? [{ kind: "noNodes", failure: "cluster main lost" }]
+      : [];
+  const ofPlace = (loss: PlaceLoss): Miss[] => {
+    const data = design.stores.flatMap((choice) => lostData(choice, design, loss, bounds));
+    if (!isSingle || !isAmong(goal.recovered, loss)) return data;
+    if (primaryCluster(design, basis).every((centre) => loss.centres.includes(centre)))
+      return [{ kind: "noNodes" }, ...data];
+    const steps = runbooks.find((one) => one.loss.location === loss.location)?.steps ?? [];
+    const hasEtcd =
+      design.etcd === undefined ||
+      keepsQuorum(design.etcd, loss.centres) ||
+      steps.some((step) => step.forceNewCluster);
+    const stopped = design.stores.filter((choice) => {
+      if (choice.centres === undefined) return false;
+      const left = choice.replicas - replicasIn(choice, loss.centres)[0];
+      const isForced = steps.some(({ forceQuorum }) => forceQuorum?.of === choice.store.of);
+      return left === 0 || (choice.store.votes && !isQuorum(choice, left) && !isForced);
+    });
+    const quorums = [...(hasEtcd ? [] : ["etcd"]), ...stopped.map(({ store }) => store.of)];
+    return [...quorums.map((of): Miss => ({ kind: "outage", outage: { kind: "quorum", of } })), ...data];
+  };
+  return [
+    ...ofCluster,
+    ...goal.places.flatMap((loss) => ofPlace(loss).map((miss) => ({ ...miss, failure: loss.name }))),
+  ];
+}
+
+/** Without a replica outside the lost place, only a backup elsewhere is left, which is one interval old. */
+function lostData({ store, centres }: StoreChoice, design: Design, loss: PlaceLoss, bounds: Bounds): Miss[] {
+  const { of, application, backupIn } = store;
+  const isLost = (centre: string): boolean => loss.centres.includes(centre);
+  const hasStandby = !hasOneCluster(design) && design.layout !== "backups";
+  if (hasStandby || centres?.every(isLost) !== true || !application.reportsData) return [];
+  const value = backupIn.every(isLost) ? null : (application.recovery?.backup?.everyUs ?? 0) / SECOND;
+  return bounds.flatMap(({ metric, of: pattern, under, atMost = Infinity }, objective): Miss | [] => {
+    const applies =
+      metric === "rpo" &&
+      isAmong(under, loss) &&
+      (application.isCache ? pattern === of : namePattern(pattern).test(of));
+    return applies && (value === null || value > atMost) ? { kind: "objective", objective, of, value } : [];
+  });
+}

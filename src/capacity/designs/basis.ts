@@ -1,0 +1,177 @@
+/** Reads from the user's scenario what all designs share: the centres, the pools, the stores and the times for people. */
+import { present } from "../../base/assert.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
+import type { Model } from "../../cluster/model/model.js";
+import { mean } from "../../engine/variates.js";
+import { stopOnErrors } from "../../experiments/input/bad-input.js";
+import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
+import { Problems } from "../../kube/read/problems.js";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { ownPriceOf } from "../../scenario/procurement.js";
+import { fullReference } from "../../scenario/scalars.js";
+import type { LayoutsInput } from "../../scenario/schema/layouts.js";
+import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { NodePoolInput } from "../../scenario/schema/topology.js";
+import { addProblem, type Place, placeBelow } from "../../scenario/shape.js";
+import { currencyOf, pricesOf } from "../machine-choice.js";
+import type { PlanOptions } from "../plan-options.js";
+import { groupOf, isControlPlanePool, type LocatedPool, poolsOf, searchPools } from "../pools.js";
+import { withScenario } from "../variant.js";
+import { checkChoices, checkScenario } from "./input-checks.js";
+import { type Store, storesOf } from "./stores.js";
+import { type Times, timesOf } from "./times.js";
+
+export interface Basis {
+  readonly opened: OpenedScenario<PlanOptions>;
+  /** Today's design. */
+  readonly model: Model;
+  readonly choices: LayoutsInput;
+  readonly homeSite: string;
+  /** The centres of the home site, and those of all other sites from the nearest. */
+  readonly home: readonly string[];
+  readonly remote: readonly string[];
+  /** The pools of worker nodes. A centre that lacks a kind of node has a copy of another centre's pool, without nodes. */
+  readonly pools: readonly LocatedPool[];
+  /** The replicas of each workload at its full size. */
+  readonly sizes: ReadonlyMap<string, number>;
+  /** The hourly price of a node, by `centre/pool`. It includes today's control plane nodes. */
+  readonly prices: Readonly<Record<string, number>>;
+  readonly currency: string;
+  /** The hourly price of one control plane machine, or of a managed control plane. */
+  readonly controlPlanePrice: number | undefined;
+  /** False for a managed control plane. */
+  readonly hasEtcd: boolean;
+  readonly stores: readonly Store[];
+  readonly times: Times;
+  readonly warnings: readonly string[];
+}
+
+export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis> {
+  const { compiled, warnings } = await compileAndValidate(given);
+  const { model } = compiled;
+  const [problems, place] = [new Problems(), { document: given.parsed.document, at: ["spec"] }];
+  const opened = withPrices(given, place, problems);
+  const { scenario } = opened.parsed;
+  const { spec } = scenario;
+  const choices = spec.plan?.layouts ?? {};
+  const [own, pools, sizes] = [poolsOf(scenario), workerPools(scenario), sizesOf(model, spec)];
+  checkScenario(spec, model, { sizes, pools: pools.map(({ name }) => name) }, place, problems);
+  checkChoices(choices, model, placeBelow(place, "plan", "layouts"), problems);
+  const stores = storesOf(model, choices, placeBelow(place, "plan", "layouts", "stores"), problems);
+  const prices = Object.fromEntries(
+    [...own, ...pools].map(({ name, pool }) => [name, ownPriceOf(pool, spec.topology?.procurement) ?? 0]),
+  );
+  const { controlPlane } = present(clustersOf(model)[0], "there is a cluster").model;
+  const controlPlanePrice =
+    controlPlane.price ?? prices[own.find(({ pool }) => isControlPlanePool(pool))?.name ?? ""];
+  if (controlPlanePrice === undefined && controlPlane.hosts?.some(({ node }) => node >= 0)) {
+    const message =
+      "for --layouts, expected a price, because the designs have control plane machines of their own instead of these nodes";
+    addProblem(place, ["controlPlane"], { message }, problems);
+  }
+  stopOnErrors(problems);
+  const nodesIn = (site: string): number =>
+    own.reduce((sum, { region, pool }) => sum + (region === site ? pool.count : 0), 0);
+  const sites = model.topology.sites.map(({ name }) => name).sort((a, b) => nodesIn(b) - nodesIn(a));
+  const homeSite = choices.home ?? present(sites[0], "there is a site");
+  return {
+    opened,
+    model,
+    choices,
+    homeSite,
+    ...centresAround(homeSite, model),
+    pools,
+    sizes,
+    prices,
+    currency: spec.topology?.currency ?? "",
+    controlPlanePrice,
+    hasEtcd: controlPlane.etcd.members.length > 0,
+    stores,
+    times: timesOf(spec),
+    warnings,
+  };
+}
+
+/** Writes the prices of a price file into the pools, so that every design and its planned.yaml have them. */
+function withPrices(
+  opened: OpenedScenario<PlanOptions>,
+  place: Place,
+  problems: Problems,
+): OpenedScenario<PlanOptions> {
+  const { scenario } = opened.parsed;
+  const own = poolsOf(scenario);
+  if (own.length === 0) return opened;
+  const list = pricesOf(opened);
+  const priced = searchPools(
+    withScenario(opened, { ...scenario, spec: { ...scenario.spec, plan: undefined } }),
+    {},
+    list,
+  );
+  const unpriced = priced.flatMap((one) => (one.priced === "hourly" ? [] : one.name));
+  if (unpriced.length > 0) {
+    const message = `for --layouts, expected an hourly price for ${unpriced.join(", ")}; set each pool's price, or use --prices`;
+    addProblem(place, ["topology"], { message }, problems);
+  }
+  const { procurement } = scenario.spec.topology ?? {};
+  const pools = own.map((one, index) =>
+    ownPriceOf(one.pool, procurement) ? one : { ...one, pool: { ...one.pool, price: priced[index]?.price } },
+  );
+  const spec = withPools(scenario.spec, pools);
+  const topology = { ...spec.topology, currency: currencyOf(opened, priced, list) || undefined };
+  return withScenario(opened, { ...scenario, spec: { ...spec, topology } });
+}
+
+function centresAround(homeSite: string, { topology }: Model): Pick<Basis, "home" | "remote"> {
+  const home = topology.centres.filter(({ site }) => topology.sites[site]?.name === homeSite);
+  const distanceUs = (centre: number): number =>
+    Math.min(
+      ...topology.links.flatMap(({ from, to, oneWayUs }) =>
+        to === centre && home.some(({ id }) => id === from) ? mean(oneWayUs) : [],
+      ),
+    );
+  const remote = topology.centres
+    .filter((one) => !home.includes(one))
+    .sort((a, b) => distanceUs(a.id) - distanceUs(b.id));
+  return { home: home.map(({ name }) => name), remote: remote.map(({ name }) => name) };
+}
+
+/** The objects of several clusters have the sizes of the manifests, without the overrides. */
+function sizesOf({ objects }: Model, { workload }: ScenarioSpec): Map<string, number> {
+  const overridden = (of: string) =>
+    workload?.overrides?.findLast((one) => one.replicas !== undefined && fullReference(one.of) === of)
+      ?.replicas;
+  return new Map(
+    objects.filter(isScalable).map((one) => [subjectOf(one), overridden(subjectOf(one)) ?? one.replicas]),
+  );
+}
+
+/** Returns the spec with exactly these pools. */
+export function withPools(spec: ScenarioSpec, pools: readonly LocatedPool[]): ScenarioSpec {
+  const poolsIn = (centre: string): NodePoolInput[] =>
+    pools.flatMap(({ zone, pool }) => (zone === centre ? pool : []));
+  const sites = spec.topology?.sites?.map((site) => ({
+    ...site,
+    centres: site.centres.map((centre) => ({ ...centre, nodePools: poolsIn(centre.name) })),
+  }));
+  return { ...spec, topology: { ...spec.topology, sites } };
+}
+
+function workerPools(scenario: Scenario): LocatedPool[] {
+  const own = poolsOf(scenario).filter(({ pool }) => !isControlPlanePool(pool));
+  const kinds = own.filter(
+    (one, index) => own.findIndex(({ name }) => groupOf(name) === groupOf(one.name)) === index,
+  );
+  return (scenario.spec.topology?.sites ?? []).flatMap(({ name: region, centres }) =>
+    centres.flatMap(({ name: zone }) => {
+      const here = own.filter((one) => one.zone === zone);
+      const missing = kinds.filter((kind) => !here.some(({ name }) => groupOf(name) === groupOf(kind.name)));
+      const copies = missing.map(({ name, pool: { min, max, ...pool } }) => ({
+        name: `${zone}/${groupOf(name)}`,
+        zone,
+        region,
+        pool: { ...pool, name: groupOf(name), count: 0 },
+      }));
+      return [...here, ...copies];
+    }),
+  );
+}

@@ -1,0 +1,233 @@
+/**
+ * Lists the designs to try. The list depends on which stores the objectives name, but never on their bounds, so a
+ * stricter objective chooses among the same designs as a looser one.
+ */
+import { namePattern } from "../../base/name-pattern.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { LAYOUTS, type Layout, REPLICATIONS, type ReplicationChoice } from "../../scenario/schema/layouts.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Basis } from "./basis.js";
+import { type Design, hasOneCluster, primaryCluster, TODAY } from "./design.js";
+import { type Goal, recoversHome } from "./goal.js";
+import { confirmationsFor, isSyncAcross } from "./replication.js";
+import type { Store, StoreChoice } from "./stores.js";
+
+/** Why a layout has no design. */
+export type Omission =
+  | {
+      readonly layout: Layout;
+      readonly cause: "excluded" | "centres" | "managed" | "noRecovery" | "noTimes" | "choices";
+    }
+  | { readonly layout: Layout; readonly cause: "noBackup"; readonly of: string };
+
+const DESIGNS_MAX = 2_000;
+/** The members of an etcd that keeps its quorum through the loss of one machine, and of two. */
+const [SMALL_ETCD, LARGE_ETCD] = [3, 5];
+
+/** Today's design comes first, and the others follow from the simplest. */
+export function candidatesOf(basis: Basis, goal: Goal): { designs: Design[]; omitted: Omission[] } {
+  const [designs, omitted] = [[TODAY], [] as Omission[]];
+  for (const layout of LAYOUTS) {
+    const omission = omissionOf(layout, basis, goal);
+    const own = omission === undefined ? designsOf(layout, basis, goal) : [];
+    if (own.length === 0) omitted.push(omission ?? { layout, cause: "choices" });
+    designs.push(...own);
+    checkCount(designs.length, basis);
+  }
+  return { designs, omitted };
+}
+
+function omissionOf(layout: Layout, basis: Basis, goal: Goal): Omission | undefined {
+  const { choices, home, remote, stores, times, model } = basis;
+  if (choices.only?.includes(layout) === false || choices.exclude?.includes(layout))
+    return { layout, cause: "excluded" };
+  if (layout === "homeOnly") return undefined;
+  // With one centre at home and one elsewhere, a hot standby is a cluster in each centre.
+  if (layout === "clusterPerCentre")
+    return home.length === 1 && remote.length === 1 ? { layout, cause: "centres" } : undefined;
+  if (remote.length === 0 || (layout === "witness" && home.length < 2)) return { layout, cause: "centres" };
+  if (layout === "witness") return basis.hasEtcd ? undefined : { layout, cause: "managed" };
+  // A provider's control plane lives in one region, although the simulation lets it survive everything.
+  if (layout === "stretched")
+    return (model.clusters?.[0]?.model ?? model).controlPlane.isManaged
+      ? { layout, cause: "managed" }
+      : undefined;
+  if (
+    !recoversHome(basis, goal) &&
+    !goal.recovered.includes("anyCluster") &&
+    layout !== "warmStandby" &&
+    layout !== "hotStandby"
+  )
+    return { layout, cause: "noRecovery" };
+  if (layout !== "hotStandby" && times.decide === undefined) return { layout, cause: "noTimes" };
+  const unsaved = stores.find(
+    ({ application, backupIn }) => !application.isCache && !backupIn.some((one) => remote.includes(one)),
+  );
+  return layout === "backups" && unsaved ? { layout, cause: "noBackup", of: unsaved.of } : undefined;
+}
+
+function designsOf(layout: Layout, basis: Basis, goal: Goal): Design[] {
+  const canAdd =
+    basis.times.decide !== undefined &&
+    basis.times.addNodes !== undefined &&
+    recoversHome(basis, goal) &&
+    ["backups", "stretched", "coldStandby", "warmStandby"].includes(layout);
+  const stores = storeChoices(layout, basis, goal);
+  return (canAdd ? [false, true] : [false]).flatMap((addsNodes) =>
+    etcdChoices(layout, basis, goal).flatMap((etcd) =>
+      stores.map((own) => ({ layout, etcd, stores: own, addsNodes })),
+    ),
+  );
+}
+
+function etcdChoices(layout: Layout, basis: Basis, goal: Goal): (Counts | undefined)[] {
+  const { choices, hasEtcd, home, remote } = basis;
+  if (!hasEtcd || layout === "clusterPerCentre") return [undefined];
+  const reachesOut = layout === "witness" || layout === "stretched";
+  const isOutside = (members: Counts): boolean => remote.some((centre) => (members[centre] ?? 0) > 0);
+  const fixed = choices.etcd?.filter((one) => layout === "stretched" || isOutside(one) === reachesOut);
+  if (fixed !== undefined && (fixed.length > 0 || hasOneCluster({ layout }))) return fixed;
+  const inHome = inTurn(SMALL_ETCD, home);
+  if (layout === "homeOnly")
+    return distinct([inHome, inTurn(SMALL_ETCD, home.length === 2 ? home.toReversed() : home)]);
+  if (!reachesOut) return [inHome];
+  const spread = [
+    inTurn(SMALL_ETCD, [...home.slice(0, 2), ...remote]),
+    inTurn(LARGE_ETCD, quorumCentres(basis)),
+  ];
+  if (layout !== "stretched") return distinct(spread);
+  // With its majority outside, etcd needs no runbook when the home site is lost.
+  const outside = recoversHome(basis, goal)
+    ? [inTurn(SMALL_ETCD, [...remote.slice(0, 2), ...home.slice(0, 1)])]
+    : [];
+  return distinct([...spread, inHome, ...outside]);
+}
+
+/** The home site and one more centre, or as many more as make three. */
+function quorumCentres({ home, remote }: Basis): string[] {
+  return [...home, ...remote].slice(0, Math.max(3, home.length + 1));
+}
+
+function inTurn(members: number, centres: readonly string[]): Counts {
+  const countAt = (index: number): number => Math.ceil((members - index) / centres.length);
+  return Object.fromEntries(centres.slice(0, members).map((centre, index) => [centre, countAt(index)]));
+}
+
+/** Stores that have the same objectives get the same kind of choice. Otherwise each store would multiply the designs. */
+function storeChoices(layout: Layout, basis: Basis, { objectives }: Goal): StoreChoice[][] {
+  const objectivesOn = ({ of, application }: Store): number[] =>
+    objectives.flatMap((one, index) => {
+      const isOnData = DATA_METRICS.includes(one.metric) && (!application.isCache || one.of === of);
+      return (isOnData || one.metric === "writeLatency") && namePattern(one.of).test(of) ? index : [];
+    });
+  const groups = groupedBy(basis.stores, (store) => (store.fixed ? store.of : objectivesOn(store).join()));
+  let combinations: StoreChoice[][] = [[]];
+  for (const group of groups.values()) {
+    const options = group.map((store) => optionsOf(store, objectivesOn(store).length > 0, layout, basis));
+    const together = (options[0] ?? []).map((_, index) => options.flatMap((own) => own[index] ?? []));
+    const unique = [...new Map(together.map((one) => [choicesKey(one), one])).values()];
+    checkCount(combinations.length * unique.length, basis);
+    combinations = combinations.flatMap((before) => unique.map((own) => [...before, ...own]));
+  }
+  const order = (one: StoreChoice): number => basis.stores.indexOf(one.store);
+  return combinations
+    .filter((one) => !leavesCentreInVain(one, basis))
+    .map((one) => one.toSorted((a, b) => order(a) - order(b)));
+}
+
+function choicesKey(choices: readonly StoreChoice[]): string {
+  return JSON.stringify(
+    choices.map(({ centres, replicas, replication }) => [centres, replicas, replication]),
+  );
+}
+
+/** All stores of a group get equally long lists, so a choice that means nothing for one of them repeats another. */
+function optionsOf(store: Store, hasObjective: boolean, layout: Layout, basis: Basis): StoreChoice[] {
+  const replications = store.fixed?.replication ?? (hasObjective ? REPLICATIONS : (["asToday"] as const));
+  return placementsOf(store, layout, basis).flatMap((placement) =>
+    replications.flatMap((wanted): StoreChoice | [] => {
+      const choice = { store, ...placement, replication: wanted };
+      const replication = effectiveReplication(choice, layout, basis);
+      if (store.fixed?.replication === undefined) return { ...choice, replication: replication ?? "asToday" };
+      return replication === undefined ? [] : { ...choice, replication };
+    }),
+  );
+}
+
+function placementsOf(
+  store: Store,
+  layout: Layout,
+  basis: Basis,
+): Pick<StoreChoice, "centres" | "replicas">[] {
+  const usable = primaryCluster({ layout }, basis);
+  const home = usable.filter((centre) => basis.home.includes(centre));
+  const over = (centres: readonly string[], least = 1) => {
+    if (!store.isPlaced) return { centres: undefined, replicas: store.replicas };
+    const needed = Math.max(least, centres.length);
+    // One more voter costs a node and adds no tolerance.
+    const raised = store.votes && needed % 2 === 0 ? needed + 1 : needed;
+    return { centres, replicas: needed > store.replicas ? raised : store.replicas };
+  };
+  const fixed = store.fixed?.centres?.filter((set) => set.every((centre) => usable.includes(centre)));
+  if (fixed !== undefined && (fixed.length > 0 || hasOneCluster({ layout })))
+    return fixed.map((set) => over([...new Set(set)]));
+  const atHome = [over(home.slice(0, Math.max(1, store.replicas))), over(home, 2)];
+  if (layout !== "stretched") return atHome;
+  const fewest = [...home.slice(0, Math.max(1, store.replicas - 1)), ...basis.remote.slice(0, 1)];
+  return [over(quorumCentres(basis)), over(fewest), over(pairOf(basis)), ...atHome];
+}
+
+/** The centre at home with the cheapest nodes, and the nearest one outside. */
+function pairOf({ home, remote, pools, prices }: Basis): string[] {
+  const priceIn = (centre: string): number =>
+    pools.reduce((sum, { zone, name }) => sum + (zone === centre ? (prices[name] ?? 0) : 0), 0);
+  return [...home.toSorted((a, b) => priceIn(a) - priceIn(b)).slice(0, 1), ...remote.slice(0, 1)];
+}
+
+/** A store with a replica for each centre gives up one of them only to leave it without nodes, so all stores must. */
+function leavesCentreInVain(choices: readonly StoreChoice[], basis: Basis): boolean {
+  const pair = pairOf(basis);
+  const isInPair = ({ store, centres }: StoreChoice): boolean =>
+    !store.fixed?.centres && store.replicas > pair.length && centres?.join() === pair.join();
+  return (
+    basis.remote.length > 0 &&
+    choices.some(isInPair) &&
+    choices.some(({ centres = [] }) => centres.some((centre) => !pair.includes(centre)))
+  );
+}
+
+/** Returns `asToday` if the choice changes nothing, and undefined if the design cannot have it. */
+function effectiveReplication(
+  choice: StoreChoice,
+  layout: Layout,
+  { home, remote }: Basis,
+): ReplicationChoice | undefined {
+  const { store, centres, replicas, replication } = choice;
+  if (replication === "asToday") return replication;
+  const { serves, isAsyncOnly, isCache, replication: today } = store.application;
+  if (isSyncAcross(choice, { layout }))
+    return layout === "backups" || serves === "quorum" || isAsyncOnly || isCache ? undefined : replication;
+  if (!store.choosesSync) return undefined;
+  if (replication === "async") return today.confirmations === 0 ? "asToday" : replication;
+  if (replicas < 2) return undefined;
+  if (replication === "remote" && !centres?.some((one) => remote.includes(one))) return undefined;
+  const confirmations = confirmationsFor(choice, home);
+  if (confirmations === today.confirmations) return "asToday";
+  return confirmations === confirmationsFor({ ...choice, replication: "nearest" }, home)
+    ? "nearest"
+    : replication;
+}
+
+function distinct(choices: readonly Counts[]): Counts[] {
+  const keyOf = (one: Counts): string => Object.entries(one).sort().join();
+  return [...new Map(choices.map((one) => [keyOf(one), one])).values()];
+}
+
+function checkCount(count: number, { opened }: Basis): void {
+  if (count <= DESIGNS_MAX) return;
+  throw new BadInput([
+    `${opened.file}: for --layouts, expected at most ${DESIGNS_MAX} designs, got ${count} or more; fix some choices in spec.plan.layouts, or give several stores one objective with *`,
+  ]);
+}

@@ -1,0 +1,272 @@
+/** Builds the scenario of a design. It has the user's workload, and the design's nodes, clusters, stores and runbooks. */
+import { formatDuration, MINUTE } from "../../base/units/time.js";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { ETCD_DEFAULTS } from "../../scenario/defaults.js";
+import { fullReference } from "../../scenario/scalars.js";
+import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
+import type { ClusterInput } from "../../scenario/schema/clusters.js";
+import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { OverrideInput } from "../../scenario/schema/workload.js";
+import type { LocatedPool } from "../pools.js";
+import { lossUs, withCounts } from "../variant.js";
+import { type Basis, withPools } from "./basis.js";
+import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
+import { type Goal, recoversHome } from "./goal.js";
+import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.js";
+import { actorsOf, runbooksOf, standbyName, WARM_FRACTION } from "./runbooks.js";
+import { isRecoveryRunbook } from "./times.js";
+
+/** The scenario has no failures, and the shortest horizon, which the trials extend. */
+export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goal): Scenario {
+  const { scenario } = basis.opened.parsed;
+  const { replications, ...own } = scenario.spec;
+  const spec = {
+    ...own,
+    horizon: formatDuration(lossUs(basis.model) + MINUTE),
+    failures: [],
+    objectives: [...goal.inputs],
+    // A manual action at a fixed time belongs to the failures of the file.
+    actors: own.actors?.filter(({ at }) => at === undefined),
+  };
+  if (design.layout === "today") return { ...scenario, spec };
+  const { placement, ...workload } = spec.workload ?? {};
+  const { joining, ...topology } = spec.topology ?? {};
+  const isPlaced = (of: string): boolean =>
+    design.stores.some(({ store, centres }) => centres && store.of === fullReference(of));
+  const overrides = [
+    ...(workload.overrides ?? []).map((one) => (isPlaced(one.of) ? { ...one, centres: undefined } : one)),
+    ...storeOverrides(design),
+  ];
+  const designed = {
+    ...withPools({ ...spec, topology }, poolsOfDesign(design, basis)),
+    controlPlane: controlPlaneOf(design, basis),
+    clusters: clustersOf(design, basis, goal),
+    network: networkOf(design, basis),
+    workload: { ...workload, overrides: overrides.length > 0 ? overrides : undefined },
+    applications: applicationsOf(design, basis),
+    data: dataOf(design, basis),
+    actors: [
+      ...(spec.actors ?? []).flatMap((actor) => keptActor(actor, design, basis)),
+      ...actorsOf(design, runbooksOf(design, basis, goal), addNodesSteps(design, nodes, basis), basis),
+    ],
+    plan: { allowPending: spec.plan?.allowPending },
+  };
+  const counts = poolsOfDesign(design, basis).map(({ name }) => [name, nodes.standing[name] ?? 0]);
+  return withCounts({ ...scenario, spec: designed }, Object.fromEntries(counts));
+}
+
+export function poolsOfDesign(
+  { layout }: Pick<Design, "layout">,
+  { pools, home }: Basis,
+): readonly LocatedPool[] {
+  return layout === "homeOnly" || layout === "witness"
+    ? pools.filter(({ zone }) => home.includes(zone))
+    : pools;
+}
+
+/** The number of control plane machines that the design pays for, or of managed control planes. */
+export function controlPlanes(design: Design, { hasEtcd, home, remote }: Basis): number {
+  const others =
+    design.layout === "clusterPerCentre"
+      ? home.length + remote.length - 1
+      : Number(!hasOneCluster(design) && !isBuiltLater(design));
+  const perCluster = hasEtcd ? ETCD_DEFAULTS.membersCount : 1;
+  const primary = design.etcd
+    ? Object.values(design.etcd).reduce((sum, members) => sum + members, 0)
+    : perCluster;
+  return primary + others * perCluster;
+}
+
+/** The control plane gets machines of its own, so everything that names today's machines is left out. */
+function controlPlaneOf(
+  design: Design,
+  { opened, controlPlanePrice: price, hasEtcd }: Basis,
+): ScenarioSpec["controlPlane"] {
+  const { controlPlane, clusters } = opened.parsed.scenario.spec;
+  const { nodes, apiServers, etcd, controllerManager, scheduler, ...settings } = {
+    ...controlPlane,
+    ...clusters?.[0]?.controlPlane,
+  };
+  const members = hasOneCluster(design) ? design.etcd : undefined;
+  const placed = hasEtcd && (etcd !== undefined || members !== undefined);
+  return {
+    ...settings,
+    price,
+    etcd: placed ? { ...etcd, nodes: undefined, learners: undefined, members } : etcd,
+    controllerManager: controllerManager && { ...controllerManager, instances: undefined },
+    scheduler: scheduler && { ...scheduler, instances: undefined },
+  };
+}
+
+function storeOverrides(design: Design): OverrideInput[] {
+  return design.stores.flatMap(({ store, centres, replicas }) => {
+    const own = {
+      ...(replicas !== store.replicas && { replicas }),
+      ...(centres && hasOneCluster(design) && { centres: [...centres] }),
+    };
+    return Object.keys(own).length === 0 ? [] : { of: store.of, ...own };
+  });
+}
+
+function clustersOf(design: Design, basis: Basis, goal: Goal): ClusterInput[] | undefined {
+  const { layout, etcd, stores } = design;
+  const { home, remote, homeSite, model } = basis;
+  if (hasOneCluster(design)) return undefined;
+  // The manifests may spread a store over more zones than a cluster has, so each cluster gets rules of its own.
+  const storesIn = (own: readonly string[], isPrimary: boolean): Pick<ClusterInput, "workload"> => {
+    const overrides = stores.flatMap((choice): OverrideInput | [] => {
+      const { store, centres, replicas } = choice;
+      if (centres === undefined) return [];
+      if (isPrimary) return { of: store.of, centres: [...centres] };
+      const reduced = acrossClustersOf(choice, design, basis)?.standbyReplicas ?? replicas;
+      return {
+        of: store.of,
+        centres: own.slice(0, Math.max(1, reduced)),
+        ...(reduced !== replicas && { replicas: reduced }),
+      };
+    });
+    return overrides.length > 0 ? { workload: { overrides } } : {};
+  };
+  if (layout === "clusterPerCentre") {
+    const centres = [...home, ...remote];
+    // The other clusters carry the load when one is lost, and the remote ones when the home site is.
+    const ofHomeSite = recoversHome(basis, goal) ? goal.capacity / remote.length : 0;
+    return centres.map((name, index) => ({
+      name,
+      centres: [name],
+      ...running(Math.max(1 / (centres.length - 1), remote.includes(name) ? ofHomeSite : 0)),
+      ...storesIn([name], index === 0),
+    }));
+  }
+  const kinds = new Set(model.objects.filter(isScalable).map((one) => `${subjectOf(one).split("/")[0]}/*`));
+  const fraction = layout === "coldStandby" ? 0 : layout === "warmStandby" ? WARM_FRACTION : goal.capacity;
+  return [
+    {
+      name: homeSite,
+      centres: [homeSite],
+      ...(etcd && { controlPlane: { etcd: { members: etcd } } }),
+      ...storesIn(home, true),
+    },
+    {
+      name: standbyName(basis),
+      centres: [...remote],
+      ...(layout === "backups"
+        ? { replicas: Object.fromEntries([...kinds].map((kind) => [kind, 0])) }
+        : running(fraction)),
+      ...(isBuiltLater(design) && { controlPlane: { price: 0 } }),
+      ...storesIn(remote, false),
+    },
+  ];
+}
+
+function running(fraction: number): Pick<ClusterInput, "replicas"> {
+  const percent = Math.ceil(Number((100 * fraction).toFixed(6)));
+  return percent < 100 ? { replicas: `${percent}%` } : {};
+}
+
+/** Global DNS can send users to every centre that has nodes. With a standby, it prefers the home site. */
+function networkOf(design: Design, basis: Basis): ScenarioSpec["network"] {
+  const { opened, homeSite, stores, model } = basis;
+  const { standby, globalServices, entryPoints, ...network } = opened.parsed.scenario.spec.network ?? {};
+  const isPlace = (name: string): boolean =>
+    [...model.topology.sites, ...model.topology.centres].some((one) => one.name === name);
+  const isAtHome = design.layout === "homeOnly" || design.layout === "witness";
+  const hasDns = entryPoints?.some(({ kind }) => kind === "dns") === true;
+  // Without any entry point, the users of one cluster move to another centre by themselves.
+  const needsDns =
+    !hasDns && (!hasOneCluster(design) || (design.layout === "stretched" && entryPoints !== undefined));
+  // Users must not return to a site whose stores are fenced.
+  const added = {
+    name: "global-dns",
+    kind: "dns",
+    ...(basis.times.decide !== undefined && { failback: "manual" as const }),
+  } as const;
+  const all = [...(needsDns ? [added] : []), ...(entryPoints ?? [])];
+  const entries = all.map((entry): (typeof all)[number] => {
+    if (entry.kind !== "dns") return entry;
+    const {
+      in: _,
+      prefer,
+      weights,
+      ...dns
+    } = { in: undefined, prefer: undefined, weights: undefined, ...entry };
+    if (isAtHome) return { ...dns, in: [homeSite] };
+    // Each of these clusters is sized for an equal part of the users.
+    if (design.layout === "clusterPerCentre")
+      return { ...dns, weights: Object.fromEntries(model.topology.centres.map(({ name }) => [name, 1])) };
+    if (!hasOneCluster(design)) return { ...dns, prefer: [homeSite] };
+    return {
+      ...dns,
+      ...(prefer?.every(isPlace) && { prefer }),
+      ...(weights && Object.keys(weights).every(isPlace) && { weights }),
+    };
+  });
+  const shared = stores.flatMap(({ application }) => (application.isCache ? [] : application.services));
+  return {
+    ...network,
+    ...(entries.length > 0 && { entryPoints: entries }),
+    ...(design.layout === "clusterPerCentre" &&
+      shared.length > 0 && { globalServices: shared.map(({ namespace, name }) => `${namespace}/${name}`) }),
+  };
+}
+
+/** A rule without a profile changes only the settings that it names. */
+function applicationsOf(design: Design, basis: Basis): ScenarioSpec["applications"] {
+  const { applications } = basis.opened.parsed.scenario.spec;
+  const rules = design.stores.flatMap((choice) => {
+    const { of } = choice.store;
+    const { setting } = replicationOf(choice, design, basis);
+    const primaryIn = movedPrimary(choice, design, basis);
+    const own = { ...(setting && { replication: setting }), ...(primaryIn && { primaryIn }) };
+    return Object.keys(own).length === 0 ? [] : { of, ...own };
+  });
+  return rules.length === 0
+    ? applications
+    : { ...applications, rules: [...(applications?.rules ?? []), ...rules] };
+}
+
+function dataOf(design: Design, basis: Basis): ScenarioSpec["data"] {
+  const items = [...(basis.opened.parsed.scenario.spec.data ?? [])];
+  const isItemOf = (of: string, { application }: Basis["stores"][number]): boolean =>
+    application.members.some(({ workload }) => workload === fullReference(of));
+  const missing = design.stores.filter(({ store }) => !items.some(({ of }) => isItemOf(of, store)));
+  return [...items, ...missing.map(({ store }): (typeof items)[number] => ({ of: store.of }))].flatMap(
+    ({ acrossClusters: today, ...item }) => {
+      const choice = design.stores.find(({ store }) => isItemOf(item.of, store));
+      const across = choice && acrossClustersOf(choice, design, basis);
+      if (across !== undefined) {
+        const { mode, promoteAfter } = across;
+        return {
+          ...item,
+          acrossClusters: { mode, promoteAfter, lag: mode === "none" ? undefined : today?.lag },
+        };
+      }
+      if (today?.mode === "independent" && !hasOneCluster(design)) return { ...item, acrossClusters: today };
+      return Object.keys(item).length > 1 ? item : [];
+    },
+  );
+}
+
+/** The user's other operators, such as one who taints a failed node, stay. They work on the primary cluster. */
+function keptActor(actor: ActorInput, design: Design, { homeSite, home }: Basis): ActorInput | [] {
+  const usesEtcd = actor.do.some(
+    (step) => step.forceNewCluster ?? step.restore ?? step.addMember ?? step.promote,
+  );
+  if (isRecoveryRunbook(actor) || usesEtcd) return [];
+  const cluster = hasOneCluster(design)
+    ? undefined
+    : design.layout === "clusterPerCentre"
+      ? home[0]
+      : homeSite;
+  return { ...actor, cluster, do: actor.do.map(({ cluster: _, ...step }) => step) };
+}
+
+/** All nodes arrive together. */
+function addNodesSteps(design: Design, { added }: Nodes, basis: Basis): StepInput[] {
+  const wanted = Object.entries(added).filter(([, count]) => count > 0);
+  return wanted.map(([like, count], index) => ({
+    addNodes: { like, count, name: `${like.split("/")[1]}-added` },
+    ...(!hasOneCluster(design) && { cluster: standbyName(basis) }),
+    duration: index === 0 ? basis.times.addNodes : "0s",
+  }));
+}

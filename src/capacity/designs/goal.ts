@@ -1,0 +1,168 @@
+/** Decides under which failures the designs are tried, and what they must achieve under each. */
+import {
+  type ClassifiedFailure,
+  type FailureClass,
+  type FailureSelector,
+  selects,
+} from "../../base/failures/failure-selectors.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { placeText, termFor } from "../../base/topology-terms.js";
+import type { Model } from "../../cluster/model/model.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { classifyFailure } from "../../scenario/failure-classes.js";
+import { compileObjectives, type Objective, selectorsOf } from "../../scenario/objectives.js";
+import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
+import { withoutFailureNames } from "../variant.js";
+import type { Basis } from "./basis.js";
+
+export type Selector = Exclude<FailureSelector, { name: string } | { cluster: string } | "anyDrain">;
+
+export interface Goal {
+  readonly source: "survive" | "objectives" | "standard";
+  /** Each names its failures in `under`. */
+  readonly inputs: readonly ObjectiveInput[];
+  readonly objectives: readonly Objective[];
+  /** The failures that are tried. */
+  readonly tested: readonly Selector[];
+  /** Those after which a design must run all its pods again. Under the others, only the data counts. */
+  readonly recovered: readonly Selector[];
+  /** The losses of centres and sites among the tested failures. */
+  readonly places: readonly PlaceLoss[];
+  /** The fraction of the load that must fit on the remaining nodes when the home site is lost. */
+  readonly capacity: number;
+}
+
+export interface PlaceLoss extends ClassifiedFailure {
+  /** The site if it is lost as a whole, and otherwise the centre. */
+  readonly location: string;
+  readonly centres: readonly string[];
+  /** Whether a design must recover from this loss, or from the isolation of this centre. */
+  readonly needsRecovery: boolean;
+}
+
+/** Returns the user's objectives, in which the names of failures have become places. */
+export async function objectivesOf({ opened, model }: Basis): Promise<ObjectiveInput[]> {
+  const translated = await withoutFailureNames(opened);
+  const isDropped = translated.length < (opened.parsed.scenario.spec.objectives ?? []).length;
+  if (isDropped || translated.some((one) => selectorsOf(one)?.includes("anyDrain")))
+    throw new BadInput([
+      `${opened.file}: spec.objectives: for --layouts, expected under to name the loss of a node, rack, centre, site, cluster or link, or an isolation; designs are tried under no other failures`,
+    ]);
+  const { survive = opened.parsed.scenario.spec.plan?.survive ?? [] } = opened.options;
+  if (
+    model.topology.racks.length === 0 &&
+    [...survive, ...translated.flatMap((one) => selectorsOf(one) ?? [])].includes("anyRack")
+  )
+    throw new BadInput([
+      `${opened.file}: spec.topology: expected racks in a centre, because anyRack is to be tried`,
+    ]);
+  return translated;
+}
+
+/** An objective that applies to none of the losses of `--survive` is left out. */
+export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity: number): Goal {
+  const { model, opened } = basis;
+  const survive = opened.options.survive ?? opened.parsed.scenario.spec.plan?.survive;
+  const standard = standardClasses(model);
+  const isAfterFailure = ({ metric }: ObjectiveInput): boolean =>
+    METRICS.Scenario.find(metric)?.onlyAfterFailure === true;
+  const named = given.map(
+    (one) => selectorsOf(one)?.map(withoutClusterName) ?? (isAfterFailure(one) ? standard : undefined),
+  );
+  const source = survive?.length
+    ? "survive"
+    : given.some(({ under }) => under !== undefined)
+      ? "objectives"
+      : "standard";
+  const where = (isKept: (one: ObjectiveInput) => boolean): Selector[] =>
+    source === "objectives"
+      ? distinct(given.flatMap((one, index) => (isKept(one) && named[index]) || []))
+      : survive?.length
+        ? [...survive]
+        : standard;
+  const [tested, recovered] = [where(() => true), where(({ metric }) => !DATA_METRICS.includes(metric))];
+  const inputs = given.flatMap((one, index): ObjectiveInput | [] => {
+    const own = one.under === undefined && source === "survive" ? undefined : named[index];
+    const under =
+      own?.filter((selector) => source !== "survive" || tested.includes(classOf(selector))) ??
+      (recovered.length > 0 ? recovered : tested);
+    return under.length === 0 ? [] : { ...one, under };
+  });
+  return {
+    source,
+    capacity,
+    inputs,
+    objectives: compileObjectives(inputs),
+    tested,
+    recovered,
+    places: placeLosses(model, tested, recovered),
+  };
+}
+
+export function isAmong(
+  selectors: readonly FailureSelector[] | undefined,
+  failure: ClassifiedFailure,
+): boolean {
+  return selectors?.some((selector) => selects(selector, failure)) === true;
+}
+
+export function recoversHome({ homeSite }: Basis, { places }: Goal): boolean {
+  return places.some(({ site, needsRecovery }) => site === homeSite && needsRecovery);
+}
+
+/** No design survives the loss of the only site, and only some have a second cluster to lose. */
+export function standardClasses({ topology }: Model): Selector[] {
+  const racks = topology.racks.length > 0 ? (["anyRack"] as const) : [];
+  const sites = topology.sites.length > 1 ? (["anySite"] as const) : [];
+  return ["anyNode", ...racks, "anyLink", "anyCentre", "anyIsolation", ...sites];
+}
+
+/** Each design has clusters of its own, so the loss of one of today's stands for that of any. */
+function withoutClusterName(selector: FailureSelector): Selector {
+  return typeof selector === "object" && "cluster" in selector ? "anyCluster" : (selector as Selector);
+}
+
+function classOf(selector: Selector): Extract<Selector, FailureClass> {
+  if (typeof selector === "string") return selector;
+  return "centre" in selector ? "anyCentre" : "anySite";
+}
+
+function distinct(selectors: readonly Selector[]): Selector[] {
+  return [...new Map(selectors.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+function placeLosses(
+  { topology, terms }: Model,
+  tested: readonly Selector[],
+  recovered: readonly Selector[],
+): PlaceLoss[] {
+  const lossOf = (target: FailureTarget, name: string, centres: readonly string[]): PlaceLoss | [] => {
+    const failure = classifyFailure(
+      { name, kind: "power", targets: [target], occurrence: { kind: "at", timesUs: [] } },
+      topology,
+    );
+    const needsRecovery =
+      isAmong(recovered, failure) || (centres.length === 1 && recovered.includes("anyIsolation"));
+    const location = failure.site ?? failure.centre ?? "";
+    return needsRecovery || isAmong(tested, failure) ? { ...failure, location, centres, needsRecovery } : [];
+  };
+  return topology.sites.flatMap((site) => {
+    const own = topology.centres.filter((centre) => centre.site === site.id);
+    return [
+      ...own.flatMap(({ id, name }) =>
+        lossOf({ kind: "centre", centre: id }, `${placeText(termFor("centre", terms), name)} lost`, [name]),
+      ),
+      ...(own.length > 1
+        ? [
+            lossOf(
+              { kind: "site", site: site.id },
+              `${placeText(termFor("site", terms), site.name)} lost`,
+              own.map(({ name }) => name),
+            ),
+          ].flat()
+        : []),
+    ];
+  });
+}

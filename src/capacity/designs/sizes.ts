@@ -1,0 +1,263 @@
+/**
+ * Sizes a design with the common planner. Every pod must have a node after each failure from which the design must
+ * recover, and a cluster that is stretched over two sites must fit into the home site. Designs that place the same pods
+ * on the same pools share one search.
+ */
+import { SURVIVALS, type Survival } from "../../outages/survivals.js";
+import type { Scenario } from "../../scenario/schema/scenario.js";
+import type { Counts } from "../../snapshot/pools/counts.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import { Planner } from "../plan.js";
+import { groupOf } from "../pools.js";
+import { withMoreNodes } from "../proof.js";
+import { type Solution, solve } from "../search/solver.js";
+import { balanced, costOf, countsOf, pointOf } from "../search/space.js";
+import { setUpPlan } from "../setup.js";
+import { withScenario } from "../variant.js";
+import type { Basis } from "./basis.js";
+import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
+import { poolsOfDesign, scenarioOf } from "./design-scenario.js";
+import { type Goal, recoversHome } from "./goal.js";
+import { scaleSteps } from "./runbooks.js";
+import { standbyClusters, type Trial } from "./trial.js";
+
+/** Why no nodes are enough: what the requirements show, or else how the largest counts fail. */
+export type Obstacle = string | FitResult;
+
+interface Problem {
+  readonly planner: Planner;
+  /** The cheapest counts that the sums of the requests allow. */
+  readonly relaxed: Solution | undefined;
+  counts?: Promise<Counts | null>;
+}
+
+export class Sizer {
+  readonly #basis: Basis;
+  readonly #proceed: () => Promise<boolean>;
+  readonly #problems = new Map<string, Promise<Problem>>();
+
+  /** `proceed` is called before each placement. */
+  constructor(basis: Basis, proceed: () => Promise<boolean>) {
+    this.#basis = basis;
+    this.#proceed = proceed;
+  }
+
+  /** No standing nodes that are enough cost less in an hour. It places no pod. */
+  async bound(design: Design, goal: Goal): Promise<number> {
+    return (await this.#standing(design, goal)).relaxed?.bound ?? 0;
+  }
+
+  async nodes(design: Design, goal: Goal): Promise<Nodes | { readonly obstacle: Obstacle }> {
+    const obstacleOf = ({ planner }: Problem) => ({
+      obstacle: planner.obstacle() ?? planner.largestFailure(),
+    });
+    const problem = await this.#standing(design, goal);
+    const standing = await this.#cheapest(problem);
+    if (standing === null) return obstacleOf(problem);
+    if (!design.addsNodes) return { standing, added: {} };
+    const full = await this.#full(design, goal);
+    const needed = isPartial(design, goal) ? this.#partOf(full, goal) : await this.#cheapest(full);
+    return needed === null ? obstacleOf(full) : { standing, added: this.#beyond(standing, needed) };
+  }
+
+  /** Returns more nodes for the pods that a trial left Pending, or undefined at the limits. `times` counts its earlier shortages. */
+  async raised(
+    design: Design,
+    goal: Goal,
+    nodes: Nodes,
+    trial: Trial,
+    times: number,
+  ): Promise<Nodes | undefined> {
+    const { standing, added } = nodes;
+    const { failure, findings, lostCentres } = trial;
+    const addsMore = design.addsNodes && trial.losesHome;
+    const { planner } = await (addsMore && !isPartial(design, goal)
+      ? this.#full(design, goal)
+      : this.#standing(design, goal));
+    const counts = Object.fromEntries(
+      planner.space.pools.map(({ name }) => [
+        name,
+        (standing[name] ?? 0) + (addsMore ? (added[name] ?? 0) : 0),
+      ]),
+    );
+    const clusters = isBuiltLater(design) && !addsMore ? undefined : findings.clusters;
+    const shortage = {
+      lost: failure.name,
+      left: findings.left,
+      workloads: findings.workloads,
+      ...(clusters && { clusters }),
+    };
+    const more = withMoreNodes(counts, shortage, planner, times, lostCentres);
+    if (more === null) return undefined;
+    return addsMore ? { standing, added: this.#beyond(standing, more) } : { standing: more, added };
+  }
+
+  /** The search can end on counts that leave a centre at home empty, although the same nodes fit if they are spread evenly. */
+  #cheapest(problem: Problem): Promise<Counts | null> {
+    const { planner } = problem;
+    problem.counts ??= planner.search().then(({ counts }) => {
+      if (counts === null) return null;
+      const atHome = {
+        ...planner.space,
+        pools: planner.space.pools.filter(({ name }) => this.#basis.home.includes(name.split("/")[0] ?? "")),
+      };
+      const even = { ...counts, ...countsOf(atHome, balanced(atHome, pointOf(atHome, counts))) };
+      const isDearer =
+        costOf(planner.space, pointOf(planner.space, even)) >
+        costOf(planner.space, pointOf(planner.space, counts));
+      // The trials decide whether they fit. A placement is one sample, which the search has chosen for its luck.
+      return !isDearer && planner.allows(even) && planner.answer(even).gathering === undefined
+        ? even
+        : counts;
+    });
+    return problem.counts;
+  }
+
+  /** The fewest remote nodes that may hold the goal's part of the load. The trials add what is missing. */
+  #partOf({ planner, relaxed }: Problem, { capacity }: Goal): Counts | null {
+    if (relaxed?.point === undefined) return null;
+    const all = this.#beyond({}, countsOf(planner.space, relaxed.point));
+    return Object.fromEntries(
+      Object.entries(all).map(([name, count]) => [name, Math.floor(capacity * count)]),
+    );
+  }
+
+  #beyond(standing: Counts, full: Counts): Counts {
+    const remote = this.#basis.pools.filter(({ zone }) => this.#basis.remote.includes(zone));
+    return Object.fromEntries(
+      remote.map(({ name }) => [name, Math.max(0, (full[name] ?? 0) - (standing[name] ?? 0))]),
+    );
+  }
+
+  async #standing(design: Design, goal: Goal): Promise<Problem> {
+    if (design.addsNodes)
+      return this.#problem(isBuiltLater(design) ? { ...design, layout: "homeOnly" } : design, goal, false);
+    const full = await this.#full(design, goal);
+    const least = isPartial(design, goal) && this.#partOf(full, goal);
+    return least ? this.#problem(design, goal, false, least) : full;
+  }
+
+  #full(design: Design, goal: Goal): Promise<Problem> {
+    return this.#problem(design, goal, true);
+  }
+
+  /** With `replacesHome`, the nodes also hold what a loss of the home site moves, if the design must recover from that. */
+  #problem(design: Design, goal: Goal, replacesHome: boolean, least: Counts = {}): Promise<Problem> {
+    const basis = this.#basis;
+    const scenario = placementScenario(design, basis, goal, replacesHome);
+    const { survive, exemptLosses } = lossesOf(design, basis, goal, replacesHome);
+    const { topology, clusters, workload, actors } = scenario.spec;
+    const key = JSON.stringify([
+      topology,
+      clusters,
+      workload?.overrides,
+      actors,
+      survive,
+      exemptLosses,
+      Object.entries(least).filter(([, count]) => count > 0),
+    ]);
+    const problem = this.#problems.get(key) ?? this.#create(scenario, survive, exemptLosses, least);
+    this.#problems.set(key, problem);
+    // The error of one design's scenario need not be that of another with the same pods.
+    problem.catch(() => this.#problems.delete(key));
+    return problem;
+  }
+
+  async #create(
+    scenario: Scenario,
+    survive: readonly Survival[],
+    exemptLosses: readonly string[],
+    least: Counts,
+  ): Promise<Problem> {
+    const { opened, homeSite, home, pools: all } = this.#basis;
+    const { horizon, ...options } = opened.options;
+    const { cluster, task } = await setUpPlan(
+      { ...withScenario(opened, scenario), options: { ...options, survive } },
+      { exemptLosses, standbys: standbyClusters(scenario.spec, homeSite, home) },
+    );
+    const { pools: limits, ratios = [] } = opened.parsed.scenario.spec.plan ?? {};
+    const pools = task.pools.map((pool) => {
+      const count = all.find(({ name }) => name === pool.name)?.pool.count ?? 0;
+      const { min = 0, max = Infinity } =
+        limits === undefined ? {} : (limits[pool.name] ?? { min: count, max: count });
+      return { ...pool, min: Math.min(max, Math.max(min, least[pool.name] ?? 0)), max };
+    });
+    const own = ratios.filter((ratio) =>
+      Object.keys(ratio).every((name) => pools.some((pool) => pool.name === name)),
+    );
+    const planner = new Planner(cluster, {
+      ...task,
+      pools,
+      ratios: own,
+      keepsZones: false,
+      proceed: this.#proceed,
+    });
+    return { planner, relaxed: await solve(planner.space) };
+  }
+}
+
+/** A standby cluster runs fewer replicas for a part of the load, but a stretched cluster leaves pods Pending. */
+function isPartial({ layout }: Design, { capacity }: Goal): boolean {
+  return layout === "stretched" && capacity < 1;
+}
+
+/**
+ * Keeps only what decides where pods go. The planner keeps replicas as far apart as they are on the scenario's own nodes,
+ * so each pool has a node for every replica of a store.
+ */
+function placementScenario(design: Design, basis: Basis, goal: Goal, replacesHome: boolean): Scenario {
+  const ample = (name: string): number =>
+    Math.max(
+      1,
+      ...design.stores.map(({ replicas }) => replicas),
+      ...basis.pools.flatMap((one) => (groupOf(one.name) === groupOf(name) ? one.pool.count : [])),
+    );
+  const standing = Object.fromEntries(poolsOfDesign(design, basis).map(({ name }) => [name, ample(name)]));
+  const { spec, ...head } = scenarioOf({ ...design, addsNodes: false }, { standing, added: {} }, basis, goal);
+  const isTakenOver = recoversHome(basis, goal) || goal.recovered.includes("anyCluster");
+  const steps = replacesHome && isTakenOver ? scaleSteps(design, basis, goal) : [];
+  return {
+    ...head,
+    spec: {
+      ...spec,
+      clusters: spec.clusters?.map(({ controlPlane, ...cluster }) => cluster),
+      applications: basis.opened.parsed.scenario.spec.applications,
+      actors: steps.length > 0 ? [{ name: "scale-up", at: "0s", do: steps }] : [],
+      objectives: [],
+    },
+  };
+}
+
+function lossesOf(
+  design: Design,
+  basis: Basis,
+  { recovered, places }: Goal,
+  replacesHome: boolean,
+): { survive: Survival[]; exemptLosses: string[] } {
+  const { home, homeSite, model } = basis;
+  const isStretched = design.layout === "stretched";
+  const isNeeded = (centres: readonly string[]): boolean => {
+    const isHome = home.every((centre) => centres.includes(centre));
+    if (isHome && !(isStretched && replacesHome)) return false;
+    return places.some((one) => one.needsRecovery && one.centres.join() === centres.join());
+  };
+  const { sites, centres } = model.topology;
+  const inSite = (site: number): string[] => centres.flatMap((one) => (one.site === site ? one.name : []));
+  const needed = {
+    anyCentre: centres.map(({ name }) => ({ name: `centre ${name}`, isNeeded: isNeeded([name]) })),
+    anySite: sites.map(({ id, name }) => ({
+      name: `site ${name}`,
+      isNeeded: isNeeded(inSite(id)) || (isStretched && name !== homeSite && sites.length === 2),
+    })),
+  };
+  const survive = SURVIVALS.filter((loss) => {
+    if (loss === "anyCentre" || loss === "anySite") return needed[loss].some((one) => one.isNeeded);
+    return recovered.includes(loss) && !(loss === "anyCluster" && hasOneCluster(design));
+  });
+  return {
+    survive,
+    exemptLosses: Object.values(needed)
+      .flat()
+      .flatMap((one) => (one.isNeeded ? [] : one.name)),
+  };
+}

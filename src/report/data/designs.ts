@@ -1,0 +1,149 @@
+/** The data of the report of `seatrial plan --layouts`, which uses the page of a plan. */
+import { amountText } from "../../base/metrics/metric-text.js";
+import { VERSION } from "../../base/version.js";
+import { capitalised, listText, nameText } from "../../base/words.js";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import type { Assessment } from "../../capacity/designs/search.js";
+import { isIntact } from "../../capacity/designs/trial.js";
+import type { Model } from "../../cluster/model/model.js";
+import { currencyPrefix } from "../../kube/machines/currencies.js";
+import { designAnswer } from "../designs/answer.js";
+import {
+  addedLatencyText,
+  failureColumns,
+  recoveryIn,
+  resultText,
+  shownDesigns,
+  writeLatencyOf,
+} from "../designs/table.js";
+import { designName, differenceText, moneyText, monthly } from "../designs/words.js";
+import { sketchOf } from "../layout-sketch.js";
+import type { LayoutSketch } from "../layouts-view.js";
+import type { AnyChart } from "./chart-types.js";
+import { exactEstimate } from "./estimate.js";
+import type { PlanReport } from "./plan.js";
+import type { LargeNumber, Note } from "./report.js";
+
+/** A longer list of files ends with their number. */
+const FILES_MAX = 12;
+
+export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): PlanReport {
+  const { basis, best, planned } = plan;
+  const { verdict, warnings, table, reasons, tradeOffs, alternatives, changes, method, assumptions } =
+    designAnswer(plan);
+  const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
+  const checks: Note[] = [
+    ...warnings.map((text): Note => ({ text, health: "degraded" })),
+    // The folder is left out, so that the report is the same wherever it is written.
+    ...(planned
+      ? [{ text: `${method} To confirm it, in the report's folder:`, command: planned.commandInFolder }]
+      : [{ text: method }]),
+  ];
+  const blocks = [
+    { title: "Today's design, and the best of each layout", notes: [{ text: "", table }] },
+    {
+      title: "What each objective costs",
+      notes: tradeOffs ? [{ text: "", table: tradeOffs }, ...notes(alternatives)] : [],
+    },
+    {
+      title: "Changes from today",
+      notes: notes(changes.map((text) => `${/^[a-z]+:/.test(text) ? text : capitalised(text)}.`)),
+    },
+    { title: "Why the others fail", notes: notes(reasons.map(({ text }) => text)) },
+  ].filter((block) => block.notes.length > 0);
+  const files = [...new Set([...basis.opened.read].map((path) => path.split(/[\\/]/).at(-1) ?? path))];
+  return {
+    kind: "plan",
+    name: basis.model.name,
+    verdict: {
+      status: best ? "pass" : "fail",
+      question: "Which is the cheapest design that meets the objectives?",
+      headline: verdict.join(" "),
+      detail: "",
+      numbers: best ? numbersOf(best, plan) : [],
+      assumptions,
+    },
+    text: [...checks, ...blocks.flatMap((block) => block.notes)].flatMap(({ text }) => text || []),
+    checks,
+    charts: chartsOf(plan),
+    blocks,
+    drawings: shownDesigns(plan).flatMap(({ assessment, model }) => {
+      if (model === undefined) return [];
+      const sketch = drawingOf(assessment, model);
+      const nodes = sketch.sites.flatMap(({ centres }) => centres.map((centre) => centre.nodes)).join("+");
+      const caption = `${nodes} nodes, ${moneyText(monthly(assessment), plan)}, ${assessment === best ? "chosen" : resultText(assessment)}`;
+      return { name: designName(assessment.design, plan), caption, sketch };
+    }),
+    ...(replay && { replay }),
+    inputs: notes([
+      `Files: ${listText(files, FILES_MAX)}. Seatrial ${VERSION}, seed ${basis.model.seed}, Kubernetes ${basis.model.kubernetesVersion}.`,
+    ]),
+  };
+}
+
+function numbersOf(best: Assessment, plan: DesignPlan): LargeNumber[] {
+  const [today] = plan.designs;
+  const latency = writeLatencyOf(best);
+  const recoveries = failureColumns(plan).flatMap((column) => {
+    const seconds = recoveryIn(best, column, plan);
+    const value = seconds === Infinity ? "until repair" : amountText(seconds ?? 0, "s");
+    return seconds === undefined ? [] : { label: "Recovery time", value, notes: [column.title] };
+  });
+  const change =
+    today && today !== best
+      ? [`${differenceText(best, today, plan)} ${monthly(best) === monthly(today) ? "as" : "than"} today`]
+      : [];
+  return [
+    { label: "Price a month", value: moneyText(monthly(best), plan), notes: change },
+    ...recoveries,
+    ...(latency === undefined
+      ? []
+      : [{ label: "Write latency", value: addedLatencyText(latency), notes: ["for the replicas"] }]),
+  ];
+}
+
+/** One chart for each column of the table. A design that does not recover has no point. */
+function chartsOf(plan: DesignPlan): AnyChart[] {
+  const designs = shownDesigns(plan).map(({ assessment }) => assessment);
+  return failureColumns(plan).flatMap((column): AnyChart | [] => {
+    const points = designs.flatMap((one, series) => {
+      const seconds = recoveryIn(one, column, plan) ?? Infinity;
+      return seconds === Infinity
+        ? []
+        : {
+            name: designName(one.design, plan),
+            series,
+            x: exactEstimate(seconds),
+            y: exactEstimate(monthly(one)),
+          };
+    });
+    const stuck = designs
+      .filter((one) => recoveryIn(one, column, plan) === Infinity)
+      .map(({ design }) => designName(design, plan));
+    if (points.length === 0) return [];
+    return {
+      type: "tradeOff",
+      title: `Price and recovery time: ${column.title}`,
+      note: stuck.length === 0 ? "In the worst run." : `Down until the repair: ${stuck.join("; ")}.`,
+      x: { title: "Recovery time", unit: "s", hint: "" },
+      y: { title: "Price a month", unit: "money", currency: currencyPrefix(plan.basis.currency), hint: "" },
+      points,
+    };
+  });
+}
+
+/** With one cluster, a run shows in which centres the stores are, which the model alone does not. */
+function drawingOf({ trials }: Assessment, model: Model): LayoutSketch {
+  const sketch = sketchOf(model);
+  if (model.clusters !== undefined) return sketch;
+  const { replicaCentres = {}, caches = [] } = trials.find(isIntact) ?? {};
+  const dataIn = (centre: string) =>
+    Object.entries(replicaCentres).flatMap(([of, centres]) =>
+      centres.includes(centre) && !caches.includes(of) ? { of: nameText(of), role: "replica" as const } : [],
+    );
+  const sites = sketch.sites.map((site) => ({
+    ...site,
+    centres: site.centres.map((one) => ({ ...one, data: [...one.data, ...dataIn(one.name)] })),
+  }));
+  return { ...sketch, sites };
+}

@@ -1,0 +1,121 @@
+/** Says what has to change to get from today's design to another. */
+import { parseSubject } from "../../base/metrics/subject.js";
+import { sortTexts } from "../../base/units/lists.js";
+import { countText, listText } from "../../base/words.js";
+import { type Design, hasOneCluster, isBuiltLater } from "../../capacity/designs/design.js";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import { acrossClustersOf, movedPrimary, replicationOf } from "../../capacity/designs/replication.js";
+import type { Assessment } from "../../capacity/designs/search.js";
+import type { StoreChoice } from "../../capacity/designs/stores.js";
+import { isIntact, type Trial } from "../../capacity/designs/trial.js";
+import { currentCounts } from "../../capacity/pools.js";
+import type { Model } from "../../cluster/model/model.js";
+import { sketchOf } from "../layout-sketch.js";
+import type { LayoutSketch } from "../layouts-view.js";
+
+/** `model` is that of the design. */
+export function changesFromToday({ design, nodes }: Assessment, model: Model, plan: DesignPlan): string[] {
+  if (design.layout === "today" || nodes === undefined) return [];
+  const { basis } = plan;
+  const now = currentCounts(basis.opened.parsed.scenario);
+  const pools = Object.keys({ ...now, ...nodes.standing }).flatMap((pool) => {
+    const [before = 0, after = 0] = [now[pool], nodes.standing[pool]];
+    return before === after ? [] : `${pool} ${before} -> ${after}`;
+  });
+  const added = Object.entries(nodes.added).flatMap(([pool, count]) =>
+    count > 0 ? `${count} x ${pool}` : [],
+  );
+  const [today, planned] = [sketchOf(basis.model), sketchOf(model)];
+  const changed = (what: string, textOf: (sketch: LayoutSketch) => string): string[] =>
+    textOf(today) === textOf(planned) ? [] : [`${what}: ${textOf(today)} -> ${textOf(planned)}`];
+  const runbooks = model.actors.filter(({ trigger }) => trigger.kind === "outage").map(({ name }) => name);
+  const hadRunbooks = basis.model.actors.some(({ trigger }) => trigger.kind === "outage");
+  const hasDns = ({ network }: Model): boolean =>
+    network.entryPoints?.some(({ kind }) => kind === "dns") === true;
+  return [
+    ...changed("clusters", ({ clusters = [] }) =>
+      clusters.length > 1 ? clusters.map(({ centres }) => centres.join("+")).join(", ") : "one",
+    ),
+    ...changed("etcd", (one) => etcdOf(one, one === planned && isBuiltLater(design))),
+    ...(basis.model.controlPlane.hosts?.some(({ node }) => node >= 0)
+      ? ["the control plane moves from the nodes to machines of its own"]
+      : []),
+    ...(pools.length > 0 ? [`nodes: ${pools.join(", ")}`] : []),
+    ...(added.length > 0
+      ? [
+          `${isBuiltLater(design) ? "a cluster" : "nodes"} to get once ${basis.homeSite} is lost, not in the price: ${added.join(", ")}`,
+        ]
+      : []),
+    ...(hasDns(model) && !hasDns(basis.model)
+      ? ["a global DNS name with health checks, and an entry in each centre"]
+      : []),
+    ...(runbooks.length > 0
+      ? [
+          `${hadRunbooks ? "new runbooks in place of yours" : "runbooks"}: ${runbooks.join(", ")}, without the way back`,
+        ]
+      : []),
+    ...(runbooks.length === 0 && hadRunbooks ? ["no runbook is needed"] : []),
+    ...storeTexts(
+      { ...design, stores: design.stores.filter((choice) => !isAsToday(choice, design, plan)) },
+      plan,
+    ),
+  ];
+}
+
+/** The centre of each replica of each store in today's design. */
+function replicaCentresToday({ designs: [today] }: DesignPlan): Trial["replicaCentres"] {
+  return today?.trials.find(isIntact)?.replicaCentres ?? {};
+}
+
+function isAsToday(choice: StoreChoice, design: Design, plan: DesignPlan): boolean {
+  const { basis } = plan;
+  const { store, centres = [], replicas } = choice;
+  const today = replicaCentresToday(plan)[store.of] ?? [];
+  const isInPlace =
+    !store.isPlaced ||
+    (replicas === today.length && sortTexts([...new Set(today)]).join() === sortTexts([...centres]).join());
+  const isReconfigured =
+    (replicationOf(choice, design, basis).setting ?? movedPrimary(choice, design, basis)) !== undefined;
+  return hasOneCluster(design) && basis.model.clusters === undefined && isInPlace && !isReconfigured;
+}
+
+/** For example `2+1, 3` for two clusters. With `isFirstOnly`, the others do not exist yet. */
+function etcdOf({ clusters = [], sites }: LayoutSketch, isFirstOnly: boolean): string {
+  const voters = new Map(
+    sites.flatMap(({ centres }) => centres.map((centre) => [centre.name, centre.voters])),
+  );
+  const existing = clusters.slice(0, isFirstOnly ? 1 : undefined).filter((cluster) => cluster.voters > 0);
+  return existing.map(({ centres }) => centres.map((centre) => voters.get(centre)).join("+")).join(", ");
+}
+
+/** Stores with the same arrangement share a text, such as `kafka and redis: 3 replicas over a+b+far`. Those that `other` arranges alike are left out. */
+export function storeTexts(design: Design, plan: DesignPlan, other?: Design): string[] {
+  const unchanged = other?.stores.map((choice) => storeText(choice, other, plan)) ?? [];
+  const texts = design.stores
+    .map((choice) => storeText(choice, design, plan))
+    .map((text, index) => (text === unchanged[index] ? "" : text));
+  return [...new Set(texts)].flatMap((text) => {
+    const names = design.stores.flatMap(({ store }, index) =>
+      texts[index] === text ? parseSubject(store.of).name : [],
+    );
+    return text === "" ? [] : `${listText(names)}: ${text}`;
+  });
+}
+
+function storeText(choice: StoreChoice, design: Design, { basis }: DesignPlan): string {
+  const { centres, replicas } = choice;
+  const { setting } = replicationOf(choice, design, basis);
+  const across = acrossClustersOf(choice, design, basis);
+  const standby =
+    across?.mode === "none"
+      ? "restored from its backup"
+      : `${across?.mode} standby of ${countText(across?.standbyReplicas ?? 0, "replica")}`;
+  return [
+    centres && `${countText(replicas, "replica")} ${centres.length > 1 ? "over" : "in"} ${centres.join("+")}`,
+    movedPrimary(choice, design, basis) && `led from ${basis.homeSite}`,
+    setting && (setting.mode === "async" ? "asynchronous" : `${setting.mode} to ${setting.replicas}`),
+    across ? standby : !hasOneCluster(design) && "its own in each cluster",
+  ]
+    .filter(Boolean)
+    .join(", ");
+}

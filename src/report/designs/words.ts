@@ -1,0 +1,198 @@
+/** Names designs, objectives and misses in the words of the report of `seatrial plan --layouts`. */
+import { selectorsText } from "../../base/failures/failure-selectors.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { amountText, shortBoundText } from "../../base/metrics/metric-text.js";
+import { parseSubject } from "../../base/metrics/subject.js";
+import { termFor } from "../../base/topology-terms.js";
+import { HOURS_PER_MONTH } from "../../base/units/time.js";
+import { countText, listText, nameText } from "../../base/words.js";
+import type { Omission } from "../../capacity/designs/candidates.js";
+import { type Design, hasOneCluster } from "../../capacity/designs/design.js";
+import type { Miss } from "../../capacity/designs/misses.js";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import type { Assessment } from "../../capacity/designs/search.js";
+import { NO_FAILURE } from "../../capacity/designs/trial.js";
+import { outagesText } from "../../capacity/detail-text.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { currencyPrefix } from "../../kube/machines/currencies.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { fractionText } from "../disaster-text.js";
+
+type Context = Pick<DesignPlan, "basis" | "goal">;
+
+/** Sums and differences are computed from this rounded figure, so that the reader can check them. */
+export function monthly({ price }: Pick<Assessment, "price">): number {
+  return Math.round(price * HOURS_PER_MONTH);
+}
+
+export function moneyText(amount: number, { basis }: Context): string {
+  return currencyPrefix(basis.currency) + amountText(amount, "times");
+}
+
+/** For example `€450 less`. */
+export function differenceText(one: Assessment, base: Assessment, plan: Context): string {
+  const change = monthly(one) - monthly(base);
+  return change === 0
+    ? "the same price"
+    : `${moneyText(Math.abs(change), plan)} ${change < 0 ? "less" : "more"}`;
+}
+
+/** The members in each centre, such as `2+2+1`. */
+export function etcdText({ etcd }: Design, { basis }: Context): string {
+  const isAtHome = basis.remote.every((centre) => !etcd?.[centre]);
+  return etcd === undefined
+    ? ""
+    : [...basis.home, ...(isAtHome ? [] : basis.remote)].map((centre) => etcd[centre] ?? 0).join("+");
+}
+
+/** A short name for a table. */
+export function designName(design: Design, plan: Context): string {
+  const name = layoutName(design.layout, plan);
+  return design.etcd !== undefined && hasOneCluster(design)
+    ? `${name}, etcd ${etcdText(design, plan)}`
+    : name;
+}
+
+export function layoutName(layout: Design["layout"], { basis }: Context): string {
+  return {
+    today: "today",
+    homeOnly: `${basis.homeSite} only`,
+    backups: "restore from backups",
+    witness: "witness",
+    stretched: "stretched",
+    coldStandby: "cold standby",
+    warmStandby: "warm standby",
+    hotStandby: "hot standby",
+    clusterPerCentre: `a cluster in each ${termFor("centre", basis.model.terms)}`,
+  }[layout];
+}
+
+/** A phrase for a sentence, such as `a stretched cluster with etcd 1+1+1`. */
+export function designPhrase(design: Design, plan: Context): string {
+  const { homeSite, remote, stores } = plan.basis;
+  const etcd = design.etcd === undefined ? "" : ` with etcd ${etcdText(design, plan)}`;
+  const hasBackups = stores.some(({ backupIn }) => backupIn.some((centre) => remote.includes(centre)));
+  const atHome = `a cluster in ${homeSite}`;
+  return {
+    today: "today's",
+    homeOnly: `${atHome} alone${hasBackups ? `, with backups in ${listText(remote)}` : etcd}`,
+    backups: `${atHome}, with backups to restore in ${listText(remote)}`,
+    witness: `${atHome} with a witness for etcd in ${remote[0]}`,
+    stretched: `a stretched cluster${etcd}`,
+    coldStandby: `${atHome} with a cold standby`,
+    warmStandby: `${atHome} with a warm standby`,
+    hotStandby: `${atHome} with a hot standby`,
+    clusterPerCentre: layoutName("clusterPerCentre", plan),
+  }[design.layout];
+}
+
+export function metricName({ metric }: Objective): string {
+  return metric === "rto" || metric === "rpo"
+    ? metric.toUpperCase()
+    : (METRICS.Scenario.find(metric)?.label.toLowerCase() ?? metric);
+}
+
+export function metricValue(value: number, { metric }: Objective): string {
+  return amountText(value, METRICS.Scenario.find(metric)?.unit ?? "");
+}
+
+/** For example `RTO of gateway ≤ 5m under any node or any centre`. With `isShort`, several failures are only counted. */
+export function objectiveText(objective: Objective, { basis }: Context, isShort = false): string {
+  const { of, under = [] } = objective;
+  const unit = METRICS.Scenario.find(objective.metric)?.unit ?? "";
+  const subject =
+    of === "*" || of === "cluster" ? "" : ` of ${isShort ? parseSubject(of).name : nameText(of)}`;
+  const named = under.find((one) => one === "anyCentre") ?? under.at(-1) ?? "anyNode";
+  const failures =
+    isShort && under.length > 1
+      ? `${selectorsText([named], basis.model.terms)} etc.`
+      : selectorsText(under, basis.model.terms);
+  const isAfterFailure =
+    METRICS.Scenario.find(objective.metric)?.onlyAfterFailure === true ||
+    DATA_METRICS.includes(objective.metric);
+  return `${metricName(objective)}${subject} ${shortBoundText(objective, unit)}${isAfterFailure ? `${isShort ? "," : " under"} ${failures}` : ""}`;
+}
+
+/** The objective with the bound that a design reaches, or without a value its absence, such as `With RTO of web ≤ 48m, site city`. */
+export function changedObjectiveText(objective: Objective, value: number | undefined, plan: Context): string {
+  if (value === undefined) return `Without ${objectiveText(objective, plan, true)}`;
+  // The bound is rounded so that the design still meets it.
+  const step = value >= 10 ? 1 : 0.01;
+  const bound =
+    objective.atMost === undefined
+      ? { atLeast: value }
+      : { atMost: Math.ceil(Number((value / step).toFixed(1))) * step };
+  return `With ${objectiveText({ ...objective, ...bound }, plan, true)}`;
+}
+
+/** A clause, such as `under centre a lost, the RTO of shop/web is 47m (objective: 5m)`. */
+export function missText(miss: Miss, plan: Context): string {
+  const when =
+    miss.failure === NO_FAILURE.name ? "even without a failure" : miss.failure && `under ${miss.failure}`;
+  return `${when ? `${when}, ` : ""}${causeText(miss, plan)}`;
+}
+
+function causeText(miss: Miss, plan: Context): string {
+  switch (miss.kind) {
+    case "objective": {
+      const objective = plan.goal.objectives[miss.objective];
+      const of = nameText(miss.of);
+      if (objective === undefined) return "an objective is missed";
+      if (miss.value === null)
+        return DATA_METRICS.includes(objective.metric)
+          ? `no copy of ${of} is left`
+          : `${of} does not recover`;
+      const bound = metricValue(objective.atMost ?? objective.atLeast ?? 0, objective);
+      return `the ${metricName(objective)} of ${of} is ${metricValue(miss.value, objective)} (objective: ${bound})`;
+    }
+    case "unmeasured": {
+      const objective = plan.goal.objectives[miss.objective];
+      return `no run measures ${objective ? objectiveText(objective, plan) : "an objective"}`;
+    }
+    case "outage":
+      return miss.outage.of === "etcd" ? "etcd has no quorum until the repair" : outagesText([miss.outage]);
+    case "noNodes":
+      return "no node is left";
+    case "pending": {
+      const { length, 0: first } = miss.pods;
+      const why =
+        first?.message && miss.failure === NO_FAILURE.name
+          ? ` (${first.pod}: ${first.message.split(". ")[0]})`
+          : "";
+      return `${countText(length, "pod")} ${length === 1 ? "stays" : "stay"} Pending${why}`;
+    }
+    case "capacity":
+      return `only ${fractionText(miss.fraction)} of the load fits`;
+    case "unreplaced":
+      return (
+        miss.cause ?? `${countText(miss.pods, "lost pod")} ${miss.pods === 1 ? "is" : "are"} never replaced`
+      );
+    case "unsized": {
+      const { obstacle } = miss;
+      if (typeof obstacle === "string") return obstacle;
+      const [first] = obstacle.left;
+      const when = obstacle.lost === undefined ? "" : ` after the loss of ${obstacle.lost}`;
+      return `no number of nodes is enough${first ? `: ${first.pod} stays Pending${when} (${first.message.split(". ")[0]})` : when}`;
+    }
+    case "invalid":
+      return `its scenario is not valid (${miss.errors[0]})`;
+  }
+}
+
+/** Returns undefined if the reason is plain from the topology, or is the user's own choice. */
+export function omissionText(omission: Omission): string | undefined {
+  switch (omission.cause) {
+    case "managed":
+      return "a managed control plane stays in one region";
+    case "noBackup":
+      return `${nameText(omission.of)} has no backup outside the home site (data[].backup)`;
+    case "noTimes":
+      return "there is no time to decide (plan.layouts.times)";
+    case "choices":
+      return "the choices in plan.layouts do not fit it";
+    case "excluded":
+    case "centres":
+    case "noRecovery":
+      return undefined;
+  }
+}

@@ -1,0 +1,79 @@
+/** The terminal output of `seatrial plan --layouts`. */
+import { fittedTableLines } from "../../base/text-table.js";
+import { countText } from "../../base/words.js";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import { designAnswer } from "../designs/answer.js";
+import { REPORT_FILE } from "../report-file-name.js";
+import { assumptionLines, paragraphLines } from "./plan.js";
+import { fittedLines, growing, type Section, whole } from "./screen.js";
+import { type Line, styledLines } from "./styles.js";
+import { wrapped } from "./wrap.js";
+
+const WIDTH = 80;
+
+/** The ranks of the successive items of each section. The report has what does not fit. */
+const RANKS = {
+  table: 2.5,
+  warnings: [0, 0, 1, 1, 2, 2],
+  reasons: [0, 2, 4, 4, 4, 7, 7, 7],
+  alternatives: [1, 6, 8],
+  changes: [0.5, 0.5, 0.5, 0.5, 0.5, 1, 1, 2],
+  assumptions: [3, 5, 8, 8, 9, 9],
+};
+
+export function designLines(plan: DesignPlan, program?: string): Line[] {
+  const { verdict, warnings, table, reasons, tradeOffs, alternatives, changes, method, assumptions } =
+    designAnswer(plan);
+  const sentences = (ranks: readonly number[], all: readonly string[]): Section =>
+    growing(ranks, all.length, false, (count) =>
+      paragraphLines(
+        all.slice(0, count).map((text) => ({ text })),
+        program,
+      ),
+    );
+  const changeLines = (count: number): string[] => [
+    `Changes from today${count < changes.length ? ` (${changes.length - count} more in the report)` : ""}:`,
+    ...changes.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  ")),
+  ];
+  const kept = table.rows.filter((_, index) => table.kept?.includes(index));
+  const hidden = table.rows.length - kept.length;
+  const shortTable = [
+    ...fittedTableLines({ ...table, rows: kept }, WIDTH),
+    `${countText(hidden, "other layout")} fail too (see the report).`,
+  ];
+  const confirmation = plan.planned && [{ text: "Confirm it:", command: plan.planned.command }];
+  return fittedLines([
+    [
+      whole(
+        0,
+        styledLines(
+          verdict.flatMap((text) => wrapped(text, WIDTH)),
+          "bold",
+        ),
+      ),
+    ],
+    [sentences(RANKS.warnings, warnings)],
+    [
+      [
+        { rank: 0, lines: hidden > 1 ? shortTable : fittedTableLines(table, WIDTH) },
+        { rank: RANKS.table, lines: fittedTableLines(table, WIDTH) },
+      ],
+    ],
+    [
+      sentences(
+        RANKS.reasons,
+        reasons.map(({ text }) => text),
+      ),
+    ],
+    [
+      whole(0, tradeOffs ? fittedTableLines(tradeOffs, WIDTH) : []),
+      sentences(RANKS.alternatives, alternatives),
+    ],
+    [growing(RANKS.changes, changes.length, false, changeLines)],
+    [growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count))],
+    [
+      whole(1, wrapped(method, WIDTH)),
+      whole(0, [...paragraphLines(confirmation ?? [], program), `Report: ${plan.folder}/${REPORT_FILE}`]),
+    ],
+  ]);
+}

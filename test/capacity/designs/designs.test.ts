@@ -1,0 +1,156 @@
+/** The rules that make designs from a scenario. Nothing is simulated here. */
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { certainMisses } from "../../../src/capacity/designs/arithmetic.js";
+import type { Design } from "../../../src/capacity/designs/design.js";
+import { runbooksOf } from "../../../src/capacity/designs/runbooks.js";
+import { Workspace } from "../../app/cli/harness.js";
+import { CITY, type Company, PG, rpo, rto, searchOf, TIMES } from "./support.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const OBJECTIVES = [rto("5m", "anyCentre"), rto("1h", CITY), rpo("1m", CITY)];
+const SPREAD = { of: PG, centres: [["a", "b", "far"]], replication: ["nearest"] };
+
+function open(company: Company, ...rest: Partial<[Parameters<typeof searchOf>[2], number]>) {
+  return searchOf(workspace, { objectives: OBJECTIVES, ...company }, ...rest);
+}
+
+const layoutsOf = (designs: readonly Design[]): string[] => [...new Set(designs.map(({ layout }) => layout))];
+
+describe("the designs", () => {
+  it("begin with today's, and need a time to decide if they need a runbook", async () => {
+    const automatic = ["today", "homeOnly", "witness", "stretched", "hotStandby", "clusterPerCentre"];
+    expect(layoutsOf((await open({})).search.designs)).toEqual(automatic);
+    expect(layoutsOf((await open({ layouts: { times: TIMES } })).search.designs)).toHaveLength(
+      automatic.length + 3,
+    );
+  });
+
+  it("are the same for stricter bounds", async () => {
+    const strict = await open({ objectives: [rto("1s", "anyCentre"), rto("1s", CITY), rpo("0s", CITY)] });
+    expect(strict.search.designs).toEqual((await open({})).search.designs);
+  });
+
+  it("have only the choices that the user has fixed", async () => {
+    const etcd = { a: 2, b: 2, far: 1 };
+    const { designs } = (
+      await open({ layouts: { exclude: ["hotStandby", "clusterPerCentre"], etcd: [etcd], stores: [SPREAD] } })
+    ).search;
+    expect(designs.slice(1)).toMatchObject([
+      {
+        layout: "stretched",
+        etcd,
+        stores: [{ centres: ["a", "b", "far"], replicas: 3, replication: "nearest" }],
+      },
+    ]);
+  });
+
+  it("include etcd's majority outside the home site, and all replicas in one centre of each site", async () => {
+    const { designs } = (await open({ replicas: 3 })).search;
+    expect(designs.map(({ etcd }) => etcd)).toContainEqual({ a: 1, far: 2 });
+    expect(designs.flatMap(({ stores }) => stores)).toContainEqual(
+      expect.objectContaining({ centres: ["a", "far"], replicas: 3 }),
+    );
+  });
+
+  it("never stretch a managed control plane over two sites", async () => {
+    const { search } = await open({ spec: { controlPlane: { managed: true, price: 0.1 } } });
+    expect(layoutsOf(search.designs)).toEqual(["today", "homeOnly", "hotStandby", "clusterPerCentre"]);
+    expect(search.omitted).toContainEqual({ layout: "stretched", cause: "managed" });
+  });
+
+  it("are refused with every error in the choices", async () => {
+    const layouts = {
+      home: "town",
+      etcd: [{ c: 1 }],
+      stores: [{ of: "statefulset/shop/db" }, { of: PG, centres: [["x"]] }],
+    };
+    await expect(open({ layouts })).rejects.toMatchObject({
+      lines: ["home", "etcd", "stores\\[0\\]", "stores\\[1\\]"].map((field) =>
+        expect.stringMatching(new RegExp(`company.yaml:\\d+.*plan.layouts.${field}`)),
+      ),
+    });
+  });
+});
+
+describe("the failures", () => {
+  it("are those of --survive, or else of the objectives, or else the standard ones", async () => {
+    const { goal } = await open({}, { survive: ["anySite"] });
+    expect([goal.tested, goal.objectives.map(({ under }) => under)]).toEqual([["anySite"], [[CITY], [CITY]]]);
+    expect((await open({})).goal.tested).toEqual(["anyCentre", CITY]);
+    expect((await open({ objectives: [rto("5m", undefined)] })).goal.tested).toEqual([
+      "anyNode",
+      "anyLink",
+      "anyCentre",
+      "anyIsolation",
+      "anySite",
+    ]);
+  });
+
+  it("need no recovery if only an RPO names them", async () => {
+    expect((await open({ objectives: [rto("5m", "anyNode"), rpo("1h", CITY)] })).goal.recovered).toEqual([
+      "anyNode",
+    ]);
+  });
+});
+
+describe("a generated runbook", () => {
+  const stepsOf = async (company: Company, layout: string) => {
+    const { basis, goal, search } = await open(company);
+    const design = present(
+      search.designs.find((one) => one.layout === layout),
+      layout,
+    );
+    return Object.fromEntries(
+      runbooksOf(design, basis, goal).map(({ loss, steps }) => [
+        loss.location,
+        steps.map((step) =>
+          Object.values(step).length > 1 && step.duration
+            ? `${Object.keys(step)[0]} ${step.duration}`
+            : Object.keys(step)[0],
+        ),
+      ]),
+    );
+  };
+
+  it("fences first, and exists only for a loss that needs it", async () => {
+    expect(await stepsOf({ layouts: { times: TIMES, stores: [SPREAD] } }, "stretched")).toEqual({
+      city: ["fence", "forceNewCluster 5m", "promoteReplica 1m", "relaxReplication"],
+    });
+    expect(await stepsOf({ layouts: { times: TIMES } }, "backups")).toEqual({
+      a: ["forceNewCluster 5m"],
+      city: ["fence", "scaleUp", "restoreData"],
+    });
+  });
+
+  it("takes its times from the user's own", async () => {
+    const when = { unreachable: { location: "a", for: "2m" } };
+    const actors = [
+      { name: "mine", when, after: "7m", do: [{ forceNewCluster: "etcd-b-0", duration: "9m" }] },
+    ];
+    const { basis } = await open({ spec: { actors }, layouts: { times: { promote: "3m" } } });
+    expect(basis.times).toMatchObject({
+      trigger: "2m",
+      decide: "7m",
+      restoreEtcd: "9m",
+      promote: "3m",
+      addNodes: undefined,
+      runbook: "mine",
+    });
+  });
+});
+
+describe("arithmetic", () => {
+  it("discards a backup that is older than the RPO, and no other", async () => {
+    const missesFor = async (bound: string) => {
+      const { basis, goal, search } = await open({ objectives: [rpo(bound, CITY)] });
+      return certainMisses(present(search.designs[1], "homeOnly"), basis, goal, goal.objectives);
+    };
+    expect(await missesFor("59m")).toEqual([
+      { kind: "objective", objective: 0, of: PG, value: 3_600, failure: "site city lost" },
+    ]);
+    expect(await missesFor("1h")).toEqual([]);
+  });
+});
