@@ -1,5 +1,5 @@
 /** The terminal output of `seatrial plan --layouts`. */
-import { fittedTableLines } from "../../base/text-table.js";
+import { fittedTableLines, type TextTable } from "../../base/text-table.js";
 import { countText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { designAnswer } from "../designs/answer.js";
@@ -35,12 +35,6 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
     `Changes from today${count < changes.length ? ` (${changes.length - count} more in the report)` : ""}:`,
     ...changes.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  ")),
   ];
-  const kept = table.rows.filter((_, index) => table.kept?.includes(index));
-  const hidden = table.rows.length - kept.length;
-  const shortTable = [
-    ...fittedTableLines({ ...table, rows: kept }, WIDTH),
-    `${countText(hidden, "other layout")} fail too (see the report).`,
-  ];
   const confirmation = plan.planned && [{ text: "Confirm it:", command: plan.planned.command }];
   return fittedLines([
     [
@@ -53,12 +47,7 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
       ),
     ],
     [sentences(RANKS.warnings, warnings)],
-    [
-      [
-        { rank: 0, lines: hidden > 1 ? shortTable : fittedTableLines(table, WIDTH) },
-        { rank: RANKS.table, lines: fittedTableLines(table, WIDTH) },
-      ],
-    ],
+    [tableSection(table)],
     [
       sentences(
         RANKS.reasons,
@@ -76,4 +65,21 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
       whole(0, [...paragraphLines(confirmation ?? [], program), `Report: ${plan.folder}/${REPORT_FILE}`]),
     ],
   ]);
+}
+
+/** The rows that can be left out return from the cheapest, as far as there is space. */
+function tableSection(table: TextTable): Section {
+  const optional = [...table.rows.keys()].filter((index) => !table.kept?.includes(index));
+  // One row takes no more space than the line that counts it.
+  const counts = [...optional.keys()].slice(0, -1).concat(optional.length);
+  return counts.map((count, step) => {
+    const hidden = optional.slice(count);
+    const rows = table.rows.filter((_, index) => !hidden.includes(index));
+    const more =
+      hidden.length > 0 ? [`${countText(hidden.length, "other layout")} fail too (see the report).`] : [];
+    return {
+      rank: step === 0 ? 0 : RANKS.table,
+      lines: [...fittedTableLines({ ...table, rows }, WIDTH), ...more],
+    };
+  });
 }
