@@ -133,7 +133,7 @@ export function trialOf(
     caches: cachesOf(model),
     outcome,
     findings: {
-      left: left.map(({ pod, message }) => ({ pod, message })),
+      left: left.map(({ pod, message, reasons }) => ({ pod, message, reasons })),
       workloads: [...new Set(left.map(({ workload }) => qualifiedName(workload)))],
       clusters,
       stranded: stranded.reduce((sum, [, pods]) => sum + pods, 0),

@@ -157,7 +157,7 @@ function capacityTexts(plan: DesignPlan): string[] {
   if (best === undefined || !recoversHome(basis, goal)) return [];
   const priceText = (one: Assessment): string => {
     const isSame = designName(one.design, plan) === designName(best.design, plan);
-    const setting = `plan.layouts.capacity: ${fractionText(other?.fraction ?? 1).replace(" ", "")}`;
+    const setting = `plan.layouts.capacity: ${Math.floor(100 * (other?.fraction ?? 1))}%`;
     return `${isSame ? "this design" : designPhrase(one.design, plan)} costs ${moneyText(monthly(one), plan)} (${setting})`;
   };
   const lost = `When ${basis.homeSite} is lost`;
@@ -356,7 +356,10 @@ function assumptionsOf(plan: DesignPlan): string[] {
     times.promoteAfter === undefined &&
       stores.length > 0 &&
       "only people promote a standby cluster (plan.layouts.promoteAfter)",
-    `the failures are ${selectorsText(goal.tested, basis.model.terms).replace(/ or ([^,]*)$/, " and $1")}${source}`,
+    `the failures are ${listText(
+      goal.tested.map((one) => selectorsText([one], basis.model.terms)),
+      Infinity,
+    )}${source}`,
     basis.remote.length > 0 && `production runs in ${basis.homeSite} (plan.layouts.home)`,
     unplaced.length > 0 && `the members of ${listText(unplaced)} go where their manifests let them`,
     unmodelledStores(plan).length > 0 &&

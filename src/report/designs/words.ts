@@ -2,6 +2,7 @@
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText, shortBoundText } from "../../base/metrics/metric-text.js";
+import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
@@ -16,6 +17,7 @@ import { outagesText } from "../../capacity/detail-text.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { Objective } from "../../scenario/objectives.js";
+import type { PendingPod } from "../../snapshot/pools/plan-cluster.js";
 import { fractionText } from "../disaster-text.js";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;
@@ -156,9 +158,7 @@ function causeText(miss: Miss, plan: Context): string {
     case "pending": {
       const { length, 0: first } = miss.pods;
       const why =
-        first?.message && miss.failure === NO_FAILURE.name
-          ? ` (${first.pod}: ${first.message.split(". ")[0]})`
-          : "";
+        first && miss.failure === NO_FAILURE.name ? ` (${first.pod}${reasonText(first, ": ")})` : "";
       return `${countText(length, "pod")} ${length === 1 ? "stays" : "stay"} Pending${why}`;
     }
     case "capacity":
@@ -172,11 +172,15 @@ function causeText(miss: Miss, plan: Context): string {
       if (typeof obstacle === "string") return obstacle;
       const [first] = obstacle.left;
       const when = obstacle.lost === undefined ? "" : ` after the loss of ${obstacle.lost}`;
-      return `no number of nodes is enough${first ? `: ${first.pod} stays Pending${when} (${first.message.split(". ")[0]})` : when}`;
+      return `no number of nodes is enough${first ? `: ${first.pod} stays Pending${when}${reasonText(first, ", with ")}` : when}`;
     }
     case "invalid":
       return `its scenario is not valid (${miss.errors[0]})`;
   }
+}
+
+function reasonText({ reasons }: PendingPod, lead: string): string {
+  return reasons === undefined ? "" : lead + pendingReasonText(reasons);
 }
 
 /** Returns undefined if the reason is plain from the topology, or is the user's own choice. */
