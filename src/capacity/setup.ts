@@ -45,7 +45,7 @@ export interface PlanSetup {
 export interface Exemptions {
   /** The names of losses of centres and sites. */
   readonly exemptLosses?: readonly string[];
-  /** The clusters that serve nobody while a part of their own nodes is lost. */
+  /** The standby clusters. They get no traffic when their own nodes fail, so they need no spare ones. */
   readonly standbys?: readonly string[];
 }
 

@@ -133,7 +133,7 @@ function storeChoices(layout: Layout, basis: Basis, { objectives }: Goal): Store
   }
   const order = (one: StoreChoice): number => basis.stores.indexOf(one.store);
   return combinations
-    .filter((one) => !leavesCentreInVain(one, basis))
+    .filter((one) => !savesNoCentre(one, basis))
     .map((one) => one.toSorted((a, b) => order(a) - order(b)));
 }
 
@@ -186,8 +186,8 @@ function pairOf({ home, remote, pools, prices }: Basis): string[] {
   return [...home.toSorted((a, b) => priceIn(a) - priceIn(b)).slice(0, 1), ...remote.slice(0, 1)];
 }
 
-/** A store with a replica for each centre gives up one of them only to leave it without nodes, so all stores must. */
-function leavesCentreInVain(choices: readonly StoreChoice[], basis: Basis): boolean {
+/** Moving one store out of a centre saves nodes only if the other stores leave that centre too. */
+function savesNoCentre(choices: readonly StoreChoice[], basis: Basis): boolean {
   const pair = pairOf(basis);
   const isInPair = ({ store, centres }: StoreChoice): boolean =>
     !store.fixed?.centres && store.replicas > pair.length && centres?.join() === pair.join();

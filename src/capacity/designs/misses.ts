@@ -70,7 +70,7 @@ export function recoverySeconds(trial: Trial, goal: Goal): number | undefined {
 /** Without a load model, a few pods answer all requests. A recovery counts only once there is capacity for the others. */
 function secondsUntilCapacity(trial: Trial, goal: Goal): number {
   const times = trial.growth.map((fits) => {
-    // A design that never has enough fails for that.
+    // If the capacity is never reached, `shortfallsIn` reports that.
     const needed = Math.min(capacityUnder(trial, goal), fits.at(-1)?.fraction ?? 0);
     return fits[fits.findLastIndex(({ fraction }) => fraction < needed) + 1]?.seconds ?? 0;
   });

@@ -108,7 +108,7 @@ export function replicasIn(
   ];
 }
 
-/** Whether so many members are a quorum. */
+/** Whether this number of members is a quorum. */
 export function isQuorum({ store, replicas }: StoreChoice, members: number): boolean {
   const stated = replicas === store.replicas ? store.application.quorum : undefined;
   return members >= (stated ?? majorityOf(replicas));

@@ -89,7 +89,7 @@ export function trialOf(
     );
   const lostCentres = model.topology.centres.filter(isLost).map(({ name }) => name);
   const losesHome = home.every((centre) => lostCentres.includes(centre));
-  // A standby that serves nobody may lack pods until its own failure is repaired.
+  // A standby without traffic may lack pods until its own failure is repaired.
   const isIdle = (cluster: string | undefined): boolean =>
     failure !== undefined &&
     !lostCentres.some((centre) => home.includes(centre)) &&
