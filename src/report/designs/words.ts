@@ -157,8 +157,7 @@ function causeText(miss: Miss, plan: Context): string {
       return "no node is left";
     case "pending": {
       const { length, 0: first } = miss.pods;
-      const why =
-        first && miss.failure === NO_FAILURE.name ? ` (${first.pod}${reasonText(first, ": ")})` : "";
+      const why = first && miss.failure === NO_FAILURE.name ? ` (${first.pod}${reasonText(first)})` : "";
       return `${countText(length, "pod")} ${length === 1 ? "stays" : "stay"} Pending${why}`;
     }
     case "capacity":
@@ -172,15 +171,15 @@ function causeText(miss: Miss, plan: Context): string {
       if (typeof obstacle === "string") return obstacle;
       const [first] = obstacle.left;
       const when = obstacle.lost === undefined ? "" : ` after the loss of ${obstacle.lost}`;
-      return `no number of nodes is enough${first ? `: ${first.pod} stays Pending${when}${reasonText(first, ", with ")}` : when}`;
+      return `no number of nodes is enough${first ? `, because ${first.pod} stays Pending${when}${reasonText(first)}` : when}`;
     }
     case "invalid":
       return `its scenario is not valid (${miss.errors[0]})`;
   }
 }
 
-function reasonText({ reasons }: PendingPod, lead: string): string {
-  return reasons === undefined ? "" : lead + pendingReasonText(reasons);
+function reasonText({ reasons }: PendingPod): string {
+  return reasons === undefined ? "" : `: ${pendingReasonText(reasons)}`;
 }
 
 /** Returns undefined if the reason is plain from the topology, or is the user's own choice. */
