@@ -77,3 +77,31 @@ export function polled(page: Page, expression: string) {
 export function scrollsSideways(page: Page): Promise<boolean> {
   return page.evaluate("document.documentElement.scrollWidth > innerWidth");
 }
+
+/**
+ * Returns what a reader could not see of the page's tables and charts at 1,280 pixels: those that are wider than their
+ * container, and the values that are shortened. It first opens the sections, rows and tables that are closed.
+ */
+export async function cutTables(page: Page): Promise<string[]> {
+  await page.setViewportSize({ width: 1280, height: 900 });
+  return page.evaluate(`(async () => {
+    const all = (selector) => [...document.querySelectorAll(selector)];
+    const drawn = () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+    await drawn();
+    for (const one of all("details")) one.open = true;
+    await drawn();
+    for (const label of [/^Table$/, /^Show all/]) {
+      for (const one of all("button:not([aria-pressed=true])")) if (label.test(one.textContent)) one.click();
+      await drawn();
+    }
+    const nameOf = (one) => one.closest("section[aria-label]")?.ariaLabel ?? one.ariaLabel;
+    const overflows = (one) => one !== null && (one.scrollWidth > one.clientWidth + 1 || overflows(one.parentElement));
+    const tooWide = all("table, .chart > svg").filter((one) => overflows(one.parentElement));
+    const spilling = all("td, th").filter((one) => one.scrollWidth > one.clientWidth + 1);
+    const shortened = all(".chart text").filter((one) => /…/.test(one.textContent) && /\\d/.test(one.textContent));
+    return [
+      ...tooWide.map((one) => nameOf(one) + ": the " + one.localName + " is too wide"),
+      ...[...spilling, ...shortened].map((one) => nameOf(one) + ": " + one.textContent),
+    ];
+  })()`);
+}

@@ -8,7 +8,7 @@ import { valueText } from "../../src/base/metrics/metric-text.js";
 import type { AnyChart } from "../../src/report/data/chart-types.js";
 import type { ReportData } from "../../src/report/data/report.js";
 import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
 
 const POOL = '{ name: w, count: 3, price: 0.5, allocatable: { cpu: "4", memory: 8Gi } }';
 
@@ -278,7 +278,9 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     return readFileSync(await download.path(), "utf8");
   }
 
-  it.each(Object.keys(COMMANDS))("the report of %s is accessible and fits a phone", async (folder) => {
+  it.each(
+    Object.keys(COMMANDS),
+  )("the report of %s is accessible, fits a phone and a laptop", async (folder) => {
     const page = await open(fileOf(folder), {
       width: 390,
       colorScheme: folder.startsWith("p") ? "dark" : "light",
@@ -286,6 +288,7 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     await page.locator(".chart > svg").first().waitFor();
     expect(await accessibilityProblems(page)).toEqual([]);
     expect(await scrollsSideways(page)).toBe(false);
+    expect(await cutTables(page)).toEqual([]);
   });
 
   it("a comparison has its verdict, table, map and ranking on the first screen, and maps any policy", async () => {
@@ -348,6 +351,18 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     expect(svg).not.toMatch(/var\(|class=/);
     await page.getByRole("button", { name: "BestFit", exact: true }).click();
     await page.getByRole("button", { name: "Result", exact: true }).waitFor();
+  });
+
+  it("a table that is too wide continues below, with the names of its rows and all columns of its CSV file", async () => {
+    const page = await open(fileOf("compare"), { width: 1280 });
+    const card = page.getByRole("region", { name: "Success rate of web", exact: true });
+    await card.getByRole("button", { name: "Table" }).click();
+    await card.locator("table").nth(1).waitFor();
+    const [header = []] = parse(await saved(page, card, "CSV"));
+    expect(await card.locator("th:not(:first-child)").allTextContents()).toEqual(header.slice(1));
+    expect(await card.locator("table").last().locator("td:first-child").allTextContents()).toContain(
+      "BestFit",
+    );
   });
 
   it("a cell of the layouts matrix shows its causes on Enter", async () => {

@@ -4,7 +4,7 @@ import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunReport } from "../../src/report/data/run.js";
 import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
 
 const POOL = 'nodePools: [{ name: w, count: 6, allocatable: { cpu: "4", memory: 8Gi } }]';
 /** It has 14 failures. Both replicas are lost with the region, and at most one with a node. */
@@ -87,6 +87,7 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     expect(await services.innerText()).not.toContain("not recovered");
     await page.getByText("Show all rows").click();
     expect(await page.locator(".recovery tbody").count()).toBe(14);
+    expect(await cutTables(page)).toEqual([]);
   });
 
   it("fits a phone, is accessible in dark mode, and prints its opening on one page", async () => {

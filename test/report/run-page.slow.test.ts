@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
 
 /**
  * A text with HTML and scripts in it. The scenario uses it as its opening comment, which becomes the report's
@@ -124,6 +124,7 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
     const page = await open(REPORT, { width: 390, height: 844, colorScheme: "dark" });
     expect(await scrollsSideways(page)).toBe(false);
     expect(await accessibilityProblems(page)).toEqual([]);
+    expect(await cutTables(page)).toEqual([]);
     await page.emulateMedia({ media: "print" });
     expect(await page.evaluate("getComputedStyle(document.body).backgroundColor")).toBe("rgb(255, 255, 255)");
     expect(await page.getByRole("button", { name: "Print" }).count()).toBe(0);

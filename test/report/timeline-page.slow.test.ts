@@ -5,7 +5,7 @@ import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
 
 const SCENARIO = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -218,5 +218,6 @@ describe.skipIf(NO_BROWSER)("the timeline", () => {
     ]);
     expect(await root.getByRole("button", { name: "Play" }).count()).toBe(0);
     expect(await accessibilityProblems(page)).toEqual([]);
+    expect(await cutTables(page)).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { planDesign } from "../../../src/app/experiments/plan-design.js";
 import { CITY, type Company, rpo, rto, scenarioOfCompany, TIMES } from "../../capacity/designs/support.js";
-import { NO_BROWSER, useBrowser } from "../../report/browser.js";
+import { cutTables, NO_BROWSER, useBrowser } from "../../report/browser.js";
 import { ROOT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -103,6 +103,7 @@ describe("a plan of layouts", () => {
       expect(
         (await page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/g)?.length,
       ).toBeLessThanOrEqual(2);
+      expect(await cutTables(page)).toEqual([]);
       await page.getByRole("button", { name: "Replay: site city lost" }).click();
       await page.getByText('by runbook "city-lost"').first().waitFor();
     });

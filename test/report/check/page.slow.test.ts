@@ -3,7 +3,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { writeCheckFolder } from "../../../src/app/experiments/check-folder.js";
 import { reviewCheck } from "../../../src/check/review.js";
 import { Workspace } from "../../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "../browser.js";
+import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "../browser.js";
 import { FIX, finding, result } from "./results.js";
 
 describe.skipIf(NO_BROWSER)("the report of a check", () => {
@@ -34,5 +34,6 @@ describe.skipIf(NO_BROWSER)("the report of a check", () => {
 
     await page.setViewportSize({ width: 390, height: 800 });
     expect(await scrollsSideways(page)).toBe(false);
+    expect(await cutTables(page)).toEqual([]);
   });
 });

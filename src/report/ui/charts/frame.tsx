@@ -1,7 +1,7 @@
 /** The card around every chart: its title, the tooltip, the table of its numbers and the downloads. */
 import "./charts.css";
 import { type ComponentChildren, createContext } from "preact";
-import { useContext, useMemo, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { ChartTable } from "../../data/chart-tables.js";
 import type { Chart } from "../../data/chart-types.js";
 import { type CsvCell, csvText } from "../../data/csv.js";
@@ -18,6 +18,8 @@ interface ChartFrameProps {
   readonly table?: ChartTable;
   /** Shown above the drawing. */
   readonly controls?: ComponentChildren;
+  /** Is told the width for which the chart is drawn. */
+  readonly onWidth?: (width: number) => void;
   /** Draws one `svg` element for the available width in pixels. */
   readonly children: (width: number) => ComponentChildren;
 }
@@ -33,9 +35,10 @@ interface Hover {
   readonly lines: readonly string[];
 }
 
-export function ChartFrame({ chart: { title, note }, table, controls, children }: ChartFrameProps) {
-  const [ref, { width }] = useSize();
-  const fixedWidth = useContext(FixedChartWidth);
+export function ChartFrame({ chart: { title, note }, table, controls, onWidth, children }: ChartFrameProps) {
+  const [ref, size] = useSize();
+  const width = useContext(FixedChartWidth) ?? size.width;
+  useLayoutEffect(() => onWidth?.(width), [width, onWidth]);
   const [hover, setHover] = useState<Hover>();
   const [showsTable, setShowsTable] = useState(false);
   const follow = ({ target, clientX: x, clientY: y }: PointerEvent): void => {
@@ -70,7 +73,7 @@ export function ChartFrame({ chart: { title, note }, table, controls, children }
         onPointerDown={follow}
         onPointerLeave={() => setHover(undefined)}
       >
-        <Drawing width={fixedWidth ?? width} draw={children} />
+        <Drawing width={width} draw={children} />
       </div>
       {hover && (
         <Tooltip x={hover.x} y={hover.y}>

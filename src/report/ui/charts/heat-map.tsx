@@ -1,12 +1,14 @@
 /** A matrix of results. A cell is coloured by its health or by the size of its value, and always has its text. */
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
+import { useMemo, useState } from "preact/hooks";
 import { countText } from "../../../base/words.js";
 import { heatMapTable } from "../../data/chart-tables.js";
 import { NO_VALUE } from "../../data/chart-text.js";
 import type { HeatCell, HeatMapData } from "../../data/chart-types.js";
+import { blocksOf, isPhone } from "../common/column-blocks.js";
 import { ChartFrame, tip } from "./frame.js";
 import { HealthDot, legendOf, stateEntries } from "./marks.js";
-import { fittedText, textWidth, widestText, wrappedText } from "./text.js";
+import { fittedText, textWidth, widestText, wordsOf, wrappedText } from "./text.js";
 
 export interface CellIndex {
   readonly row: number;
@@ -17,75 +19,123 @@ interface HeatMapProps {
   readonly data: HeatMapData;
   readonly selected?: CellIndex | undefined;
   /** If it is given, the coloured cells are buttons. */
-  readonly onSelect?: (cell: CellIndex) => void;
+  readonly onSelect?: ((cell: CellIndex) => void) | undefined;
+  /** Follows the card that has the selected cell. */
+  readonly details?: ComponentChildren;
   /** A picture between each row's name and its cells, if there is space for it. */
-  readonly picture?: {
-    readonly title: string;
-    readonly width: number;
-    readonly height: number;
-    readonly draw: (row: number) => ComponentChildren;
-  };
+  readonly picture?:
+    | {
+        readonly title: string;
+        readonly width: number;
+        readonly height: number;
+        readonly draw: (row: number) => ComponentChildren;
+      }
+    | undefined;
 }
 
 const CELL_WIDTH_MIN = 92;
-/** A cell is widened up to this, so that its text is not cut. */
-const WIDENED_CELL_MAX = 124;
+/** A longer word in a header or a note is shortened, so that one name cannot take the space of all columns. */
+const WORD_WIDTH_MAX = 200;
 const ICON_WIDTH = 22;
 const NAME_WIDTH_MAX = 260;
 const HEADER_LINE = 15;
 const NOTE_LINE = 14;
-/** A note that needs more lines is cut in its middle, which could turn 34.8ms into 4.8ms. */
-const NOTE_LINES_MAX = 4;
 const GAP = 4;
+/** On a phone, the blocks are those of a desktop's window, and scroll sideways. */
+const DESKTOP_WIDTH = 1200;
 
-export function HeatMap(props: HeatMapProps) {
+/** The columns that do not fit continue in further cards. The first card has the table of all values. */
+export function HeatMap({ details, ...props }: HeatMapProps) {
+  const { data, selected, onSelect } = props;
+  const [width, setWidth] = useState(0);
+  const starts = useMemo(
+    () => blockStarts(props, width === 0 || isPhone() ? DESKTOP_WIDTH : width),
+    [data, width],
+  );
   return (
-    <ChartFrame chart={props.data} table={heatMapTable(props.data)}>
-      {(width) => <Drawing {...props} available={width} />}
-    </ChartFrame>
+    <div class="chart-blocks">
+      {blocksOf([...data.columns.keys()], starts).map((columns, index) => {
+        const [first = 0] = columns;
+        const block = blockOf(props, first, columns.length);
+        return (
+          <Fragment key={index}>
+            <ChartFrame
+              chart={block.data}
+              {...(index === 0 && { table: heatMapTable(data), onWidth: setWidth })}
+            >
+              {(available) => (
+                <Drawing
+                  {...block}
+                  available={available}
+                  selected={selected && { ...selected, column: selected.column - first }}
+                  onSelect={onSelect && ((cell) => onSelect({ ...cell, column: cell.column + first }))}
+                />
+              )}
+            </ChartFrame>
+            {selected && columns.includes(selected.column) && details}
+          </Fragment>
+        );
+      })}
+    </div>
   );
 }
 
-function Drawing({
-  data,
-  selected,
-  onSelect,
-  picture: offered,
-  available,
-}: HeatMapProps & { readonly available: number }) {
+type Block = Pick<HeatMapProps, "data" | "picture">;
+
+/** Only the first block has the notes and the pictures of the rows. */
+function blockOf({ data, picture }: Block, first: number, count: number): Block {
+  const columns = data.columns.slice(first, first + count);
+  const rows = data.rows.map((row) => ({
+    ...(first === 0 ? row : { name: row.name }),
+    cells: row.cells.slice(first, first + count),
+  }));
+  return first === 0
+    ? { data: { ...data, columns, rows }, picture }
+    : { data: { ...data, title: `${data.title}, continued`, note: "", columns, rows } };
+}
+
+/** Gives each block as many columns as fit. */
+function blockStarts(whole: Block, available: number): number[] {
+  const starts: number[] = [];
+  for (let column = 1; column < whole.data.columns.length; column++) {
+    const first = starts.at(-1) ?? 0;
+    const count = column + 1 - first;
+    const { left, cellWidthMin } = widthsOf(blockOf(whole, first, count), available);
+    if (left + count * cellWidthMin > available) starts.push(column);
+  }
+  return starts;
+}
+
+/** `left` is where the cells begin. A cell is at least as wide as its value, so that no number is cut. */
+function widthsOf({ data: { rowTitle, columns, rows }, picture: offered }: Block, available: number) {
+  const names = [rowTitle, ...rows.flatMap(({ name, note = "" }) => [name, note])];
+  const nameWidth = Math.min(NAME_WIDTH_MAX, 0.4 * available, widestText(names, 13, 600)) + 14;
+  const cells = rows.flatMap((row) => row.cells.filter((cell) => cell !== null));
+  const words = [...columns, ...cells.map(({ note = "" }) => note)].flatMap(wordsOf);
+  const cellWidthMin = Math.max(
+    CELL_WIDTH_MIN,
+    Math.min(WORD_WIDTH_MAX, widestText(words, 12, 600) + 2 * GAP),
+    ...cells.map(({ text, health }) => widestText([text], 13, 600) + (health ? ICON_WIDTH : 0) + 3 * GAP),
+  );
+  // On a phone, the picture would push all results out of view.
+  const picture = offered && nameWidth + offered.width + 2 * cellWidthMin <= available ? offered : undefined;
+  return { nameWidth, picture, left: nameWidth + (picture ? picture.width + 10 : 0), cellWidthMin };
+}
+
+function Drawing({ selected, onSelect, available, ...block }: HeatMapProps & { readonly available: number }) {
+  const { data } = block;
   const { rowTitle, columns, rows, states } = data;
   const cells = rows.flatMap((row) => row.cells);
-  const nameWidth =
-    Math.min(
-      NAME_WIDTH_MAX,
-      0.4 * available,
-      widestText([rowTitle, ...rows.flatMap(({ name, note = "" }) => [name, note])], 13, 600),
-    ) + 14;
-  // On a phone, the picture would push all results out of view.
-  const picture =
-    offered && nameWidth + offered.width + 2 * CELL_WIDTH_MIN <= available ? offered : undefined;
-  const left = nameWidth + (picture ? picture.width + 10 : 0);
-  const textsWidth =
-    widestText(
-      cells.map((cell) => cell?.text ?? ""),
-      13,
-      600,
-    ) +
-    ICON_WIDTH +
-    2 * GAP +
-    4;
-  const cellWidth = Math.max(
-    CELL_WIDTH_MIN,
-    Math.min(textsWidth, WIDENED_CELL_MAX),
-    (available - left) / columns.length,
-  );
+  const { nameWidth, picture, left, cellWidthMin } = widthsOf(block, available);
+  const cellWidth = Math.max(cellWidthMin, (available - left) / columns.length);
   const width = Math.floor(left + columns.length * cellWidth);
   const noteLinesMax = Math.max(...cells.map((cell) => noteLines(cell?.note, cellWidth - GAP).length));
   const rowHeight = Math.max(
     noteLinesMax === 0 ? 26 : 30 + NOTE_LINE * noteLinesMax,
     (picture?.height ?? 0) + GAP,
+    ...rows.map((row) => HEADER_LINE * nameLines(row, nameWidth).length + 2 * GAP),
   );
-  const headers = columns.map((column) => wrappedText(column, cellWidth - 8, 3, 12, 600));
+  const headers = columns.map((column) => wrappedText(column, cellWidth - 8, 12, 600));
   const top = HEADER_LINE * Math.max(...headers.map(({ length }) => length)) + 8;
   const bottom = top + rows.length * rowHeight;
   const legend = legendOf(
@@ -122,19 +172,17 @@ function Drawing({
       </g>
       {rows.map(({ name, note, detail = "", cells: own }, row) => (
         <g key={name} transform={`translate(0 ${top + row * rowHeight})`}>
-          <text
-            class="chart-strong"
-            x={2}
-            y={(rowHeight - GAP) / 2 - (note ? 8 : 0)}
-            {...tip([name, detail])}
-          >
-            {fittedText(name, nameWidth - 14, 13, 600)}
-          </text>
-          {note && (
-            <text class="chart-small" x={2} y={(rowHeight - GAP) / 2 + 8}>
-              {fittedText(note, nameWidth - 10, 12)}
+          {nameLines({ name, note }, nameWidth).map(({ text, style }, index, { length }) => (
+            <text
+              key={index}
+              class={style}
+              x={2}
+              y={(rowHeight - GAP) / 2 + (index - (length - 1) / 2) * HEADER_LINE}
+              {...tip([name, detail])}
+            >
+              {text}
             </text>
-          )}
+          ))}
           {picture && (
             <g transform={`translate(${nameWidth} ${(rowHeight - GAP - picture.height) / 2})`}>
               {picture.draw(row)}
@@ -189,8 +237,7 @@ function Cell({
   onSelect,
 }: CellProps) {
   const iconWidth = health ? ICON_WIDTH : 0;
-  const shown = fittedText(text, width - iconWidth - 6, 13, 600);
-  const start = (width - iconWidth - textWidth(shown, 13, 600)) / 2;
+  const start = (width - iconWidth - textWidth(text, 13, 600)) / 2;
   const notes = noteLines(note, width);
   const y = (height - NOTE_LINE * notes.length) / 2;
   const button = onSelect && {
@@ -222,7 +269,7 @@ function Cell({
       {health && <HealthDot health={health} x={start + 8} y={y} />}
       <text class="chart-strong" x={start + iconWidth} y={y}>
         {/* The space separates the two lines in the text that assistive software reads. */}
-        {`${shown} `}
+        {`${text} `}
       </text>
       {notes.map((line, index) => (
         <text
@@ -241,6 +288,16 @@ function Cell({
 function noteLines(note: string | undefined, cellWidth: number): string[] {
   const [first = "", ...others] = (note ?? "").split("; ");
   return [first, others.join("; ")].flatMap((line) =>
-    line === "" ? [] : wrappedText(line, cellWidth - 4, NOTE_LINES_MAX, 11.5),
+    line === "" ? [] : wrappedText(line, cellWidth - 4, 11.5),
   );
+}
+
+function nameLines(
+  { name, note }: { readonly name: string; readonly note?: string | undefined },
+  nameWidth: number,
+) {
+  return [
+    ...wrappedText(name, nameWidth - 14, 13, 600).map((text) => ({ text, style: "chart-strong" })),
+    ...(note ? wrappedText(note, nameWidth - 10, 12) : []).map((text) => ({ text, style: "chart-small" })),
+  ];
 }

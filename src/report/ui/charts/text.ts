@@ -30,21 +30,19 @@ export function fittedText(text: string, width: number, sizePx = LABEL_PX, weigh
   return fitted;
 }
 
-/** Breaks a text after spaces, hyphens and slashes. The last line is shortened if the text needs more lines. */
-export function wrappedText(
-  text: string,
-  width: number,
-  linesMax: number,
-  sizePx = LABEL_PX,
-  weight = 400,
-): string[] {
+/** Breaks a text into lines. Only a word that is longer than a line is shortened. */
+export function wrappedText(text: string, width: number, sizePx = LABEL_PX, weight = 400): string[] {
   const lines: string[] = [];
-  // A line does not end inside a value such as `1m 07s`, `> 13s` or `34 %`.
-  for (const part of text.split(/(?<=[ /-])(?!(?<=(?:\d[dhm]|>) )\d|%)/)) {
-    const joined = `${lines.at(-1)}${part}`;
-    const fits = lines.length === linesMax || textWidth(joined.trimEnd(), sizePx, weight) <= width;
-    if (lines.length > 0 && fits) lines[lines.length - 1] = joined;
-    else lines.push(part);
+  for (const word of wordsOf(text)) {
+    const joined = `${lines.at(-1)}${word}`;
+    if (lines.length > 0 && textWidth(joined.trimEnd(), sizePx, weight) <= width)
+      lines[lines.length - 1] = joined;
+    else lines.push(word);
   }
   return lines.map((line) => fittedText(line.trimEnd(), width, sizePx, weight));
+}
+
+/** Splits a text after spaces, hyphens, slashes and equals signs, but not inside a value such as `1m 07s`, `> 13s` or `34 %`. */
+export function wordsOf(text: string): string[] {
+  return text.split(/(?<=[ /=-])(?!(?<=(?:\d[dhm]|>) )\d|%)/);
 }

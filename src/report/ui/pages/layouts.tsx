@@ -1,7 +1,6 @@
 /** The report that compares layouts: a matrix of layouts and failures, and the details of one of its cells. */
 import "./layouts.css";
-import { Fragment } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import type { HeatMapData } from "../../data/chart-types.js";
 import type { LayoutsReport } from "../../data/layouts.js";
 import { type CellIndex, HeatMap } from "../charts/heat-map.js";
@@ -14,6 +13,7 @@ import { BreakdownCard } from "./run-breakdown.js";
 export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   const { name, verdict, findings, layouts } = data;
   const [selected, setSelected] = useState(firstHarm(data));
+  const { order, matrix } = useMemo(() => reordered(data), [data]);
   const details = useRef<HTMLDivElement>(null);
   const select = (cell: CellIndex): void => {
     setSelected(cell);
@@ -32,45 +32,38 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
   return (
     <Page name={name} actions={<PrintButton />}>
       <Verdict {...verdict} />
-      {blocksOf(data).map(({ columns, block }, index) => (
-        <Fragment key={index}>
-          <HeatMap
-            data={block}
-            selected={selected && { ...selected, column: columns.indexOf(selected.column) }}
-            onSelect={({ row, column }) => select({ row, column: columns[column] ?? 0 })}
-            {...(index === 0 && width > 0 && { picture })}
-          />
-          {selected && columns.includes(selected.column) && (
+      <HeatMap
+        data={matrix}
+        selected={selected && { ...selected, column: order.indexOf(selected.column) }}
+        onSelect={({ row, column }) => select({ row, column: order[column] ?? 0 })}
+        picture={width > 0 ? picture : undefined}
+        details={
+          selected && (
             <div class="layouts-details" ref={details} aria-live="polite">
               <Details data={data} {...selected} />
             </div>
-          )}
-        </Fragment>
-      ))}
+          )
+        }
+      />
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
     </Page>
   );
 }
 
-/** These many columns fit a window of 1,280 pixels, in the first block beside the pictures. */
-const [FIRST_COLUMNS, FURTHER_COLUMNS] = [6, 8];
+/** About as many as fit beside the pictures in a window of 1,280 pixels. */
+const FIRST_FAILURES = 6;
 
-/** The first block has the failures that matter most. The latencies and the prices precede the other failures. */
-function blocksOf({ matrix, layouts }: LayoutsReport): { columns: number[]; block: HeatMapData }[] {
-  const all = [...matrix.columns.keys()];
-  const figures = all.splice(layouts[0]?.failures.length ?? 0);
-  all.splice(FIRST_COLUMNS, 0, ...figures);
-  const groups = [all.splice(0, FIRST_COLUMNS)];
-  while (all.length > 0) groups.push(all.splice(0, FURTHER_COLUMNS));
-  return groups.map((columns, index) => {
-    const rows = matrix.rows.map((row) => ({
-      ...(index === 0 ? row : { name: row.name }),
-      cells: columns.map((column) => row.cells[column] ?? null),
-    }));
-    const heading = index > 0 && { title: `${matrix.title}, continued`, note: "" };
-    const titles = columns.map((column) => matrix.columns[column] ?? "");
-    return { columns, block: { ...matrix, ...heading, columns: titles, rows } };
-  });
+/** The failures that matter most come first. The latencies and the prices precede the other failures. */
+function reordered({ matrix, layouts }: LayoutsReport): { order: number[]; matrix: HeatMapData } {
+  const order = [...matrix.columns.keys()];
+  const figures = order.splice(layouts[0]?.failures.length ?? 0);
+  order.splice(FIRST_FAILURES, 0, ...figures);
+  const columns = order.map((column) => matrix.columns[column] ?? "");
+  const rows = matrix.rows.map((row) => ({
+    ...row,
+    cells: order.map((column) => row.cells[column] ?? null),
+  }));
+  return { order, matrix: { ...matrix, columns, rows } };
 }
 
 /** The page opens on the first failure that the best layout does not survive. */
