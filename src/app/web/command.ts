@@ -4,9 +4,9 @@ import { commandLine } from "../../base/command-line.js";
 import type { ExperimentHead } from "../../experiments/execution/kind.js";
 import { ALL_POLICIES, type RunChoice } from "./messages.js";
 
-/** `file` is the argument that names the scenario, the study or the folder of layouts. */
-export function commandOf(kind: ExperimentHead["kind"], file: string, choice: RunChoice): string {
-  const { policies, horizon, runs, variant } = choice;
+/** `files` are the arguments that name the scenario, the study or the layouts. */
+export function commandOf(kind: ExperimentHead["kind"], files: readonly string[], choice: RunChoice): string {
+  const { policies, horizon, runs, variant, eachFailure } = choice;
   const named = policies.filter((policy) => policy !== ALL_POLICIES);
   const option = (name: string, value: string): string[] => (value === "" ? [] : [name, value]);
   const comparesPolicies = variant === "" && (policies.length > 1 || policies.includes(ALL_POLICIES));
@@ -18,7 +18,8 @@ export function commandOf(kind: ExperimentHead["kind"], file: string, choice: Ru
   };
   const words = [
     verbs[kind],
-    file,
+    ...files,
+    ...(eachFailure === true ? ["--each-failure"] : []),
     ...option("--variant", variant),
     ...named.flatMap((policy) => ["--policy", policy]),
     ...option("--replications", runs),

@@ -30,7 +30,7 @@ export async function evaluate(
   choice: RunChoice,
   options: EngineOptions,
 ): Promise<Evaluated> {
-  const key = JSON.stringify([folder.id, folder.path, changes, choice]);
+  const key = JSON.stringify([folder.id, folder.path, folder.layouts, changes, choice]);
   const result = results.get(key) ?? (await run(changedFolder(folder, changes), choice, options));
   results.delete(key);
   results.set(key, result);
@@ -40,21 +40,22 @@ export async function evaluate(
 
 /** Throws {@link BadInput}. */
 export function openFolder(
-  { path, files }: Folder,
+  { path, layouts, files }: Folder,
   choice: RunChoice,
 ): Promise<Experiment<ExperimentDetails>> {
   setUserFiles(files);
-  const { policies, horizon, runs, variant } = choice;
+  const { policies, horizon, runs, variant, eachFailure } = choice;
   const horizonUs = parseDuration(horizon) || undefined;
   const errors = Object.values(choiceErrors(choice));
   if (errors.length > 0) throw new BadInput(errors);
   const named = policies.filter((policy) => policy !== ALL_POLICIES);
-  return openExperiment([path], {
+  return openExperiment(layouts ?? [path], {
     defaultPolicies: policies.includes(ALL_POLICIES) ? "all" : "first",
     ...(named.length > 0 && { policy: named }),
     ...(horizonUs !== undefined && { horizon: horizonUs }),
     ...(runs !== "" && { replications: Number(runs) }),
     ...(variant !== "" && { variant: Number(variant) }),
+    ...(eachFailure === true && { eachFailure }),
   });
 }
 
@@ -64,10 +65,11 @@ async function run(
   { workers, onProgress }: EngineOptions,
 ): Promise<Evaluated> {
   const { kind, head, setup, plan, source, warnings } = await openFolder(folder, choice);
-  onProgress("Simulating", 0);
+  const step = choice.eachFailure === true ? "Simulating each failure" : "Simulating";
+  onProgress(step, 0);
   const report = ({ finished, total, running = 0 }: RunProgress): void =>
     onProgress(
-      total === 1 ? "Simulating" : `Simulating: ${finished} of ${total} runs finished`,
+      total === 1 ? step : `${step}: ${finished} of ${total} runs finished`,
       (finished + running) / total,
     );
   const outcomes = await runPlan(plan, { workers, onProgress: report, onRunning: report });

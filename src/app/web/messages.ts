@@ -17,6 +17,8 @@ export interface Folder {
   readonly id: string;
   /** What the command line would be given. */
   readonly path: string;
+  /** The scenarios to compare as layouts, if they are not a whole folder. `path` is then the first of them. */
+  readonly layouts?: readonly string[];
   readonly files: readonly TextFile[];
 }
 
@@ -41,6 +43,8 @@ export interface RunChoice {
   readonly runs: string;
   /** The index of the only variant of a study to run. */
   readonly variant: string;
+  /** Whether the standard failures replace the file's own. With null, they do in an outage study. */
+  readonly eachFailure: boolean | null;
 }
 
 export interface RunRequest {
@@ -101,6 +105,8 @@ export interface RunResult {
   readonly report: ReportData;
   /** The files that were read, with the changes applied. */
   readonly folder: Folder;
+  /** Whether the standard failures ran instead of the file's own. */
+  readonly isEachFailure: boolean;
   /** The command that gives the same results. */
   readonly command: string;
   readonly warnings: readonly string[];

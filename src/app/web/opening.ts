@@ -17,7 +17,7 @@ export function openingRequest(shipped: readonly TextFile[]): RunRequest {
     kind: "run",
     folder: { id: "", path: `${MAIN_EXAMPLE}/scenario.yaml`, files: shipped },
     changes: [],
-    choice: { policies: [], horizon: "", runs: OPENING_RUNS, variant: "" },
+    choice: { policies: [], horizon: "", runs: OPENING_RUNS, variant: "", eachFailure: null },
     replication: null,
     baseline: undefined,
   };

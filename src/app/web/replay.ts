@@ -32,7 +32,15 @@ export function replayOf(
   if (run === undefined)
     throw new BadInput([`run: expected a replication from 0 to ${runs.length - 1}, got ${replication}`]);
   const playback = recorded(run);
-  const earlier = before?.result.replications.find((one) => one.replication === replication);
+  const nameOf = (index: number): Pick<ShownRun, "label" | "failure"> => {
+    const failure = failureOfRun(index, now.report.separateFailures ?? []);
+    const known = screen.runs.find((one) => one.playback.replication === index);
+    return { label: known?.label ?? runLabel(index, failure), failure };
+  };
+  // A change can alter the list of the failures that take turns, and two different failures are no before and after.
+  const isSameFailure =
+    failureOfRun(replication, before?.report.separateFailures ?? []) === nameOf(replication).failure;
+  const earlier = before?.result.replications.find((one) => isSameFailure && one.replication === replication);
   // The timeline draws policies side by side, so the two sides of a what-if pose as policies.
   const drawn =
     earlier === undefined
@@ -45,11 +53,6 @@ export function replayOf(
     prices: poolPrices(now.model),
     firstSeries: screen.timeline.series[0]?.id,
   });
-  const nameOf = (index: number): Pick<ShownRun, "label" | "failure"> => {
-    const failure = failureOfRun(index, now.report.separateFailures ?? []);
-    const known = screen.runs.find((one) => one.playback.replication === index);
-    return { label: known?.label ?? runLabel(index, failure), failure };
-  };
   return {
     run: {
       ...nameOf(replication),

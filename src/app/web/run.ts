@@ -13,27 +13,32 @@ import { parseScenario } from "../../scenario/scenario.js";
 import { scenarioReport } from "../experiments/scenario.js";
 import { type Changeable, changeableOf } from "./changeable.js";
 import { changedFolder } from "./changed-scenario.js";
+import { changeText } from "./changes.js";
 import { commandOf, fileArgument } from "./command.js";
 import { type Evaluated, evaluate } from "./experiment.js";
 import type { EngineOptions, RunRequest, RunResult } from "./messages.js";
+import { isOutageStudy } from "./outage-study.js";
 import { replayOf } from "./replay.js";
 import { setUserFiles } from "./shims/user-files.js";
 
 export async function runFolder(request: RunRequest, options: EngineOptions): Promise<RunResult> {
-  const { changes, choice, replication } = request;
+  const { changes, replication } = request;
+  const isEachFailure = usesEachFailure(request);
+  const choice = { ...request.choice, eachFailure: isEachFailure };
   const evaluated = await evaluate(request.folder, changes, choice, options);
   const { details, folder, warnings } = evaluated;
   const isShipped = folder.id === "" && changes.length === 0;
-  const command = commandOf(details.kind, fileArgument(folder.path, isShipped), choice);
+  const files = (folder.layouts ?? [folder.path]).map((path) => fileArgument(path, isShipped));
   const report = reportOf(evaluated);
   const scenario = details.kind === "Scenario" ? details : undefined;
   const isReplayed = scenario !== undefined && report.kind === "run";
-  const before = isReplayed ? (await evaluateBefore(request, options))?.details : undefined;
+  const before = isReplayed ? (await evaluateBefore({ ...request, choice }, options))?.details : undefined;
   return {
     kind: "ran",
     report,
     folder,
-    command,
+    isEachFailure,
+    command: commandOf(details.kind, files, choice),
     warnings,
     assumptions: scenario?.answer.assumptions ?? [],
     policies: scenario?.result.header.policies ?? [],
@@ -46,6 +51,19 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
       ? replayOf(scenario, report, replication, before?.kind === "Scenario" ? before : undefined)
       : undefined,
   };
+}
+
+/** Throws {@link BadInput} if the standard failures would replace one that the user has added or restored. */
+function usesEachFailure({ folder, changes, choice }: RunRequest): boolean {
+  const replaced = changes.filter(({ kind }) => kind === "fail" || kind === "restore");
+  if (choice.eachFailure === true && replaced.length > 0)
+    throw new BadInput(
+      replaced.map(
+        (change) =>
+          `Running each failure would discard your change, so undo it first: ${changeText(change)}.`,
+      ),
+    );
+  return choice.eachFailure ?? (replaced.length === 0 && isOutageStudy(changedFolder(folder, changes)));
 }
 
 function reportOf({ details, verdicts }: Evaluated): ReportData {

@@ -16,6 +16,8 @@ describe("the address of the web page", () => {
       scenario: odd,
       files: "1x",
       file: odd,
+      layouts: ["a.yaml", odd],
+      eachFailure: false,
       finding: "single-replica:deployment/shop/cart",
       fix: true,
       variant: "0",

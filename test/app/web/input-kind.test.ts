@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { experimentFiles } from "../../../src/app/web/page/input-kind.js";
+import { experimentFiles, scenarioFiles } from "../../../src/app/web/page/input-kind.js";
 
 const SCENARIO = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\n";
 
@@ -23,6 +23,14 @@ describe("an opened folder", () => {
       "shop/a.yaml",
       "shop/results/worst.yaml",
     ]);
+  });
+
+  it("offers its scenarios as layouts, but not its studies", () => {
+    const files = ["Study", "Scenario", "EtcdStudy"].map((kind) => ({
+      path: kind,
+      text: SCENARIO.replace("Scenario", kind),
+    }));
+    expect(scenarioFiles(files)).toEqual(["Scenario"]);
   });
 
   it("offers the trials if it is the results folder itself", () => {

@@ -15,6 +15,7 @@ import { shippedScenarios, shortHorizonUs } from "../../../tools/digests/cases.m
 import { MAIN, STANDBY, twoClusters, WORKLOAD } from "../../cluster/cluster-set/support.js";
 import {
   accessibilityProblems,
+  cutTables,
   NO_BROWSER,
   polled,
   scrollsSideways,
@@ -274,6 +275,55 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
 
     await repeat(page, "two-saved", "--out out");
     expect(digestsIn("two-saved/out")).toEqual(Object.values(await digests(page)));
+    expect(await cutTables(page)).toEqual([]);
+  });
+
+  it("opens an outage study under each failure, and compares it with another layout", async () => {
+    const study = `${FULL}  failures: [{ kind: power, scope: { eachZone: true }, timeToFailure: 10y, timeToRepair: 8h }]\n`;
+    workspace.write("study/a.yaml", study);
+    workspace.write(
+      "study/b.yaml",
+      study.replace("name: full", "name: small").replace("count: 2", "count: 1"),
+    );
+    workspace.write("study/web.yaml", `${deployment(3)}---\n${SERVICE}`);
+    const page = await open(PAGE, { hash: IDLE, width: 1280 });
+    await drop(page, "study");
+    const each = await repeat(page, "each", "--out out");
+    expect(each.command).toBe("seatrial run ./study/a.yaml --each-failure");
+    expect(await page.innerText("h1")).toContain(each.output.answer?.verdict.headline);
+    expect(await digests(page)).toEqual({ default: digestsIn("each/out")[0] });
+    expect(await cutTables(page)).toEqual([]);
+    await press(page, "zone b lost");
+    expect(await page.innerText(".screen-inspector")).toContain("Under zone b lost");
+    await button(page, "zone a").click();
+    await page.waitForURL(/select=centre\/a/);
+    expect(await button(page, "Power off").count()).toBe(0);
+
+    await chooseFailures(page, "Failures of the file");
+    expect(await page.innerText("h1")).toContain("No failure occurred");
+    await goTo(page, "&select=centre/b&t=100");
+    await press(page, "Power off");
+    await chooseFailures(page, "Each failure");
+    expect(await page.innerText(".failure")).toContain("undo it first: zone b lost its power");
+
+    await button(page, "Compare layouts").click();
+    await page.getByLabel("study/b.yaml", { exact: true }).check();
+    expect(await button(page, "Compare").isDisabled()).toBe(true);
+    await page.getByLabel("study/a.yaml", { exact: true }).check();
+    expect(await accessibilityProblems(page, "dialog")).toEqual([]);
+    await press(page, "Compare");
+    const layouts = await repeat(page, "layouts");
+    expect(layouts.command).toBe("seatrial compare ./study/a.yaml ./study/b.yaml --each-failure");
+    expect(await page.innerText("h1")).toContain(layouts.output.answer?.verdict.headline);
+
+    // The columns that do not fit are in a second card, and a result there has its causes below that card.
+    const cell = page.locator("[aria-label$=', continued'] .chart-cell[role=button]").last();
+    const [, layout, failure] = /^(.+?), (.+?):/.exec((await cell.getAttribute("aria-label")) ?? "") ?? [];
+    await cell.click();
+    expect(await page.innerText("[aria-label$=', continued'] + .layouts-details h2")).toBe(
+      `${layout}: ${failure}`,
+    );
+    expect(await cutTables(page)).toEqual([]);
   });
 });
 
@@ -301,6 +351,10 @@ async function expectOneScreen(page: Page): Promise<void> {
 
 function press(page: Page, name: string): Promise<void> {
   return navigating(page, () => button(page, name).click());
+}
+
+function chooseFailures(page: Page, label: string): Promise<void> {
+  return navigating(page, () => page.locator(".top-bar select", { hasText: label }).selectOption({ label }));
 }
 
 /** Replaces the selection, the time and the zoom in the address. */

@@ -14,6 +14,8 @@ export interface Address extends RunChoice {
   readonly files: string;
   /** The scenario or study to run among those files, or "" for the default. */
   readonly file: string;
+  /** The scenarios among those files that are compared as layouts. If there are any, `file` is not run. */
+  readonly layouts: readonly string[];
   /** The finding of `check` whose trial is replayed, or "". */
   readonly finding: string;
   /** Whether that trial is compared with the finding's fix. */
@@ -32,9 +34,11 @@ export const HOME: Address = {
   scenario: "",
   files: "",
   file: "",
+  layouts: [],
   finding: "",
   fix: false,
   variant: "",
+  eachFailure: null,
   policies: [],
   horizon: "",
   runs: "",
@@ -59,6 +63,8 @@ const TEXTS = {
 
 const PARAMETERS: readonly string[] = [
   ...Object.values(TEXTS),
+  "layout",
+  "each-failure",
   "fix",
   "policy",
   "change",
@@ -68,10 +74,12 @@ const PARAMETERS: readonly string[] = [
 ];
 
 export function formatAddress(address: Address): string {
-  const { fix, policies, changes, run, seconds, zoom } = address;
+  const { layouts, eachFailure, fix, policies, changes, run, seconds, zoom } = address;
   const texts = Object.entries(TEXTS).map(([field, name]) => [name, address[field as keyof typeof TEXTS]]);
   const parameters = [
     ...texts.map(([name, text]) => [name, escaped(text ?? "")]),
+    ...layouts.map((path) => ["layout", escaped(path)]),
+    ["each-failure", eachFailure === null ? "" : FLAG.format(eachFailure)],
     ["fix", fix ? "1" : ""],
     ...policies.map((policy) => ["policy", escaped(policy)]),
     ...changes.map((change) => ["change", formatChange(change)]),
@@ -104,6 +112,8 @@ export function parseAddress(fragment: string): { readonly address: Address; rea
   const address: Address = {
     ...HOME,
     ...Object.fromEntries(texts),
+    layouts: all("layout", "text", unescaped),
+    eachFailure: all("each-failure", "1 or 0", FLAG.parse)[0] ?? null,
     fix: all("fix", "1 or 0", FLAG.parse)[0] ?? false,
     policies: all("policy", "text", unescaped),
     changes: all("change", "a change that was made on this page", parseChange),

@@ -16,7 +16,8 @@ import { ExperimentView } from "./experiment-view.js";
 import { type FilePosition, FilesDialog } from "./files-dialog.js";
 import { Gallery } from "./gallery.js";
 import { type Reading, RejectedFiles } from "./input-files.js";
-import { addressOfFiles, type Navigation, navigationOf, titleOf } from "./navigation.js";
+import { LayoutsDialog } from "./layouts-dialog.js";
+import { addressOfFiles, addressOfLayouts, type Navigation, navigationOf, titleOf } from "./navigation.js";
 import { Problems } from "./problems.js";
 import { type FailedView, type Session, trialOf, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
@@ -26,7 +27,7 @@ import { type Shown, useView } from "./use-view.js";
 import { ViewChoices } from "./view-choices.js";
 
 type OpenDialog =
-  | { readonly kind: "examples" | "settings" }
+  | { readonly kind: "examples" | "settings" | "layouts" }
   | { readonly kind: "open"; readonly error?: string }
   | { readonly kind: "files"; readonly of: View; readonly position?: FilePosition | undefined };
 
@@ -78,6 +79,7 @@ export function App({ session }: { readonly session: Session }) {
     if (document.activeElement === document.body) content.current?.focus({ preventScroll: true });
   }, [shown, title]);
   const origin = view?.kind === "failed" ? undefined : view?.origin;
+  const scenarios = session.scenariosOf(location.address.files);
   const gallery = (
     <Gallery themes={session.themes} current={origin?.kind === "example" ? origin.example.name : undefined} />
   );
@@ -95,6 +97,9 @@ export function App({ session }: { readonly session: Session }) {
       actions={
         <>
           {shown && shown.address.changes.length > 0 && <Button onClick={navigation?.undo}>Undo</Button>}
+          {scenarios.length > 0 && (
+            <Button onClick={() => setDialog({ kind: "layouts" })}>Compare layouts</Button>
+          )}
           {view?.kind === "experiment" && (
             <Button onClick={() => setDialog({ kind: "settings" })}>Settings</Button>
           )}
@@ -168,6 +173,14 @@ export function App({ session }: { readonly session: Session }) {
           atSeconds={navigation.changeSeconds()}
           onChange={navigation.change}
           onChoice={navigation.choose}
+          onClose={close}
+        />
+      )}
+      {dialog?.kind === "layouts" && (
+        <LayoutsDialog
+          scenarios={scenarios}
+          initial={location.address.layouts}
+          onCompare={(layouts) => navigate(addressOfLayouts(layouts, location.address))}
           onClose={close}
         />
       )}

@@ -20,6 +20,12 @@ export function experimentFiles(files: readonly TextFile[]): string[] {
   return paths.every(isOutput) ? [] : paths;
 }
 
+/** Returns the experiments that are scenarios, in the same order. */
+export function scenarioFiles(files: readonly TextFile[]): string[] {
+  const studies = files.filter(({ text }) => /^kind: *["']?(?:Etcd)?Study\b/m.test(text));
+  return experimentFiles(files).filter((path) => !studies.some((study) => study.path === path));
+}
+
 /** Sorts shallower paths first, and `scenario.yaml` before other files at the same depth. */
 function rank(path: string): number {
   return path.split("/").length * 2 + (/(?:^|\/)scenario\.yaml$/.test(path) ? 0 : 1);

@@ -27,7 +27,7 @@ const REST_MS = 250;
 export function InteractiveScreen({ page, ...screen }: InteractiveProps) {
   const { session, shown, view, navigation } = page;
   const { changes } = shown.address;
-  const { folder, changeable, replay } = view.result;
+  const { folder, changeable, replay, isEachFailure } = view.result;
   const { playback } = screen.run;
   const { policy, replication } = playback;
   const { seconds, selection, zoom, setView, setZoom } = useCursor(page, screen.run);
@@ -41,20 +41,23 @@ export function InteractiveScreen({ page, ...screen }: InteractiveProps) {
     selection?.kind === "node" && playback.clusters === undefined ? selection.name : undefined,
   );
   const atSeconds = changeSecondsOf(seconds, playback.endSeconds);
+  const changeList = changes.length > 0 && <ChangeList changes={changes} whatIf={replay?.whatIf} />;
   return (
     <RunScreen
       {...screen}
       verdict={
         <>
+          {/* The table of each failure would push the changes off the first screen. */}
+          {isEachFailure && changeList}
           {screen.verdict}
-          {changes.length > 0 && <ChangeList changes={changes} whatIf={replay?.whatIf} />}
+          {!isEachFailure && changeList}
         </>
       }
       view={{ seconds, selection }}
       onView={setView}
       inspector={{
         ...screen.inspector,
-        actions: selection && changeable && (
+        actions: selection && changeable && !isEachFailure && (
           <Actions {...{ playback, selection, changeable, atSeconds }} onChange={navigation.change} />
         ),
         why: nodeViews.note ? (

@@ -86,8 +86,14 @@ export function changeSecondsOf(seconds: number, endSeconds: number): number | u
  */
 export function addressOfFiles(files: string, current: Address): Address {
   if (current.files === files) return current;
-  const { policies, horizon, runs } = current.files === "" && current.scenario === "" ? current : HOME;
-  return { ...HOME, files, policies, horizon, runs };
+  const { policies, horizon, runs, eachFailure } =
+    current.files === "" && current.scenario === "" ? current : HOME;
+  return { ...HOME, files, policies, horizon, runs, eachFailure };
+}
+
+/** Like another experiment of the same files, a comparison starts without changes. It keeps the number of runs. */
+export function addressOfLayouts(layouts: readonly string[], { files, runs, eachFailure }: Address): Address {
+  return { ...HOME, files, layouts, runs, eachFailure };
 }
 
 export function titleOf(view: View): string | undefined {

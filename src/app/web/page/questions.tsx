@@ -46,9 +46,10 @@ export function WhyPending({ engine, run, playback, seconds, selection }: WhyPro
     selection?.kind === "pending" ||
     (selection?.kind === "pod" && state.pods.of(currentPod(state, selection)).phase === "pending");
   if ((!isPending && atSeconds === undefined) || playback.clusters !== undefined) return null;
-  // `seatrial explain` has no options that select another run or duration.
-  const { policies, variant, horizon } = run.choice;
-  const hasCommand = run.replication === 0 && policies.length === 0 && variant === "" && horizon === "";
+  // `seatrial explain` has no options that select another run, failure or duration.
+  const { policies, variant, horizon, eachFailure } = run.choice;
+  const hasCommand =
+    run.replication === 0 && policies.length === 0 && variant === "" && horizon === "" && !eachFailure;
   return (
     <div>
       <Button onClick={() => setAtSeconds(Math.ceil(seconds * 1000) / 1000)}>Why?</Button>

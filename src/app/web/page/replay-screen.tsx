@@ -37,8 +37,9 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
     return () => navigation.go({ run: replication, seconds: null, zoom: null });
   };
   const verdict = verdictOf(view, report, address.changes);
-  // After a change, and for the trial of a finding, the first screen belongs to the replay.
-  const isTableFirst = whatIf === undefined && trial === undefined;
+  const { changeable, isEachFailure } = view.result;
+  // After a change, and for the trial of a finding, the first screen belongs to the replay, unless each failure ran.
+  const isTableFirst = (whatIf === undefined || isEachFailure) && trial === undefined;
   const results = {
     recovery,
     caveats,
@@ -56,9 +57,11 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
         run={run}
         aside={
           <>
-            {view.result.changeable && !trial && !whatIf && (
+            {changeable && !trial && !whatIf && (
               <p class="replay-hint no-print">
-                Click a {run.playback.clusters && "cluster, "}zone, node or link to make it fail.
+                {isEachFailure
+                  ? 'To inject a failure yourself, choose "Failures of the file" above.'
+                  : `Click a ${run.playback.clusters ? "cluster, " : ""}zone, node or link to make it fail.`}
               </p>
             )}
             {isHome && <DropZone isCompact onFiles={page.onFiles} />}

@@ -17,13 +17,15 @@ import { isOpening, MAIN_EXAMPLE, OPENING_RUNS } from "../opening.js";
 import type { Address } from "./address.js";
 import { Engine, type FinalReply, type OnProgress } from "./engine-client.js";
 import { type Example, type Theme, themesOf } from "./examples.js";
-import { experimentFiles } from "./input-kind.js";
+import { experimentFiles, scenarioFiles } from "./input-kind.js";
 
 /** Files that the user has opened. What was computed from them is kept, so that Back is immediate. */
 interface Input {
   readonly files: readonly TextFile[];
   /** The scenarios and studies among them. */
   readonly experiments: readonly string[];
+  /** Only the scenarios, which can be compared as layouts. */
+  readonly scenarios: readonly string[];
   checked?: Checked;
   generated?: Generated;
 }
@@ -107,8 +109,14 @@ export class Session {
   /** Returns the identifier of the files in an address. The same files get the same one in any tab. */
   addFiles(files: readonly TextFile[]): string {
     const id = fingerprintOf(files);
-    if (!this.#inputs.has(id)) this.#inputs.set(id, { files, experiments: experimentFiles(files) });
+    if (!this.#inputs.has(id))
+      this.#inputs.set(id, { files, experiments: experimentFiles(files), scenarios: scenarioFiles(files) });
     return id;
+  }
+
+  /** Returns the paths of the scenarios among the files with this identifier. */
+  scenariosOf(files: string): readonly string[] {
+    return this.#inputs.get(files)?.scenarios ?? [];
   }
 
   /** Cancels the load in progress, if there is one. */
@@ -149,7 +157,9 @@ export class Session {
     const { files, experiments } = input;
     const [first] = experiments;
     if (first !== undefined) {
-      const folder = { id: address.files, path: address.file || first, files };
+      const { layouts } = address;
+      const path = layouts[0] ?? (address.file || first);
+      const folder = { id: address.files, path, files, ...(layouts.length > 0 && { layouts }) };
       return this.#run({ kind: "experiments", paths: experiments }, folder, address, onProgress);
     }
     if (address.file !== GENERATED_FILE) return this.#check(input, address, onProgress);
@@ -192,12 +202,13 @@ export class Session {
     onProgress: OnProgress,
     baseline?: Folder,
   ): Promise<ExperimentView> {
-    const { policies, horizon, runs, variant, changes, run } = address;
-    const choice = { policies, horizon, runs, variant };
+    const { policies, horizon, runs, variant, eachFailure, changes, run } = address;
+    const choice = { policies, horizon, runs, variant, eachFailure };
     const request = { kind: "run", folder, changes, choice, replication: run, baseline } as const;
     const known = isOpening(request) ? this.#opening : undefined;
     const result = known ?? (await this.#ask(request, "ran", onProgress));
-    return { kind: "experiment", origin, choice, result, warnings: result.warnings };
+    const applied = { ...choice, eachFailure: result.isEachFailure };
+    return { kind: "experiment", origin, choice: applied, result, warnings: result.warnings };
   }
 
   async #ask<Kind extends FinalReply["kind"]>(

@@ -1,4 +1,4 @@
-/** The top bar's lists, which choose among the files, findings, variants, policies and runs. */
+/** The top bar's lists, which choose among the files, findings, failures, variants, policies and runs. */
 import { Button, Select } from "../../../report/ui/common/controls.js";
 import { ALL_POLICIES, GENERATED_FILE } from "../messages.js";
 import type { Address } from "./address.js";
@@ -29,6 +29,7 @@ export function ViewChoices({
       <Subject {...props} origin={view.origin} />
       {view.kind === "experiment" && (
         <>
+          <Failures {...props} view={view} />
           <Variant {...props} view={view} />
           <Policy {...props} view={view} />
           <Run {...props} view={view} />
@@ -39,7 +40,7 @@ export function ViewChoices({
 }
 
 function Subject({ address, navigation, origin }: ChoiceProps & { readonly origin: Origin }) {
-  const subjects = subjectsOf(origin);
+  const subjects = subjectsOf(origin, address);
   if (subjects.length < 2) return null;
   const current = subjects.find(
     ({ file = "", finding = "" }) => file === address.file && finding === address.finding,
@@ -57,6 +58,7 @@ function Subject({ address, navigation, origin }: ChoiceProps & { readonly origi
 
 function subjectsOf(
   origin: Origin,
+  { layouts }: Address,
 ): { readonly label: string; readonly file?: string; readonly finding?: string }[] {
   switch (origin.kind) {
     case "example":
@@ -65,7 +67,10 @@ function subjectsOf(
         ...origin.example.layouts.map((file) => ({ file, label: file.replace(/^.*\/|\.yaml$/g, "") })),
       ];
     case "experiments":
-      return origin.paths.map((file) => ({ file, label: file }));
+      return [
+        ...(layouts.length > 0 ? [{ label: `${layouts.length} layouts, compared` }] : []),
+        ...origin.paths.map((file) => ({ file, label: file })),
+      ];
     case "manifests":
       return [
         { label: "All findings" },
@@ -73,6 +78,24 @@ function subjectsOf(
         { file: GENERATED_FILE, label: "Whole cluster: each zone fails" },
       ];
   }
+}
+
+function Failures({ view, navigation }: ExperimentProps) {
+  const { changeable, report, isEachFailure } = view.result;
+  // A study has no such option, and the trial of a finding is about one failure.
+  if ((changeable === undefined && report.kind !== "layouts") || trialOf(view)) return null;
+  return (
+    <Select
+      label="Failures"
+      hideLabel
+      value={isEachFailure}
+      options={[
+        { value: false, label: "Failures of the file" },
+        { value: true, label: "Each failure" },
+      ]}
+      onChange={(eachFailure) => navigation.go({ eachFailure, run: null, seconds: null, zoom: null })}
+    />
+  );
 }
 
 function Variant({ view, navigation }: ExperimentProps) {
