@@ -129,7 +129,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
     ],
     rows: layouts.map((layout, index) => ({
       name: layout.name,
-      // The last columns are out of sight if there are many failures.
+      // The last columns are in a later card if there are many failures.
       note: [noteOf(layout), ...(hasClusters(layouts) ? designTexts(layout) : [])].join(" · "),
       detail: layout.question,
       cells: [

@@ -91,9 +91,9 @@ export function addressOfFiles(files: string, current: Address): Address {
   return { ...HOME, files, policies, horizon, runs, eachFailure };
 }
 
-/** Like another experiment of the same files, a comparison starts without changes. It keeps the number of runs. */
+/** Like another experiment of the same files, a comparison starts without changes. It keeps the number of runs, and "Each failure". */
 export function addressOfLayouts(layouts: readonly string[], { files, runs, eachFailure }: Address): Address {
-  return { ...HOME, files, layouts, runs, eachFailure };
+  return { ...HOME, files, layouts, runs, eachFailure: eachFailure || null };
 }
 
 export function titleOf(view: View): string | undefined {

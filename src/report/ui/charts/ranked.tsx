@@ -13,11 +13,11 @@ import {
 import type { RankedChartData, RankedChartRow } from "../../data/chart-types.js";
 import { ChartFrame, tip } from "./frame.js";
 import { EstimateMarks } from "./marks.js";
-import { fittedText, textWidth, widestText } from "./text.js";
+import { fittedText, textWidth, widestText, wrappedText } from "./text.js";
 
 const GAP = 18;
 const AXIS_HEIGHT = 22;
-/** With less room than this beside the texts, the marks go on a line of their own. Twice as much must be left if names are cut. */
+/** With less room than this beside the texts, the marks go on a line of their own. Twice as much must be left if names wrap. */
 const PLOT_WIDTH_MIN = 100;
 
 export function RankedChart({ data }: { readonly data: RankedChartData }) {
@@ -96,6 +96,10 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
         const { value, valueNote, change, changeNote } = texts[index] ?? NO_TEXTS;
         const y = isStacked ? rowHeight - 14 : rowHeight / 2;
         const [first, second] = [12, 27];
+        const nameLines = isStacked
+          ? [fittedText(name, nameWidth, 13, 600)]
+          : wrappedText(name, nameWidth, 13, 600);
+        const nameY = isStacked || nameLines.length > 1 ? first : y;
         const versus = change && changeNote ? `Against ${data.baseline}: ${change}, ${changeNote}` : "";
         return (
           <g
@@ -106,9 +110,11 @@ function Drawing({ data, width }: { readonly data: RankedChartData; readonly wid
             {...tip([name, ...estimateLines(estimate, data), versus])}
           >
             <rect class="chart-hover" width={width} height={rowHeight} rx={4} />
-            <text class={isLeading ? "chart-strong" : ""} x={2} y={isStacked ? first : y}>
-              {fittedText(name, nameWidth, 13, 600)}
-            </text>
+            {nameLines.map((line, at) => (
+              <text key={at} class={isLeading ? "chart-strong" : ""} x={2} y={at > 0 ? second : nameY}>
+                {line}
+              </text>
+            ))}
             {axis.min === 0 && estimate.mean !== null ? (
               <rect
                 class="chart-bar"
@@ -188,7 +194,8 @@ function layoutOf({ rows }: RankedChartData, texts: readonly RowTexts[], width: 
   const nameWidth = Math.min(0.35 * width, widestName);
   const valueEnd = width - 2 - (changeWidth > 0 ? changeWidth + GAP : 0);
   const [left, right] = [nameWidth + GAP, valueEnd - valueWidth - GAP];
-  if (right - left >= (nameWidth < widestName ? 2 : 1) * PLOT_WIDTH_MIN)
+  const fitsTwoLines = rows.every(({ name }) => wrappedText(name, nameWidth, 13, 600).length <= 2);
+  if (fitsTwoLines && right - left >= (nameWidth < widestName ? 2 : 1) * PLOT_WIDTH_MIN)
     return { isStacked: false, nameWidth, left, right, valueEnd, rowHeight: 38 };
   const stackedNameWidth = width - widest("value", 13, 600) - GAP;
   return {
