@@ -1,9 +1,9 @@
 /**
  * Chooses a route for each change, such that the edited files render exactly the simulated changes.
  *
- * A render is slow, so each round tries the next change of every workload at once. A mismatch is blamed on the trial
- * that edits that field, which then moves on to its next form or route. If the culprit is unclear, the suspects are
- * tried again one at a time.
+ * A render is slow, so each round tries all open changes at once. A mismatch is blamed on the trial that edits that
+ * field, which then moves on to its next form or route. If the culprit is unclear, the workloads concerned try one
+ * change in each round. If it is still unclear, the suspects are tried again one at a time.
  */
 import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
@@ -67,6 +67,7 @@ export async function place(
   }
   const choiceOf = new Map(choices.flatMap((choice) => choice.map((wish) => [wish, choice])));
   const suspected = new Set<Wish>();
+  const stepwise = new Set<string>();
   const reasons = new Map<Wish, string>();
   const advance = (wish: Wish, rejection: Rejection): void => {
     const choice = choiceOf.get(wish) ?? [];
@@ -77,20 +78,26 @@ export async function place(
     else if (open.delete(choice))
       obstacles.set(wish, choice.flatMap((one) => reasons.get(one) ?? [])[0] ?? "");
   };
+  const blame = (wish: Wish, rejection: Rejection): void => {
+    if (rejection.isCertain || suspected.has(wish)) advance(wish, rejection);
+    else suspected.add(wish);
+  };
   while (open.size > 0) {
     let batch = nextBatch(
       [...open.values()].flatMap((attempts) => attempts.slice(0, 1)),
       suspected,
+      stepwise,
     );
     while (batch.length > 0) {
       const rejected = await rejections(batch, accepted, files, verify);
       if (rejected.size === 0) break;
-      for (const [trial, rejection] of rejected)
-        for (const wish of trial.wishes) {
-          if (rejection.isCertain || suspected.has(wish)) advance(wish, rejection);
-          else suspected.add(wish);
-        }
-      batch = batch.filter((trial) => !rejected.has(trial));
+      const isStacked = hasSeveralOfOneWorkload([...rejected.keys()]);
+      const { kept, blamed } = sortOut(batch, rejected);
+      for (const [{ wishes }, rejection] of blamed) {
+        if (isStacked && !rejection.isCertain) for (const one of workloadsOf(wishes)) stepwise.add(one);
+        else for (const wish of wishes) blame(wish, rejection);
+      }
+      batch = kept;
     }
     accepted.push(...batch);
     for (const wish of batch.flatMap((trial) => trial.wishes)) open.delete(choiceOf.get(wish) ?? []);
@@ -105,21 +112,57 @@ function remaining([failed, ...others]: readonly Attempt[], { isOfForm }: Reject
   return [...others.filter((one) => !isSameForm(one)), ...others.filter(isSameForm)];
 }
 
-function nextBatch(attempts: readonly Attempt[], suspected: ReadonlySet<Wish>): Trial[] {
-  const taken = new Set<string | Release>();
+/**
+ * The changes of a workload build on each other. Those after a rejected one therefore leave the batch with it, and are
+ * not blamed for what they render. They are blamed for changing another release, which no earlier change explains.
+ */
+function sortOut(batch: readonly Trial[], rejected: ReadonlyMap<Trial, Rejection>) {
+  const kept: Trial[] = [];
+  const blamed = new Map<Trial, Rejection>();
+  const failed = new Set<string>();
+  for (const trial of batch) {
+    const rejection = rejected.get(trial);
+    const workloads = workloadsOf(trial.wishes);
+    const followsFailure = workloads.some((one) => failed.has(one));
+    if (rejection === undefined && !followsFailure) kept.push(trial);
+    else for (const one of workloads) failed.add(one);
+    if (rejection !== undefined && !(followsFailure && rejection.isCertain && rejection.isOfForm))
+      blamed.set(trial, rejection);
+  }
+  return { kept, blamed };
+}
+
+function workloadsOf(wishes: readonly Wish[]): string[] {
+  return [...new Set(wishes.map(({ environment, change }) => `${environment.name} ${change.workload}`))];
+}
+
+function hasSeveralOfOneWorkload(trials: readonly Trial[]): boolean {
+  const workloads = trials.flatMap(({ wishes }) => workloadsOf(wishes));
+  return new Set(workloads).size < workloads.length;
+}
+
+function nextBatch(
+  attempts: readonly Attempt[],
+  suspected: ReadonlySet<Wish>,
+  stepwise: ReadonlySet<string>,
+): Trial[] {
+  const waiting = new Set<string>();
+  const taken = new Set<Release>();
   const reserved = new Set<Release>();
   const groups = groupedBy(attempts, ({ route }) => identityOf(route.writes));
   return [...groups.values()].flatMap((group) => {
     const route = group[0]?.route;
     const wishes = group.map(({ wish }) => wish);
-    const workloads = wishes.map(({ environment, change }) => `${environment.name} ${change.workload}`);
+    const workloads = workloadsOf(wishes);
     const releases = wishes.flatMap(({ expected }) => expected.map(({ release }) => release));
     const isAlone = wishes.some((wish) => suspected.has(wish));
     const mustWait =
-      [...workloads, ...(isAlone ? releases : [])].some((one) => taken.has(one)) ||
+      workloads.some((one) => waiting.has(one)) ||
+      (isAlone && releases.some((one) => taken.has(one))) ||
       releases.some((release) => reserved.has(release));
     // A trial that waits also keeps the later changes of its workloads waiting, since they build on it.
-    for (const one of [...workloads, ...releases]) taken.add(one);
+    for (const one of workloads) if (mustWait || isAlone || stepwise.has(one)) waiting.add(one);
+    for (const release of releases) taken.add(release);
     for (const release of isAlone ? releases : []) reserved.add(release);
     return mustWait || route === undefined ? [] : [{ route, wishes, budgets: new Map() }];
   });
@@ -144,8 +187,9 @@ async function rejections(
   for (const [file, obstacle] of problems) {
     const writers = batch.filter(({ route }) => route.writes.some((write) => write.file === file));
     const culprits = writers.filter(({ route }) => files.edit(route.writes).problems.has(file));
+    const isCertain = culprits.length > 0 || writers.length === 1;
     for (const trial of culprits.length > 0 ? culprits : writers)
-      rejected.set(trial, { obstacle, isCertain: true, isOfForm: false });
+      rejected.set(trial, { obstacle, isCertain, isOfForm: false });
   }
   if (rejected.size > 0) return rejected;
   const expected = outcomesOf(all).flatMap((one) => one.expected);
