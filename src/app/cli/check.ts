@@ -5,7 +5,7 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { checkLines, previewLines } from "../../report/terminal/check.js";
 import { editedLines } from "../../report/terminal/fixes.js";
-import { plainText } from "../../report/terminal/styles.js";
+import { type Line, plainText } from "../../report/terminal/styles.js";
 import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.js";
 import { formatCheck } from "../experiments/check-folder.js";
 import { baseCommit } from "./base-commit.js";
@@ -49,6 +49,7 @@ export async function checkWith(
 ): Promise<number> {
   const onWarning = warningsTo(terminal, options);
   const openBase = options.base === undefined ? undefined : baseCommit(options.base, paths, onWarning);
+  const afterVerdict: Line[] = [];
   const execution = await checkManifests(paths, {
     ...options,
     ...poolOf(options),
@@ -57,10 +58,10 @@ export async function checkWith(
     onWarning,
     openBase,
     known: options.cache ? userTrialCache() : undefined,
-    ...(options.quiet !== true && observers(options, terminal)),
+    ...(options.quiet !== true && observers(options, terminal, afterVerdict)),
   });
   terminal.status("");
-  return await show(execution, options, terminal);
+  return await show(execution, options, terminal, afterVerdict);
 }
 
 const STAGE_LABELS = { environments: "environments", trials: "trials", fixes: "trying fixes" } as const;
@@ -68,6 +69,7 @@ const STAGE_LABELS = { environments: "environments", trials: "trials", fixes: "t
 function observers(
   { format, diff = false }: Options,
   terminal: Terminal,
+  afterVerdict: Line[],
 ): Pick<CheckManifestsOptions, "onProgress" | "onFindings" | "onEdited"> {
   terminal.status("check: reading and rendering the manifests …");
   const { preview } = terminal;
@@ -85,13 +87,20 @@ function observers(
       }),
     onEdited: (files, applied, withheld) => {
       const lines = editedLines({ files, applied, withheld, isPreview: diff }, terminal.width);
-      if (format === "text" && !diff) terminal.styled(lines);
-      else terminal.err(lines.map(plainText).join("\n"));
+      if (format !== "text" || diff) terminal.err(lines.map(plainText).join("\n"));
+      // Edits come first because the verdict is about the edited files.
+      else if (files.length > 0) terminal.styled(lines);
+      else afterVerdict.push("", ...lines.slice(0, -1));
     },
   };
 }
 
-async function show(execution: CheckExecution, options: Options, terminal: Terminal): Promise<number> {
+async function show(
+  execution: CheckExecution,
+  options: Options,
+  terminal: Terminal,
+  afterVerdict: readonly Line[],
+): Promise<number> {
   const { review, folder, files, writeErrors, diff } = execution;
   const { format, details = false, quiet } = options;
   const report = files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined;
@@ -102,7 +111,7 @@ async function show(execution: CheckExecution, options: Options, terminal: Termi
     const [first, other] = files.filter((file) => file.endsWith("fixes/README.md"));
     const patches = first && join(folder, other ? "environments/*/fixes" : dirname(first), "/");
     const { width, program } = terminal;
-    terminal.styled(checkLines(review, { width, program, details, report, patches }));
+    terminal.styled([...checkLines(review, { width, program, details, report, patches }), ...afterVerdict]);
   }
   for (const line of writeErrors) terminal.err(line);
   await openReport(options, report, terminal);

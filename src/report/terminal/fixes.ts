@@ -1,5 +1,6 @@
 /** What `seatrial check --fix` and `--diff` say about the fixes that they have applied or left out. */
 import type { Finding, Fix } from "../../base/check/result.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
@@ -62,15 +63,22 @@ export function editedLines({ files, applied, withheld, isPreview }: EditedFiles
   ];
 }
 
-function fixesOf(findings: readonly Finding[]): Fix[] {
-  return findings.flatMap(({ fix }) => fix ?? []);
+type WorkloadFix = Fix & { readonly workload: string | undefined };
+
+function fixesOf(findings: readonly Finding[]): WorkloadFix[] {
+  return findings.flatMap(({ fix, workloads: [workload] }) => (fix ? { ...fix, workload } : []));
 }
 
-function changeTexts(fixes: readonly Fix[], noteOf: (fix: Fix) => string | undefined): string[] {
-  const texts = fixes.map((fix) =>
-    [`${locationText(fix)}: ${fix.summary}`, noteOf(fix)].filter(Boolean).join(". "),
+/** The patches of all workloads of an overlay have one place, so each entry also names its workload. */
+function changeTexts(fixes: readonly WorkloadFix[], noteOf: (fix: Fix) => string | undefined): string[] {
+  const headingOf = (fix: WorkloadFix): string =>
+    fix.workload === undefined ? locationText(fix) : `${locationText(fix)} (${qualifiedName(fix.workload)})`;
+  return [...groupedBy(fixes, headingOf)].flatMap(([heading, own]) =>
+    [...groupedBy(own, noteOf)].map(([note, alike]) => {
+      const summaries = [...new Set(alike.map(({ summary }) => summary))];
+      return [`${heading}: ${summaries.join(", ")}`, note].filter(Boolean).join(". ");
+    }),
   );
-  return [...new Set(texts)];
 }
 
 /** Returns each question and caveat once, with the places that it applies to unless it applies to every change. */

@@ -72,6 +72,18 @@ describe("the verdict on a repository", () => {
     ]);
   });
 
+  it("lists the edits of each workload together, and apart from those of another one in the same place", () => {
+    const edited = (name: string, summary: string) =>
+      finding(name, { fix: { ...FIX, file: "kustomization.yaml", line: 1, summary } });
+    const applied = [edited("cart", "a probe"), edited("web", "a probe"), edited("cart", "a sleep")];
+    expect(editedLines({ files: ["kustomization.yaml"], applied, withheld: [] }, 80).map(plainText)).toEqual([
+      "Edited kustomization.yaml:",
+      "  kustomization.yaml:1 (shop/cart): a probe, a sleep",
+      "  kustomization.yaml:1 (shop/web): a probe",
+      "",
+    ]);
+  });
+
   it("fails on a finding that production shares with a worse dev, and shows that of production", () => {
     const worse = result([finding("cart", { title: "worse", figures: figures({ untilRepair: true }) })]);
     expect(reviewed({ dev: worse, prod: WEAK })).toMatchObject({
