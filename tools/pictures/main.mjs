@@ -1,18 +1,15 @@
 /** Makes the pictures in docs/images from real runs. It needs the built package, and Chromium on the PATH. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
-/** Each picture shows the report that its last command writes, down to the timeline. A plan has none. */
+/** Each picture shows the report of a scenario, down to the timeline. A plan has none. */
 const PICTURES = {
-  "report.png": [["run", "production-centre-lost"]],
-  "tutorial.png": [
-    ["check", "shop", "--no-fixes"],
-    ["run", "results/check/trials/single-replica_deployment_shop_cart/scenario.yaml"],
-  ],
+  "report.png": "production-centre-lost",
+  "tutorial.png": fileURLToPath(new URL("../../docs/examples/zone-outage.yaml", import.meta.url)),
 };
 
 const PLAN_FLAGS = "--survive anyZone --growth 4% --months 12 --start 2027-01";
@@ -31,12 +28,10 @@ if (executablePath === undefined) throw new Error("Chromium is not on the PATH")
 const folder = mkdtempSync(join(tmpdir(), "seatrial-pictures-"));
 const browser = await chromium.launch({ executablePath });
 try {
-  cpSync(join(root, "docs/examples/webshop"), join(folder, "shop"), { recursive: true });
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, colorScheme: "light" });
-  for (const [file, commands] of Object.entries(PICTURES)) {
+  for (const [file, scenario] of Object.entries(PICTURES)) {
     const out = join(folder, `${file}.results`);
-    for (const command of commands.slice(0, -1)) seatrial(command);
-    seatrial([...commands.at(-1), "--out", out]);
+    seatrial(["run", scenario, "--out", out]);
     await page.goto(pathToFileURL(join(out, "report.html")).href);
     await page.waitForSelector(".screen-timeline svg");
     await save(page, file);

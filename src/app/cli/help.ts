@@ -1,16 +1,17 @@
 /** Arranges the help: the headings of commands and options, and the program that its examples start. */
 
-import type { Command } from "commander";
+import { Command, type Option } from "commander";
 import { PROGRAM } from "../../base/command-line.js";
 
 type Groups = readonly (readonly [heading: string, names: readonly string[]])[];
 
 const COMMAND_GROUPS: Groups = [
-  ["Get started:", ["check", "init", "snapshot", "ui"]],
-  ["Simulate:", ["run", "compare", "plan", "worst", "etcd", "views"]],
+  ["Simulate:", ["run", "compare", "plan", "check", "ui"]],
+  ["Describe your cluster:", ["init", "snapshot", "import"]],
+  ["Study a failure in depth:", ["worst", "etcd", "views"]],
   ["Analyse a cluster snapshot:", ["explain", "schedule", "isolation", "addresses"]],
   ["Run on many machines:", ["job", "merge"]],
-  ["Work with files:", ["validate", "import", "schema", "policies"]],
+  ["Work with files:", ["validate", "schema", "policies"]],
 ];
 
 const OPTION_GROUPS: Groups = [
@@ -34,7 +35,10 @@ export function groupHelp(program: Command): void {
         heading === "Other commands:" ? order.length : order.indexOf(heading);
       const headings = [...new Set([...all, ...visible].map(headingOf))].sort((a, b) => rank(a) - rank(b));
       return new Map(
-        headings.map((heading) => [heading, visible.filter((item) => headingOf(item) === heading)]),
+        headings.map((heading) => [
+          heading,
+          inListedOrder(visible.filter((item) => headingOf(item) === heading)),
+        ]),
       );
     },
   });
@@ -47,6 +51,13 @@ export function groupHelp(program: Command): void {
       if (heading !== undefined) option.helpGroup(heading);
     }
   }
+}
+
+/** Options keep the order in which they were added. */
+function inListedOrder<Item extends Command | Option>(items: Item[]): Item[] {
+  const names = COMMAND_GROUPS.flatMap(([, own]) => own);
+  const rank = (item: Item): number => (item instanceof Command ? names.indexOf(item.name()) : 0);
+  return items.sort((a, b) => rank(a) - rank(b));
 }
 
 /** An example is indented by two spaces, or follows a pipe. */

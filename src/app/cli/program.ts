@@ -49,10 +49,12 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
 
 const HELP_FOOTER = `
 Examples:
-  seatrial check k8s/                  find what would take a Service down
-  seatrial run node-failure-defaults   run a shipped scenario
-  seatrial init k8s/                   create a scenario from manifests
-  seatrial run --help                  show a command's options
+  seatrial run node-failure-defaults        simulate a shipped outage
+  seatrial compare gpu-fragmentation        compare scheduling policies
+  seatrial init k8s/                        create a scenario from manifests
+  seatrial plan FILE --survive anyZone      find how many nodes it needs
+  seatrial plan FILE --layouts              find the cheapest design
+  seatrial check k8s/                       find what would take a Service down
 
 Exit codes:
   0  success

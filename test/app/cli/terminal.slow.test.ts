@@ -33,7 +33,9 @@ describe("the help", () => {
   });
 
   it("groups commands and options", async () => {
-    expect((await workspace.inProcess("--help")).stdout).toMatch(/^Simulate:\n {2}run .*^Other commands:/ms);
+    expect((await workspace.inProcess("--help")).stdout).toMatch(
+      /^Simulate:\n {2}run .*^ {2}compare .*^ {2}plan .*^ {2}check .*^Other commands:/ms,
+    );
     expect((await workspace.inProcess("run", "--help")).stdout).toMatch(
       /^Options:.*^Execution options:\n {2}--workers/ms,
     );
