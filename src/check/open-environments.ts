@@ -144,7 +144,7 @@ export async function openEnvironments(
       repository,
       fixAtSource: (checked, unsafeFixes) =>
         fixProduction(repository, environments, checked, (own, outputs) =>
-          checkout.fixAtSource?.(own, outputs, ownPaths, unsafeFixes),
+          checkout.fixAtSource?.(own, outputs, ownPaths, unsafeFixes, edited),
         ),
       close: checkout.close,
     };

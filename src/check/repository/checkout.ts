@@ -45,8 +45,8 @@ export function openCheckout(
     isGit: gitRoot !== undefined,
     from: confined(from, disk, linksOut),
     linksOut,
-    fixAtSource: (repository, checked, paths, unsafeFixes) =>
-      fixAtSource(repository, checked, new SourceFiles(disk, paths, repository.blocked), unsafeFixes),
+    fixAtSource: (repository, checked, paths, unsafeFixes, edited) =>
+      fixAtSource(repository, checked, new SourceFiles(disk, paths, repository, edited), unsafeFixes),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
 }

@@ -86,6 +86,15 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
   });
 
+  it("leaves the defaults alone if the values of production were not checked", async () => {
+    const { texts } = await checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "chart/values-production.yaml": "retries: 2\n",
+      "application.yaml": argo("retries: 3"),
+    }).plan();
+    expect(Object.keys(texts)).toEqual(["application.yaml"]);
+  });
+
   it("edits the defaults that production has, but not the values of dev", async () => {
     const { texts } = await checker({
       ...chart(application("{{ .Values.size }}", SPREAD)),
@@ -342,6 +351,21 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
     expect(texts["overlays/production/kustomization.yaml"]).toContain(
       "  patch: |\n    apiVersion: apps/v1\n",
     );
+  });
+
+  it("still offers the unsafe fixes after it has applied the safe ones to the same file", async () => {
+    const unprobed = application("1")
+      .replaceAll("web", "api")
+      .replace("readinessProbe: {tcpSocket: {port: 80}}, ", "");
+    const { check, read } = checker({
+      ...overlays(""),
+      "base/kustomization.yaml": "resources: [app.yaml, api.yaml]\n",
+      "base/api.yaml": unprobed,
+    });
+    const { review } = await check({ fix: true }, ["overlays/production"]);
+    expect(read("overlays/production/kustomization.yaml")).toContain("count: 2");
+    const fix = review.findings.find(({ rule }) => rule === "single-replica")?.fix;
+    expect([fix?.applicability, fix?.obstacle]).toEqual(["unsafe", undefined]);
   });
 
   it("points to the patch that wins, and leaves a generated base as it is", async () => {
