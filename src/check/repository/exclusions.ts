@@ -85,17 +85,13 @@ function exclusionByName(
     isExample(belowInputs(sourceFolder(source), around)) ||
     valuesFilesIn(source).some((file) => isExample(belowInputs(file, around)) && !PRODUCTION.test(file));
   if (lineage.every(isInExamples)) return "example";
+  if (release.cluster !== undefined) return isOtherStage(release.cluster, true) ? "stage" : undefined;
   const values = lineage
     .flatMap(({ source }) => valuesFilesIn(source))
     .map((file) => posix.relative(root, file));
   const folders = lineage.map(({ source }) => sourcePath(source, root));
   const name = nameOf(release, root);
-  const isProduction = [...folders, ...values].some((path) => PRODUCTION.test(path));
-  const labels = lineage.flatMap(environmentLabelsOf);
-  const isLabelled = labels.length > 0 && labels.every((label) => isOtherStage(label));
-  if (isLabelled && !isProduction && !PRODUCTION.test(release.cluster ?? "")) return "stage";
-  if (release.cluster !== undefined) return isOtherStage(release.cluster, true) ? "stage" : undefined;
-  if (isProduction) return undefined;
+  if ([...folders, ...values].some((path) => PRODUCTION.test(path))) return undefined;
   // A folder `test` names no environment. It counts only at the top of a tree, because a deployer may have such an app.
   if (name === undefined)
     return lineage
@@ -110,15 +106,6 @@ function exclusionByName(
     values.some((file) => isOtherStage(environmentOfValues(posix.basename(file)) ?? "")) ||
     folders.some((path) => all.some((other) => differOnlyInStage(path, other)));
   return isOtherStage(name) && isPlain ? "stage" : undefined;
-}
-
-/** Returns the values of the labels `environment` and `env` of a release's deployer, or of its template. */
-function environmentLabelsOf({ deployer }: Release): string[] {
-  return [["metadata"], ["spec", "template", "metadata"]]
-    .flatMap((path) =>
-      ["environment", "env"].map((key) => textAt(deployer?.document.data, ...path, "labels", key)),
-    )
-    .filter((label) => label !== "");
 }
 
 /** The folders at and above a checked path say nothing, because the user has chosen them. */

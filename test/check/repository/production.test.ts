@@ -39,25 +39,6 @@ it("finds the values with which a workflow deploys a chart", async () => {
   ]);
 });
 
-it("takes no values with which a workflow lints a chart for an environment", async () => {
-  const { environments } = await opened({ ...chart("web"), ".github/ci/lint-values.yaml": "replicas: 2\n" });
-  expect(environments.map(({ name }) => name)).not.toContain("lint");
-  expect(environments).toHaveLength(1);
-});
-
-it.each([
-  ["mesh-test", "b", 1],
-  ["eu-1", "b", 0],
-  ["test", "b-prod", 0],
-])("reads a deployer's label environment: %s, for the folder %s", async (environment, path, count) => {
-  const labelled = object("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "b", {
-    metadata: { name: "b", labels: { environment } },
-    spec: { path },
-  });
-  const files = { ...folders("a", path), "flux/a.yaml": flux("a"), "flux/b.yaml": labelled };
-  expect(await leftOut(files)).toHaveLength(count);
-});
-
 describe("the name of an environment", () => {
   it.each([
     "dev",

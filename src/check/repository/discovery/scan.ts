@@ -9,7 +9,6 @@ import { ignoredFolderOf } from "../../../scenario/init/manifests.js";
 import { parseValues, textAt, withStrings } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import { isOfEnvironment, isOverlayOfStage, isValuesFile, testFolderOf } from "./names.js";
-import { PRODUCTION } from "./stages.js";
 import { filesIn, foldersAbove } from "./walk.js";
 
 export interface FoundFolder {
@@ -69,11 +68,7 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
   const textOf = (file: string): string => (/\.ya?ml$/.test(file) ? (from.readFile(file) ?? "") : "");
   const hasNoKind = (file: string): boolean => !/^"?(?:apiVersion|kind)"?:/m.test(textOf(file));
   // Hidden folders are skipped, but the values with which a workflow deploys a chart often lie beside it.
-  const ofWorkflows = given.flatMap((input) =>
-    filesIn(posix.join(input, ".github"), from, true).filter(
-      (file) => !isForChartTests(posix.relative(input, file)),
-    ),
-  );
+  const ofWorkflows = given.flatMap((input) => filesIn(posix.join(input, ".github"), from, true));
   const values = [...others, ...ofWorkflows].filter((file) => isValuesFile(file) && hasNoKind(file));
   const manifests = others.filter(
     (file) => given.includes(file) || (!values.includes(file) && isManifest(file, from)),
@@ -171,9 +166,4 @@ function readPaths(file: string, from: FileSource): { paths: string[]; isCompone
       from.list(posix.dirname(path))?.some((name) => name.replace(/\/$/, "") === posix.basename(path)),
   );
   return { paths: existing, isComponent: data.kind === "Component" };
-}
-
-/** Workflows also lint and test a chart, with values that nothing deploys. */
-function isForChartTests(path: string): boolean {
-  return /(?<![a-z])(?:ci|lint)(?![a-z])/.test(path) && !PRODUCTION.test(path);
 }
