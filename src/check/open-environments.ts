@@ -133,6 +133,7 @@ export async function openEnvironments(
       given,
       name,
       render,
+      isProductionChosen: config.production !== undefined || (options.environment ?? []).length > 0,
     });
     options.signal?.throwIfAborted();
     const others =

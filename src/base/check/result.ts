@@ -292,6 +292,8 @@ export interface Unchecked extends Partial<Location> {
   readonly reason: string;
   /** The mechanism that is not simulated, such as "KEDA's triggers", if the verdict names it. */
   readonly topic?: string;
+  /** Set for a chart's values that are named after production, if nothing else that was rendered from the chart is. */
+  readonly isOfProduction?: true;
   /** False if a check of it could not change the verdict, as for an ExternalName Service. Any other makes PASS a WARN. */
   readonly affectsVerdict: boolean;
 }

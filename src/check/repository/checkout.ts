@@ -46,7 +46,7 @@ export function openCheckout(
     from: confined(from, disk, linksOut),
     linksOut,
     fixAtSource: (repository, checked, paths, unsafeFixes, edited) =>
-      fixAtSource(repository, checked, new SourceFiles(disk, paths, repository, edited), unsafeFixes),
+      fixAtSource(repository, checked, new SourceFiles(disk, paths, repository.blocked, edited), unsafeFixes),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
 }

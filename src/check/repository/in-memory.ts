@@ -1,10 +1,10 @@
 /** A repository whose files are not on a disk, as in the web page. No program can render it. */
 import type { FileSource } from "../../kube/read/file-source.js";
 import type { Checked, FixedSources } from "./fixes/at-source.js";
-import type { UnknownReaders } from "./fixes/source-files.js";
 import { RenderFailure } from "./render/failure.js";
 import { plainRenderer } from "./render/plain.js";
-import type { EditedTexts, Render, Repository } from "./types.js";
+import type { RenderedRepository } from "./repository.js";
+import type { EditedTexts, Render } from "./types.js";
 
 export interface Checkout {
   readonly root: string;
@@ -19,7 +19,7 @@ export interface Checkout {
   readonly render: Render;
   /** Moves findings and fixes to their sources. Without it, they stay at the objects. `paths` are the checked ones. */
   fixAtSource?(
-    repository: Repository & UnknownReaders,
+    repository: RenderedRepository,
     checked: Checked,
     paths: readonly string[],
     unsafeFixes: boolean,

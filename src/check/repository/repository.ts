@@ -4,6 +4,7 @@ import type { Unchecked } from "../../base/check/result.js";
 import { repositoriesIn } from "./deployers/registry.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
+import { type MissedProduction, missedProduction } from "./discovery/missed-production.js";
 import type { Scan } from "./discovery/scan.js";
 import { withoutTestData } from "./discovery/test-data.js";
 import { remarkOn, unlistedSources, unusedFiles } from "./discovery/unused.js";
@@ -27,6 +28,8 @@ export interface RepositoryOptions {
   /** The name of the environment for what follows no convention. */
   readonly name: string;
   readonly render: Render;
+  /** Whether the user has said which environments are production. */
+  readonly isProductionChosen: boolean;
 }
 
 export interface RenderedRepository extends Repository {
@@ -38,6 +41,7 @@ export interface RenderedRepository extends Repository {
   readonly testData: readonly string[];
   /** The files that look as if they were deployed, although no source uses them. */
   readonly unused: readonly Unchecked[];
+  readonly missedProduction: readonly MissedProduction[];
 }
 
 export async function renderRepository(options: RepositoryOptions): Promise<RenderedRepository> {
@@ -80,7 +84,13 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     );
   const around = { root, inputs, scanned: kept, layout: files };
   const environments = environmentsOf(trees, root, name);
+  const releases = trees.flatMap((tree) => tree.releases);
+  const missed =
+    given.length > 0 || options.isProductionChosen ? [] : missedProduction(kept, releases, root, from);
+  const marked = (one: Unchecked): Unchecked =>
+    missed.some(({ values }) => values === one.subject) ? { ...one, isOfProduction: true } : one;
   return {
+    missedProduction: missed,
     environments:
       given.length > 0 ? environments : withExclusions(environments, exclusionFinder(trees, around), root),
     root,
@@ -91,7 +101,7 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     testData: skipped,
     unused:
       given.length === 0
-        ? [...unusedFiles(kept, trees, isUsed, from), ...testData]
+        ? [...unusedFiles(kept, trees, isUsed, from).map(marked), ...testData]
         : unlistedSources(scanned, isUsed),
   };
 }

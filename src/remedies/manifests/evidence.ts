@@ -8,7 +8,7 @@ import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
 import type { ServicePort } from "../../kube/api/services.js";
 import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.js";
+import { isMetricsPort, isProxyName, serviceClients } from "../../kube/rules/service-clients.js";
 import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { imageName } from "../../scenario/applications/data-stores.js";
 import { isInterchangeable, signOfLocalData } from "./replication.js";
@@ -18,6 +18,8 @@ import { autoscalerOf, type FixTarget, servicesOf } from "./targets.js";
 const TIMED_WORK = /(?:^|[^a-z])(celerybeat|beat|scheduler|cron|crond|clockwork|singleton)(?:$|[^a-z])/i;
 /** Programs that take their work from a queue, and need not listen on any port. */
 const QUEUED_WORK = /(?:^|[^a-z])(celery|sidekiq|resque|rqworker|worker|consumer)(?:$|[^a-z])/i;
+/** Programs that reconcile objects. Two of them compete unless they elect a leader, even if both also serve requests. */
+const CONTROLLER = /(?:^|[^a-z])(controller|operator)(?:$|[^a-z])/i;
 /** With these, a Celery worker also runs the scheduler. */
 const CELERY_BEAT_FLAGS = ["-B", "--beat"];
 const LEADER_ELECTION = /--(?:enable-)?leader-elect(?:ion)?(?:[= ](true|false))?(?:\s|$)/;
@@ -59,11 +61,18 @@ function doubtAboutSecondPod(target: FixTarget): string | undefined {
   if (word !== undefined) return `Its name or command ("${word}") suggests work that must happen only once.`;
   // The flag of a sidecar says nothing about the other containers.
   if (elections.length > 0 && target.workload.template.spec.containers.length === 1) return undefined;
+  if (isController(target) && elections.length === 0)
+    return "It seems to be a controller, and nothing shows that it elects a leader.";
   if (!servedPorts(target).some(isForRequests))
     return "Nothing shows that it serves requests, so it may do work that must happen only once.";
   return hasOwnReadinessProbe(target)
     ? undefined
     : "It has no readiness probe of its own, so nothing shows that it is built to share its requests.";
+}
+
+function isController(target: FixTarget): boolean {
+  const word = wordFor(target, CONTROLLER);
+  return word === "operator" || (word === "controller" && !isProxyName(target.workload.metadata.name));
 }
 
 /** A rollout that waits for the new pod to be Ready has already run two pods side by side. */

@@ -34,6 +34,9 @@ export function missingText(review: CheckReview, gaps: readonly Unchecked[]): st
   const { environments } = review;
   if (environments === undefined || !gaps.some(({ type }) => type === "source")) return "";
   const names = environments.flatMap((one) => (one.isProduction && !isChecked(one) ? one.name : []));
+  const values = gaps.flatMap(({ subject, isOfProduction }) => (isOfProduction ? subject : []));
+  if (names.length === 0 && values.length > 0)
+    return `Production may not have been checked: no source uses ${listText([...new Set(values)], 2)}. In all, ${gapsText(gaps)}. `;
   const whole = hasOtherEnvironments(review) ? "Production" : "The input";
   const missing =
     names.length === 0

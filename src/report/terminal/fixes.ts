@@ -20,6 +20,7 @@ export interface EditedFiles {
 
 /** More changes with the same obstacle are only counted. */
 const REPEATS_MAX = 2;
+const NAMES_MAX = 3;
 
 export function editedLines({ files, applied, withheld, isPreview }: EditedFiles, columns: number): Line[] {
   const width = proseWidth(columns);
@@ -30,7 +31,9 @@ export function editedLines({ files, applied, withheld, isPreview }: EditedFiles
   const blocked = fixesOf(withheld).filter(({ obstacle }) => obstacle !== undefined);
   const byHand = [...groupedBy(blocked, ({ obstacle }) => obstacle)].flatMap(([obstacle, own]) => {
     const texts = changeTexts(own, () => obstacle);
-    return texts.length > REPEATS_MAX ? `${texts.length} changes: ${obstacle}` : texts;
+    const names = [...new Set(own.flatMap(({ workload }) => (workload ? qualifiedName(workload) : [])))];
+    const whose = names.length === 0 ? "" : ` to ${listText(names, NAMES_MAX)}`;
+    return texts.length > REPEATS_MAX ? `${texts.length} changes${whose}: ${obstacle}` : texts;
   });
   const byHandCount = changeTexts(blocked, ({ obstacle }) => obstacle).length;
   const where = byHand.length > 0 ? "that --fix can apply" : "in the manifests";

@@ -110,6 +110,12 @@ describe("a safe fix", () => {
     expect(stepOf(remedy, text).question).toBeUndefined();
   });
 
+  it("gives an ingress controller a second pod, but not the operator of one", () => {
+    const questionOf = (name: string) => stepOf(secondReplica, application(name), { name }).question;
+    expect(questionOf("ingress-controller")).toBeUndefined();
+    expect(questionOf("ingress-operator")).toContain("elects a leader");
+  });
+
   it("requires a spread only where the nodes are known", () => {
     expect(stepOf(requireSpread, two(), { knowsNodes: true }).question).toBeUndefined();
     expect(stepOf(requireSpread, two()).question).toContain(`Do the nodes have the label ${ZONE}`);
@@ -166,6 +172,11 @@ describe("the owner is asked before a second replica of", () => {
       "a controller without leader election",
       application("a", { container: { args: ["--leader-elect=false"] } }),
       "switched off",
+    ],
+    [
+      "a controller that also serves requests",
+      application("a", { container: { image: "acme/secrets-controller:1" } }),
+      "elects a leader",
     ],
     [
       "a Celery worker with a scheduler",

@@ -39,12 +39,29 @@ it("finds the values with which a workflow deploys a chart", async () => {
   ]);
 });
 
+it.each([
+  ["shop", ["web/values-production.yaml"]],
+  ["shop-prod", []],
+])("marks unused values for production beside a release in the namespace %s", async (namespace, expected) => {
+  const spec = { source: { path: "web" }, destination: { namespace } };
+  const { environments } = await opened({
+    ...chart("web"),
+    "web/values-production.yaml": "replicas: 2\n",
+    "web/values-production.example.yaml": "replicas: 2\n",
+    "app.yaml": object("argoproj.io/v1alpha1", "Application", "web", { spec }),
+  });
+  const unread = environments[0]?.input.unread;
+  expect(unread?.flatMap((one) => (one.isOfProduction ? one.subject : []))).toEqual(expected);
+});
+
 describe("the name of an environment", () => {
   it.each([
     "dev",
     "Staging",
     "test2",
     "e2e",
+    "lint",
+    "smoke",
     "preprod",
     "non-prod",
     "pre-production-eu",

@@ -62,13 +62,19 @@ describe("the verdict on a repository", () => {
     ]);
   });
 
+  it("starts with the values of production that no source uses", () => {
+    const values = { ...omittedPath("chart/values-prod.yaml", "unused"), isOfProduction: true } as const;
+    const { headline } = checkVerdict(reviewed({ main: result([], { unchecked: [values] }) }));
+    expect(headline).toMatch(/^Production may not have been checked: no source uses chart\/values-prod.yaml/);
+  });
+
   it("counts the changes that --fix leaves out for the same reason", () => {
     const fixes = [1, 2, 3].map((line) => ({ ...FIX, line, obstacle: "a.yaml is generated." }));
     const withheld = fixes.map((fix) => finding("cart", { fix }));
     const lines = editedLines({ files: [], applied: [], withheld }, 80).map(plainText);
     expect(lines.slice(-3, -1)).toEqual([
       "Left out 3 changes that --fix cannot apply:",
-      "  3 changes: a.yaml is generated.",
+      "  3 changes to shop/cart: a.yaml is generated.",
     ]);
   });
 

@@ -9,7 +9,7 @@ export const PRODUCTION = /(?<!non-?|pre-?)(?:prod(?!uc(?!tion))|prd|(?<![a-z])l
 /** These are stages wherever they stand alone. */
 const STAGE = /^(?:dev(?:el(?:opment)?)?|stag(?:e|ing)|stg|test(?:ing)?|qa|uat|e2e|preprod|minikube)$/;
 /** These are also names of applications, so they count only where an environment is expected. */
-const POSSIBLE_STAGE = /^(?:integration|sandbox|preview|review|acceptance|tst|ci|kind|local)$/;
+const POSSIBLE_STAGE = /^(?:integration|sandbox|preview|review|acceptance|tst|ci|lint|smoke|kind|local)$/;
 /** What may follow a stage: a number, a region or a provider. */
 const QUALIFIER =
   /^(?:[a-z]|us|eu|uk|ap|ca|asia|europe|(?:north|south)?(?:east|west)?|central|aws|eks|gcp|gke|azure|aks|k8s|cluster|env|region)$/;

@@ -4,9 +4,9 @@ import type { Change } from "../../../remedies/workloads/candidates.js";
 import type { CheckOutput } from "../../check.js";
 import type { EditedFile } from "../../fixes/in-place.js";
 import { changesOf } from "../../fixes/search.js";
-import type { Tree } from "../expand.js";
 import { remembered } from "../render/repository-files.js";
-import type { EditedTexts, Environment, Render, Repository } from "../types.js";
+import type { RenderedRepository } from "../repository.js";
+import type { EditedTexts, Environment, Render } from "../types.js";
 import { outcomesOf } from "./added-budgets.js";
 import { type Need, type Origin, type Place, together } from "./origins.js";
 import { type Placement, place, type Wish, writesOf } from "./placement.js";
@@ -27,7 +27,7 @@ export interface FixedSources {
 export type Checked = ReadonlyMap<string, Pick<CheckOutput, "fields" | "stages" | "without">>;
 
 export async function fixAtSource(
-  repository: Repository & Pick<Tree, "blocked">,
+  repository: RenderedRepository,
   checked: Checked,
   files: SourceFiles,
   unsafeFixes: boolean,
@@ -50,11 +50,19 @@ export async function fixAtSource(
     ],
     { files, render: repository.render, releaseOf: (document) => owners.get(document), readersOf },
   );
+  const originOf = (need: Need): Origin | undefined => {
+    const missed = repository.missedProduction.find((one) =>
+      one.releases.some((own) => own === need.release),
+    );
+    if (missed === undefined) return origins.get(need);
+    const obstacle = `This may not be production, because no source uses ${missed.values}. List the sources or spec.production in seatrial.yaml.`;
+    return { ...origins.get(need), routes: [], obstacle };
+  };
   const choices = changes.map(({ variants, ...wish }) =>
     variants.map(({ needs, ...variant }) => ({
       ...wish,
       ...variant,
-      origin: together(needs.map((need) => origins.get(need))),
+      origin: together(needs.map(originOf)),
     })),
   );
   const { safe, all, writable } = await settle(choices, checked, files, verifier(repository));

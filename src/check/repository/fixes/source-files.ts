@@ -1,6 +1,5 @@
 /** The files of a repository as things to edit: where a field is written, and what the files hold after some writes. */
 import { posix } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../../base/units/text.js";
@@ -12,9 +11,6 @@ import { WrittenObjects, withValue } from "../../../remedies/manifests/edits.js"
 import { generatedText } from "../../fixes/describe.js";
 import { type EditedFile, editFile } from "../../fixes/in-place.js";
 import { patchOf } from "../../fixes/patches.js";
-import { isValuesFile } from "../discovery/names.js";
-import { PRODUCTION } from "../discovery/stages.js";
-import { isInside as isBelow } from "../discovery/walk.js";
 import type { Blocked } from "../expand.js";
 import { listOf } from "../render/documents.js";
 import { type Disk, isInside, remembered } from "../render/repository-files.js";
@@ -23,6 +19,9 @@ import { deepValue, identityOf, parsed, stringDepth, withDeepValue } from "./dat
 import { nameOf } from "./differences.js";
 import type { Origin, Place, Spot, Write } from "./origins.js";
 
+/** The folders that hold copies of other projects' releases. */
+const VENDORED = /[\\/](?:vendor|vendored|third[-_]party)[\\/]/;
+
 export interface Edited {
   readonly files: readonly EditedFile[];
   readonly texts: EditedTexts;
@@ -30,32 +29,17 @@ export interface Edited {
   readonly problems: ReadonlyMap<string, string>;
 }
 
-/** What may read a file, although it was not rendered. */
-export interface UnknownReaders {
-  readonly blocked: readonly Blocked[];
-  readonly unused: readonly Unchecked[];
-}
-
 export class SourceFiles {
   readonly #disk: Disk;
   readonly #checked: readonly string[];
   readonly #blocked: readonly Blocked[];
-  readonly #unusedValues: readonly string[];
   readonly #earlier: ReadonlyMap<string | undefined, string>;
   readonly #edited = new Map<string, { readonly key: string; readonly result: EditedFile | string[] }>();
 
   /** `checked` has the paths whose readers are all known. `earlier` are edits that are not on the disk yet. */
-  constructor(
-    disk: Disk,
-    checked: readonly string[],
-    { blocked, unused }: UnknownReaders,
-    earlier: EditedTexts,
-  ) {
+  constructor(disk: Disk, checked: readonly string[], blocked: readonly Blocked[], earlier: EditedTexts) {
     this.#disk = disk;
     this.#blocked = blocked;
-    this.#unusedValues = unused
-      .map(({ subject }) => subject)
-      .filter((file) => isValuesFile(file) && PRODUCTION.test(posix.basename(file)));
     this.#earlier = new Map([...earlier].map(([path, text]) => [disk.locate(path), text]));
     this.#checked = checked.flatMap((path) => disk.locate(path) ?? []);
   }
@@ -127,13 +111,20 @@ export class SourceFiles {
       const obstacle = `${kind} ${name} also reads ${file}, and cannot be rendered to verify the change.`;
       return { place, routes: [], obstacle };
     }
-    const values = this.#unusedValues.find((one) => isBelow(one, posix.dirname(file)));
-    if (values !== undefined && posix.basename(file) === "values.yaml") {
-      const obstacle = `${values} may build on ${file}, but was not checked. List it with its chart in seatrial.yaml.`;
-      return { place, routes: [], obstacle };
-    }
+    if (this.#isVendored(file))
+      return {
+        place,
+        routes: [],
+        obstacle: `${file} seems to be vendored, so an update would undo an edit. Patch it in an overlay.`,
+      };
     const writes = [write, ...more].map((one) => ({ ...one, file: this.canonical(one.file) }));
     return { place, routes: [{ places: [place], writes }] };
+  }
+
+  #isVendored(file: string): boolean {
+    const real = this.#disk.locate(file) ?? file;
+    const paths = this.#checked.filter((path) => isInside(real, path));
+    return paths.length > 0 && paths.every((path) => VENDORED.test(real.slice(path.length)));
   }
 
   readonly #blockedReader = remembered((file: string) => {

@@ -74,7 +74,7 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
       const passedOn = (children.get(release.id) ?? []).filter(isVerifiable).flatMap(passedOnTo);
       const found = differences(release.documents, own, after.documents, documentsOf(environment)).filter(
         ({ kind, name, path }) =>
-          !passedOn.some((one) => one.kind === kind && one.name === name && startsWith(path, one.path)),
+          !passedOn.some((one) => one.kind === kind && one.name === name && isAbout(path, one.path)),
       );
       const wrong = [...newDuplicateKeys(release, after), ...(await withoutNoise(release, found))];
       // An added object may still be adopted, and the edit is then accepted without another render.
@@ -116,6 +116,11 @@ function mayBeRenamed(
 function inputsOf(source: Source): unknown {
   if (source.kind !== "chart") return source.kind === "kustomization" && source.overrides?.fields;
   return source.values.map((one) => ({ ...one, writtenIn: undefined }));
+}
+
+/** The first values of an Application also add their parent, `helm` or `kustomize`. */
+function isAbout(changed: Difference["path"], field: Difference["path"]): boolean {
+  return startsWith(changed, field) || (changed.length === field.length - 1 && startsWith(field, changed));
 }
 
 /** Returns the fields that hold the inputs of a release. A change to them is judged by its effect on that release. */

@@ -86,13 +86,31 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
   });
 
-  it("leaves the defaults alone if the values of production were not checked", async () => {
+  it.each([
+    "chart/values-production.yaml",
+    "deploy/values-production.yaml",
+  ])("edits nothing if no source uses %s, unless the user chooses the environment", async (values) => {
+    const { plan } = checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      [values]: "retries: 2\n",
+      "application.yaml": argo("retries: 3"),
+    });
+    const { findings, texts } = await plan();
+    expect(texts).toEqual({});
+    expect(findings[0]?.fix?.obstacle).toContain(`no source uses ${values}`);
+    expect((await plan({ environment: findings[0]?.environments ?? [] })).texts).not.toEqual({});
+  });
+
+  it("adds the first values to an Application that has no field helm", async () => {
+    const withoutHelm = argo("").replace(/ {4}helm:.*/s, "");
     const { texts } = await checker({
       ...chart(application("{{ .Values.size }}", SPREAD)),
-      "chart/values-production.yaml": "retries: 2\n",
-      "application.yaml": argo("retries: 3"),
+      "application.yaml": withoutHelm,
+      "other.yaml":
+        withoutHelm.replace("name: web", "name: other").replace("shop", "other") +
+        "    helm: {parameters: [{name: size, value: '0'}]}\n",
     }).plan();
-    expect(Object.keys(texts)).toEqual(["application.yaml"]);
+    expect(texts["application.yaml"]).toContain("    helm:\n      valuesObject:\n");
   });
 
   it("edits the defaults that production has, but not the values of dev", async () => {
@@ -366,6 +384,16 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
     expect(read("overlays/production/kustomization.yaml")).toContain("count: 2");
     const fix = review.findings.find(({ rule }) => rule === "single-replica")?.fix;
     expect([fix?.applicability, fix?.obstacle]).toEqual(["unsafe", undefined]);
+  });
+
+  it("patches a vendored base instead of editing it", async () => {
+    const files = {
+      "kustomization.yaml": "resources: [vendor/app.yaml]\n",
+      "vendor/app.yaml": application("1"),
+    };
+    const { texts } = await checker(files).plan();
+    expect(texts["kustomization.yaml"]).toContain("count: 2");
+    expect(texts).not.toHaveProperty(["vendor/app.yaml"]);
   });
 
   it("points to the patch that wins, and leaves a generated base as it is", async () => {
