@@ -79,7 +79,7 @@ function findShards(folders: readonly string[]): FinishedShard[] {
     const found = finishedHead(folder);
     const shard = parseShard(found?.shard ?? "");
     if (found === undefined || shard === undefined || !Object.hasOwn(KINDS, found.kind)) {
-      errors.push(`${folder}: expected the complete results of a shard`);
+      errors.push(`${folder}: expected the complete results of a shard, or folders named shard-I-of-N`);
       return [];
     }
     const { shard: _, ...head } = found;
