@@ -1,8 +1,9 @@
 /** Generates the JSON Schemas of the file formats, for editors and `seatrial schema`. */
 import { z } from "zod";
+import { SCENARIO_API_VERSION } from "./api-version.js";
 import { etcdStudySchema } from "./etcd-study/schema.js";
 import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.js";
-import { SCENARIO_API_VERSION, scenarioSchema } from "./schema/scenario.js";
+import { scenarioSchema } from "./schema/scenario.js";
 import { studySchema } from "./schema/study.js";
 
 /**

@@ -5,7 +5,7 @@ import { closestOf } from "../../base/spelling.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
-import { SCENARIO_API_VERSION } from "../../scenario/schema/scenario.js";
+import { SCENARIO_API_GROUP } from "../../scenario/api-version.js";
 import { BadInput } from "./bad-input.js";
 
 export type FileKind =
@@ -42,8 +42,7 @@ function typeFieldsOf(file: string, from: FileSource): { readonly kind?: unknown
   const data = readYaml(isKnown ? first : text, file, new Problems())[0]?.data;
   if (typeof data !== "object" || data === null) return { isOurs: false };
   const { apiVersion, kind } = data as { readonly apiVersion?: unknown; readonly kind?: unknown };
-  const group = SCENARIO_API_VERSION.split("/")[0] ?? "";
-  return { kind, isOurs: String(apiVersion).startsWith(group) };
+  return { kind, isOurs: String(apiVersion).startsWith(SCENARIO_API_GROUP) };
 }
 
 /** Throws if the file is of another kind that Seatrial reads, and names the command that takes it. */

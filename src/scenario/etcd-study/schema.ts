@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import type { StudyAction } from "../../etcd/standalone/model.js";
+import { SCENARIO_API_VERSION } from "../api-version.js";
 import { declaredMetricFields } from "../declared-metrics.js";
 import { exactlyOne, flag, oneOf, optional, trueOnly, withExactlyOneOf } from "../fields.js";
 import {
@@ -17,7 +18,7 @@ import {
   wholeNumber,
 } from "../scalars.js";
 import { deletedAmount, etcdDatabaseFields } from "../schema/etcd-database.js";
-import { bound, objectiveOver, SCENARIO_API_VERSION } from "../schema/scenario.js";
+import { bound, objectiveOver } from "../schema/scenario.js";
 import { varyFields } from "../schema/vary.js";
 import {
   ETCD_CLIENT_DEFAULTS as CLIENT,

@@ -4,9 +4,10 @@ import { Problems } from "../../kube/read/problems.js";
 import { NO_FILES } from "../../kube/read/texts.js";
 import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
 import { withTopologyTerms } from "../aliases.js";
+import { SCENARIO_API_VERSION } from "../api-version.js";
 import { type CompiledScenario, type CompileOverrides, compile } from "../compile/compile.js";
 import { type ParsedScenario, validateScenario } from "../scenario.js";
-import { SCENARIO_API_VERSION, type ScenarioFields, scenarioSchema } from "../schema/scenario.js";
+import { type ScenarioFields, scenarioSchema } from "../schema/scenario.js";
 import type { OwnSettings } from "./facts.js";
 
 /** A generated file says "zone" and "region", as the user's manifests do. */

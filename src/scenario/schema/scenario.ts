@@ -12,6 +12,7 @@ import {
   parseKubernetesVersion,
 } from "../../kube/api/version.js";
 import { PROVIDER_NAMES } from "../../kube/providers/table.js";
+import { SCENARIO_API_VERSION } from "../api-version.js";
 import { declaredMetricFields } from "../declared-metrics.js";
 import { METRICS_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
 import { flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
@@ -43,8 +44,6 @@ import { network } from "./network.js";
 import { poolUpgrade } from "./node-upgrades.js";
 import { topology } from "./topology.js";
 import { workload } from "./workload.js";
-
-export const SCENARIO_API_VERSION = "seatrial.dev/v1alpha1";
 
 const tieBreak = oneOf(["random", "heap", "first", "name"]);
 

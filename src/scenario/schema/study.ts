@@ -3,9 +3,10 @@
  * `../study.ts` checks the varied field paths and values against the scenario of each variant.
  */
 import { z } from "zod";
+import { SCENARIO_API_VERSION } from "../api-version.js";
 import { optional } from "../fields.js";
 import { duration, name, path, wholeNumber } from "../scalars.js";
-import { objective, SCENARIO_API_VERSION } from "./scenario.js";
+import { objective } from "./scenario.js";
 import { varyFields } from "./vary.js";
 
 export const STUDY_FILE_DEFAULTS = {
@@ -68,7 +69,7 @@ const spec = z
     ...varyFields,
     policies: optional(
       z.array(z.string().min(1)).min(1),
-      "The policies to compare: policies of the scenario, built-in policies, or `.ts`, `.js` and `.yaml` files. Default: the scenario's policies.",
+      "The policies to compare: policies of the scenario, built-in policies, or `.ts`, `.js`, `.py` and `.yaml` files. Default: the scenario's policies.",
     ),
     primary: metric.describe(
       "The metric by which the variants (the combinations of values in `vary`) are compared. Choose it before the first run.",

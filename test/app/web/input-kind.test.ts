@@ -33,6 +33,15 @@ describe("an opened folder", () => {
     expect(scenarioFiles(files)).toEqual(["Scenario"]);
   });
 
+  it("recognises a scenario as the command line does, and ignores the studies of other projects", () => {
+    const files = [
+      { path: "a.json", text: '{ "apiVersion": "seatrial.dev/v1alpha1", "kind": "Scenario" }' },
+      { path: "b.yaml", text: "apiVersion: example.com/v1\nkind: Study\n" },
+      { path: "c.yaml", text: SCENARIO.replace("Scenario", "Check") },
+    ];
+    expect([experimentFiles(files), scenarioFiles(files)]).toEqual([["a.json"], ["a.json"]]);
+  });
+
   it("offers the trials if it is the results folder itself", () => {
     expect(experimentsOf(["check/trials/a.yaml"], ["check/findings.json"])).toEqual(["check/trials/a.yaml"]);
   });

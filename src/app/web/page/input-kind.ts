@@ -1,5 +1,7 @@
 /** Decides what to do with the files that the user has opened. */
+import { type FileKind, kindOfFile } from "../../../experiments/input/file-kind.js";
 import type { TextFile } from "../../../kube/read/texts.js";
+import { SCENARIO_API_GROUP } from "../../../scenario/api-version.js";
 
 /** A folder inside the opened one that is named `results`, or that holds the results of a check. */
 const OUTPUT_FOLDER = /^.+?\/results\/|^.+\/.+\/(?=findings\.json$)/;
@@ -13,8 +15,7 @@ export function experimentFiles(files: readonly TextFile[]): string[] {
   const outputFolders = new Set(files.flatMap(({ path }) => OUTPUT_FOLDER.exec(path)?.[0] ?? []));
   const isOutput = (path: string): boolean => [...outputFolders].some((folder) => path.startsWith(folder));
   const paths = files
-    .filter(({ text }) => /^apiVersion: *["']?seatrial\.dev\//m.test(text))
-    .filter(({ text }) => /^kind: *["']?(?:Scenario|Study|EtcdStudy)\b/m.test(text))
+    .filter((file) => ["Scenario", "Study", "EtcdStudy"].includes(kindOf(file)))
     .map(({ path }) => path)
     .sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1));
   return paths.every(isOutput) ? [] : paths;
@@ -22,8 +23,14 @@ export function experimentFiles(files: readonly TextFile[]): string[] {
 
 /** Returns the experiments that are scenarios, in the same order. */
 export function scenarioFiles(files: readonly TextFile[]): string[] {
-  const studies = files.filter(({ text }) => /^kind: *["']?(?:Etcd)?Study\b/m.test(text));
-  return experimentFiles(files).filter((path) => !studies.some((study) => study.path === path));
+  const scenarios = new Set(files.filter((file) => kindOf(file) === "Scenario").map(({ path }) => path));
+  return experimentFiles(files).filter((path) => scenarios.has(path));
+}
+
+/** Other files are not parsed, because a large snapshot would block the page, and other projects have a kind Study too. */
+function kindOf({ path, text }: TextFile): FileKind {
+  if (!text.includes(`${SCENARIO_API_GROUP}/v`)) return "manifests";
+  return kindOfFile(path, { readFile: () => text, list: () => undefined });
 }
 
 /** Sorts shallower paths first, and `scenario.yaml` before other files at the same depth. */
