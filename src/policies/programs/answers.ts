@@ -4,6 +4,8 @@ import { isMapping } from "../../base/units/plain-data.js";
 import type { PolicyJob } from "../framework/jobs.js";
 import type { PolicyDefinition } from "../policy.js";
 import type { ArgDeclarations } from "../policy-args.js";
+import { backfilling } from "../research/easy-backfill.js";
+import { strictOrder } from "../research/fcfs.js";
 import { excerpt } from "./connection.js";
 
 const PROTOCOL = 1;
@@ -18,6 +20,9 @@ export type RequestType = keyof typeof DECISIONS;
 type Decision = (typeof DECISIONS)[RequestType][number];
 export type Fields = Readonly<Record<string, unknown>>;
 
+/** The helpers of TypeScript policies that a program can ask for. */
+export const QUEUE_RULES = { backfilling, strictOrder } as const;
+
 export interface Greeting {
   /** `definePolicy` checks these fields. */
   readonly definition: Pick<
@@ -25,13 +30,14 @@ export interface Greeting {
     "name" | "description" | "normalizer" | "args"
   >;
   readonly decisions: readonly Decision[];
+  readonly queueRule: keyof typeof QUEUE_RULES | undefined;
   readonly seed: boolean;
   readonly timeoutSeconds: number | undefined;
 }
 
 export function readGreeting(line: string): Greeting {
   const fields = readObject(line);
-  const { protocol, decisions, seed = false, timeoutSeconds, ...definition } = fields;
+  const { protocol, decisions, queueRule, seed = false, timeoutSeconds, ...definition } = fields;
   if (protocol !== PROTOCOL)
     fail("protocol", `${PROTOCOL}, the version that this release supports`, protocol);
   checkFields(fields, [
@@ -39,6 +45,7 @@ export function readGreeting(line: string): Greeting {
     "name",
     "description",
     "decisions",
+    "queueRule",
     "args",
     "normalizer",
     "seed",
@@ -49,10 +56,16 @@ export function readGreeting(line: string): Greeting {
     fail("decisions", `a list of some of ${known.join(", ")}`, decisions);
   if (typeof (definition.description ?? "") !== "string")
     fail("description", "a string", definition.description);
+  if (queueRule !== undefined && !isQueueRule(queueRule))
+    fail("queueRule", Object.keys(QUEUE_RULES).join(" or "), queueRule);
   if (typeof seed !== "boolean") fail("seed", "true or false", seed);
   if (timeoutSeconds !== undefined && !(typeof timeoutSeconds === "number" && timeoutSeconds > 0))
     fail("timeoutSeconds", "a number above 0", timeoutSeconds);
-  return { definition: definition as Greeting["definition"], decisions, seed, timeoutSeconds };
+  return { definition: definition as Greeting["definition"], decisions, queueRule, seed, timeoutSeconds };
+}
+
+function isQueueRule(name: unknown): name is keyof typeof QUEUE_RULES {
+  return typeof name === "string" && Object.hasOwn(QUEUE_RULES, name);
 }
 
 export function readObject(line: string): Fields {

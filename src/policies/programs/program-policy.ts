@@ -18,6 +18,7 @@ import {
   fail,
   type Greeting,
   type Placement,
+  QUEUE_RULES,
   type RequestType,
   readGreeting,
   readHolds,
@@ -49,7 +50,10 @@ export function programPolicy(file: string, command: readonly string[] | undefin
     const start = { type: "start", args: args ?? {}, ...seed };
     const session = new Session(program, start, greeting.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS);
     const changes = new Changes(context);
-    return rulesOf(greeting, context, changes, askThrough(session, file, greeting, context, changes));
+    const own = rulesOf(greeting, context, changes, askThrough(session, file, greeting, context, changes));
+    return greeting.queueRule === undefined
+      ? own
+      : withQueueRule(own, QUEUE_RULES[greeting.queueRule](context));
   };
   return { ...definePolicy({ ...greeting.definition, create }), close: () => stopSessionsOf(program) };
 }
@@ -118,6 +122,15 @@ function rulesOf({ decisions }: Greeting, context: PolicyContext, changes: Chang
     ended: (job) => changes.noteJob(job, "ended"),
   };
   return Object.assign(following, ...decisions.map((decision) => byDecision[decision]));
+}
+
+/** Either can hold a job or reject a node. */
+function withQueueRule(own: PolicyRules, { hold, filter }: PolicyRules): PolicyRules {
+  return {
+    ...own,
+    hold: (view, job) => own.hold?.(view, job) ?? hold?.(view, job),
+    ...(filter && { filter: (view, pod, node) => filter(view, pod, node) ?? own.filter?.(view, pod, node) }),
+  };
 }
 
 interface QueuePlan {

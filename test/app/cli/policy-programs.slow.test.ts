@@ -148,6 +148,30 @@ describe("a policy program", () => {
     expect(expected.pods).toMatch(/preempt/i);
   });
 
+  it.each([
+    "backfilling",
+    "strictOrder",
+  ])("has %s beside its own rules, as in TypeScript", async (queueRule) => {
+    const greeting = { decisions: ["order", "hold"] };
+    const isHeld = "job.user === '2' && job.submittedUs < 1e8";
+    const answer = `return {
+      order: inState("waiting").sort((a, b) => b.id - a.id).map(({ id }) => id),
+      hold: Object.fromEntries(inState("waiting").filter((job) => ${isHeld}).map(({ id }) => [id, "held"])) };`;
+    workspace.write(
+      "mine.ts",
+      `import { ${queueRule}, definePolicy } from "seatrial";
+      export default definePolicy({ name: "Mine", create: (context) => {
+        const rules = ${queueRule}(context);
+        return { ...rules, queueSort: (a, b) => b.id - a.id, hold: (view, job) => (${isHeld} ? "held" : rules.hold(view, job)) };
+      } });`,
+    );
+    const expected = await resultsOf("{ name: Mine, file: mine.ts }");
+    writeProgram({ ...greeting, queueRule }, answer);
+    expect(await resultsOf(PROGRAM)).toEqual(expected);
+    writeProgram(greeting, answer);
+    expect((await resultsOf(PROGRAM)).jobs).not.toEqual(expected.jobs);
+  });
+
   it("gets its arguments, a seed and a new process in each replication, on any number of workers", async () => {
     writeProgram(
       { decisions: ["score"], seed: true, args: { step: { default: 1 } } },
@@ -190,6 +214,7 @@ describe("a faulty policy program", () => {
   it.each([
     [{ protocol: 2 }, PROGRAM, "protocol: expected 1, the version that this release supports, got 2"],
     [{}, "{ name: Mine, file: mine.cjs, command: [./absent] }", '"./absent" was not found'],
+    [{ decisions: ["order"], queueRule: "easy" }, PROGRAM, 'expected backfilling or strictOrder, got "easy"'],
     [{}, "{ name: Mine, command: [ruby] }", "expected also file"],
   ])("with the greeting %j and the entry %s is bad input", async (greeting, policy, message) => {
     writeProgram(greeting, "return {}");
