@@ -6,7 +6,8 @@ export const PACKING_METRICS = {
     unit: "nodes",
     subjects: ["cluster"],
     label: "Nodes in use",
-    description: "The number of nodes that have a pod other than DaemonSet pods, averaged over time.",
+    description:
+      "The number of nodes that are up and have a pod other than DaemonSet pods, averaged over time.",
     better: "lower",
     show: { details: "always", report: "always" },
   },
@@ -14,14 +15,14 @@ export const PACKING_METRICS = {
     unit: "nodes",
     subjects: ["cluster"],
     ...statistic("peak", "Nodes in use"),
-    description: "The highest number of nodes that had a pod other than DaemonSet pods at the same time.",
+    description: "The highest number of nodes that were in use at the same time.",
     better: "lower",
   },
   nodesUsedAtEnd: {
     unit: "nodes",
     subjects: ["cluster"],
     label: "Nodes in use at the end",
-    description: "The number of nodes that have a pod other than DaemonSet pods when the run ends.",
+    description: "The number of nodes that are in use when the run ends.",
     better: "lower",
   },
   imbalance: {

@@ -262,7 +262,7 @@ export interface NodeRow {
   readonly pool: string;
   /** The time for which the Node object existed. */
   readonly presentUs: Micros;
-  /** The time for which the node had a pod other than DaemonSet pods. */
+  /** The time for which the node was up and had a pod other than DaemonSet pods. */
   readonly usedUs: Micros;
   readonly resource: string;
   readonly allocatable: number;

@@ -61,6 +61,7 @@ export class NodeUsage {
   readonly #peaks: Float64Array;
   // The following arrays have one entry per node.
   readonly #isPresent: Uint8Array;
+  readonly #isDown: Uint8Array;
   /** The number of pods that do not belong to a DaemonSet. */
   readonly #workloadPods: Int32Array;
   readonly #settledUs: Float64Array;
@@ -84,6 +85,7 @@ export class NodeUsage {
     this.#integrals = new Float64Array(this.#allocatable.length);
     this.#peaks = new Float64Array(this.#allocatable.length);
     this.#isPresent = new Uint8Array(nodes.length);
+    this.#isDown = new Uint8Array(nodes.length);
     this.#workloadPods = new Int32Array(nodes.length);
     this.#settledUs = new Float64Array(nodes.length).fill(model.warmUpUs);
     this.#presentUs = new Float64Array(nodes.length);
@@ -94,11 +96,11 @@ export class NodeUsage {
   }
 
   setPresent(node: number, now: Micros, isPresent: boolean): void {
-    this.#settle(node, now);
-    this.#count(node, now, -1);
-    this.#isPresent[node] = Number(isPresent);
-    this.#count(node, now, 1);
-    for (const sums of this.#sums) sums.record(now);
+    this.#setFlag(this.#isPresent, node, now, isPresent);
+  }
+
+  setDown(node: number, now: Micros, isDown: boolean): void {
+    this.#setFlag(this.#isDown, node, now, isDown);
   }
 
   /** Adds (1) or removes (-1) a pod with these requests. */
@@ -155,10 +157,24 @@ export class NodeUsage {
     return rows;
   }
 
+  #setFlag(flags: Uint8Array, node: number, now: Micros, isSet: boolean): void {
+    if (flags[node] === Number(isSet)) return;
+    this.#settle(node, now);
+    this.#count(node, now, -1);
+    flags[node] = Number(isSet);
+    this.#count(node, now, 1);
+    for (const sums of this.#sums) sums.record(now);
+  }
+
+  /** The pods of a node that is down stay bound to it, even after their eviction, because no kubelet confirms that. */
+  #isUsed(node: number): boolean {
+    return this.#workloadPods[node] !== 0 && this.#isDown[node] === 0;
+  }
+
   /** Adds the node's current state to the cluster-wide sums (1), or removes it from them (-1). */
   #count(node: number, now: Micros, sign: 1 | -1): void {
     if (this.#isPresent[node] === 0) return;
-    const isUsed = this.#workloadPods[node] !== 0;
+    const isUsed = this.#isUsed(node);
     if (isUsed) this.#nodesUsed.add(now, sign);
     let cell = node * this.#columns.length;
     for (const sums of this.#sums) {
@@ -174,7 +190,7 @@ export class NodeUsage {
     this.#settledUs[node] = now;
     if (this.#isPresent[node] === 0) return;
     increase(this.#presentUs, node, elapsedUs);
-    if (this.#workloadPods[node] !== 0) increase(this.#usedUs, node, elapsedUs);
+    if (this.#isUsed(node)) increase(this.#usedUs, node, elapsedUs);
     const width = this.#columns.length;
     for (let cell = node * width; cell < (node + 1) * width; cell++) {
       const requested = this.#requested[cell] as number;

@@ -476,6 +476,7 @@ export class ClusterRecorder implements Observer {
   }
 
   machineDown(node: number, isDown: boolean): void {
+    this.#usage.machineDown(node, this.#now(), isDown);
     this.#conditions.machineDown(node, isDown);
     if (isDown) this.#conditions.problems.machineDown(node, this.#now());
     this.#playback?.machineDown(node);

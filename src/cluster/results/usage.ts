@@ -103,6 +103,10 @@ export class Usage {
     });
   }
 
+  machineDown(node: number, now: Micros, isDown: boolean): void {
+    this.#byNode.setDown(node, now, isDown);
+  }
+
   /** Records the new success rate of a service. */
   successRate(service: number, now: Micros, rate: number): void {
     this.#series.set(this.#firstServiceColumn + service, now, rate);

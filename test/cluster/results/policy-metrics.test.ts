@@ -100,6 +100,19 @@ describe("node metrics", () => {
     expect(valuesOf(runWith("BestFit"))).toEqual([1, 0.25, 0.25, 0]);
   });
 
+  it("do not count a node while it is down, although its pod is still bound to it", () => {
+    const failure = { name: "off", kind: "power", scope: { node: "a-pool-0" }, at: "6m" };
+    const more = { warmUp: "1m", horizon: "11m", controlPlane: { managed: true }, policies: ["WorstFit"] };
+    const restarting = pods.map((pod) => ({ ...pod, spec: { ...pod.spec, restartPolicy: "Always" } }));
+    const usedWith = (one: object): number[] => {
+      const run = runOf(restarting, 2, { ...more, failures: [one] });
+      const usedUs = run.nodes?.find(({ node }) => node === "a-pool-0")?.usedUs ?? 0;
+      return [metricOf(run, "nodesUsed").value, metricOf(run, "nodesUsedAtEnd").value, usedUs / 60e6];
+    };
+    expect(usedWith(failure)).toEqual([1.5, 1, 5]);
+    expect(usedWith({ ...failure, for: "10s" })[1]).toBe(2);
+  });
+
   it("agree with the tables of nodes and pods", () => {
     const { nodes = [], pods: rows } = runWith("BestFit");
     const cpu = nodes.filter(({ resource }) => resource === "cpu");
