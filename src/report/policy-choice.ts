@@ -5,7 +5,7 @@ import { METRICS } from "../base/metrics/metric-table.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import { contestOf } from "../experiments/results/rankings.js";
 import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
-import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../experiments/statistics/clearly-better.js";
 import {
   completingAsMany,
   PENDING_METRIC,
@@ -44,6 +44,10 @@ export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   /** Set if even the worst-served user waits less with `quicker`. */
   readonly isFairByDelay?: true;
   readonly risk?: PendingRisk | undefined;
+  /** Those of `chosen` that the verdict says to choose. A summary sets this. */
+  readonly recommended?: readonly string[];
+  /** The best policy, if it plans with the actual run times. */
+  readonly clairvoyant?: string | undefined;
 }
 
 export interface PolicyFigures {
@@ -63,9 +67,6 @@ export interface PolicyFigures {
   /** The user with the longest mean wait, if the jobs have users. */
   readonly worstUser?: UserWait;
 }
-
-/** The worst of several runs varies with the moment of the last heartbeat and with the placement. */
-export const WORST_RTO_RESOLUTION_SECONDS = 30;
 
 export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 
@@ -130,7 +131,8 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
     };
   });
   const risk = placeholders.length > 0 ? undefined : pendingRisk(summary, choice.chosen);
-  return { ...choice, figures, risk, ...priceOfFairness(choice, figures, rankings) };
+  const clairvoyant = input.clairvoyantPolicies?.find((policy) => policy === choice.chosen[0]);
+  return { ...choice, figures, risk, clairvoyant, ...priceOfFairness(choice, figures, rankings) };
 }
 
 function priceOfFairness(

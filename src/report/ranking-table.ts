@@ -8,6 +8,7 @@ import { rtoCell } from "./recovery-text.js";
 import { gainOf } from "./summary/choice-text.js";
 import { showsDifference, tieSentences } from "./summary/ranking-text.js";
 import { closeAmountText, metricTitle, runValueText } from "./summary/spread.js";
+import type { Summary } from "./summary/types.js";
 import { EXACT_SENTENCES, waitText } from "./summary/users.js";
 import { differenceText, NONE, SIGNIFICANT, significanceNote } from "./terminal/estimates.js";
 
@@ -30,6 +31,7 @@ export interface RankingColumn {
 }
 
 const TIES_MAX = 2;
+const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";
 const LOG_TITLES: Readonly<Record<string, string>> = {
   jobWaitMean: "Mean wait",
   jobSlowdown: "Bounded slowdown",
@@ -37,7 +39,10 @@ const LOG_TITLES: Readonly<Record<string, string>> = {
 };
 
 /** It starts with the metric that decided the `choice`, or else with the first. */
-export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice): RankingTable | undefined {
+export function rankingTable(
+  rankings: readonly Ranking[],
+  { choice, rankedUnder, runs: replications }: Partial<Pick<Summary, "choice" | "rankedUnder" | "runs">> = {},
+): RankingTable | undefined {
   const first = (choice && gainOf(choice, rankings)?.ranking) ?? rankings[0];
   if (first === undefined) return undefined;
   const names = choice?.ranked ?? first.rows.map(({ name }) => name);
@@ -55,10 +60,9 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   const meanColumn = (kind: RankingColumn["kind"], ranking: Ranking): RankingColumn => {
     const title = (isMain(ranking) && LOG_TITLES[ranking.metric]) || metricTitle(ranking.label, ranking.of);
     const isMarked = kind !== "deciding" && !first.isExact;
-    return column(kind, title, ranking, (row) => {
-      const text = meanCell(row, ranking);
-      return isMarked ? withMark(text, row) : text;
-    });
+    const cell = (row: RankedRow): string =>
+      isMarked ? withMark(meanCell(row, ranking), row) : meanCell(row, ranking);
+    return { ...column(kind, title, ranking, cell), ...(ranking.metric === "cost" && { note: COST_NOTE }) };
   };
   const figures = figureColumns(choice?.figures ?? [], first, isLog);
   const hasRto = figures.some(({ kind }) => kind === "rto");
@@ -70,7 +74,10 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   // For jobs, the p95 of the wait and the makespan say more.
   const hasWorst = !hasRto && !(isJobMetric(first.metric) && others.length > 0);
   const runs = Math.max(...first.rows.map((row) => row.runs));
-  const contenders = first.rows.filter(({ name }) => choice?.chosen.includes(name) ?? true);
+  // More runs are of no use against a policy that is ruled out for another reason.
+  const contenders = first.rows.filter(({ name, tie }) =>
+    [name, tie?.with ?? name].every((one) => choice?.chosen.includes(one) ?? true),
+  );
   const marks = significanceNote(first.comparisons);
   const columns = [
     meanColumn("deciding", first),
@@ -90,16 +97,24 @@ export function rankingTable(rankings: readonly Ranking[], choice?: PolicyChoice
   const pending = figures.some(({ fault }) => fault === "placement")
     ? "; Pending pods are counted at the end"
     : "";
-  const basis = runs > 1 ? [`Means of ${counted(runs, "paired run")}${pending}.`, marks] : ["One run each."];
+  const turns =
+    rankedUnder === undefined ? "" : ` (the ${replications} replications are divided among the failures)`;
+  const basis =
+    runs > 1
+      ? [`Means of ${counted(runs, "paired run")}${turns}${pending}.`, marks]
+      : [`One run each${turns}.`];
+  const runsNoun = rankedUnder === undefined ? "runs" : "runs of each failure";
   return {
     names,
     columns,
     notes: [
       ...(first.isExact ? EXACT_SENTENCES : basis),
+      ...(hasRto && first.metric === "nodesUsed" ? ["A node that is down is not in use."] : []),
+      ...(columns.some(({ note }) => note === COST_NOTE) ? [COST_NOTE] : []),
       ...([first, ...others].some(({ rows }) => rows.some(({ censored }) => censored > 0))
         ? ["> is a lower bound: the runs in parentheses ended too early."]
         : []),
-      ...tieSentences({ ...first, rows: contenders }).slice(0, TIES_MAX),
+      ...tieSentences({ ...first, rows: contenders }, runsNoun).slice(0, TIES_MAX),
     ],
   };
 }

@@ -18,7 +18,7 @@ import { recoveryTable, worstTable } from "../outages/recovery-table.js";
 import { trialFactsOf } from "../outages/trial-facts.js";
 import type { RecoveryTable } from "../outages/types.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
-import { type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
+import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export type MetricSummary = Pick<
@@ -80,6 +80,8 @@ export interface ReportInput {
   /** The workloads whose pods are meant to wait. */
   readonly placeholders?: readonly string[];
   readonly lenientPolicies?: readonly LenientPolicy[];
+  /** The policies that plan with the actual run times of jobs. */
+  readonly clairvoyantPolicies?: readonly string[];
   /** The applications that cannot replicate synchronously. */
   readonly asyncOnlyStores?: readonly string[];
   /** The applications that have standby clusters, each with the centres of those at the start. */
@@ -147,6 +149,7 @@ export function reportInputOf(
     declaredMetrics,
     placeholders,
     lenientPolicies: lenientAmong(policies),
+    clairvoyantPolicies: clairvoyantAmong(policies),
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
     ...(model.clusters && { standbyStores: standbyStoresOf(model) }),
     ...(model.load && { untimedServices: untimedServicesOf(model) }),

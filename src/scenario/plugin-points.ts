@@ -2,6 +2,7 @@
  * The in-tree scheduler plugins of Kubernetes up to v1.36, with their extension points. The
  * sources are pkg/scheduler/apis/config/v1/default_plugins.go and the interfaces that each plugin implements.
  */
+import { isMapping } from "../base/units/plain-data.js";
 import type { KubernetesVersion } from "../kube/api/version.js";
 import type { NodeResourcesFitArgs } from "../policies/args.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
@@ -108,6 +109,18 @@ export function lenientAmong(
     const filters = [...new Set(policies.flatMap((other) => missingFilters(profiles, other.profiles)))];
     return filters.length === 0 ? [] : { policy, filters };
   });
+}
+
+/** Returns the policies whose built-in plugin plans with the actual run times of jobs, and not with the requested ones. */
+export function clairvoyantAmong(
+  policies: readonly { name: string; profiles: readonly ProfileSpec[] }[],
+): string[] {
+  const knowsRunTimes = ({ plugins, args }: ProfileSpec): boolean =>
+    plugins.some(({ name }) => {
+      const own = args[name];
+      return POLICY_REGISTRY.some((one) => one.name === name) && isMapping(own) && own.times === "actual";
+    });
+  return policies.filter(({ profiles }) => profiles.some(knowsRunTimes)).map(({ name }) => name);
 }
 
 /** Returns kube-scheduler's filters that all of `others` run, but one of `profiles` does not, or not for some resource. */

@@ -118,7 +118,11 @@ describe("the trade-off of a comparison", () => {
   it("is between the two topics that differ most, and the primary metric stands for its topic", () => {
     expect(
       axesOf({ jobWaitMean: [40, 20], jobWaitP95: [400, 100], makespan: [100, 95], cost: [8, 10] }),
-    ).toEqual(["Job waiting time (mean)", "Node cost", expect.stringMatching(/^No policy leads in both/)]);
+    ).toEqual([
+      "Job waiting time (mean)",
+      "Node cost per run",
+      expect.stringMatching(/^No policy leads in both/),
+    ]);
   });
 
   it("says so if one policy is best in both metrics", () => {

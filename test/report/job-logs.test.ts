@@ -28,7 +28,7 @@ function logRun(policy: string, [ann = 0, bob = 0]: number[], randomness: Random
 
 function answerTo(metric: string, ...runs: Run[]) {
   const summary = summaryOf(inputOf(runs, [], { declaredMetrics: [{ metric, of: "cluster" }] }));
-  return { ...summary.verdict, table: rankingTable(summary.rankings, summary.choice) };
+  return { ...summary.verdict, table: rankingTable(summary.rankings, summary) };
 }
 
 describe("a comparison on a job log", () => {
@@ -80,6 +80,18 @@ describe("a comparison on a job log", () => {
   it("does not recommend the fairest if a policy other than the quickest serves its worst user better", () => {
     const runs = [logRun("fcfs", [5000, 5000]), logRun("easy", [3000, 4000]), logRun("greedy", [0, 6000])];
     expect(answerTo("fairness", ...runs).text).toMatch(/^fcfs has .* 58m 20s with easy\..* not recommended/);
+  });
+
+  it("does not recommend a policy that knows the actual run times", () => {
+    const runs = [logRun("easy", [2000, 6000]), logRun("exact", [1000, 3000])];
+    const verdictWith = (clairvoyant: string) =>
+      summaryOf(inputOf(runs, [], { clairvoyantPolicies: [clairvoyant] })).verdict;
+    const caveat = " plans with the actual run times of jobs, which no real scheduler knows.";
+    expect(verdictWith("exact")).toMatchObject({
+      status: "warn",
+      sentences: [expect.stringMatching(/^Consider exact/), `exact${caveat}`],
+    });
+    expect(verdictWith("easy").sentences).toEqual([expect.stringMatching(/^Choose exact/), `easy${caveat}`]);
   });
 
   it("warns of replaying the same pods only if the arrivals are not random", () => {

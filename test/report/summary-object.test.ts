@@ -360,7 +360,7 @@ describe("the summary of one policy", () => {
     const { verdict } = summaryOf(inputOf(runs, [{ metric: "cost", of: "cluster", atMost: 10 }]));
     expect(verdict).toMatchObject({
       status: "fail",
-      text: "The node cost is 12; the objective is at most 10.",
+      text: "The node cost per run is 12; the objective is at most 10.",
     });
   });
 
@@ -432,7 +432,7 @@ describe("the summary of a comparison", () => {
 
   it("ranks by a metric in which the policies differ", () => {
     const { verdict, rankings } = compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] });
-    expect(verdict.text).toBe("Choose packing: it has a 30 % lower node cost than default.");
+    expect(verdict.text).toBe("Choose packing: it has a 30 % lower node cost per run than default.");
     expect(rankings.map(({ metric }) => metric)).toEqual(["cost", "availability"]);
   });
 
@@ -463,7 +463,7 @@ describe("the summary of a comparison", () => {
   it("gives the number of runs if a few runs cannot separate means that are far apart", () => {
     const declaredMetrics = [{ metric: "cost", of: "cluster" }];
     expect(compared({ default: [10, 30], packing: [2, 3] }, { declaredMetrics }).verdict.text).toContain(
-      "With only 2 runs, the 2 policies show no clear difference in node cost (2.5 to 20). packing has the best mean",
+      "With only 2 runs, the 2 policies show no clear difference in node cost per run (2.5 to 20). packing has the best mean",
     );
   });
 
@@ -477,7 +477,7 @@ describe("the summary of a comparison", () => {
       return summaryOf(inputOf(runs, [])).verdict.text;
     };
     expect(textOf({ default: [6, 6], packing: [2, 3] })).toMatch(
-      /^Choose packing: it has 58 % fewer nodes in use than default\. That held in each of 2 runs/,
+      /^Consider packing: it has 58 % fewer nodes in use than default\. That held in each of 2 runs/,
     );
     expect(textOf({ default: [6, 3], packing: [2, 4] })).not.toContain("Choose");
     expect(textOf({ default: [5.999, 5.999], packing: [5.998, 5.998] })).not.toContain("Choose");
@@ -512,7 +512,7 @@ describe("the summary of a comparison", () => {
         ?.significant,
     ).toBe(true);
     expect(compared({ default: [10], less: [9] }).verdict.text).toContain("One run cannot show");
-    expect(compared({ default: [10], less: [5] }).verdict.text).toMatch(/^Choose less: .* in the only run/);
+    expect(compared({ default: [10], less: [5] }).verdict.text).toMatch(/^Consider less: .* in the only run/);
   });
 });
 

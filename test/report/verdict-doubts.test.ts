@@ -8,7 +8,7 @@ import { type Tuning, tuningFiles } from "../../src/experiments/results/tuning.j
 import { pendingRisk, workingAsMuch } from "../../src/experiments/statistics/placed-work.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { Problems } from "../../src/kube/read/problems.js";
-import { choiceSentences } from "../../src/report/summary/choice-text.js";
+import { adviceOf } from "../../src/report/summary/choice-text.js";
 import { studyAnswer } from "../../src/report/summary/variants.js";
 import { listAxis } from "../../src/scenario/variants.js";
 
@@ -67,7 +67,9 @@ describe("a comparison of policies", () => {
       steps: [{ merit, removed: ["worst"] }],
       figures: [],
     };
-    const text = choiceSentences(choice, policyRankings(["base", "best", "worst"], rows, [merit])).join(" ");
+    const text = adviceOf(choice, policyRankings(["base", "best", "worst"], rows, [merit])).sentences.join(
+      " ",
+    );
     expect(text).toMatch(
       /^best and the baseline, base, show no clear difference in nodes in use: 9.8 against 10/,
     );
@@ -81,8 +83,8 @@ describe("a comparison of policies", () => {
     const steps = [{ merit, removed: ["base"] }];
     const choice = { chosen: ["own"], passes: true, ranked: ["own", "base"], steps, figures: [] };
     const risk = { name: "own", rival: "base", runsWithPending: 3, runs: 5 };
-    expect(choiceSentences(choice, rankings)[0]).toMatch(/^Choose own/);
-    expect(choiceSentences({ ...choice, risk }, rankings)[0]).toMatch(/^Consider own/);
+    expect(adviceOf(choice, rankings).sentences[0]).toMatch(/^Choose own/);
+    expect(adviceOf({ ...choice, risk }, rankings).sentences[0]).toMatch(/^Consider own/);
   });
 
   it("tells files of the same name apart by their folder", () => {
@@ -130,6 +132,7 @@ describe("the winner of a study", () => {
       { risk: { name: "new", rival: "old", runsWithPending: 3, runs: 5 } },
     ],
     ["not confirmed for other workloads", { isRepeated: true }],
+    ["new plans with the actual run times", { isClairvoyant: true }],
     ["alone does not deliver", { otherChanges: ["spec.horizon"] }],
     ["keeps its extenders", { exported: { configuration: {}, hasExtenders: true, outOfTreePlugins: [] } }],
     ["keeps Own", { exported: { configuration: {}, hasExtenders: false, outOfTreePlugins: ["Own"] } }],

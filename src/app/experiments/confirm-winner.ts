@@ -12,10 +12,11 @@ import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Entrant, Tuning } from "../../experiments/results/tuning.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
+import { slowerRecovery, slowestRecovery } from "../../experiments/statistics/slower-recovery.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { isExactRun } from "../../experiments/statistics/summary.js";
 import { formatPath } from "../../kube/read/field.js";
-import { lenientAmong } from "../../scenario/plugin-points.js";
+import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
 import { isTuningPath } from "../../scenario/tuning-paths.js";
 import { summariseStudy } from "./summarise-study.js";
 
@@ -90,15 +91,29 @@ export async function confirmWinner(
     (isExact || opened.compiledVariant(winner.variant).model.arrivals.length > 0) &&
     done.every((run) => run.read().facts?.randomness !== "arrivals") &&
     summary.rows.every((row) => !isOf(head.primary, row) || row.min === row.max);
-  const lenientPolicies = lenientAmong(
-    entrants.flatMap(({ variant, policy, name }) =>
-      opened
-        .compiledVariant(variant)
-        .policies.flatMap((one) => (one.name === policy ? { ...one, name } : [])),
-    ),
+  const policies = entrants.flatMap(({ variant, policy, name }) =>
+    opened.compiledVariant(variant).policies.flatMap((one) => (one.name === policy ? { ...one, name } : [])),
   );
+  // An outage counts whether it occurred in the study or on the new seeds.
+  const [before, after] = entrants.map(({ variant, policy, name }, index) => {
+    const studied = ended.filter(
+      (run) => run.variant === variant && head.policies[run.policyIndex] === policy,
+    );
+    const runs = [...studied, ...done.filter((run) => run.variant === index)];
+    return slowestRecovery(
+      name,
+      runs.flatMap((run) => (run.status === "done" ? run.read() : [])),
+    );
+  });
   const risk = choice.risk && { ...choice.risk, name: winner.name, rival: baseline.name };
-  const doubts = { isRepeated, lenientPolicies, risk, otherChanges: otherChanges(opened, entrants) };
+  const doubts = {
+    isRepeated,
+    lenientPolicies: lenientAmong(policies),
+    isClairvoyant: clairvoyantAmong(policies).includes(winner.name),
+    risk,
+    slower: slowerRecovery(after, before),
+    otherChanges: otherChanges(opened, entrants),
+  };
   const trial = {
     baseline,
     winner,

@@ -1,11 +1,16 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
 import { labelsOf } from "../../experiments/execution/study-plan.js";
-import { studyChoice, type VariantChoice } from "../../experiments/results/rankings.js";
+import { studyChoice, type VariantChoice, variantNamer } from "../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import { narrowedTo } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
+import {
+  type Recovery,
+  slowerRecovery,
+  slowestRecovery,
+} from "../../experiments/statistics/slower-recovery.js";
 import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
@@ -22,6 +27,8 @@ export function summariseStudy(
   const warnings = new Set<string>();
   const runs: RunRow[] = [];
   const evaluated = new Map<number, Verdict[]>();
+  const nameOf = variantNamer(plan);
+  const recoveries = new Map<string, Recovery | undefined>();
   let ofVariant: (VariantRun & Pick<StudyRun, "injected">)[] = [];
   for (const [index, run] of ended.entries()) {
     const { variant, policyIndex, replication } = run;
@@ -35,6 +42,16 @@ export function summariseStudy(
     if (ended[index + 1]?.variant === variant) continue;
     summariser.add(variant, ofVariant);
     evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
+    for (const policy of plan.policies) {
+      const name = nameOf({ variant, policy });
+      recoveries.set(
+        name,
+        slowestRecovery(
+          name,
+          ofVariant.filter((one) => one.policy === policy),
+        ),
+      );
+    }
     ofVariant = [];
   }
   const verdicts = labelsOf(plan).flatMap((values, index) => {
@@ -48,7 +65,9 @@ export function summariseStudy(
   const choice = studyChoice(plan, summary, ({ variant, policy }) =>
     (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy),
   );
-  return { summary, runs, verdicts, choice, warnings: [...warnings] };
+  const baseline = recoveries.get(nameOf({ variant: 0, policy: plan.policies[0] ?? "" }));
+  const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), baseline) ?? []);
+  return { summary, runs, verdicts, choice: { ...choice, slower }, warnings: [...warnings] };
 }
 
 function variantVerdicts(

@@ -545,7 +545,7 @@ export const SCENARIO_METRICS = {
   cost: {
     unit: "money",
     subjects: ["cluster"],
-    label: "Node cost",
+    label: "Node cost per run",
     description:
       "The node-hours of each pool multiplied by its `price`, summed over the pools, plus the control plane if `controlPlane.price` is set. With `network.standby`, it is only a lower bound. Requires a node pool with a price.",
     better: "lower",

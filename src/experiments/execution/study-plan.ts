@@ -27,6 +27,8 @@ export interface StudyPlan {
   readonly policies: readonly string[];
   /** Those of the first variant. It is set only if there are any. */
   readonly lenientPolicies?: readonly LenientPolicy[];
+  /** Those of the first variant that plan with the actual run times. It is set only if there are any. */
+  readonly clairvoyantPolicies?: readonly string[];
   readonly primary: MetricName;
   readonly also: readonly MetricName[];
   /** The number of replications for each variant and policy. If `until` is set, this is the maximum. */

@@ -14,7 +14,7 @@ import { formatProblem, Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { compileObjectives } from "../../scenario/objectives.js";
 import { pathBeside } from "../../scenario/paths.js";
-import { lenientAmong } from "../../scenario/plugin-points.js";
+import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
 import { questionOf } from "../../scenario/question.js";
 import { type ExportedPolicy, exportedPolicy } from "../../scenario/scheduler-export.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
@@ -257,6 +257,7 @@ function planOf(
     values.some(({ settings }) => settings.some(({ path }) => isTuningPath(path))) ? [axis] : [],
   );
   const lenientPolicies = lenientAmong(policies);
+  const clairvoyantPolicies = clairvoyantAmong(policies);
   return {
     name: written.metadata.name,
     question,
@@ -267,6 +268,7 @@ function planOf(
     ...(tunedAxes.length > 0 && { tunedAxes }),
     policies: policies.map(({ name }) => name),
     ...(lenientPolicies.length > 0 && { lenientPolicies }),
+    ...(clairvoyantPolicies.length > 0 && { clairvoyantPolicies }),
     primary: nameOf(primary),
     also: also.map(nameOf),
     // Every failure needs a run.

@@ -25,6 +25,7 @@ import {
   rankAll,
   worstCandidate,
 } from "../statistics/ranking.js";
+import type { SlowerRecovery } from "../statistics/slower-recovery.js";
 import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
 import type { SummaryRow } from "../statistics/summary.js";
 import type { EtcdExperimentResult } from "./etcd-result.js";
@@ -177,11 +178,19 @@ export function studyChoice(
     workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
     ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
   ]);
-  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)) };
+  const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
+  const clairvoyant = plan.clairvoyantPolicies?.find((policy) => policy === best?.policy);
+  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)), clairvoyant };
 }
 
 type VariantMerit = "placement" | "work" | "objectives" | "primary";
-export type VariantChoice = Choice<string, VariantMerit> & { readonly risk?: PendingRisk | undefined };
+export interface VariantChoice extends Choice<string, VariantMerit> {
+  readonly risk?: PendingRisk | undefined;
+  /** Set if a chosen variant recovers clearly later than the first. */
+  readonly slower?: SlowerRecovery | undefined;
+  /** The policy of the best variant, if it plans with the actual run times. */
+  readonly clairvoyant?: string | undefined;
+}
 
 function variantChoice(
   primary: Contest | undefined,

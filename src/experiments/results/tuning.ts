@@ -5,6 +5,7 @@ import { writeYaml } from "../../kube/read/yaml.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
 import type { PendingRisk } from "../statistics/placed-work.js";
+import type { SlowerRecovery } from "../statistics/slower-recovery.js";
 import { csvChunks } from "./csv.js";
 import type { ResultFile } from "./results-folder.js";
 import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
@@ -27,6 +28,9 @@ export interface Confirmation {
   /** The paths outside the scheduler's configuration in which the winner differs from the baseline. */
   readonly otherChanges: readonly string[];
   readonly risk?: PendingRisk | undefined;
+  readonly slower?: SlowerRecovery | undefined;
+  /** Whether the winner plans with the actual run times. */
+  readonly isClairvoyant?: boolean;
   /** The primary metric on the new seeds, followed by those of `also`. The rows are called `baseline` and `winner`. */
   readonly rankings: readonly Ranking[];
   readonly values: readonly (MetricValue & { readonly entrant: Entrant; readonly replication: number })[];

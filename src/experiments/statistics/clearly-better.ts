@@ -10,6 +10,9 @@ import { CONFIDENCE, type Difference, studentQuantile } from "./statistics.js";
 /** Any change also shifts heartbeats, elections and placements, which alters an outage of a minute by about ten seconds. */
 const NOISE_FRACTION = 0.2;
 
+/** The worst of several runs varies with the moment of the last heartbeat and with the placement. */
+export const WORST_RTO_RESOLUTION_SECONDS = 30;
+
 /** Compares single values. A difference below `resolution` never counts. */
 export function isClearlyLower(value: number, other: number, resolution = 0): boolean {
   // This form also holds for an infinite `other`.

@@ -81,7 +81,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     }),
   }));
   const outcome = withPolicy(summary.policy, summary.baseline);
-  const table = rankingTable(rankings, summary.choice);
+  const table = rankingTable(rankings, summary);
   const deciding = (summary.choice && gainOf(summary.choice, rankings)?.ranking) ?? rankings[0];
   const [first, ...others] = rankings
     .toSorted((a, b) => Number(b === deciding) - Number(a === deciding))
@@ -138,11 +138,6 @@ function compareVerdict(summary: Summary, table: RankingTable | undefined): Verd
 
 function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
   const columns = table.columns.slice(0, COLUMNS_MAX);
-  const isChosen = (name: string): boolean =>
-    choice?.passes === true &&
-    !choice.isFairByDelay &&
-    choice.steps.length > 0 &&
-    choice.chosen.includes(name);
   const faultOf = (name: string) => choice?.steps.find(({ removed }) => removed.includes(name))?.merit;
   return {
     type: "heatMap",
@@ -156,7 +151,7 @@ function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
       cells: columns.map(({ kind, fault, cells }): HeatCell => {
         const text = (cells[row] ?? "").trimEnd();
         if (fault !== undefined && fault === faultOf(name)) return { text, health: "down" };
-        return kind === "deciding" && isChosen(name) ? { text, health: "ok" } : { text };
+        return kind === "deciding" && choice?.recommended?.includes(name) ? { text, health: "ok" } : { text };
       }),
     })),
   };

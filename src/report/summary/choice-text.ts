@@ -3,9 +3,10 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
 import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
+import type { SlowerRecovery } from "../../experiments/statistics/slower-recovery.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import {
@@ -14,7 +15,6 @@ import {
   type PolicyChoice,
   type PolicyFigures,
   recoverySeconds,
-  WORST_RTO_RESOLUTION_SECONDS,
 } from "../policy-choice.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
@@ -33,51 +33,105 @@ const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> 
   podProblems: "has the fewest runs with killed, evicted or failing pods",
 };
 
-/** The first sentence is the answer. There is none if every policy passes and none is clearly better. */
-export function choiceSentences(choice: PolicyChoice, rankings: readonly Ranking[]): string[] {
-  const { chosen, passes, steps } = choice;
+export interface Advice {
+  /** The first is the answer. There is none if every policy passes and none is clearly better. */
+  readonly sentences: readonly string[];
+  /** The policies that the answer says to choose. */
+  readonly recommended: readonly string[];
+  /** Set if the answer is followed by a reason not to rely on it. */
+  readonly isDoubted?: boolean;
+}
+
+export const NO_ADVICE: Advice = { sentences: [], recommended: [] };
+
+export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[]): Advice {
+  const { chosen, passes, steps, risk, clairvoyant } = choice;
   const avoided = steps.flatMap(({ merit, removed }) =>
     typeof merit === "string" && (passes || merit !== "objectives")
       ? avoidSentence(merit, removed, choice)
       : [],
   );
-  const figures = chosen.flatMap((name) => figuresOf(name, choice) ?? []);
   if (!passes) {
     const isOpen = choice.figures.some(({ isUndecided }) => isUndecided);
-    return [isOpen ? undecidedSentence("policy") : nearestSentence(choice, chosen, "policy"), ...avoided];
+    const lead = isOpen ? undecidedSentence("policy") : nearestSentence(choice, chosen, "policy");
+    return { sentences: [lead, ...avoided], recommended: [] };
   }
-  if (steps.length === 0) return [];
-  const gain = gainOf(choice, rankings);
-  if (gain === undefined) {
-    const merit = steps.map((step) => step.merit).findLast((one) => typeof one === "string");
-    if (merit === undefined || merit === "finished") return [];
-    const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
-    const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
-    const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
-    return [`${chooseText(chosen, choice)} ${reason}${tested}.`, ...avoided];
-  }
-  const { ranking, best, rival } = gain;
+  const gain = steps.length === 0 ? undefined : gainOf(choice, rankings);
+  const doubts = [
+    ...(risk ? [riskSentence(risk)] : []),
+    ...(clairvoyant === undefined ? [] : [clairvoyantSentence(clairvoyant)]),
+    ...(gain && !isConfirmed(gain) ? [unconfirmedSentence(gain.best)] : []),
+  ];
+  const isDoubted = doubts.length > 0;
+  const { sentences, recommended } = gain
+    ? adviceByGain(choice, rankings, gain, doubts)
+    : adviceByMerit(choice, doubts);
+  if (sentences.length === 0) return NO_ADVICE;
+  return {
+    sentences: [...sentences, ...avoided],
+    recommended: isDoubted ? [] : recommended,
+    isDoubted,
+  };
+}
+
+function adviceByMerit(choice: PolicyChoice, doubts: readonly string[]): Advice {
+  const { chosen, steps } = choice;
+  const merit = steps.map((step) => step.merit).findLast((one) => typeof one === "string");
+  if (merit === undefined || merit === "finished") return NO_ADVICE;
+  const figures = chosen.flatMap((name) => figuresOf(name, choice) ?? []);
+  const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
+  const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
+  const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
+  const lead = `${chooseText(chosen, doubts.length > 0)} ${reason}${tested}.`;
+  return { sentences: [lead, ...doubts], recommended: chosen };
+}
+
+function adviceByGain(
+  choice: PolicyChoice,
+  rankings: readonly Ranking[],
+  { ranking, best, rival }: Gain,
+  doubts: readonly string[],
+): Advice {
+  const { chosen } = choice;
   const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
   const names = equal.map(({ name }) => name);
   const baseline = rowsOf(ranking, chosen).find((row) => row.isBaseline && !equal.includes(row));
   const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
   const price = priceText(best.name, rival.name, choice, rankings, ranking);
   // A gain over a third policy is no reason to replace the baseline.
-  const lead = choice.isFairByDelay || baseline ? best.name : chooseText(names, choice);
-  return [
+  const isAdvised = !choice.isFairByDelay && baseline === undefined;
+  const sentences = [
     ...(baseline === undefined
       ? []
       : [
           `${best.name} and the baseline, ${baseline.name}, show no clear difference in ${phraseOf(ranking)}: ${meanText(best, ranking)} against ${meanText(baseline, ranking)}.`,
         ]),
-    `${lead} ${gainText(best, rival, ranking)}${price}.`,
+    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
+    ...doubts,
     ...(close.length === 0
       ? []
       : [`${listText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind.`]),
-    ...avoided,
-    ...(rival.isAlwaysBehind && !rival.isBehindBest ? [unconfirmedSentence(best)] : []),
   ];
+  return { sentences, recommended: isAdvised ? names : [] };
+}
+
+/** A policy can also lose by being behind in each of a few runs, which is no test. A censored rival needs none. */
+function isConfirmed({ best, rival }: Gain): boolean {
+  if (rival.mean === null) return true;
+  if (rival.isBaseline) return best.difference?.significant === true;
+  if (best.isBaseline) return rival.difference?.significant === true;
+  return rival.isBehindBest || !rival.isAlwaysBehind;
+}
+
+export function clairvoyantSentence(policy: string): string {
+  return `${policy} plans with the actual run times of jobs, which no real scheduler knows.`;
+}
+
+export function slowerSentence({ own, baseline }: SlowerRecovery): string {
+  const time = amountText(own.rto.value, "s");
+  const course = own.rto.censored ? `had not recovered after ${time}` : `took ${time} to recover`;
+  return `With ${own.name}, ${nameText(own.rto.of)} ${course}; the worst RTO with ${baseline.name} is ${amountText(baseline.rto.value, "s")}.`;
 }
 
 export function unfairSentence({ policy, filters }: LenientPolicy): string {
@@ -126,13 +180,12 @@ function rowsOf({ rows }: Ranking, names: readonly string[]): RankedRow[] {
 }
 
 /** For example `Choose a or b: each`. */
-export function chooseText(names: readonly string[], choice: Pick<PolicyChoice, "risk"> = {}): string {
-  return `${adviceVerb(choice)} ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
+export function chooseText(names: readonly string[], isDoubted = false): string {
+  return `${adviceVerb(isDoubted)} ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
 }
 
-/** A candidate that sometimes leaves pods Pending is not recommended outright. */
-export function adviceVerb({ risk }: Pick<PolicyChoice, "risk">): string {
-  return risk === undefined ? "Choose" : "Consider";
+export function adviceVerb(isDoubted: boolean): string {
+  return isDoubted ? "Consider" : "Choose";
 }
 
 const NAMES_MAX = 4;

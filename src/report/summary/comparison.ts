@@ -6,7 +6,7 @@ import { describedConditions } from "../condition-sentences.js";
 import { choosePolicy, type PolicyChoice } from "../policy-choice.js";
 import { horizonText } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
-import { choiceSentences, riskSentence, unfairSentence } from "./choice-text.js";
+import { adviceOf, clairvoyantSentence, NO_ADVICE, unfairSentence } from "./choice-text.js";
 import { isJobFailure } from "./facts/conditions.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
@@ -27,7 +27,7 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. A comparison leaves out those that its `sentences` repeat. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
-  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, lacks a filter or risks Pending pods. */
+  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter, and if the advice is in doubt. */
   readonly warns?: boolean;
 }
 
@@ -41,10 +41,14 @@ export function comparisonAnswer(
   const areDeclared = declaredMetrics.length > 0;
   const choice = choosePolicy(input);
   const isLenientChosen = lenientPolicies.some(({ policy }) => choice.chosen.includes(policy));
-  const advice = isLenientChosen ? [] : choiceSentences(choice, rankings);
-  const risk = advice.length > 0 && choice.passes ? choice.risk : undefined;
-  const [lead = "", ...reasons] = advice;
-  const chosen = risk ? [lead, riskSentence(risk), ...reasons] : advice;
+  const {
+    sentences: chosen,
+    recommended,
+    isDoubted,
+  } = isLenientChosen ? NO_ADVICE : adviceOf(choice, rankings);
+  const otherClairvoyant = input.clairvoyantPolicies?.filter(
+    (one) => !isDoubted || one !== choice.clairvoyant,
+  );
   const unfinished = rankings.slice(0, 1).map(unfinishedText).filter(Boolean);
   const isOutageNamed = choice.steps.some(({ merit }) => merit === "recovery");
   const sentences = [
@@ -54,6 +58,7 @@ export function comparisonAnswer(
       : policies.every(({ results }) => results === baseline.results || results.runs.length === 0)
         ? [`Only ${baseline.results.policy} has results, so there is nothing to compare.`]
         : rankingSentences(rankings, "policies", areDeclared)),
+    ...(otherClairvoyant ?? []).map(clairvoyantSentence),
     ...unstartedSentences(rankings[0], policies),
     ...isolationSentences(policies),
     ...requeueSentences(baseline),
@@ -69,7 +74,7 @@ export function comparisonAnswer(
   );
   const warns =
     lenientPolicies.length > 0 ||
-    risk !== undefined ||
+    isDoubted === true ||
     choice.isFairByDelay === true ||
     rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
   const facts = baseline.facts.filter(
@@ -80,7 +85,7 @@ export function comparisonAnswer(
     sentences,
     baseline: statedSentences(facts).join(" "),
     facts,
-    choice,
+    choice: { ...choice, recommended },
   };
 }
 

@@ -91,13 +91,14 @@ function unrankedText({ rows, better }: Ranking): string {
 }
 
 /** Says what it would take to separate the candidates that tie. */
-export function tieSentences({ rows }: Ranking): string[] {
+export function tieSentences({ rows }: Ranking, runsNoun = "runs"): string[] {
   const ties = rows.flatMap((row) => (row.tie === undefined ? [] : { row, tie: row.tie }));
-  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie)).values()].flatMap((same) =>
+  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie, runsNoun)).values()].flatMap((same) =>
     same.slice(0, 1).map(({ tie }) =>
       tieSentence(
         same.map(({ row }) => row),
         tie,
+        runsNoun,
       ),
     ),
   );
@@ -106,13 +107,14 @@ export function tieSentences({ rows }: Ranking): string[] {
 function tieSentence(
   rows: readonly RankedRow[],
   { with: other, isIdentical, isNegligible, replications }: Tie,
+  runsNoun: string,
 ): string {
   const names = namesText(rows);
   const subject = `${names} ${rows.length === 1 ? "is" : "are"}`;
   if (isIdentical) return `${subject} equal to ${other} in every run.`;
   if (isNegligible) return `${subject} within 1 % of ${other}.`;
   if (replications === null) return `${subject} too close to ${other} to estimate the runs needed.`;
-  return `About ${amountText(Number(replications.toPrecision(2)), "times")} runs would separate ${names} from ${other}.`;
+  return `About ${amountText(Number(replications.toPrecision(2)), "times")} ${runsNoun} might separate ${names} from ${other}, if the difference is real.`;
 }
 
 /** If the runs are too few for significance, a candidate counts as behind if it was so in each of them. */

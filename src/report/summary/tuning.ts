@@ -6,7 +6,13 @@ import type { Confirmation, Tuning } from "../../experiments/results/tuning.js";
 import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
 import { differenceText } from "../terminal/estimates.js";
-import { meanText, riskSentence, unfairSentence } from "./choice-text.js";
+import {
+  clairvoyantSentence,
+  meanText,
+  riskSentence,
+  slowerSentence,
+  unfairSentence,
+} from "./choice-text.js";
 import { phraseOf } from "./ranking-text.js";
 
 /** `doubts` are the results of {@link tuningDoubts}. A winner that has any is not recommended. */
@@ -45,11 +51,13 @@ export function tuningSentences(tuning: Tuning, doubts: readonly string[] = []):
 /** The reasons not to deploy a winner without a check. `studyRisk` is that of the study's own runs. */
 export function tuningDoubts(tuning: Tuning, studyRisk?: PendingRisk): string[] {
   if (tuning.outcome !== "held") return [];
-  const { winner, exported, otherChanges, risk = studyRisk } = tuning;
+  const { winner, exported, otherChanges, slower, risk = studyRisk } = tuning;
   const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
   return [
     ...tuning.lenientPolicies.map(unfairSentence),
+    slower && slowerSentence(slower),
     risk && riskSentence(risk),
+    tuning.isClairvoyant && clairvoyantSentence(winner.name),
     otherChanges.length > 0 &&
       `${winner.name} also changes ${listText(otherChanges)}, so a scheduler configuration alone does not deliver this result.`,
     tuning.isRepeated &&

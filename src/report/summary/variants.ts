@@ -11,10 +11,12 @@ import type { EvaluatedObjective } from "../report-input.js";
 import {
   adviceVerb,
   alternativesText,
+  clairvoyantSentence,
   failLabel,
   meanText,
   nearestSentence,
   riskSentence,
+  slowerSentence,
   unfairSentence,
 } from "./choice-text.js";
 import { layoutSentences } from "./layouts.js";
@@ -54,10 +56,10 @@ export function studyAnswer(
   ];
   const ruling = variantSentences(choice, rankings[0]);
   const { chosen, passes } = choice;
-  const risk = passes && choice.steps.length > 0 ? choice.risk : undefined;
+  const cautions = passes && choice.steps.length > 0 ? cautionSentences(choice) : [];
   const unfair = lenientPolicies.map(unfairSentence);
   const [first = "", ...rest] = ruling.length === 0 || (passes && unfair.length > 0) ? sentences : ruling;
-  const own = [...unfair, ...(risk ? [first, riskSentence(risk)] : [first]), ...rest];
+  const own = [...unfair, first, ...cautions, ...rest];
   const doubts = tuning === undefined ? [] : tuningDoubts(tuning, choice.risk);
   // A variant that is only first among equals has not won.
   const isTied = tuning?.outcome === "notHeld" && chosen.includes(tuning.baseline.name);
@@ -66,9 +68,18 @@ export function studyAnswer(
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
   const status = statusOf(verdicts);
   const isUnconfirmed = shown?.outcome === "notHeld" || shown?.outcome === "notRun";
-  const warns = isUnconfirmed || risk !== undefined || unfair.length + doubts.length > 0;
+  // A confirmed winner is judged against its own baseline, which need not be the first variant.
+  const warns = isUnconfirmed || unfair.length + (shown?.outcome === "held" ? doubts : cautions).length > 0;
   const verdict = verdictOf(warns ? worstStatus([status, "warn"]) : status, all);
   return { verdict, question, rankings, choice: { chosen, passes } };
+}
+
+function cautionSentences({ slower, risk, clairvoyant }: VariantChoice): string[] {
+  return [
+    ...(slower ? [slowerSentence(slower)] : []),
+    ...(risk ? [riskSentence(risk)] : []),
+    ...(clairvoyant === undefined ? [] : [clairvoyantSentence(clairvoyant)]),
+  ];
 }
 
 /** What was measured on new seeds replaces the study's own sentences, which overstate the winner's gain. */
@@ -109,7 +120,7 @@ function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): 
   return [
     isBaselineTied
       ? `Of the variants that ${merit}, ${listText(chosen, 4)} show no clear difference in ${phraseOf(ranking)}; the best mean is ${meanOf(chosen[0])}.`
-      : `${adviceVerb(choice)} ${alternativesText(chosen)}: of the variants that ${merit}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
+      : `${adviceVerb(cautionSentences(choice).length > 0)} ${alternativesText(chosen)}: of the variants that ${merit}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
     `${leader?.name} has ${meanOf(leader?.name)}, but ${fault}.`,
   ];
 }

@@ -192,6 +192,6 @@ function powerLines(
     : "";
   const size = plainValueText(Number(detectable.toPrecision(2)), unit);
   return [
-    `With ${counted(n, "replication")}, a difference of ${size}${relative} is detected with 80 % probability; smaller ones are detected less often.`,
+    `With ${plan.separateFailures ? `${counted(n, "run")} of each failure` : counted(n, "replication")}, a difference of ${size}${relative} is detected with 80 % probability; smaller ones are detected less often.`,
   ];
 }

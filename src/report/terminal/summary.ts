@@ -84,7 +84,7 @@ export function summaryParagraphs(
   const numbers = rankings.length === 0 && !isBrief && !summary.services.some(isHarmed) ? keyNumbers : [];
   const title = summary.rankedUnder === undefined ? "POLICY" : `UNDER ${summary.rankedUnder}`;
   const policies = rankings[0]?.rows.length ?? 0;
-  const ranked = rankingTable(rankings, summary.choice);
+  const ranked = rankingTable(rankings, summary);
   const ranking = growing(RANKS.policies, policies, showAll, (count) =>
     rankingLines(ranked, width, title, count),
   );

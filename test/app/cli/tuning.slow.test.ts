@@ -129,6 +129,49 @@ describe("the winner of a study that tunes the scheduler", () => {
   });
 });
 
+describe("the winner of a study with failures", () => {
+  const pool = '[{ name: w, count: 1, allocatable: { cpu: "8", memory: 8Gi } }]';
+  const containers = '[{ name: c, image: c, resources: { requests: { cpu: "1", memory: 1Gi } } }]';
+  const scenario = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: zones }
+spec:
+  horizon: 10m
+  controlPlane: { managed: true }
+  topology: { sites: [{ name: town, centres: [{ name: a, nodePools: ${pool} }, { name: b, nodePools: ${pool} }] }] }
+  workload:
+    objects:
+      - { apiVersion: v1, kind: Service, metadata: { name: api }, spec: { selector: { app: api }, ports: [{ port: 80 }] } }
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: api }
+        spec:
+          replicas: 2
+          selector: { matchLabels: { app: api } }
+          template: { metadata: { labels: { app: api } }, spec: { containers: ${containers} } }
+    traffic: [{ service: default/api, from: { town: 10/s } }]
+  failures:
+    - { name: a-lost, kind: power, scope: { centre: a }, at: 1m, separateRuns: true }
+    - { name: b-lost, kind: power, scope: { centre: b }, at: 1m, separateRuns: true }
+`;
+
+  it.each([
+    ["a tuned scheduler", 'vary: { "spec.policies[0].plugin": [WorstFit, BestFit] }'],
+    ["a policy", "policies: [WorstFit, BestFit]"],
+  ])("has its slower recovery in the verdict, if it is %s", async (_, fields) => {
+    workspace.write("zones.yaml", scenario);
+    const spec = `{ base: zones.yaml, ${fields}, primary: { metric: nodesUsedMax }, replications: 4 }`;
+    workspace.write(
+      "zones-study.yaml",
+      `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: zones }\nspec: ${spec}\n`,
+    );
+    const { stdout } = await run("run", "zones-study.yaml", "--out", "zones");
+    expect(prose(stdout.split("\n\n")[0] ?? "")).toMatch(
+      /^WARN BestFit .* With BestFit, (default\/)?api took [56]m.* to recover; the worst RTO with WorstFit is 1m/,
+    );
+  });
+});
+
 describe("a policy's configuration", () => {
   it("sets the scheduler's rate limit, as it does for the cluster", async () => {
     workspace.write("slow.yaml", `${example("scheduler.yaml")}clientConnection: { qps: 0.05, burst: 1 }\n`);

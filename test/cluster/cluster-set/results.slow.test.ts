@@ -348,7 +348,10 @@ describe("network.standby", () => {
     const header = { apiVersion: "seatrial.dev/v1alpha1", kind: "Study", metadata: { name: "study" } };
     workspace.write("study.yaml", JSON.stringify({ ...header, spec: study }));
     const text = await output("run", "study.yaml", "--out", "study");
-    expect(text).toMatch(/^The node cost is 0\.6 with a mapping with entryPoints\. .* it is unknown\./);
+    expect(text).toMatch(
+      /^WARN The node cost per run is 0\.6 with a mapping with entryPoints\. .* it is unknown\./,
+    );
+    expect(text).toContain("web had not recovered after 8m");
     expect(text).toContain("that of network.standby is unknown");
   });
 });

@@ -36,7 +36,9 @@ describe("the runs that would settle a tie", () => {
 
   it("grow with the number of comparisons, and are named with the other policy", () => {
     const ranking = rankingOf({ a: BASE, b: shifted(0.5), c: shifted(30) });
-    expect(tieSentences(ranking)).toEqual(["About 41 runs would separate b from a."]);
+    expect(tieSentences(ranking)).toEqual([
+      "About 41 runs might separate b from a, if the difference is real.",
+    ]);
   });
 
   it("are not estimated for equal runs, or for a difference that is negligible or next to none", () => {

@@ -1,0 +1,112 @@
+/** Tests what a comparison recommends, and how its table describes the runs behind that. */
+import { describe, expect, it } from "vitest";
+import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
+import { slowerRecovery, slowestRecovery } from "../../src/experiments/statistics/slower-recovery.js";
+import { rankingTable } from "../../src/report/ranking-table.js";
+import { slowerSentence } from "../../src/report/summary/choice-text.js";
+import { summaryOf } from "../../src/report/summary/summary.js";
+import { clairvoyantAmong } from "../../src/scenario/plugin-points.js";
+import { compiledOf } from "../cluster/scenarios.js";
+import { inputOf, runOf } from "./hand-made-runs.js";
+
+function compared(values: Readonly<Record<string, readonly number[]>>, metric: MetricName = "nodesUsed") {
+  const runs = Object.entries(values).flatMap(([policy, own]) =>
+    own.map((value, nth) => runOf(nth, [], { policy, metrics: [measurement(metric, "cluster", value)] })),
+  );
+  return summaryOf(inputOf(runs));
+}
+
+describe("a comparison", () => {
+  it("recommends nothing if the runs are too few to confirm the gain, and says so at once", () => {
+    const { verdict, opening, choice } = compared({ default: [58, 59], packed: [49, 46], other: [49, 50] });
+    expect([verdict.status, choice?.recommended]).toEqual(["warn", []]);
+    expect(opening.sentences).toEqual([
+      expect.stringMatching(/^Consider packed/),
+      "That held in each of 2 runs; add replications to confirm it.",
+    ]);
+  });
+
+  it("recommends only the policy that its verdict names, and not one that is merely not behind", () => {
+    const { verdict, choice } = compared({
+      default: [58, 59, 58, 59],
+      packed: [47, 46, 47, 46],
+      other: [46, 49, 45, 50],
+    });
+    expect(verdict.text).toMatch(/^Choose packed: .* other is not clearly behind\.$/);
+    expect(choice).toMatchObject({ chosen: ["packed", "other"], recommended: ["packed"] });
+  });
+
+  it("relates its runs to the replications if the failures take turns, and explains the cost", () => {
+    const summary = compared({ default: [10, 12, 11], other: [9, 13, 9] }, "cost");
+    const table = rankingTable(summary.rankings, { ...summary, rankedUnder: "north-lost", runs: 6 });
+    expect(table?.columns[0]?.title).toBe("Node cost per run");
+    expect(table?.notes).toEqual([
+      "Means of 3 paired runs (the 6 replications are divided among the failures).",
+      expect.stringContaining("* is clear"),
+      "The cost is price × node-hours, in the currency of the prices.",
+      expect.stringMatching(
+        /^About \d+ runs of each failure might separate .*, if the difference is real\.$/,
+      ),
+    ]);
+  });
+
+  it("estimates no runs to separate its choice from a policy to avoid", () => {
+    const runs = [0, 1, 2].flatMap((nth) =>
+      Object.entries({ default: 40 + nth, packed: 41 - nth }).map(([policy, nodes]) => {
+        const run = runOf(nth, [{ name: "cart", seconds: policy === "packed" ? 400 : 60 }], { policy });
+        return { ...run, metrics: [...run.metrics, measurement("nodesUsed", "cluster", nodes)] };
+      }),
+    );
+    const summary = summaryOf(
+      inputOf(runs, [], { declaredMetrics: [{ metric: "nodesUsed", of: "cluster" }] }),
+    );
+    expect(summary.verdict.text).toContain("Avoid packed");
+    expect(rankingTable(summary.rankings, summary)?.notes.join(" ")).not.toContain("separate");
+    expect(rankingTable(summary.rankings)?.notes.join(" ")).toContain("separate");
+  });
+
+  it("knows which built-in policies plan with the actual run times", () => {
+    const { policies } = compiledOf(`
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: t }
+spec:
+  horizon: 1m
+  controlPlane: { mode: ideal }
+  topology: { sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: p, count: 1, allocatable: { cpu: "1", memory: 1Gi } }] }] }] }
+  workload: {}
+  policies:
+    - EasyBackfill
+    - { name: easy, plugin: EasyBackfill, args: { times: actual } }
+    - { name: shortest, plugin: ShortestJobFirst, args: { times: actual } }
+`);
+    expect(clairvoyantAmong(policies)).toEqual(["easy", "shortest"]);
+  });
+});
+
+describe("the price of a variant in a failure", () => {
+  const recovery = (name: string, times: readonly number[], isLasting = false) =>
+    slowestRecovery(
+      name,
+      times.map((seconds, nth) => runOf(nth, [{ name: "cart", seconds, isLasting }])),
+    );
+  const usual = recovery("old", [55, 60]);
+
+  it.each([
+    ["one slow run", recovery("new", [60, 360, 60]), "took 6m to recover"],
+    ["an outage that had not ended", recovery("new", [40], true), "had not recovered after 40s"],
+  ])("is named for %s", (_, own, course) => {
+    const slower = slowerRecovery(own, usual);
+    expect(slower && slowerSentence(slower)).toBe(
+      `With new, shop/cart ${course}; the worst RTO with old is 1m.`,
+    );
+  });
+
+  it.each([
+    ["within the noise", recovery("new", [85]), usual],
+    ["if the baseline had no failure", recovery("new", [360]), recovery("old", [])],
+    ["if the baseline did not recover", recovery("new", [360]), recovery("old", [100], true)],
+  ])("is not named %s", (_, own, baseline) => {
+    expect(slowerRecovery(own, baseline)).toBeUndefined();
+  });
+});
