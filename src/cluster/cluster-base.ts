@@ -102,6 +102,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   /** Returns the tables of the recorder and of the components. */
   protected tables(replication: number): Replication {
     const { model, policy, components, sim } = this;
+    const { runs: runbooks } = this.actors;
     const run = this.recorder.finish(
       policy.name,
       replication,
@@ -109,12 +110,12 @@ export abstract class ClusterBase<Store extends ClusterStore> {
       sim.steps,
       components.warnings(),
       this.options.pendingReasons,
+      runbooks,
     );
     const end = (model.finishJobs ?? model.earlyEnd) && {
       endUs: model.horizonUs,
       ...(this.earlyEnd?.isSettled && { isSettled: true as const }),
     };
-    const { runs: runbooks } = this.actors;
     return components.appendResults(
       {
         ...run,

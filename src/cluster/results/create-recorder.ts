@@ -39,6 +39,8 @@ export function createRecorder(
   source.onSuccessRate((service, _, successRate, cause, via) =>
     recorder.successRate(service, successRate, cause, via),
   );
+  if (load !== undefined)
+    traffic.onSuccessRate((service, _, rate, __, via) => recorder.reachableRate(service, rate, via));
   return recorder;
 }
 

@@ -11,13 +11,14 @@ import {
   STAGES,
   type StageName,
 } from "../../base/metrics/replication.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
 import type { SuccessHistory } from "../requests/success-history.js";
-import { withLaterOutages } from "./later-outages.js";
+import { responsesTo, withLaterOutages } from "./later-outages.js";
 import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.js";
 import { recoveryAfterNotice } from "./recovery-after-notice.js";
 import type { FaultTimes } from "./recovery-causes.js";
@@ -37,6 +38,7 @@ export interface RowContext {
   readonly longestGraceUs: Micros;
   readonly horizonUs: Micros;
   readonly causes: readonly CauseRow[];
+  readonly runbooks: readonly RunbookRun[];
   /** Returns the success rate over time of each Service with traffic that a workload backs. */
   historiesOf(workload: string): ReadonlyMap<string, SuccessHistory>;
   /** Splits the recovery time that users saw (`rtoUs`) into stages. */
@@ -46,7 +48,16 @@ export interface RowContext {
 
 export function failureRows(
   occurrences: readonly Occurrence[],
-  { model, longestGraceUs, horizonUs, causes, historiesOf, userBreakdownOf, shortfallOf }: RowContext,
+  {
+    model,
+    longestGraceUs,
+    horizonUs,
+    causes,
+    runbooks,
+    historiesOf,
+    userBreakdownOf,
+    shortfallOf,
+  }: RowContext,
 ): FailureRow[] {
   const histories = new Map<string, WorkloadHistory | undefined>();
   const historyOf = (workload: string): WorkloadHistory | undefined => {
@@ -71,6 +82,7 @@ export function failureRows(
         return recoveryOf(history, faultUs, horizonUs, model.metrics, impactDeadlineUs(faultUs));
       });
     const injected = describeFailure(model, open);
+    const responsesUs = responsesTo(injected, runbooks, model.actors);
     // An outage that no failure caused, such as that of a rollout, is in no other row. A failure that takes pods
     // during it would go unmeasured, so the level to return to is the one before that outage.
     const recoveryDuringOutage = (history: WorkloadHistory, services: readonly string[]) => {
@@ -94,6 +106,7 @@ export function failureRows(
         if (!services.some((of) => harmed.has(of))) return first;
         const aftermath = {
           ...injected,
+          responsesUs,
           causes: services.flatMap((of) => byService.get(of) ?? []).sort((a, b) => a.fromUs - b.fromUs),
           replacedUs: ({ object }: CauseRow) =>
             open.atUs + (capacityOf(open.workloads.get(object) ?? loss).fullUs ?? horizonUs),

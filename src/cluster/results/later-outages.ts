@@ -8,17 +8,42 @@
  */
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
+import { isOfClusterRole } from "../../base/metrics/conditions.js";
 import type { InjectedFailure } from "../../base/metrics/replication.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import type { ActorModel } from "../model/manual-actions.js";
 import type { MetricsModel } from "../model/model.js";
 import { AFTERMATH_US } from "../requests/recent-failures.js";
 import { dropsIn, type Recovery, recoveryOf, type WorkloadHistory } from "./recovery-time.js";
+import { REACTION_US } from "./runbook-credit.js";
 
 export interface Aftermath extends Pick<InjectedFailure, "failure" | "atUs" | "endedUs"> {
   /** The causes of all failed requests to the Services in question, in the order in which they began. */
   readonly causes: readonly CauseRow[];
   /** Returns when the pods were back that the object of a cause lost to the failure. */
   replacedUs(cause: CauseRow): Micros;
+  /** The times of {@link responsesTo}. */
+  readonly responsesUs: readonly Micros[];
+}
+
+/**
+ * Returns when the steps took effect with which runbooks responded to a failure. A runbook with fixed times may be
+ * unrelated maintenance, so only its fences count.
+ */
+export function responsesTo(
+  { atUs, endedUs }: Pick<InjectedFailure, "atUs" | "endedUs">,
+  runbooks: readonly RunbookRun[],
+  actors: readonly Pick<ActorModel, "name" | "trigger">[],
+): Micros[] {
+  return runbooks.flatMap(({ actor, sinceUs, steps }) => {
+    if (sinceUs < atUs || sinceUs > (endedUs ?? Infinity)) return [];
+    const trigger = actors.find(({ name }) => name === actor)?.trigger.kind;
+    const isResponse = trigger !== "at" && trigger !== "rolloutFailed";
+    return steps
+      .filter(({ kind }) => (isResponse ? kind !== "wait" && kind !== "waitUntil" : kind === "fence"))
+      .flatMap(({ actedUs, endUs }) => (actedUs === undefined ? [] : [actedUs, endUs ?? actedUs]));
+  });
 }
 
 export function withLaterOutages(
@@ -77,23 +102,11 @@ function isMainCause(aftermath: Aftermath, nowUs: Micros): boolean {
 
 /** A circumstantial cause names any failure that is in effect, even one that the cluster has long worked around. */
 function followsFrom(aftermath: Aftermath, cause: CauseRow, nowUs: Micros): boolean {
-  const { failure, endedUs, replacedUs, causes } = aftermath;
+  const { failure, endedUs, replacedUs, responsesUs } = aftermath;
   if (cause.failure !== failure) return false;
   if (causeKind(cause.kind).isCircumstantial !== true || nowUs < replacedUs(cause)) return true;
-  if (isFence(causes, cause)) return true;
+  // A response can itself interrupt the Service: a fence, the promotion of a standby, or a shift to too few pods.
+  if (isOfClusterRole(cause.facts?.outage)) return true;
+  if (responsesUs.some((us) => us <= nowUs && nowUs <= us + REACTION_US)) return true;
   return endedUs !== null && nowUs >= endedUs && nowUs < endedUs + AFTERMATH_US;
-}
-
-/**
- * A runbook that fences a primary that still serves does so because of the failure. The reason for a missing primary is
- * sampled, so the fence may show only in the row that follows.
- */
-function isFence(causes: readonly CauseRow[], { kind, object, fromUs, untilUs }: CauseRow): boolean {
-  return causes.some(
-    (other) =>
-      other.facts?.outage === "fenced" &&
-      other.kind === kind &&
-      other.object === object &&
-      (other.fromUs === fromUs || other.fromUs === untilUs),
-  );
 }

@@ -11,6 +11,7 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Replication, StageName } from "../../base/metrics/replication.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -167,6 +168,7 @@ export class ClusterRecorder implements Observer {
     steps: number,
     warnings: readonly string[],
     pendingReasons = false,
+    runbooks: readonly RunbookRun[] = [],
   ): Replication {
     const { horizonUs } = this.#model;
     this.#users.finishCounting(horizonUs);
@@ -174,7 +176,7 @@ export class ClusterRecorder implements Observer {
       this.#losses.failures.nodesOf(failure),
     );
     const failures = this.#recovery.rows(
-      causes,
+      { causes, runbooks },
       (workload) => this.#users.historiesOf(workload),
       (workload, fault, rtoUs) => this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
       horizonUs,
@@ -521,6 +523,11 @@ export class ClusterRecorder implements Observer {
     if (successRate > before && this.#recovery.hasOpenFailures)
       this.#causes.improved(service, cause, now, via);
     this.#log.successRate(service, successRate, now);
+  }
+
+  /** With a load model: records the fraction of a service's requests that reach the pods that they need. */
+  reachableRate(service: number, rate: number, via = service): void {
+    this.#causes.reachable(service, rate, via, this.#now());
   }
 
   leader(of: LeaderOf, holder: number, term: number, cluster = this.#model.cluster ?? 0): void {

@@ -89,6 +89,10 @@ export class RecoveryCauses {
   /** With several clusters: the syncs that gave a Service its only endpoint in a centre. */
   readonly #firstEndpoints: { readonly atUs: Micros; readonly pod: number; readonly readyUs: Micros }[] = [];
 
+  /** With a load model, by service: its last rate in `reachable`, and the last rise of that rate. */
+  readonly #reachableRates = new Map<number, number>();
+  readonly #lastRises = new Map<number, { readonly via: number; readonly atUs: Micros }>();
+
   readonly #failedOverUs = new Map<number, Micros>();
   readonly #resumptions: Resumption[] = [];
 
@@ -125,6 +129,12 @@ export class RecoveryCauses {
     this.#lastRoutingChange = { path, atUs: now };
   }
 
+  /** Records the fraction of requests that reach their pods. A load model does not say through which service it rose. */
+  reachable(service: number, rate: number, via: number, now: Micros): void {
+    if (rate > (this.#reachableRates.get(service) ?? 0)) this.#lastRises.set(service, { via, atUs: now });
+    this.#reachableRates.set(service, rate);
+  }
+
   /**
    * Records a rise in the service's success rate. `via` is the service whose endpoints changed, which can be
    * another service that this one calls.
@@ -135,7 +145,14 @@ export class RecoveryCauses {
       chains = new Map();
       this.#chains.set(service, chains);
     }
-    chains.set(now, { ...this.#chainOf(via, cause), cause, failedOverUs: this.#failedOverUs.get(via) });
+    const rise = this.#lastRises.get(service);
+    const isOfRise = rise !== undefined && rise.atUs >= (this.#synced.get(service)?.atUs ?? 0);
+    const changed = isOfRise ? rise.via : via;
+    chains.set(now, {
+      ...this.#chainOf(changed, cause),
+      cause,
+      failedOverUs: this.#failedOverUs.get(changed),
+    });
   }
 
   #chainOf(service: number, cause: SuccessRateCause): Omit<CauseChain, "cause"> {

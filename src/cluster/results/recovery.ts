@@ -384,7 +384,7 @@ export class RecoveryTracker {
 
   /** Returns the rows of failures.csv. */
   rows(
-    causes: RowContext["causes"],
+    { causes, runbooks }: Pick<RowContext, "causes" | "runbooks">,
     historiesOf: RowContext["historiesOf"],
     userBreakdownOf: RowContext["userBreakdownOf"],
     horizonUs: Micros,
@@ -395,6 +395,7 @@ export class RecoveryTracker {
       longestGraceUs: this.#longestGraceUs,
       horizonUs,
       causes,
+      runbooks,
       historiesOf,
       userBreakdownOf,
       shortfallOf: (loss: WorkloadLoss) => this.#shortfallOf(loss),

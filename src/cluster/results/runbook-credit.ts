@@ -30,7 +30,7 @@ const PROPAGATION_US = 5 * SECOND;
 /** An eviction can have to wait for the election of a controller manager, and for its first pass over the nodes. */
 const EVICTION_US = 30 * SECOND;
 /** The slowest reaction of a controller: the pod garbage collector waits 40s for a deleted node, and runs every 20s. */
-const REACTION_US = 90 * SECOND;
+export const REACTION_US = 90 * SECOND;
 
 type Step = RunbookStep & { readonly actedUs: Micros };
 type InCluster = { readonly cluster?: string | undefined };

@@ -32,6 +32,20 @@ function assumptionsOf(data: DataCase): string {
 }
 
 describe("a standby cluster", () => {
+  it("leaves an outage that counts in the RTO if a runbook fences a primary that is only cut off", () => {
+    const { run } = outcomeOf({
+      workload: { traffic: [{ service: "web", from: { a: "10/s" } }] },
+      failures: [LINK_CUT],
+      network: GLOBAL,
+      runbooks: {
+        "6m": [step("fence", "main"), { ...PROMOTE, duration: "2m" }],
+      },
+    });
+    const row = run.failures.find(({ workload }) => workload === WEB);
+    // The users stay beside the fenced primary, so their outage lasts from 6m to the end of the run.
+    expect(row).toMatchObject({ outageAfterUs: 180_000_000, censored: true, rtoAtLeastUs: 360_000_000 });
+  });
+
   it("serves reads, and refuses writes with a cause of its own", () => {
     const traffic = ["web", "reads"].map((service) => ({ service, from: { far: "10/s" } }));
     const { failing } = outcomeOf({ workload: { traffic }, horizon: "3m" });

@@ -8,6 +8,7 @@ import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js"
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import { nodePool, workloadOf } from "../../small-scenario.js";
 import { compiledOf, threeCentresScenario } from "../scenarios.js";
 
 function run({ model, policies }: ReturnType<typeof compiledOf>, replication = 0): Replication {
@@ -153,5 +154,38 @@ describe("users and capacity after the loss of a node", () => {
       "endpointsIn",
     ]);
     expect(spans.find(({ stage }) => stage === "repaired")?.toUs).toBe(600 * SECOND);
+  });
+});
+
+describe("the users breakdown under a load model", () => {
+  it("names the new pod of a called Service, and not an overload", () => {
+    const service = (name: string) => ({
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name },
+      spec: { selector: { app: name }, ports: [{ port: 80 }] },
+    });
+    const centre = (name: string) => ({ name, nodePools: [nodePool("app", 1)] });
+    const spec = {
+      warmUp: "1m",
+      horizon: "10m",
+      topology: { sites: [{ name: "city", centres: ["a", "b"].map(centre) }] },
+      controlPlane: { managed: true },
+      workload: {
+        objects: [workloadOf("web", 2), service("web"), workloadOf("cart", 1), service("cart")],
+        traffic: [{ service: "web", from: { city: "10/s" } }],
+        calls: [{ from: "deployment/default/web", to: "cart" }],
+        load: [{ of: "deployment/default/web", cpu: "1ms" }],
+      },
+      failures: [{ kind: "power", scope: { eachCentre: true }, at: "2m", separateRuns: true }],
+    };
+    const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "shop" } };
+    const compiled = compiledOf(JSON.stringify({ ...head, spec }));
+    const [slowest] = [0, 1]
+      .flatMap((replication) => run(compiled, replication).failures)
+      .sort((a, b) => (b.rtoUs ?? 0) - (a.rtoUs ?? 0));
+    const { podsReady, load = 0 } = seconds(slowest?.users);
+    expect(podsReady).toBeGreaterThan(300);
+    expect(load).toBeLessThan(5);
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { CauseRow } from "../../../src/base/metrics/causes.js";
 import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import { type Aftermath, withLaterOutages } from "../../../src/cluster/results/later-outages.js";
+import { type Aftermath, responsesTo, withLaterOutages } from "../../../src/cluster/results/later-outages.js";
 import { recoveryAfterNotice } from "../../../src/cluster/results/recovery-after-notice.js";
 import {
   differingRecoveries,
@@ -159,6 +159,30 @@ describe("a later outage after a first one of 20s", () => {
       200,
     ],
     [
+      "follows from a step of a runbook",
+      LATER,
+      [own("noPrimary", 300, 350)],
+      { responsesUs: [seconds(300)] },
+      50,
+      200,
+    ],
+    [
+      "does not follow from a step 2m ago",
+      LATER,
+      [own("noPrimary", 300, 350)],
+      { responsesUs: [seconds(180)] },
+      20,
+      undefined,
+    ],
+    [
+      "follows from the promotion of another cluster",
+      LATER,
+      [{ ...own("noPrimary", 300, 350), facts: { outage: "leftOutCluster" } }],
+      {},
+      50,
+      200,
+    ],
+    [
       "does not follow from a repair 5m ago",
       "450=0 500=1",
       [own("overloaded", 450, 500)],
@@ -174,6 +198,7 @@ describe("a later outage after a first one of 20s", () => {
       endedUs: null,
       causes,
       replacedUs: () => seconds(300),
+      responsesUs: [],
       ...fields,
     };
     const recovery = withLaterOutages(recoveryIn(steps), steps, aftermath, horizonUs, metrics);
@@ -183,8 +208,43 @@ describe("a later outage after a first one of 20s", () => {
   it("adds its lost requests once, even if it is shorter and has two causes", () => {
     const steps = workload("0=1 100=0 120=1 300=0 310=1");
     const causes = [own("partition", 300, 310), own("crash", 300, 311)];
-    const aftermath = { failure: "outage", atUs: seconds(100), endedUs: null, causes, replacedUs: () => 0 };
+    const aftermath = {
+      failure: "outage",
+      atUs: seconds(100),
+      endedUs: null,
+      causes,
+      replacedUs: () => 0,
+      responsesUs: [],
+    };
     expect(withLaterOutages(recoveryIn(steps), steps, aftermath, horizonUs, metrics).lostRequests).toBe(300);
+  });
+});
+
+describe("the responses to a failure from 100s to 500s", () => {
+  const steps = ["wait", "fence", "drain"].map((kind, index) => {
+    const atUs = seconds(600 + index);
+    return { kind, text: kind, startUs: atUs, actedUs: atUs, endUs: atUs };
+  });
+
+  it.each([
+    ["the actions of a runbook that it triggered", { kind: "nodeNotReady", forUs: 0 }, 150, [601, 602]],
+    ["only the fences of a runbook with fixed times", { kind: "at", timesUs: [] }, 150, [601]],
+    ["no steps for an earlier state", { kind: "nodeNotReady", forUs: 0 }, 50, []],
+    ["no steps for a state after the repair", { kind: "nodeNotReady", forUs: 0 }, 550, []],
+  ] as const)("are %s", (_, trigger, since, expected) => {
+    const runbook = {
+      actor: "ops",
+      sinceUs: seconds(since),
+      triggeredUs: seconds(since),
+      steps,
+      endUs: null,
+    };
+    const times = responsesTo(
+      { atUs: seconds(100), endedUs: seconds(500) },
+      [runbook],
+      [{ name: "ops", trigger }],
+    );
+    expect([...new Set(times)]).toEqual(expected.map(seconds));
   });
 });
 
