@@ -111,10 +111,13 @@ const ROOT_REMEDIES: {
         ? `let the runbook reach scaleUp before users reach cluster ${cluster}`
         : `add a runbook step that scales up cluster ${cluster} (scaleUp)`
     }, or raise its replicas in spec.clusters`,
-  needsRunbook: ({ step, isPlanned }, { object }) =>
-    isPlanned
-      ? `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`
-      : `add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`,
+  needsRunbook: ({ step, isPlanned, atEnd }, { object }) => {
+    if (!isPlanned) return `add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`;
+    if (atEnd === "working") return "raise the horizon, because the run ended before the runbook was done";
+    return atEnd === "notReached"
+      ? `check the runbook's trigger, its earlier steps and the horizon, because it did not reach ${step}`
+      : `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`;
+  },
   operatorLost: none,
   notKeptApart: ({ topologyKey, state }, { object }) => {
     if (state === "selectsOthers") return `make that labelSelector match the pods of ${object}`;

@@ -84,6 +84,8 @@ export interface ReportInput {
   readonly clairvoyantPolicies?: readonly string[];
   /** The applications that cannot replicate synchronously. */
   readonly asyncOnlyStores?: readonly string[];
+  /** The applications whose writes are confirmed by a quorum of their members, and that have no `replication`. */
+  readonly quorumStores?: readonly string[];
   /** The applications that have standby clusters, each with the centres of those at the start. */
   readonly standbyStores?: readonly StandbyStore[];
   /** The Services whose users have no timeout, each with the response time that only a backlog can explain. */
@@ -151,6 +153,7 @@ export function reportInputOf(
     lenientPolicies: lenientAmong(policies),
     clairvoyantPolicies: clairvoyantAmong(policies),
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
+    quorumStores: model.applications?.flatMap(({ name, serves }) => (serves === "primary" ? [] : name)) ?? [],
     ...(model.clusters && { standbyStores: standbyStoresOf(model) }),
     ...(model.load && { untimedServices: untimedServicesOf(model) }),
     assumptions,

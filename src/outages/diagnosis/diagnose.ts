@@ -11,6 +11,7 @@ import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.js
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
+import { idleSinceUs } from "../../base/metrics/runbooks.js";
 import { placeOfSetting, type Setting } from "../../base/metrics/settings.js";
 import { MINUTE } from "../../base/units/time.js";
 import { type Binding, bindingOf } from "./binding.js";
@@ -56,7 +57,7 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
   const atEnd = cause.ongoing ? refusalsToScale(run) : [];
   const conditions = [...new Set([...conditionsDuring(run, cause), ...atEnd])];
   const own = chainOf(conditions, cause);
-  const chain = [...own, ...refusedReplacements(run, cause), ...runbookChain(conditions, cause, own)];
+  const chain = [...own, ...refusedReplacements(run, cause), ...runbookChain(run, conditions, cause, own)];
   const root = chain.at(-1);
   return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(cause) };
 }
@@ -177,14 +178,19 @@ export function shortageRoot(owner: string, shortage: Shortage): Root {
 
 /** A runbook is the remedy only if no change of the manifests is. */
 function runbookChain(
+  { runbooks = [] }: DiagnosedRun,
   conditions: readonly ConditionRow[],
   { fromUs, untilUs, ongoing, facts = {} }: CauseRow,
   [root]: readonly Root[],
 ): Root[] {
   const { outage, lostOneOfTwoSites, runbookSteps = [] } = facts;
   const needs = (step: RecoveryStep, ...alternatives: readonly string[]): Root[] => {
-    const isPlanned = runbookSteps.some((one) => one === step || alternatives.includes(one));
-    return [{ kind: "needsRunbook", step, isPlanned }];
+    const isNeeded = (kind: string): boolean => kind === step || alternatives.includes(kind);
+    const isPlanned = runbookSteps.some(isNeeded);
+    const isWorking = runbooks.some((one) => idleSinceUs(one) === undefined);
+    const isReached = runbooks.some(({ steps }) => steps.some(({ kind }) => isNeeded(kind)));
+    const atEnd = isWorking ? "working" : !isReached && "notReached";
+    return [{ kind: "needsRunbook", step, isPlanned, ...(isPlanned && ongoing && atEnd && { atEnd }) }];
   };
   if (outage === "noApiAccess" || root?.kind === "noLeader") {
     const hasNoEtcd = conditions.some(({ condition, of }) => condition === "noLeader" && of === "etcd");

@@ -24,7 +24,10 @@ import type { Stage } from "./stages.js";
 
 /** The tables of a run that a diagnosis reads. */
 export type DiagnosedRun = Partial<
-  Pick<Replication, "causes" | "conditions" | "failures" | "unfelt" | "facts" | "backends" | "clusters">
+  Pick<
+    Replication,
+    "causes" | "conditions" | "failures" | "unfelt" | "facts" | "backends" | "clusters" | "runbooks"
+  >
 >;
 
 export interface Period {
@@ -63,7 +66,13 @@ export type Root =
   /** `isPlanned` is set if a runbook scales the cluster up. */
   | { readonly kind: "reducedCluster"; readonly cluster: string; readonly isPlanned: boolean }
   /** The application cannot fail over by itself. `isPlanned` is set if a runbook has the step. */
-  | { readonly kind: "needsRunbook"; readonly step: RecoveryStep; readonly isPlanned: boolean }
+  | {
+      readonly kind: "needsRunbook";
+      readonly step: RecoveryStep;
+      readonly isPlanned: boolean;
+      /** Set if the outage outlasted the run: whether a runbook was still at work, or none had reached the step. */
+      readonly atEnd?: "working" | "notReached";
+    }
   | { readonly kind: "operatorLost"; readonly operator: string }
   | { readonly kind: "onePodService"; readonly service: string }
   | ({ readonly kind: "evicted" } & Exclude<Eviction, { by: "drain" }>)

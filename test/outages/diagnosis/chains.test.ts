@@ -8,6 +8,7 @@ import { diagnose, diagnoseOutage } from "../../../src/outages/diagnosis/diagnos
 import { mainCause, rowsWithin } from "../../../src/outages/diagnosis/main-cause.js";
 import { chainText, rootText } from "../../../src/outages/diagnosis/root-text.js";
 import type { Root } from "../../../src/outages/diagnosis/types.js";
+import { adviceFor } from "../../../src/remedies/advice.js";
 import { causeRow, conditionRow, DB, SERVICE, seconds, WEB } from "../../hand-made.js";
 
 const NO_RULE = { kind: "noRule", domain: "zone" } as const;
@@ -249,6 +250,28 @@ describe("the words for a root cause", () => {
     ]);
     expect(text).toMatch(
       /^the control plane .*; also, it has replicas .*, because no rule .*; also, the admission webhook/,
+    );
+  });
+});
+
+describe("the advice for an outage that needs a step of a runbook", () => {
+  const runbook = (endUs: number | null, ...kinds: string[]) => ({
+    actor: "disaster",
+    sinceUs: 0,
+    triggeredUs: 0,
+    steps: kinds.map((kind) => ({ kind, text: kind, startUs: 0, endUs: 0 })),
+    endUs,
+  });
+
+  it.each([
+    ["the run ended before the runbook was done", true, [runbook(null)]],
+    ["check the runbook's trigger", true, []],
+    ["it did not reach promoteReplica", true, [runbook(0, "fence")]],
+    ["reach promoteReplica sooner", false, [runbook(0, "promoteReplica")]],
+  ])("says '%s'", (advice, ongoing, runbooks) => {
+    const facts = { outage: "notPromoted", runbookSteps: ["promoteReplica"] } as const;
+    expect(adviceFor(diagnose({ runbooks }, causeRow("noPrimary", 0, 900, { facts, ongoing })))).toContain(
+      advice,
     );
   });
 });

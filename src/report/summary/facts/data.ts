@@ -63,7 +63,7 @@ function lossReason(
   of: string,
   isTotal: boolean,
   rows: readonly ConditionRow[],
-  { asyncOnlyStores, standbyStores }: FactSources["input"],
+  { asyncOnlyStores, quorumStores, standbyStores }: FactSources["input"],
 ): [sentence: string, remedy: string] {
   const name = nameText(of);
   if (isTotal) return [`Every copy of ${name} failed.`, "Keep a copy where this failure does not reach."];
@@ -98,11 +98,16 @@ function lossReason(
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
   const sentence = `The primary of ${name} failed or was cut off before ${copy} had them.`;
   if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
+  if (quorumStores?.includes(of))
+    return [
+      sentence,
+      "Place its members so that a quorum survives this failure, because only a quorum confirms each write.",
+    ];
   return [
     sentence,
     asyncOnlyStores?.includes(of)
       ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
-      : "Replicate synchronously to a copy that survives. Unlike semiSync, mode sync stops writes while no replica is left.",
+      : "Replicate synchronously to a copy that survives; the nearest replicas confirm first. Unlike semiSync, mode sync stops writes while too few are left.",
   ];
 }
 
