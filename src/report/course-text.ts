@@ -19,7 +19,11 @@ export interface CourseRow {
   readonly length: string;
   readonly seconds: number;
   readonly text: string;
+  /** Set if the row stands for several steps that each take long. */
+  readonly hidesLongStep?: true;
 }
+
+const LONG_STEP_SECONDS = 60;
 
 /** The times are in seconds after the failure. */
 interface Entry extends Pick<CourseRow, "kind"> {
@@ -30,18 +34,20 @@ interface Entry extends Pick<CourseRow, "kind"> {
   readonly parts?: readonly Entry[];
   /** An entry with a remark is never merged. */
   readonly remark?: string | undefined;
+  /** The length of a pause of writes that is shorter than the second to which the times are rounded. */
+  readonly briefSeconds?: number;
   /** For an `aside`: how it relates to the RTO. */
   readonly relation?: string;
 }
 
 /** Returns the failures under which a runbook performed a step. Those that it ended come first, the slowest in front. */
 export function withCourses(failures: readonly FailureOutcome[]): FailureOutcome[] {
-  const lengthOf = ({ timeline }: FailureOutcome): number => lengthOfStages(timeline?.stages ?? []);
+  const secondsOf = ({ timeline }: FailureOutcome): number => lengthOfStages(timeline?.stages ?? []);
   return failures
     .filter(
       ({ timeline }) => timeline !== undefined && (timeline.steps.length > 0 || timeline.wayBack !== null),
     )
-    .sort((a, b) => Math.round(lengthOf(b) / 60) - Math.round(lengthOf(a) / 60));
+    .sort((a, b) => Math.round(secondsOf(b) / 60) - Math.round(secondsOf(a) / 60));
 }
 
 /** Neighbouring rows are merged until there are at most `max`, as far as that is possible. */
@@ -129,6 +135,7 @@ function stepEntry(
     to: toSeconds,
     text: step,
     remark: refusal ? "refused" : pause || undefined,
+    ...(pauseSeconds && pauseSeconds < 1 && isAllPause && { briefSeconds: pauseSeconds }),
   };
 }
 
@@ -144,15 +151,17 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
     }))
     .filter(({ kind, from, to }) => to !== from || kind === "step" || kind === "aside");
   return merged(entries, max).map((entry) => {
-    const { kind, from, to, remark, relation, parts = [entry] } = entry;
+    const { kind, from, to, remark, relation, briefSeconds, parts = [entry] } = entry;
     const remarks = [remark, relation].filter((one) => one !== undefined);
     const text = kind === "step" || kind === "aside" ? `to ${stepsText(parts)}` : parts.at(-1)?.text;
+    const longSteps = kind === "step" ? parts.filter((one) => lengthOf(one) >= LONG_STEP_SECONDS) : [];
     return {
       kind,
       start: secondsText(from),
-      length: to === null ? "not ended" : secondsText(to - from),
+      length: to === null ? "not ended" : secondsText(briefSeconds ?? to - from),
       seconds: (to ?? from) - from,
       text: `${text}${remarks.length === 0 ? "" : ` (${remarks.join("; ")})`}`,
+      ...(longSteps.length > 1 && { hidesLongStep: true }),
     };
   });
 }
@@ -163,12 +172,15 @@ const TEXT_LENGTH_MAX = 50;
 function stepsText(steps: readonly Entry[]): string {
   const all = steps.map(({ text }) => text).join(" and ");
   if (steps.length === 1 || (steps.length === 2 && all.length <= TEXT_LENGTH_MAX)) return all;
-  const lengthOf = ({ from, to }: Entry): number => (to ?? from) - from;
   const longest = steps.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
   return `${longest.text} (+ ${countText(steps.length - 1, "step")})`;
 }
 
-/** Merges the shortest pair of like entries first. */
+function lengthOf({ from, to }: Entry): number {
+  return (to ?? from) - from;
+}
+
+/** Merges the shortest pair of like entries first, but two long steps only if no other pair is left. */
 function merged(entries: readonly Entry[], max: number): readonly Entry[] {
   if (entries.length <= max) return entries;
   const pairs = entries.slice(1).flatMap((next, index) => {
@@ -180,9 +192,12 @@ function merged(entries: readonly Entry[], max: number): readonly Entry[] {
       to: Math.max(first.to, next.to),
       parts: [first, next].flatMap((one) => one.parts ?? one),
     };
-    return { index, entry };
+    const areLong = first.kind === "step" && Math.min(lengthOf(first), lengthOf(next)) >= LONG_STEP_SECONDS;
+    return { index, entry, areLong };
   });
-  const [best] = pairs.sort((a, b) => a.entry.to - a.entry.from - (b.entry.to - b.entry.from));
+  const [best] = pairs.sort(
+    (a, b) => Number(a.areLong) - Number(b.areLong) || lengthOf(a.entry) - lengthOf(b.entry),
+  );
   return best === undefined ? entries : merged(entries.toSpliced(best.index, 2, best.entry), max);
 }
 

@@ -203,6 +203,16 @@ describe("the summary of one policy", () => {
     expect(text).not.toContain("synchronously");
   });
 
+  it("advises placing a quorum for a store that takes no replication setting", () => {
+    const rabbit = "statefulset/shop/rabbit";
+    const run = runOf(0, [{ name: "web", seconds: 10 }]);
+    const runs = [{ ...run, metrics: [...run.metrics, measurement("rpo", rabbit, 1)] }];
+    const input = inputOf(runs, [{ metric: "rpo", of: rabbit, atMost: 0 }]);
+    const text = screenOf({ ...input, quorumStores: [rabbit] }).join(" ");
+    expect(text).toContain("Place its members");
+    expect(text).not.toContain("synchronously");
+  });
+
   it("states an assumption beside the verdict if the result rests on it", () => {
     const assumptions = [
       { text: "10 req/s", file: "shop.yaml", line: 3, isKey: true as const },
@@ -252,14 +262,14 @@ describe("the summary of one policy", () => {
     expect(screenAfter(300)).toMatch(/unknown after 5m +RTO missed/);
   });
 
-  it("says that no objective is missed if several failures have only a warning", () => {
+  it("opens by saying that all objectives are met if several failures have only a warning", () => {
     const separateFailures = ["zone-a", "zone-b"];
     const runs = separateFailures.map((_, index) => {
       const run = runOf(index, [{ name: "db", seconds: 50 }]);
       return { ...run, metrics: [...run.metrics, ...LOST_WRITES] };
     });
     const screen = screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures }));
-    expect(screen.join("\n")).toMatch(/^WARN .*No objective is missed\./s);
+    expect(screen.slice(0, screen.indexOf("")).join(" ")).toMatch(/^WARN .*All objectives are met\./);
   });
 
   it("does not mix failures that take turns, neither in a median nor in the headline", () => {

@@ -86,12 +86,13 @@ export function scenarioVerdict(
   const reasons = (texts: readonly string[]): Statement[] => texts.map((text) => ({ text }));
   const all = [...reasons(lead), ...outcome.toSpliced(place, 0, ...reasons(note)), ...untested, ...stated];
   // The table of several failures shows only "warning" where an objective is met, too.
-  const met = measured === "pass" && only?.underFailures ? ["No objective is missed."] : [];
-  return verdictFrom(
-    status,
-    all.toSpliced(lead.length + note.length > 0 ? OPENING_SENTENCES : 1, 0, ...reasons(met)),
-    objectives,
-  );
+  if (measured !== "pass" || !only?.underFailures) return verdictFrom(status, all, objectives);
+  const met = "All objectives are met.";
+  if (lead.length === 0 && note.length > 0)
+    return verdictFrom(status, [...reasons([met, ...note]), ...all], objectives);
+  // The opening has only two statements, and the reason for the label may need both.
+  const rest = lead.slice(1);
+  return verdictFrom(status, all.toSpliced(1, rest.length, { text: [...rest, met].join(" ") }), objectives);
 }
 
 function verdictFrom(

@@ -12,9 +12,10 @@ import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { paragraphLines, wrapped } from "./wrap.js";
 
-/** The numbers of rows that a table can have. Only its shortest form comes before the first rows of the recovery table. */
+/** The numbers of rows that a table can have. */
 const ROW_COUNTS = [3, 4, 5, 6, 7, 8, 9, 10, 12, 16, 20];
-const RANKS = { shortest: 0.5, recovery: 1.5, wayBack: 1.6 };
+/** The shortest form comes before the first rows of the recovery table. So does a row for each long step of the only failure. */
+const RANKS = { shortest: 0.5, longSteps: 0.55, recovery: 1.5, wayBack: 1.6 };
 const NOTE_RANKS = [0.6, 0.6, 0.6, 0.9, 0.9, 2, 2];
 
 /** The first screen has the timeline of one failure. `showAll` prints those of all. */
@@ -25,17 +26,22 @@ export function courseParagraphs(
 ): Paragraph[] {
   const shown = withCourses(failures).slice(0, showAll ? undefined : 1);
   const prose = (sentences: readonly string[]): Line[] => paragraphLines(sentences, width, "  ");
+  // Other failures, and the fix for a missed RPO, matter more than the single steps.
+  const hasRoom =
+    failures.length === 1 && !failures[0]?.stores.some(({ objective }) => objective === "missed");
   const table = (
     tableOf: (max: number) => CourseTable | undefined,
     rank: number,
     hasHeader: boolean,
-  ): Section =>
-    showAll
-      ? whole(0, tableLines(tableOf(Infinity), width, true))
-      : ROW_COUNTS.map((rows, index) => ({
-          rank: index === 0 ? RANKS.shortest : rank,
-          lines: tableLines(tableOf(rows), width, hasHeader),
-        }));
+  ): Section => {
+    if (showAll) return whole(0, tableLines(tableOf(Infinity), width, true));
+    const forms = ROW_COUNTS.map((rows) => tableOf(rows));
+    const readable = forms.findIndex((one) => !one?.rows.some(({ hidesLongStep }) => hidesLongStep));
+    return forms.map((form, index) => ({
+      rank: index === 0 ? RANKS.shortest : index === readable && hasRoom ? RANKS.longSteps : rank,
+      lines: tableLines(form, width, hasHeader),
+    }));
+  };
   const notes = failures
     .filter((outcome) => !shown.includes(outcome))
     .map((outcome) => namedSentences(troubleSentences(outcome, failures), outcome, failures))

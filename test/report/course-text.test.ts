@@ -1,0 +1,50 @@
+/** Tests the rows of the way back after a disaster. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import type { FailureOutcome } from "../../src/outages/types.js";
+import { wayBackCourse } from "../../src/report/course-text.js";
+import { courseParagraphs } from "../../src/report/terminal/course.js";
+import { fittedLines, whole } from "../../src/report/terminal/screen.js";
+import { inputOf, runOf } from "./hand-made-runs.js";
+
+function step(text: string, fromSeconds: number, toSeconds: number) {
+  return { runbook: "disaster", kind: text, step: text, fromSeconds, toSeconds, isStage: false };
+}
+
+describe("the way back", () => {
+  const steps = [
+    step("add a member", 0, 300),
+    step("promote it", 300, 305),
+    step("rebuild the database", 305, 12_305),
+    step("rebuild the broker", 12_305, 12_505),
+    { ...step("switch over", 12_505, 12_505.3), pauseSeconds: 0.3 },
+  ];
+  const { recovery } = inputOf([runOf(0, [{ name: "db", seconds: 60 }])]);
+  const outcome: FailureOutcome = {
+    ...present(recovery?.[0]?.failures[0], "an outcome"),
+    timeline: {
+      of: "service/shop/db",
+      replication: 0,
+      stages: [],
+      steps: [],
+      repairedSeconds: 0,
+      wayBack: { repairedSeconds: 0, seconds: 12_505.3, steps },
+      notTriggered: [],
+      calledOff: [],
+      undecided: [],
+    },
+  };
+
+  it("merges short steps before long ones, and shows a pause of less than a second", () => {
+    const lengths = wayBackCourse(outcome, 4)?.rows.map(({ length }) => length);
+    expect(lengths).toEqual(["5m 05s", "3h 20m", "3m 20s", "300ms"]);
+  });
+
+  it("gets a row for each long step before advice gets room", () => {
+    const paragraphs = [...courseParagraphs([outcome], 80, false), [whole(1, ["advice"])]];
+    // The title, the header and three rows would leave room for the advice and the empty line before it.
+    const screen = JSON.stringify(fittedLines(paragraphs, 7));
+    expect(screen).toContain("3m 20s  to rebuild the broker");
+    expect(screen).not.toContain("advice");
+  });
+});
