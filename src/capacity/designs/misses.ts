@@ -33,6 +33,10 @@ export function missedObjectives(misses: readonly Miss[]): number {
   return new Set(misses.flatMap((miss) => (miss.kind === "objective" ? miss.objective : []))).size;
 }
 
+export function isMissed(objective: number, misses: readonly Miss[]): boolean {
+  return misses.some((miss) => "objective" in miss && miss.objective === objective);
+}
+
 /** The verdicts on one objective. A failure that did not affect its subject gives none. */
 export function verdictsOf(objective: Objective, trial: Trial, goal: Goal): Verdict[] {
   const { failure, policy, summary, caches } = trial;

@@ -27,13 +27,14 @@ import type { Omission } from "./candidates.js";
 import type { Design } from "./design.js";
 import { scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome } from "./goal.js";
-import { missedObjectives } from "./misses.js";
+import { isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";
 import { type Assessment, DesignSearch } from "./search.js";
 import { Sizer } from "./sizes.js";
 import {
   COMPARED_STAGE,
   type Conflicting,
+  cheapestMeeting,
   conflictIn,
   hasSameFailures,
   type TradeOff,
@@ -147,9 +148,10 @@ async function planFor(
         }
       : undefined;
   const tradeOffs = best ? await tradeOffsOf(search, best, searchWithout) : [];
-  const conflict = best ? [] : await conflictIn(search, searchWithout);
+  const found = best ? [] : await conflictIn(search, searchWithout);
   const stricter = tradeOffs.flatMap((one) => one.stricter?.assessment ?? []);
   const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter]);
+  const conflict = best ? [] : await explained(found, search, { designs, shown });
   const planned =
     best?.nodes &&
     (await plannedDesign(scenarioOf(best.design, best.nodes, basis, goal), basis, goal, folder));
@@ -170,6 +172,20 @@ async function planFor(
     untested,
     planned,
   };
+}
+
+/** If no looser bound helps, an objective that every layout misses is the reason. A single one is checked against all designs. */
+async function explained(
+  found: readonly Conflicting[],
+  search: DesignSearch,
+  { designs, shown }: Pick<DesignPlan, "designs" | "shown">,
+): Promise<readonly Conflicting[]> {
+  if (found.length > 1) return found;
+  const missedByAll = [...search.goal.objectives.keys()]
+    .filter((index) => shown.every(({ assessment }) => isMissed(index, assessment.misses)))
+    .map((objective) => ({ objective, relaxed: undefined }));
+  const only = found[0] ?? missedByAll[0];
+  return only ? [{ ...only, metBy: await cheapestMeeting(search, only.objective, designs) }] : [];
 }
 
 /** Finds the best or the nearest design of each layout. A later entry of `assessed` says more about a design that was still open. */

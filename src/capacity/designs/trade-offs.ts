@@ -1,7 +1,7 @@
 /** Repeats the search with other bounds: for the price of a looser or stricter objective, and to find those that conflict. */
 import type { Objective } from "../../scenario/objectives.js";
 import type { Goal } from "./goal.js";
-import { type Bounds, verdictsOf } from "./misses.js";
+import { type Bounds, isMissed, verdictsOf } from "./misses.js";
 import type { Assessment, DesignSearch } from "./search.js";
 import type { Stage } from "./trial-runner.js";
 
@@ -25,6 +25,8 @@ export interface Conflicting {
   readonly objective: number;
   /** The design that meets all the other objectives, if there is one. */
   readonly relaxed: Alternative | undefined;
+  /** If no other objective is listed: the cheapest design that meets this one, and fails for another reason. */
+  readonly metBy?: Assessment | undefined;
 }
 
 /** Returns the search for the other objectives, if it differs in more than the bound of this one. */
@@ -73,6 +75,24 @@ export async function conflictIn(search: DesignSearch, searchWithout: SearchWith
     if (relaxed !== undefined) conflict.push({ objective, relaxed });
   }
   return conflict;
+}
+
+/**
+ * A design that never recovers misses even the loosest bound, so {@link conflictIn} can list a single objective although
+ * some designs meet it. This returns the cheapest of them, after it has been through every failure.
+ */
+export async function cheapestMeeting(
+  search: Pick<DesignSearch, "completed">,
+  objective: number,
+  failed: readonly Assessment[],
+): Promise<Assessment | undefined> {
+  const mayMeet = ({ misses }: Assessment): boolean => !isMissed(objective, misses);
+  for (const one of failed.filter(({ stage }) => stage !== undefined).sort((a, b) => a.price - b.price)) {
+    const tried = mayMeet(one) ? await search.completed(one, "sites") : one;
+    const completed = mayMeet(tried) ? await search.completed(tried, COMPARED_STAGE) : tried;
+    if (mayMeet(completed)) return completed;
+  }
+  return undefined;
 }
 
 /** Returns the design that comes nearest to one objective, of those that meet all the others. */

@@ -59,7 +59,7 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
     table: designTable(plan),
     reasons: reasonsOf(plan),
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,
-    alternatives: best ? alternativesOf(best, plan) : [],
+    alternatives: best ? [...unsearchedTexts(plan), ...alternativesOf(best, plan)] : [],
     changes: best && model ? changesFromToday(best, model, plan) : [],
     method: methodText(plan),
     assumptions: assumptionsOf(plan),
@@ -81,17 +81,16 @@ function choiceText(best: Assessment, plan: DesignPlan): string {
 function conflictTexts(plan: DesignPlan): string[] {
   const { conflict, goal, designs } = plan;
   const none = `None of ${countText(designs.length, "design")}`;
-  const isMissedByAll = (index: number): boolean =>
-    plan.shown.every(({ assessment: { misses } }) =>
-      misses.some((miss) => "objective" in miss && miss.objective === index),
-    );
-  const indices =
-    conflict.length > 0
-      ? conflict.map(({ objective }) => objective)
-      : [...goal.objectives.keys()].filter(isMissedByAll).slice(0, 1);
-  const objectives = indices
-    .flatMap((index) => goal.objectives[index] ?? [])
+  const objectives = conflict
+    .flatMap(({ objective }) => goal.objectives[objective] ?? [])
     .map((one) => objectiveText(one, plan));
+  const metBy = conflict[0]?.metBy;
+  const miss = metBy?.misses.find(({ kind }) => kind === "objective") ?? metBy?.misses[0];
+  if (metBy !== undefined && miss !== undefined)
+    return [
+      miss.kind === "objective" ? `The objectives conflict. ${none} meets them all.` : `${none} passes.`,
+      `The cheapest that meets ${objectives[0]} is ${designPhrase(metBy.design, plan)}, but ${missText(miss, plan)}.`,
+    ];
   if (objectives.length === 0) return [`${none} passes, and looser bounds would not change that.`];
   if (objectives.length === 1) return [`${none} meets this objective: ${objectives[0]}.`];
   return [`${none} meets these objectives together: ${objectives.join("; ")}.`];
@@ -106,7 +105,8 @@ function warningsOf(plan: DesignPlan): string[] {
   const needsPeople = goal.places.some(({ needsRecovery }) => needsRecovery);
   return [
     ...plan.conflict.flatMap((one) => relaxedText(one, plan)),
-    ...capacityTexts(plan),
+    ...(best ? [] : unsearchedTexts(plan)),
+    ...capacityTexts(plan).map((text) => text + packingText(plan)),
     needsPeople &&
       times.decide === undefined &&
       "Only automatic recovery counts, because the scenario has no times for people. Add plan.layouts.times to try runbooks too.",
@@ -152,6 +152,27 @@ function relaxedText({ objective: index, relaxed }: Conflicting, plan: DesignPla
   return `${changedObjectiveText(objective, value, plan)}: ${designPhrase(assessment.design, plan)}, for ${price}.`;
 }
 
+/** If no design loses less data with the home site, one with the primary elsewhere still may. */
+function unsearchedTexts({ basis, goal, tradeOffs, conflict }: DesignPlan): string[] {
+  const { home, homeSite, remote, stores, model } = basis;
+  const unmet = goal.objectives.filter(
+    ({ metric, under }, index) =>
+      (tradeOffs[index]?.stricter === null || conflict.some(({ objective }) => objective === index)) &&
+      DATA_METRICS.includes(metric) &&
+      goal.places.some((loss) => loss.site === homeSite && isAmong(under, loss)),
+  );
+  const isAtHome = (centre: number): boolean => home.includes(model.topology.centres[centre]?.name ?? "");
+  const kept = stores.filter(
+    ({ of, application: { serves, primaryIn } }) =>
+      serves !== "quorum" && primaryIn.every(isAtHome) && unmet.some((one) => namePattern(one.of).test(of)),
+  );
+  if (kept.length === 0 || remote.length === 0) return [];
+  const names = listText(kept.map(({ of }) => nameText(of)));
+  return [
+    `Not searched: a primary of ${names} outside ${homeSite}, which may lower the RPO. To try it, set primaryIn: [${remote[0]}] in applications.rules and plan again.`,
+  ];
+}
+
 function capacityTexts(plan: DesignPlan): string[] {
   const { basis, goal, best, otherCapacity: other } = plan;
   if (best === undefined || !recoversHome(basis, goal)) return [];
@@ -177,6 +198,20 @@ function capacityTexts(plan: DesignPlan): string[] {
   return [
     `${lost}, the remaining nodes hold ${fractionText(carried)} of the load (${required}), and the RTO assumes that this is enough. ${full}`,
   ];
+}
+
+/** A plan counts the pods that have a node. `seatrial run` adds up their requests, which ignores how they pack. */
+function packingText({ designs: [today], best }: DesignPlan): string {
+  const [text = ""] = [today, best].flatMap((one) =>
+    (one?.trials ?? []).flatMap(({ losesHome, carried, outcome }) => {
+      const { fraction = 1, later } = outcome?.carriedLoad ?? {};
+      const [whole, summed] = [fractionText(carried), fractionText(later?.fraction ?? fraction)];
+      return losesHome && carried > 0 && whole !== summed
+        ? ` The ${whole} counts whole pods; run adds up their requests, and shows ${summed}.`
+        : [];
+    }),
+  );
+  return text;
 }
 
 /** An even spread leaves it to the scheduler which centre gets a further replica, and the result can depend on that. */

@@ -3,7 +3,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { planDesign } from "../../../src/app/experiments/plan-design.js";
-import { CITY, type Company, rpo, rto, scenarioOfCompany, TIMES } from "../../capacity/designs/support.js";
+import {
+  CITY,
+  type Company,
+  PG,
+  rpo,
+  rto,
+  scenarioOfCompany,
+  TIMES,
+} from "../../capacity/designs/support.js";
 import { cutTables, NO_BROWSER, useBrowser } from "../../report/browser.js";
 import { ROOT, Workspace } from "./harness.js";
 
@@ -122,6 +130,16 @@ it("says which part of the load is left, what all of it costs, and that the sche
   expect(screen).toContain("The scheduler decides which centre gets most replicas of shop/pg.");
 });
 
+it("says why a run shows more of the load than the plan", async () => {
+  const stores = [{ of: PG, centres: [["a", "far"]] }];
+  const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores, capacity: "20%" };
+  // Beside the database, a node has 3 cores for the 7.2 of the portal, but holds only one of its 4 pods.
+  const { stdout } = await plan({ pods: 4, cpu: 1.8, objectives: [rto("30m", CITY)], layouts }, "part");
+  expect(oneLine(stdout)).toContain(
+    "The 25 % counts whole pods; run adds up their requests, and shows 42 %.",
+  );
+});
+
 describe("a plan of layouts without an answer", () => {
   it("names only the objectives that conflict, and removes an earlier planned.yaml", async () => {
     const latency = { metric: "writeLatency", of: "statefulset/shop/pg", atMost: "5ms", over: "worst" };
@@ -136,6 +154,18 @@ describe("a plan of layouts without an answer", () => {
       /^None of \d+ designs meets these objectives together: RPO of shop\/pg ≤ 0s under site city; [^;]*latency of shop\/pg ≤ 5ms\./,
     );
     expect(workspace.has("none/planned.yaml")).toBe(false);
+  });
+
+  it("names a design that meets the one objective that is left, and what else it misses", async () => {
+    // The standby loses nothing with the city, but never recovers from the loss of centre a with 2 of etcd's 3 members.
+    const objectives = [rto("5m", "anyCentre"), rpo("0s", CITY)];
+    const layouts = { only: ["stretched", "hotStandby"], etcd: ETCD };
+    const spec = { applications: { rules: [{ of: PG, serves: "majority" }] } };
+    const screen = oneLine((await plan({ objectives, layouts, replicas: 3, spec }, "none")).stdout);
+    expect(screen).toMatch(
+      /^The objectives conflict\. None of \d+ designs meets them all\. The cheapest that meets RPO of shop\/pg ≤ 0s under site city is a cluster in city with a hot standby, but under centre a lost/,
+    );
+    expect(screen).toContain("Not searched: a primary of shop/pg outside city");
   });
 
   it("says that only automatic recovery counts without times for people", async () => {
