@@ -67,6 +67,9 @@ export function failureRows(
   };
   const byFailure = groupedBy(causes, ({ failure }) => failure);
   const byService = groupedBy(causes, ({ of }) => of);
+  const promotionDelaysUs = (model.applications ?? []).flatMap(
+    (one) => one.acrossClusters?.promoteAfterUs ?? [],
+  );
   return occurrences.flatMap((open, index) => {
     if (!hasTraitOf(model, open, "disruptsPods"))
       for (const loss of open.workloads.values()) loss.excludeReadyPods();
@@ -82,7 +85,7 @@ export function failureRows(
         return recoveryOf(history, faultUs, horizonUs, model.metrics, impactDeadlineUs(faultUs));
       });
     const injected = describeFailure(model, open);
-    const responsesUs = responsesTo(injected, runbooks, model.actors);
+    const responsesUs = responsesTo(injected, runbooks, model.actors, promotionDelaysUs);
     // An outage that no failure caused, such as that of a rollout, is in no other row. A failure that takes pods
     // during it would go unmeasured, so the level to return to is the one before that outage.
     const recoveryDuringOutage = (history: WorkloadHistory, services: readonly string[]) => {

@@ -28,15 +28,17 @@ export interface Aftermath extends Pick<InjectedFailure, "failure" | "atUs" | "e
 }
 
 /**
- * Returns when the steps took effect with which runbooks responded to a failure. A runbook with fixed times may be
- * unrelated maintenance, so only its fences count.
+ * Returns when the responses to a failure took effect: the automatic promotion of a standby cluster, and the steps of
+ * runbooks. A runbook with fixed times may be unrelated maintenance, so only its fences count.
  */
 export function responsesTo(
   { atUs, endedUs }: Pick<InjectedFailure, "atUs" | "endedUs">,
   runbooks: readonly RunbookRun[],
   actors: readonly Pick<ActorModel, "name" | "trigger">[],
+  promotionDelaysUs: readonly Micros[] = [],
 ): Micros[] {
-  return runbooks.flatMap(({ actor, sinceUs, steps }) => {
+  const promotionsUs = promotionDelaysUs.map((us) => atUs + us).filter((us) => us <= (endedUs ?? Infinity));
+  const stepsUs = runbooks.flatMap(({ actor, sinceUs, steps }) => {
     if (sinceUs < atUs || sinceUs > (endedUs ?? Infinity)) return [];
     const trigger = actors.find(({ name }) => name === actor)?.trigger.kind;
     const isResponse = trigger !== "at" && trigger !== "rolloutFailed";
@@ -44,6 +46,7 @@ export function responsesTo(
       .filter(({ kind }) => (isResponse ? kind !== "wait" && kind !== "waitUntil" : kind === "fence"))
       .flatMap(({ actedUs, endUs }) => (actedUs === undefined ? [] : [actedUs, endUs ?? actedUs]));
   });
+  return [...promotionsUs, ...stepsUs];
 }
 
 export function withLaterOutages(

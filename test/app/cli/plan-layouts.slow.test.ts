@@ -160,7 +160,9 @@ describe("a plan of layouts without an answer", () => {
     // The standby loses nothing with the city, but never recovers from the loss of centre a with 2 of etcd's 3 members.
     const objectives = [rto("5m", "anyCentre"), rpo("0s", CITY)];
     const layouts = { only: ["stretched", "hotStandby"], etcd: ETCD };
-    const spec = { applications: { rules: [{ of: PG, serves: "majority" }] } };
+    const spec = {
+      applications: { rules: [{ of: PG, profile: "patroni", replication: { mode: "majority", lag: "5s" } }] },
+    };
     const screen = oneLine((await plan({ objectives, layouts, replicas: 3, spec }, "none")).stdout);
     expect(screen).toMatch(
       /^The objectives conflict\. None of \d+ designs meets them all\. The cheapest that meets RPO of shop\/pg ≤ 0s under site city is a cluster in city with a hot standby, but under centre a lost/,

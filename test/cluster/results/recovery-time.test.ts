@@ -246,6 +246,11 @@ describe("the responses to a failure from 100s to 500s", () => {
     );
     expect([...new Set(times)]).toEqual(expected.map(seconds));
   });
+
+  it("include an automatic promotion that is due before the repair", () => {
+    const failure = { atUs: seconds(100), endedUs: seconds(500) };
+    expect(responsesTo(failure, [], [], [seconds(300), seconds(600)])).toEqual([seconds(400)]);
+  });
 });
 
 describe("the recovery metrics of a workload", () => {
