@@ -33,6 +33,7 @@ export interface ValidatedFile {
   /** Remarks on a valid file. */
   readonly notes?: readonly string[];
   readonly problems: Problems;
+  readonly isEmpty?: boolean;
 }
 
 /** Reads each file and every file that it names. Policy files are tried on a few pods. */
@@ -44,6 +45,10 @@ export async function validateFiles(
   const validated: ValidatedFile[] = [];
   for (const file of files) validated.push(await check(file, options, from));
   for (const { problems } of validated) problems.rejectSchedulerRefusals();
+  // Among other manifests, an empty one is normal: a Helm template can render nothing.
+  if (validated.every(({ isEmpty }) => isEmpty))
+    for (const { file, problems } of validated)
+      problems.addFileError(file, "expected a scenario or Kubernetes manifests");
   return validated;
 }
 
@@ -67,7 +72,10 @@ async function check(file: string, options: ValidateOptions, from: FileSource): 
     case "manifests": {
       const problems = new Problems();
       const objects = loadManifests([file], from, problems, { toApply: true });
-      return { file, what: counted(objects.length, "object"), problems };
+      const text = from.list(file) === undefined ? from.readFile(file) : undefined;
+      const isEmpty =
+        text !== undefined && !problems.hasErrors && readYaml(text, file, new Problems()).length === 0;
+      return { file, what: counted(objects.length, "object"), problems, ...(isEmpty && { isEmpty }) };
     }
   }
 }

@@ -230,3 +230,13 @@ describe("an invalid command line", () => {
     expect({ code, stdout, written: workspace.has("out") }).toEqual({ code: 2, stdout: "", written: false });
   });
 });
+
+describe("an empty file", () => {
+  it("is not valid, and is an error unless another file has content", async () => {
+    const empty = workspace.write("empty.yaml", "# nothing\n");
+    expect(await workspace.inProcess("validate", empty)).toMatchObject({ code: 2, stdout: "" });
+    const other = workspace.write("ns.yaml", "{ apiVersion: v1, kind: Namespace, metadata: { name: a } }");
+    const { code, stdout } = await workspace.inProcess("validate", empty, other);
+    expect([code, stdout.includes("empty.yaml")]).toEqual([0, false]);
+  });
+});

@@ -58,8 +58,8 @@ async function validate(files: readonly string[], options: Options, terminal: Te
   if (options.json === true) terminal.out(JSON.stringify(problems.map(serialisable), undefined, 2));
   else {
     for (const problem of problems) terminal.err(formatProblem(problem));
-    for (const { file, what, notes = [], problems: own } of checked) {
-      if (own.hasErrors) continue;
+    for (const { file, what, notes = [], problems: own, isEmpty } of checked) {
+      if (own.hasErrors || isEmpty) continue;
       terminal.out(`${file}: valid (${what})`);
       for (const note of notes) terminal.out(`  ${note}`);
     }
