@@ -46,7 +46,7 @@ const REGION_LABELS = [LABEL_REGION, OLD_REGION];
  * of the pods decide only the size of the nodes, and never their number.
  */
 export function estimatedNodes(objects: readonly KubernetesObject[]): ClusterLayout {
-  const layout = estimateLayout(objects);
+  const layout = estimateLayout(objects, 1, { sharesPools: true });
   const zones = [...new Set([...namedValues(objects, OLD_ZONE), ...layout.zones])].slice(
     0,
     layout.zones.length,

@@ -55,14 +55,25 @@ const ZONES = 3;
 
 /**
  * Estimates the zones and node pools that the workloads need. `scale` multiplies the number of nodes; the
- * caller raises it if pods stayed Pending in a trial run.
+ * caller raises it if pods stayed Pending in a trial run. With `sharesPools`, pods that select no nodes share a pool
+ * with those that do.
  */
-export function estimateLayout(objects: readonly KubernetesObject[], scale = 1): ClusterLayout {
-  const groups = objects.flatMap(groupOf);
+export function estimateLayout(
+  objects: readonly KubernetesObject[],
+  scale = 1,
+  { sharesPools = false } = {},
+): ClusterLayout {
+  const all = objects.flatMap(groupOf);
+  const daemonGroups = all.filter(({ replicas }) => replicas === 0);
+  // A DaemonSet follows the nodes, so it must not decide which pools there are.
+  const groups = sharesPools ? all : [...all.filter(({ replicas }) => replicas > 0), ...daemonGroups];
   const byLabels = new Map<string, { labels: Record<string, string>; groups: PodGroup[] }>();
   for (const group of groups) {
     const wanted = requiredLabels(group.spec);
-    const pool = [...byLabels.values()].find(({ labels }) => areCompatible(labels, wanted));
+    const fitting = [...byLabels.values()].filter(({ labels }) => areCompatible(labels, wanted));
+    const pool =
+      fitting.find(({ labels }) => sharesPools || hasRole(labels) === hasRole(wanted)) ??
+      (group.replicas === 0 ? fitting[0] : undefined);
     if (pool === undefined) byLabels.set(JSON.stringify(wanted), { labels: wanted, groups: [group] });
     else {
       Object.assign(pool.labels, wanted);
@@ -70,7 +81,6 @@ export function estimateLayout(objects: readonly KubernetesObject[], scale = 1):
     }
   }
   if (byLabels.size === 0) byLabels.set("", { labels: {}, groups: [] });
-  const daemonGroups = groups.filter(({ replicas }) => replicas === 0);
   const named = [...byLabels.values()].map(({ labels }) => labels[LABEL_POOL]);
   const names = named.map((_, index) => (index === 0 ? "nodes" : `nodes-${index + 1}`));
   const unused = names.filter((name) => !named.includes(name));
@@ -81,7 +91,7 @@ export function estimateLayout(objects: readonly KubernetesObject[], scale = 1):
       name: labels[LABEL_POOL] ?? unused.shift() ?? "nodes",
       labels,
       ...sizeOf(poolGroups, daemonGroups, scale),
-      ...dedicatedTo(poolGroups, labels[LABEL_POOL]),
+      ...dedicatedTo(poolGroups, labels[LABEL_POOL] ?? (sharesPools ? undefined : Object.values(labels)[0])),
     })),
   };
 }
@@ -130,8 +140,15 @@ function requiredLabels({ nodeSelector, affinity }: PodSpec): Record<string, str
 
 /** Pods that select a pool and tolerate a taint of its name, as those of a table of services do, have it to themselves. */
 function dedicatedTo(groups: readonly PodGroup[], key: string | undefined): Pick<NodePool, "taints"> {
-  const isTolerated = groups.every(({ spec }) => spec.tolerations.some((one) => one.key === key));
+  const isTolerated = groups.every(({ spec }) =>
+    spec.tolerations.some((one) => one.key === key && !one.value),
+  );
   return key !== undefined && isTolerated ? { taints: [{ key, effect: "NoSchedule" }] } : {};
+}
+
+/** The architecture and the operating system say what a node is, and other labels what it is for. */
+function hasRole(labels: Labels): boolean {
+  return Object.keys(labels).some((key) => !/^(?:beta\.)?kubernetes\.io\/(?:arch|os)$/.test(key));
 }
 
 function areCompatible(labels: Labels, wanted: Labels): boolean {

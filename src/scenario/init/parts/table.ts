@@ -25,7 +25,7 @@ export function tablePart(facts: ClusterFacts): Contribution {
     stateful.length < table.length && "the table's Deployments prefer to spread over the zones",
     stateful.length > 0 && `the pods of ${about(stateful)} must spread over the zones, and have no volumes`,
     facts.layout?.pools.some(({ taints }) => taints) === true &&
-      "a taint keeps other pods out of the table's pools",
+      "a taint keeps other pods out of the dedicated pools",
   ]);
   const spec = timings.length === 0 ? {} : { workload: { timings } };
   return combined([{ spec, assumptions }, callsOf(facts, table), growthOf(table)]);
