@@ -68,6 +68,13 @@ describe("the demand and capacity of a month", () => {
     ]);
   });
 
+  it("are those of the pools that change, even if others are short today", async () => {
+    const db = workloadOf("db", 2, { ...ON_DATA, ...requesting({ memory: "200Gi" }) }, "StatefulSet");
+    const options = { drained: 1, months: 2, growth: 0.5, growthOf: { "default/db": 0 } };
+    const plan = await planOf([nodePool("web", 2), DATA_POOL], [workloadOf("web", 4), db], options);
+    expect(plan).toMatchObject({ resource: "cpu", resourcePools: ["a/web", "b/web"] });
+  });
+
   it("count the GPUs of nodes without a taint", async () => {
     const gpus = nodePool("gpu", 1, { allocatable: { cpu: "4", memory: "16Gi", "nvidia.com/gpu": "2" } });
     const train = workloadOf("train", 3, requesting({ "nvidia.com/gpu": "1" }));

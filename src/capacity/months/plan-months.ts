@@ -81,7 +81,10 @@ export async function planMonths(
   const { steps: placed, bound } = await cheapestSchedule(asked);
   const { steps, failure, ...confirmation } = await confirmMonths(asked, placed, simulator);
   const costs = costsOf(pools, steps);
-  const scarce = scarcestResource(timeline, steps.at(-1)?.counts ?? now);
+  const scarce = scarcestResource(
+    timeline,
+    steps.map(({ counts }) => counts),
+  );
   const months = [{ counts: now }, ...steps].map((step, month): PlannedMonth => {
     const planner = timeline.plannerIn(month);
     const cost = costs.months[month - 1] ?? costOf({ pools }, pointOf({ pools }, now));

@@ -37,19 +37,24 @@ export function useOf(planner: Planner, counts: Counts, scarce: ScarceResource):
 
 /**
  * Returns the pools and the resource of which the pods request the largest fraction, in the first month for which
- * today's nodes are not enough. If pods are then Pending, only their pools are considered. The `planned` counts
- * decide if those pools have no capacity today.
+ * today's nodes are not enough. Pools that change from month to month come first, and then those whose pods are Pending.
+ * The last of the months' counts decide if those pools have no capacity today.
  */
-export function scarcestResource(timeline: Timeline, planned: Counts): ScarceResource {
+export function scarcestResource(timeline: Timeline, schedule: readonly Counts[]): ScarceResource {
   const { months, isShortNow, after } = timeline.monthsLeft({});
   const planner = timeline.plannerIn(after === undefined || isShortNow ? months : months + 1);
   const { demand, task } = planner;
   const pending = new Set(after?.left.map(({ pod }) => pod));
   const own = demand.classes.map((one) => poolsOfClass(demand, one));
   const joined = separateSets(demand, [...new Set(own.flat())], false).map(({ pools }) => pools);
-  const sets = [...groupedBy([...own, ...joined], String).values()].map(([pools = []]) =>
+  const planned = schedule.at(-1) ?? task.now;
+  const all = [...groupedBy([...own, ...joined], String).values()].map(([pools = []]) =>
     confinedTo(demand, pools),
   );
+  const changing = all.filter(({ pools }) =>
+    pools.some((name) => schedule.some((counts) => counts[name] !== planned[name])),
+  );
+  const sets = changing.length > 0 ? changing : all;
   const short = sets.filter(({ classes }) =>
     classes.some(({ pods }) => pods.some((pod) => pending.has(pod))),
   );

@@ -69,7 +69,9 @@ function isInTerm({ month: first, termMonths }: Commitment, month: number): bool
 function numbersOf({ report }: MultiPoolPlan, plan: MonthlyPlan, money: Money): LargeNumber[] {
   const { months, lasts, length } = plan;
   const [today, ...planned] = months;
-  const largest = greatest(planned, ({ counts }) => workersIn(report.pools, counts));
+  // Of the months with the most nodes, the text names the one with the most load.
+  const peakFirst = [...planned.filter(({ month }) => month === plan.peak), ...planned];
+  const largest = greatest(peakFirst, ({ counts }) => workersIn(report.pools, counts));
   if (today === undefined || largest === undefined) return [];
   const name = monthName(plan, largest.month);
   const { nodes, cost } = purchasesOf(plan);
