@@ -49,6 +49,7 @@ beforeAll(() => {
   workspace.write("pods.yaml", deployment(2));
   workspace.write("placement.yaml", PLACEMENT);
   workspace.write("study.yaml", STUDY);
+  workspace.write("top.txt", "web-0 250m 100Mi\n");
   workspace.write("etcd.yaml", ETCD_STUDY);
   for (const name of ["one", "two"]) workspace.write(`${name}.yaml`, layout(name));
 });
@@ -59,6 +60,10 @@ describe("docs/reference/output-files.md", () => {
     ["Files of a Study", ["run", "study.yaml"]],
     ["Files of an EtcdStudy", ["etcd", "etcd.yaml"]],
     ["Files of a layout comparison", ["compare", "one.yaml", "two.yaml"]],
+    [
+      "Files of a capacity plan",
+      "plan one.yaml --growth 4% --months 2 --usage top.txt --no-simulate".split(" "),
+    ],
   ])("names every file, column and manifest field under %s", async (heading, args) => {
     const { code, stderr } = await workspace.inFolder(...args, "--workers", "0", "--quiet", "--out", heading);
     expect([code, stderr]).toEqual([0, ""]);
@@ -79,7 +84,7 @@ describe("docs/reference/output-files.md", () => {
 function fieldsOf(file: string, text: string): string[] {
   if (file.endsWith(".json")) return Object.keys(JSON.parse(text));
   const columns = file.endsWith(".csv") ? (text.split("\n", 1)[0] ?? "").split(",") : [];
-  return columns.filter((column) => column !== "myAxis");
+  return columns.filter((column) => column !== "myAxis" && column !== "a/web");
 }
 
 /** Returns the text from a heading to the next heading of the same level, or "" if there is no such heading. */
