@@ -4,6 +4,7 @@ import { groupedBy } from "../base/units/lists.js";
 import { fromMilli, fromWhole, type Quantity } from "../base/units/quantity.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
 import { userFiles } from "../experiments/input/files.js";
+import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.js";
 import type { Container } from "../kube/api/containers.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import { isSidecar, type PodSpec } from "../kube/api/pods.js";
@@ -35,6 +36,8 @@ interface ResourceChange extends MeasuredUse {
   readonly request: number;
   /** The request that the plan gives it. It is above `use` if an init container requests more. */
   readonly planned: number;
+  /** That of the HorizontalPodAutoscaler, as a fraction, if it keeps `planned` above `use`. */
+  readonly targetUtilisation?: number;
 }
 
 /** A resource is absent if it was not measured, and then keeps its request. */
@@ -69,11 +72,7 @@ export interface MeasuredSpecs {
  * A measured pod belongs to the workload with the longest name that is a prefix of its own, because controllers
  * name their pods that way. Names also work for pods that have since been replaced.
  */
-export function measuredSpecs(
-  objects: readonly KubernetesObject[],
-  usage: readonly PodUsage[],
-  percentile?: number,
-): MeasuredSpecs {
+export function usageByWorkload(objects: readonly KubernetesObject[], usage: readonly PodUsage[]) {
   const workloads = objects.filter((object) => podSpecOf(object) !== undefined);
   const byName = groupedBy(workloads, ({ metadata }) => metadata.name);
   const measured = new Map<KubernetesObject, PodUsage[]>(workloads.map((object) => [object, []]));
@@ -94,6 +93,17 @@ export function measuredSpecs(
     if (owners === undefined) unknownPods.add(namespace === undefined ? pod : `${namespace}/${pod}`);
     for (const owner of owners ?? []) measured.get(owner)?.push(one);
   }
+  return { measured, unknownPods: [...unknownPods] };
+}
+
+export function measuredSpecs(
+  objects: readonly KubernetesObject[],
+  usage: readonly PodUsage[],
+  percentile?: number,
+): MeasuredSpecs {
+  const { measured, unknownPods } = usageByWorkload(objects, usage);
+  const workloads = [...measured.keys()];
+  const autoscalers = autoscalersOf(objects);
   const unmeasured = workloads.filter((object) => measured.get(object)?.length === 0).map(nameOf);
   if (unmeasured.length === workloads.length)
     throw new BadInput([
@@ -105,12 +115,46 @@ export function measuredSpecs(
       const key = keyOf(object);
       const before = specs.get(key) ?? present(podSpecOf(object), "a workload has a pod spec");
       const use = measuredUse(ofResource, resource === "cpu" ? percentile : undefined);
-      const after = withRequest(before, resource, use.use);
-      const change = { request: requestOf(before, resource), planned: requestOf(after, resource), ...use };
+      const request = requestOf(before, resource);
+      const target = targetUtilisation(autoscalers.get(key), resource);
+      // With a request below use / target, the HorizontalPodAutoscaler adds pods until they request as much in total.
+      const amount = Math.max(use.use, Math.min(request, use.use / target));
+      const after = withRequest(before, resource, amount);
+      const change = {
+        request,
+        planned: requestOf(after, resource),
+        ...use,
+        ...(amount > use.use && { targetUtilisation: target }),
+      };
       specs.set(key, after);
       changes.set(key, { ...changes.get(key), [resource]: change });
     }
-  return { percentile, specs, changes, unmeasured, unknownPods: [...unknownPods] };
+  return { percentile, specs, changes, unmeasured, unknownPods };
+}
+
+/** By the `Kind/namespace/name` of their targets. */
+export function autoscalersOf(
+  objects: readonly KubernetesObject[],
+): Map<string, HorizontalPodAutoscalerSpec> {
+  return new Map(
+    objects
+      .filter((object) => object.kind === "HorizontalPodAutoscaler")
+      .map(({ metadata, spec }) => [
+        `${spec.scaleTargetRef.kind}/${metadata.namespace}/${spec.scaleTargetRef.name}`,
+        spec,
+      ]),
+  );
+}
+
+/** The fraction of its request that a pod can use before more pods are added. */
+function targetUtilisation(spec: HorizontalPodAutoscalerSpec | undefined, resource: Resource): number {
+  if (spec === undefined || spec.minReplicas === spec.maxReplicas) return 1;
+  const targets = spec.metrics.flatMap((one) =>
+    "resource" in one && one.resource === resource && one.target.type === "Utilization"
+      ? one.target.percent / 100
+      : [],
+  );
+  return Math.min(1, ...targets);
 }
 
 /** `objects` has the replicas that the plan is for, and `expanded` the pods that DaemonSets have on today's nodes. */
@@ -138,7 +182,7 @@ function nameOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace}/${metadata.name}`;
 }
 
-function requestOf(spec: PodSpec, resource: Resource): number {
+export function requestOf(spec: PodSpec, resource: Resource): number {
   return Number(amountsOf(spec, "requests")[resource] ?? 0n) / 1e9;
 }
 

@@ -1,8 +1,10 @@
 /** Makes `planned.yaml`: the scenario with the planned nodes, with which `seatrial run` tests a plan. */
 
 import { join } from "node:path";
+import { least } from "d3-array";
 import { commandLine } from "../base/command-line.js";
 import { formatDuration } from "../base/units/time.js";
+import { listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
@@ -11,6 +13,7 @@ import type { NodePoolCount } from "../scenario/compile/topology.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../scenario/schema/topology.js";
 import type { Counts } from "../snapshot/pools/counts.js";
+import { separateSets } from "./node-sets.js";
 import { overridesBetween } from "./overrides.js";
 import { PLAN_FILES } from "./plan-folder.js";
 import type { PlanExecution } from "./plan-options.js";
@@ -26,18 +29,28 @@ export interface PlannedFile {
   readonly isResized: boolean;
   /** For a plan by month: the month whose nodes and load the file has. */
   readonly month?: number;
+  /** The nodes that the file drains before the losses. */
+  readonly drained?: readonly string[];
+  /** True if the file turns off HorizontalPodAutoscalers. */
+  readonly isPinned?: boolean;
 }
 
 const NO_PENDING_PODS = { metric: "podsPendingAtEnd", atMost: 0 };
 
 /** Tests the counts against the losses to survive, without the objectives that no number of nodes meets. */
 export async function plannedPools(
-  { opened, cluster, model, pools, task }: PlanSetup,
+  setup: PlanSetup,
   { counts, setAside = [] }: { readonly counts: Counts; readonly setAside?: readonly SetAside[] | undefined },
   folder: string,
   resize: (model: Model) => Model,
 ): Promise<PlannedFile> {
+  const { opened, cluster, model, pools, task } = setup;
   const { scenario } = opened.parsed;
+  const all = { ...task.now, ...counts };
+  const drained = nodesToDrain(setup, all);
+  const isPinned =
+    scenario.spec.autoscaling?.horizontal?.enabled === false &&
+    model.objects.some(({ kind }) => kind === "HorizontalPodAutoscaler");
   const { objectives: own = [], plan } = scenario.spec;
   // The plan has a node for every pod, which objectives on requests alone would not test.
   const mayWait =
@@ -51,19 +64,63 @@ export async function plannedPools(
   // An ideal control plane does not notice a loss, so a scenario with one cannot have failures.
   const { mode, ...settings } = scenario.spec.controlPlane ?? {};
   const managed = mode === "ideal" &&
-    cluster.survive.length > 0 && { controlPlane: { ...settings, managed: true } };
+    cluster.survive.length + drained.length > 0 && { controlPlane: { ...settings, managed: true } };
   const tested = withScenario(opened, { ...scenario, spec: { ...scenario.spec, ...managed, objectives } });
-  const { spec, ...head } = await plannedScenario(tested, { ...task.now, ...counts }, cluster.survive);
+  const { spec, ...head } = await plannedScenario(tested, all, cluster.survive, drained);
+  const assumptions = [...untested(cluster.drained > 0, drained, isPinned), ...(spec.assumptions ?? [])];
   const planned = {
     ...head,
-    spec: { ...spec, objectives: withoutSetAside(spec.objectives ?? [], setAside) },
+    spec: {
+      ...spec,
+      objectives: withoutSetAside(spec.objectives ?? [], setAside),
+      ...(assumptions.length > 0 && { assumptions }),
+    },
   };
   const unused = new Set(
     pools.flatMap(({ name, isCandidate }) => (isCandidate && !counts[name] ? name : [])),
   );
   const { horizon, ...options } = opened.options;
   const withoutUnused = withPools(planned, (name, pool) => (unused.has(name) ? [] : pool));
-  return plannedFile({ ...withScenario(opened, withoutUnused), options }, folder, resize);
+  const file = await plannedFile({ ...withScenario(opened, withoutUnused), options }, folder, resize);
+  return { ...file, drained, isPinned };
+}
+
+/**
+ * One file has one drain, so it takes the most CPU from each set of nodes that shares no pods with another. Of equal
+ * pools it takes the smallest, so that the loss of the largest comes on top of it.
+ */
+function nodesToDrain({ cluster, model, pools }: PlanSetup, counts: Counts): string[] {
+  if (cluster.drained === 0 || model.clusters !== undefined) return [];
+  const demand = cluster.demand();
+  const workers = pools.flatMap(({ name, isControlPlane }) => (counts[name] && !isControlPlane ? name : []));
+  return separateSets(demand, workers, false).flatMap((set) => {
+    const drains = demand.suppliers
+      .filter(({ name }) => set.classes.length > 0 && set.pools.includes(name))
+      .map(({ name, allocatable }) => {
+        const size = counts[name] ?? 0;
+        const length = Math.min(cluster.drained, size);
+        const nodes = Array.from({ length }, (_, ordinal) => `${name.replace("/", "-")}-${ordinal}`);
+        return { nodes, size, cpu: length * (allocatable.get("cpu") ?? 0) };
+      });
+    return least(drains, (a, b) => b.cpu - a.cpu || a.size - b.size)?.nodes ?? [];
+  });
+}
+
+/** `seatrial run` states these beside its verdict. */
+function untested(isDrainPlanned: boolean, drained: readonly string[], isPinned: boolean) {
+  const drain = {
+    text:
+      drained.length === 0
+        ? "no node is drained, unlike in the plan"
+        : `only ${listText(drained)} ${drained.length === 1 ? "is" : "are"} drained`,
+    field: "actors",
+  };
+  const pinned = {
+    text: "HPAs are off, and that the planned replicas get today's request rates",
+    field: "autoscaling.horizontal",
+  };
+  const all = [...(isDrainPlanned ? [drain] : []), ...(isPinned ? [pinned] : [])];
+  return all.map((one) => ({ ...one, decidesResult: true }));
 }
 
 /** Changes only the size of the pool, as `seatrial run --nodes` does. */

@@ -15,6 +15,7 @@ import type { Counts } from "../snapshot/pools/counts.js";
 import { PlanCluster, type PlanClusterOptions } from "../snapshot/pools/plan-cluster.js";
 import { PlanClusters, partialLosses, scaledUp } from "../snapshot/pools/plan-clusters.js";
 import { replicaRules } from "../snapshot/pools/replica-rules.js";
+import { replicasToday } from "./autoscaled-replicas.js";
 import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
 import { loadUsage } from "./measured-use.js";
 import type { PlanTask } from "./plan.js";
@@ -80,12 +81,17 @@ export async function setUpPlan(
   const { model, policies } = base.compiled;
   const [policy] = policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
+  const usage = options.usage && loadUsage(options.usage);
+  const percentile = percentileOf(options);
+  // With several clusters, the trials show the replicas of each.
+  const isScaling = !hasSeveral && scenario.spec.autoscaling?.horizontal?.enabled !== false;
   const sizingOptions = {
     hpaMax: options.hpaMax,
     load: options.load,
     scaleFixed: options.scaleFixed,
-    usage: options.usage && loadUsage(options.usage),
-    percentile: percentileOf(options),
+    usage,
+    percentile,
+    today: isScaling ? replicasToday(model, usage, percentile) : undefined,
   };
   const sizing = sizingOf(model.objects, policy.profiles, sizingOptions);
   if (options.scaleFixed === true && options.load === undefined)
@@ -104,7 +110,7 @@ export async function setUpPlan(
     ]);
   }
   const sized = sizing.applyTo(model);
-  const today = sizingOf(model.objects, policy.profiles, {}).applyTo(model);
+  const today = sizingOf(model.objects, policy.profiles, { today: sizingOptions.today }).applyTo(model);
   const cluster = placementOf(
     sized,
     today,

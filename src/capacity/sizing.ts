@@ -10,7 +10,8 @@ import type { PodUsage } from "../kube/read/usage.js";
 import { keyOf } from "../kube/rules/snapshot/controllers.js";
 import { isScalable, podSpecOf, withPodSpec } from "../kube/rules/workload-kinds.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { type MeasuredSpecs, measuredSpecs } from "./measured-use.js";
+import type { ReplicasToday } from "./autoscaled-replicas.js";
+import { autoscalersOf, type MeasuredSpecs, measuredSpecs } from "./measured-use.js";
 import { SYSTEM_NAMESPACE, scaleWorkloads } from "./scaling.js";
 
 export interface SizingOptions {
@@ -19,6 +20,8 @@ export interface SizingOptions {
   readonly scaleFixed?: boolean | undefined;
   readonly usage?: readonly PodUsage[] | undefined;
   readonly percentile?: number | undefined;
+  /** By `Kind/namespace/name`. They replace the replicas of the manifests. */
+  readonly today?: ReadonlyMap<string, ReplicasToday> | undefined;
 }
 
 /** A workload with a HorizontalPodAutoscaler. */
@@ -27,6 +30,8 @@ export interface Autoscaled {
   /** The number of replicas that the plan holds. */
   readonly replicas: number;
   readonly maxReplicas: number;
+  /** Set if the plan starts from other replicas than the manifest's, or from minReplicas. */
+  readonly today?: ReplicasToday;
 }
 
 export interface Sizing {
@@ -61,7 +66,8 @@ export function sizingOf(
     const replicas = autoscaled.get(keyOf(object))?.replicas;
     return replicas !== undefined && isScalable(changed) ? { ...changed, replicas } : changed;
   };
-  const isPinned = autoscaled.size > 0 && (options.hpaMax === true || options.load !== undefined);
+  const isRaised = [...(options.today?.values() ?? [])].some(({ source }) => source !== "minReplicas");
+  const isPinned = autoscaled.size > 0 && (options.hpaMax === true || options.load !== undefined || isRaised);
   const fixedLoad = options.scaleFixed === true ? options.load : undefined;
   const applyTo = (model: Model): Model => ({
     ...model,
@@ -86,46 +92,42 @@ export function sizingOf(
       ...[...foreign].map(
         (name) => `pods of the scheduler ${name} are placed by the rules of ${schedulerName}`,
       ),
-      ...(measured === undefined ? [] : usageAssumptions(measured, autoscaled)),
+      ...(measured === undefined ? [] : usageAssumptions(measured)),
     ],
     applyTo: (model) => (isChanged ? applyTo(model) : model),
   };
 }
 
-function usageAssumptions(
-  { percentile, specs, unmeasured, unknownPods }: MeasuredSpecs,
-  autoscaled: ReadonlyMap<string, Autoscaled>,
-): string[] {
+function usageAssumptions({ percentile, specs, unmeasured, unknownPods }: MeasuredSpecs): string[] {
   const examples = (names: readonly string[]): string =>
     names.slice(0, 3).join(", ") + (names.length > 3 ? ", ..." : "");
-  const scaled = [...autoscaled].flatMap(([key, { workload }]) => (specs.has(key) ? workload : []));
   return [
     `${counted(specs.size, "workload")} sized by the ${percentile === undefined ? "highest " : ""}measured use of a pod (--usage)`,
     unmeasured.length > 0 &&
       `${counted(unmeasured.length, "workload")} without measurements sized by requests (${examples(unmeasured)})`,
     unknownPods.length > 0 &&
       `no capacity for ${counted(unknownPods.length, "measured pod")} without a workload (${examples(unknownPods)})`,
-    scaled.length > 0 &&
-      `the HorizontalPodAutoscaler targets are adjusted to the new requests (${examples(scaled)})`,
   ].filter((text) => text !== false);
 }
 
 function autoscaledOf(
   objects: readonly KubernetesObject[],
-  { hpaMax, load = 1 }: SizingOptions,
+  { hpaMax, load = 1, today: known }: SizingOptions,
 ): Map<string, Autoscaled> {
   const targets = new Map(objects.filter(isScalable).map((object) => [keyOf(object), object]));
   const found = new Map<string, Autoscaled>();
-  for (const object of objects) {
-    if (object.kind !== "HorizontalPodAutoscaler") continue;
-    const { scaleTargetRef, minReplicas, maxReplicas } = object.spec;
-    const workload = `${object.metadata.namespace}/${scaleTargetRef.name}`;
-    const key = `${scaleTargetRef.kind}/${workload}`;
-    const current = targets.get(key)?.replicas ?? 0;
+  for (const [key, { minReplicas, maxReplicas }] of autoscalersOf(objects)) {
+    const target = targets.get(key);
     // The controller does not scale a target that has no replicas.
-    if (current === 0) continue;
-    const wanted = hpaMax === true ? maxReplicas : Math.ceil(current * load - 1e-9);
-    found.set(key, { workload, replicas: Math.min(maxReplicas, Math.max(minReplicas, wanted)), maxReplicas });
+    if (!target?.replicas) continue;
+    const today = hpaMax === true ? undefined : known?.get(key);
+    const wanted = hpaMax === true ? maxReplicas : Math.ceil((today ?? target).replicas * load - 1e-9);
+    found.set(key, {
+      workload: `${target.metadata.namespace}/${target.metadata.name}`,
+      replicas: Math.min(maxReplicas, Math.max(minReplicas, wanted)),
+      maxReplicas,
+      ...(today && { today }),
+    });
   }
   return found;
 }

@@ -69,25 +69,34 @@ export function lossUs({ warmUpUs }: Pick<Model, "warmUpUs">): Micros {
 
 /**
  * Returns the scenario that confirms a plan. It has the planned counts, and the losses to survive replace its failures.
- * Each loss has runs of its own, which last until the cluster has settled.
+ * Each loss has runs of its own, which last until the cluster has settled. The nodes in `drained` are drained first, and
+ * the losses wait until the cluster has settled from that too.
  */
 export async function plannedScenario(
   opened: OpenedScenario,
   counts: Counts,
   survive: readonly Survival[],
+  drained: readonly string[] = [],
 ): Promise<Scenario> {
   const scenario = withCounts(opened.parsed.scenario, counts);
   const { spec } = scenario;
   const bare = { ...scenario, spec: { ...spec, failures: [], objectives: [] } };
   const { model } = (await compileAndValidate(withScenario(opened, bare))).compiled;
-  const atUs = lossUs(model);
+  const atUs = lossUs(model) + (drained.length === 0 ? 0 : settlingUs(model));
+  // Each node has an actor of its own, because a drain that a budget blocks would hold up the next step.
+  const drains = drained.map((node) => ({
+    name: `drain-${node}`,
+    at: formatDuration(lossUs(model)),
+    do: [{ drain: { node } }],
+  }));
   const failures = scopesOf(model, survive).map((scope) => ({
     kind: "power" as const,
     scope,
     at: formatDuration(atUs),
     separateRuns: true,
   }));
-  const horizonUs = Math.max(model.horizonUs, failures.length === 0 ? 0 : atUs + settlingUs(model));
+  const settledUs = failures.length > 0 ? atUs + settlingUs(model) : drains.length > 0 ? atUs : 0;
+  const horizonUs = Math.max(model.horizonUs, settledUs);
   const objectives = objectivesOf(
     { ...spec, objectives: await withoutFailureNames(opened) },
     failures.length > 0 || opened.options.eachFailure === true,
@@ -100,6 +109,7 @@ export async function plannedScenario(
       ...(opened.options.warmUp !== undefined && { warmUp: formatDuration(model.warmUpUs) }),
       // With time to finish their jobs, any nodes would leave no pod Pending.
       ...(objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false }),
+      ...(drains.length > 0 && { actors: [...(spec.actors ?? []), ...drains] }),
       failures,
       objectives,
     },

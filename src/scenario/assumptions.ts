@@ -40,12 +40,15 @@ export function addDeclaredAssumptions(
   place: Place,
   problems: Problems,
 ): void {
-  for (const [index, { text, field }] of assumptions.entries()) {
-    if (field === undefined) addAssumption(place, ["assumptions", index], text, problems);
-    else {
-      const isKey = field === "workload.calls" || field.startsWith("autoscaling.");
-      problems.assume({ text, ...locationOf(place, stepsOf(field)), field, ...(isKey && { isKey }) });
-    }
+  for (const [index, { text, field, decidesResult }] of assumptions.entries()) {
+    const isKey = decidesResult || field === "workload.calls" || field?.startsWith("autoscaling.");
+    problems.assume({
+      text,
+      ...locationOf(place, field === undefined ? ["assumptions", index] : stepsOf(field)),
+      ...(field !== undefined && { field }),
+      ...(isKey && { isKey }),
+      ...(decidesResult && { decidesResult }),
+    });
   }
 }
 

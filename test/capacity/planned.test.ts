@@ -37,6 +37,17 @@ describe("planned.yaml", () => {
     expect((await workspace.inFolder(...args, "--nodes", "a/apps=1")).code).toBe(1);
   });
 
+  it("drains a node before each loss, says so, and fails with the nodes of a plan without a drain", async () => {
+    const { stdout } = await plan(
+      "--survive anyZone --drained 1 --load 50% --scale-fixed --no-simulate --replications 1",
+    );
+    expect(stdout).toContain("after a drain of a-apps-0");
+    expect(planned().nodes).toBe(6);
+    const run = await workspace.inFolder("run", "out/planned.yaml");
+    expect([run.code, run.stdout]).toEqual([0, expect.stringContaining("only a-apps-0 is drained")]);
+    expect((await workspace.inFolder("run", "out/planned.yaml", "--nodes", "c/apps=1")).code).toBe(1);
+  });
+
   it("has the month that needs most, without the quota that would hide its pods", async () => {
     const quota = `      - { apiVersion: v1, kind: ResourceQuota, metadata: { name: team, namespace: shop }, spec: { hard: { pods: "50" } } }\n`;
     const forecast = workspace.write("peak.csv", "month,shop\n0,48\n1,50\n2,80\n3,20\n");

@@ -190,7 +190,8 @@ describe("a plan for today", () => {
       seed: "other",
       replications: 2,
       warmUp: "30s",
-      horizon: "2m",
+      horizon: "17m30s",
+      actors: [{ at: "2m30s", do: [{ drain: { node: "a-web-0" } }] }],
       workload: { overrides: [{ of: "deployment/default/web", replicas: 13 }] },
       autoscaling: { horizontal: { enabled: false } },
     });
@@ -466,6 +467,7 @@ describe("a plan for growth", () => {
         roundedAway: ["default/single"],
         unmanaged: ["default/bare"],
         aboveMaxReplicas: ["default/web"],
+        maxReplicas: [{ workload: "default/web", now: 13, needed: 14, month: 2 }],
         quotas: [],
         hasArrivals: false,
       },

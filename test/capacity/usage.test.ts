@@ -7,7 +7,15 @@ import type { PodUsage } from "../../src/kube/read/usage.js";
 import { ROOT, Workspace } from "../app/cli/harness.js";
 
 function pod(name: string, samples: readonly number[]): PodUsage {
-  return { namespace: "shop", pod: name, resource: "cpu", amount: Math.max(...samples), samples };
+  return {
+    namespace: "shop",
+    pod: name,
+    resource: "cpu",
+    amount: Math.max(...samples),
+    samples,
+    times: [...samples.keys()],
+    file: "cpu.csv",
+  };
 }
 
 const steady = (count: number, value: number): number[] => Array<number>(count).fill(value);

@@ -134,7 +134,17 @@ describe("the sizing of a plan", () => {
   });
 
   it("names three of the workloads without a measurement", () => {
-    const usage = [{ namespace: "shop", pod: "web-1", resource: "cpu", amount: 1, samples: [1] }] as const;
+    const usage = [
+      {
+        namespace: "shop",
+        pod: "web-1",
+        resource: "cpu",
+        amount: 1,
+        samples: [1],
+        times: [0],
+        file: "top.txt",
+      },
+    ] as const;
     expect(sizing({ usage }).assumptions.join()).toMatch(
       /^1 workload sized .*,3 workloads .* \(shop\/api, shop\/off, kube-system\/dns\)$/,
     );
@@ -148,7 +158,7 @@ describe("measured use", () => {
     amount: number,
     resource: PodUsage["resource"] = "cpu",
     namespace?: string,
-  ): PodUsage => ({ namespace, pod, resource, amount, samples: [amount] });
+  ): PodUsage => ({ namespace, pod, resource, amount, samples: [amount], times: [0], file: "top.txt" });
 
   it("gives the first container the peak of the workload with the longest matching name, and drops that limit", () => {
     const sidecars = {

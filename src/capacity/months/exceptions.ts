@@ -20,7 +20,7 @@ export interface ProjectionReport {
   readonly exceptions: GrowthExceptions;
 }
 
-/** Each list holds `namespace/name`. */
+/** Each list of texts holds `namespace/name`. */
 interface GrowthExceptions {
   /** They get larger pods. */
   readonly larger: readonly string[];
@@ -32,6 +32,8 @@ interface GrowthExceptions {
   readonly unmanaged: readonly string[];
   /** They get more pods than their HorizontalPodAutoscaler allows. */
   readonly aboveMaxReplicas: readonly string[];
+  /** The same workloads, with the first month in which `now` is too low. */
+  readonly maxReplicas: readonly { workload: string; now: number; needed: number; month: number }[];
   /** The ResourceQuotas that the pods exceed. */
   readonly quotas: readonly string[];
   /** True if the scenario creates pods over time, from CronJobs or arrivals. Placement does not see those. */
@@ -83,12 +85,15 @@ function exceptionsOf(timeline: Timeline, model: Model, last: number): GrowthExc
     const most = Math.max(...sizesByMonth.map((sizes) => sizes[index] ?? 0));
     const grows = factors?.some((factor) => factor > 1) === true;
     const isLarger = scalingOf(workload) === "size";
+    const name = qualifiedName(subjectOf(workload));
+    const now = maxReplicas.get(subjectOf(workload)) ?? most;
+    const month = sizesByMonth.findIndex((sizes) => (sizes[index] ?? 0) > now);
     return {
-      name: qualifiedName(subjectOf(workload)),
+      name,
       larger: grows && isLarger,
       withoutGrowth: factors === undefined,
       roundedAway: grows && !isLarger && most === size,
-      aboveMaxReplicas: most > (maxReplicas.get(subjectOf(workload)) ?? most),
+      raise: most > now ? { workload: name, now, needed: most, month } : undefined,
     };
   });
   const those = (key: Exclude<keyof (typeof workloads)[number], "name">): string[] =>
@@ -102,7 +107,8 @@ function exceptionsOf(timeline: Timeline, model: Model, last: number): GrowthExc
     withoutGrowth: those("withoutGrowth"),
     roundedAway: those("roundedAway"),
     unmanaged: [...new Set(unmanaged)],
-    aboveMaxReplicas: those("aboveMaxReplicas"),
+    aboveMaxReplicas: those("raise"),
+    maxReplicas: workloads.flatMap(({ raise }) => raise ?? []),
     quotas: [...quotas],
     hasArrivals: model.arrivals.length + (model.cronJobs?.length ?? 0) > 0,
   };

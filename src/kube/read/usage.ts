@@ -21,6 +21,9 @@ export interface PodUsage {
   readonly amount: number;
   /** The use at each measured instant, summed over the containers. */
   readonly samples: readonly number[];
+  /** The instants of the samples. They can be compared only within one file. */
+  readonly times: readonly number[];
+  readonly file: string;
 }
 
 /** The measurements of one container, or of the whole pod if `container` is "". */
@@ -51,12 +54,12 @@ export function readUsage(content: string, file: string, problems: Problems): Po
   return [...byPod.values()].flatMap((ofPod) =>
     ofPod
       .slice(0, 1)
-      .map(({ namespace, pod, resource }) => ({ namespace, pod, resource, ...totalOf(ofPod) })),
+      .map(({ namespace, pod, resource }) => ({ namespace, pod, resource, file, ...totalOf(ofPod) })),
   );
 }
 
 /** cAdvisor reports a pod both as a whole and by container, so the two must not be added. */
-function totalOf(ofPod: readonly Measurements[]): Pick<PodUsage, "amount" | "samples"> {
+function totalOf(ofPod: readonly Measurements[]): Pick<PodUsage, "amount" | "samples" | "times"> {
   const containers = groupedBy(ofPod, ({ container }) => container);
   const whole = byTime(containers.get("") ?? []);
   containers.delete("");
@@ -68,7 +71,7 @@ function totalOf(ofPod: readonly Measurements[]): Pick<PodUsage, "amount" | "sam
   }
   for (const [time, value] of whole) totals.set(time, Math.max(value, totals.get(time) ?? 0));
   const samples = [...totals.values()];
-  return { amount: Math.max(sumOfPeaks, peakOf(samples)), samples };
+  return { amount: Math.max(sumOfPeaks, peakOf(samples)), samples, times: [...totals.keys()] };
 }
 
 /** A restarted container has several series. Where they overlap, the highest value counts. */

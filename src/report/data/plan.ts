@@ -40,6 +40,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
     confirmation,
     checks,
     reasons,
+    range,
     budget = [],
     context,
     questions,
@@ -49,12 +50,17 @@ export function planReport(plan: CapacityPlan): PlanReport {
   } = planAnswer(plan);
   const { numbers, charts } = figuresOf(plan);
   const [headline = "", detail = ""] = verdict;
-  const top = [...warnings.map((text): Note => ({ text, health: "degraded" })), ...checks];
+  const top = [
+    ...warnings.map((text): Note => ({ text, health: "degraded" })),
+    ...(range ? [{ text: range.text }] : []),
+    ...checks,
+  ];
   const blocks = [
     ...[table ?? [], usage ?? []].flat().map((own) => ({
       title: own.title,
       notes: [{ text: "", table: own }, ...(own.footnotes ?? []).map((text) => ({ text }))],
     })),
+    ...(range ? [{ title: "Lower and higher growth", notes: [{ ...range, text: "" }] }] : []),
     ...(why ? [{ title: why.title, notes: [{ text: "", table: why.table }] }] : []),
     ...budget,
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },

@@ -28,7 +28,9 @@ export interface SearchAnswer {
   readonly confirmation: string | undefined;
   /** Why fewer nodes are not enough. */
   readonly reasons: readonly Note[];
-  /** The costs of a plan by month, and their range. */
+  /** The answer of `--range`: a sentence and its table. */
+  readonly range?: Note | undefined;
+  /** The costs of a plan by month. */
   readonly budget?: readonly PlanBlock[];
   /** How the plan compares with today's nodes and with other requirements, the most useful first. */
   readonly context: readonly Note[];

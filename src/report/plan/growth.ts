@@ -5,6 +5,7 @@ import { listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
 import type { Growth } from "../../capacity/months/timeline.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import { autoscalerAssumptions } from "./autoscalers.js";
 import { procurementAssumptions } from "./procurement.js";
 import { percent } from "./words.js";
 
@@ -26,6 +27,7 @@ export function assumptionsOf(report: MultiPoolReport): string[] {
   const projection = (byMonth ?? growth)?.projection;
   const procurement = byMonth === undefined ? [] : procurementAssumptions(report, byMonth);
   return [
+    ...autoscalerAssumptions(report),
     ...procurement.slice(0, 1),
     ...(byMonth === undefined ? [] : [`the load follows ${growthText(byMonth.projection)}`]),
     ...procurement.slice(1),
@@ -34,7 +36,7 @@ export function assumptionsOf(report: MultiPoolReport): string[] {
   ];
 }
 
-/** A plan over months warns of the pods without a workload instead. */
+/** A plan over months warns of maxReplicas and of the pods without a workload instead. */
 function growthAssumptions(
   { exceptions, ofScenario, hasForecast }: ProjectionReport,
   isMonthly: boolean,
@@ -47,7 +49,7 @@ function growthAssumptions(
   return [
     ...about(Object.keys(rates), (list) => `spec.plan.growth gives the growth of ${list}`),
     ...about(replaced, (list) => `${option} replaces spec.plan.growth for ${list}`),
-    ...about(aboveMaxReplicas, (list) => `maxReplicas is raised for ${list}`),
+    ...about(isMonthly ? [] : aboveMaxReplicas, (list) => `maxReplicas is raised for ${list}`),
     ...about(quotas, (list) => `the ResourceQuota ${list} is raised`),
     ...about(larger, (list) => `larger pods, not more, for ${list} (stateful)`),
     ...about(withoutGrowth, (list) => `no growth for ${list} (--growth-of)`),

@@ -13,7 +13,7 @@ import { monthWarnings } from "./month-warnings.js";
 import { firstDayText, limitText, monthName, periodText, totalOf } from "./months.js";
 import { claimText, nodesText, warningLines } from "./multi-pool.js";
 import { purchasesOf } from "./purchases.js";
-import { rangeNotes } from "./range.js";
+import { rangeNote } from "./range.js";
 import { inTerms, shortfallText, type Terms } from "./words.js";
 
 export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): SearchAnswer {
@@ -49,6 +49,7 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
         ? undefined
         : `Confirmed by simulation for ${which}${report.drained ? ", without the drain" : ""}.${doubt}`,
     reasons: [],
+    range: rangeNote(report, plan, money),
     budget: [
       {
         title: "Costs",
@@ -59,7 +60,6 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
           ...gapLines(plan, money),
         ]),
       },
-      { title: "Lower and higher growth", notes: rangeNotes(report, plan, money) },
     ],
     context: [
       ...notes([

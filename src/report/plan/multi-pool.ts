@@ -19,6 +19,7 @@ import { objectiveSubject } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";
 import { lowerCased } from "../summary/spread.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
+import { autoscalerWarnings } from "./autoscalers.js";
 import { growthText, lastingText } from "./growth.js";
 import { costSentence, costToday, type Money, moneyOf } from "./money.js";
 import { gapText, inTerms, lossesText, percent, shortfallText, type Terms } from "./words.js";
@@ -94,6 +95,7 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
   const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
   return [
     uncounted.length > 0 && `The plan may be too small, because it counts ${uncounted.join("; and ")}.`,
+    ...autoscalerWarnings(report),
     ...outages,
     setAside.length > 0 &&
       `The plan misses ${setAsideText(setAside, terms)}. Today's nodes and twice the nodes miss it too; seatrial run --each-failure shows why.`,

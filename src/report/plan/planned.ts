@@ -30,19 +30,25 @@ export function plannedComment(plan: CapacityPlan, planned: PlannedFile): string
   return lines.map((line) => `${`# ${line}`.trim()}\n`).join("");
 }
 
-function subjectText(plan: CapacityPlan, { month, isResized }: PlannedFile): string {
+function subjectText(
+  plan: CapacityPlan,
+  { month, isResized, isPinned, drained: nodes = [] }: PlannedFile,
+): string {
   if (plan.kind === "singlePool") return "the plan";
   const { drained = 0, growth, byMonth } = plan.report;
   const { setAside = [] } = byMonth ?? plan.report;
   const omitted = [
-    ...(drained > 0 ? ["the drain"] : []),
+    ...(drained > 0 && nodes.length === 0 ? ["the drain"] : []),
+    ...(isPinned === true ? ["HPAs"] : []),
     ...(growth === undefined ? [] : ["growth"]),
     ...(setAside.length > 0 ? ["the objectives that it misses"] : []),
   ];
-  const without = omitted.length === 0 ? "" : `, without ${listText(omitted)}`;
+  const limits =
+    (nodes.length === 0 ? "" : `, after a drain of ${listText(nodes, 2)}`) +
+    (omitted.length === 0 ? "" : `, without ${listText(omitted)}`);
   if (byMonth === undefined || month === undefined)
-    return `the plan${isResized ? " with the resized workloads" : ""}${without}`;
+    return `the plan${isResized ? " with the resized workloads" : ""}${limits}`;
   const { requested = 0 } = byMonth.months[month] ?? {};
   const isPeak = byMonth.months.every((other) => other.missing === undefined || other.requested <= requested);
-  return `the load of ${monthName(byMonth, month)}${isPeak ? ", the month that needs most" : ""}${without}`;
+  return `the load of ${monthName(byMonth, month)}${isPeak ? ", the month that needs most" : ""}${limits}`;
 }

@@ -2,7 +2,7 @@
 
 import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
-import { boundsText } from "../../base/words.js";
+import { boundsText, rangeText } from "../../base/words.js";
 import type { GrowthCase, MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import { workersIn } from "../../capacity/pools.js";
@@ -12,9 +12,9 @@ import { firstDayText, monthName, periodText, totalOf } from "./months.js";
 import { purchasesOf } from "./purchases.js";
 import { percent } from "./words.js";
 
-export function rangeNotes(report: MultiPoolReport, plan: MonthlyPlan, money: Money): Note[] {
+export function rangeNote(report: MultiPoolReport, plan: MonthlyPlan, money: Money): Note | undefined {
   const [lower, higher] = plan.range ?? [];
-  if (lower === undefined || higher === undefined) return [];
+  if (lower === undefined || higher === undefined) return undefined;
   const months = plan.months.slice(1).map(({ counts, cost, missing }) => ({
     nodes: workersIn(report.pools, counts),
     cost,
@@ -61,17 +61,20 @@ export function rangeNotes(report: MultiPoolReport, plan: MonthlyPlan, money: Mo
     gap: 2,
     endsWithText: true,
   };
-  return [{ text: summaryOf(plan, cases, money), table }];
+  return { text: summaryOf(plan, cases, money), table };
 }
 
 function summaryOf(plan: MonthlyPlan, cases: readonly GrowthCase[], money: Money): string {
   const head = `With ${percent(cases.at(-1)?.change ?? 0)} less or more growth, by placement`;
-  if (!money.isMonthly || cases.some(({ months }) => months.length < plan.length)) return `${head}:`;
+  if (cases.some(({ months }) => months.length < plan.length))
+    return `${head}, some months have no nodes that are enough.`;
+  const most = cases.map(({ months }) => Math.max(...months.map(({ nodes }) => nodes)));
   const totals = cases.map(({ months }) => totalOf(months, money));
   const due = cases.flatMap((one) => purchasesOf(one).first?.orderBy ?? []);
   const earliest =
     due.length === 0 ? "" : `, and the earliest order is due by ${firstDayText(plan, Math.min(...due))}`;
-  return `${head}, ${periodText(plan)} cost${plan.length === 12 || plan.length === 1 ? "s" : ""} ${boundsText(totals, money.format)}${earliest}:`;
+  if (!money.isMonthly) return `${head}, the peak takes ${rangeText(most, "node")}${earliest}.`;
+  return `${head}, ${periodText(plan)} cost${plan.length === 12 || plan.length === 1 ? "s" : ""} ${boundsText(totals, money.format)}${earliest}.`;
 }
 
 /** A purchase or a commitment matters more than the next rented node. */

@@ -18,6 +18,7 @@ import type { PlanTable } from "./answer.js";
 import { moneyOf } from "./money.js";
 import { totalOf } from "./months.js";
 import { purchasesOf } from "./purchases.js";
+import { percent } from "./words.js";
 
 /** Spikes are mentioned if they make up this fraction of all measured use. */
 const SPIKES_MIN = 0.05;
@@ -29,9 +30,18 @@ export function usageWarnings(report: MultiPoolReport, usage: UsageReport, isFea
     above.length === 0 ? "" : `, which is above the request for ${listText(above.toReversed(), 1)}`;
   const needed = samplesNeeded(percentile ?? 100);
   const few = workloads.flatMap(({ workload, cpu }) => (cpu && cpu.samples < needed ? workload : []));
+  const held = workloads.flatMap((one) =>
+    RESOURCES.flatMap((resource) => {
+      const { planned = 0, targetUtilisation } = one[resource] ?? {};
+      const request = `${amountText(planned, resource)} ${resource === "cpu" ? "CPU" : resource}`;
+      return targetUtilisation ? `${request} for ${one.workload} (target ${percent(targetUtilisation)})` : [];
+    }),
+  );
   return [
     isFeasible &&
       `The plan holds only if the requests are set to the measured use${higher}. ${savingText(report)}`,
+    held.length > 0 &&
+      `The plan requests more than the use where the HPA would otherwise add pods: ${listText(held, 2)}.`,
     few.length > 0 &&
       `There are too few samples for a p${percentile}, which needs ${needed} of one pod, so the peak counts for ${listText(few, 1)}. Export a week from Prometheus.`,
     percentile !== undefined &&

@@ -36,8 +36,8 @@ const RANKS = {
 const ROWS_PER_FORM = 4;
 
 export function planLines(plan: CapacityPlan, program?: string): Line[] {
-  const { verdict, warnings, table, checks, reasons, budget, context, questions, usage, why, assumptions } =
-    planAnswer(plan);
+  const { verdict, warnings, table, checks, reasons, usage, why, ...rest } = planAnswer(plan);
+  const { range, budget, context, questions, assumptions } = rest;
   const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
     growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
   const months =
@@ -56,6 +56,7 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
       usage === undefined ? RANKS.warnings : [0, 0, ...RANKS.warnings],
       warnings.map((text) => ({ text })),
     ),
+    range === undefined ? [] : whole(0, paragraphLines([range], program)),
     table === undefined ? [] : tableSection(table),
     usage === undefined ? [] : tableSection(usage),
     notes(

@@ -124,6 +124,7 @@ const assumption = z.strictObject({
     z.string().min(1),
     "The field below `spec` that holds the assumed value, such as `workload.traffic[0]`. The summary gives its line.",
   ),
+  decidesResult: optional(flag, "If `true`, the summary states it beside the verdict.", false),
 });
 
 const SELECTOR_EXPECTED =

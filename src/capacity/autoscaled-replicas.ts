@@ -1,0 +1,105 @@
+/**
+ * Finds how many pods the workloads with a HorizontalPodAutoscaler run today. Their manifests often leave out `replicas`,
+ * and then show only minReplicas. Measured pods and the CPU cost of the requests say more.
+ */
+import { greatest, sum } from "d3-array";
+import { quantileSorted } from "../base/metrics/quantiles.js";
+import { groupedBy } from "../base/units/lists.js";
+import { coresUsed } from "../cluster/load/rules/cost.js";
+import { demandAt } from "../cluster/load/rules/demand.js";
+import type { Model } from "../cluster/model/model.js";
+import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.js";
+import type { WorkloadObject } from "../kube/api/workloads.js";
+import type { PodUsage } from "../kube/read/usage.js";
+import { keyOf } from "../kube/rules/snapshot/controllers.js";
+import { isScalable, subjectOf } from "../kube/rules/workload-kinds.js";
+import { autoscalersOf, requestOf, usageByWorkload } from "./measured-use.js";
+
+export interface ReplicasToday {
+  readonly replicas: number;
+  /** `minReplicas` means that nothing shows the number. */
+  readonly source: "measured" | "load" | "minReplicas";
+}
+
+/** By `Kind/namespace/name`. A workload is left out if the replicas of its manifest hold. */
+export function replicasToday(
+  model: Model,
+  usage: readonly PodUsage[] = [],
+  percentile = 100,
+): Map<string, ReplicasToday> {
+  const autoscalers = autoscalersOf(model.objects);
+  const { measured } = usageByWorkload(model.objects, usage);
+  const found = new Map<string, ReplicasToday>();
+  for (const workload of model.objects.filter(isScalable)) {
+    const spec = autoscalers.get(keyOf(workload));
+    const { replicas } = workload;
+    if (spec === undefined || replicas === 0 || replicas === spec.maxReplicas) continue;
+    const known: ReplicasToday[] = [
+      { source: "measured", replicas: podsAtOnce(measured.get(workload) ?? [], percentile) },
+      { source: "load", replicas: podsForLoad(workload, spec, model) },
+    ];
+    const most = greatest(known, (one) => one.replicas);
+    if (most !== undefined && most.replicas > replicas)
+      found.set(keyOf(workload), { ...most, replicas: Math.min(most.replicas, spec.maxReplicas) });
+    else if (most?.replicas === 0 && replicas === spec.minReplicas)
+      found.set(keyOf(workload), { source: "minReplicas", replicas });
+  }
+  return found;
+}
+
+/** Pods that replaced each other count once. The percentile leaves out their overlap in a rollout. */
+function podsAtOnce(usage: readonly PodUsage[], percentile: number): number {
+  const series = [...groupedBy(usage, ({ file, resource }) => `${resource} ${file}`).values()];
+  const counts = series.map((pods) => {
+    const byTime = new Map<number, number>();
+    for (const { times } of pods) for (const time of times) byTime.set(time, 1 + (byTime.get(time) ?? 0));
+    return quantileSorted(Float64Array.from(byTime.values()).sort(), percentile / 100) ?? 0;
+  });
+  return Math.ceil(Math.max(0, ...counts));
+}
+
+/** The pods at which the CPU use is at its target (pkg/controller/podautoscaler/replica_calculator.go). */
+function podsForLoad(
+  workload: WorkloadObject,
+  { metrics }: HorizontalPodAutoscalerSpec,
+  model: Model,
+): number {
+  const cost = model.load?.costs.get(subjectOf(workload));
+  if (cost === undefined) return 0;
+  const cores = coresUsed(cost, requestsPerSecond(subjectOf(workload), model, []));
+  const counts = metrics.map((metric) => {
+    if (!("resource" in metric) || metric.resource !== "cpu") return 0;
+    const { target } = metric;
+    const perPod =
+      target.type === "Utilization"
+        ? (requestOf(workload.template.spec, "cpu") * target.percent) / 100
+        : target.milli / 1000;
+    return perPod > 0 ? Math.ceil(cores / perPod - 1e-6) : 0;
+  });
+  return Math.max(0, ...counts);
+}
+
+/** Counts users and calls at the end of the warm-up. `callees` ends a cycle of calls. */
+function requestsPerSecond(subject: string, model: Model, callees: readonly string[]): number {
+  if (callees.includes(subject)) return 0;
+  const workloads = model.objects.filter(isScalable);
+  const services = model.objects.filter((object) => object.kind === "Service");
+  return sum(services, ({ metadata: { namespace, name }, selector = {} }) => {
+    const wanted = Object.entries(selector);
+    const backends = workloads.filter(
+      ({ metadata, template }) =>
+        metadata.namespace === namespace && wanted.every(([key, value]) => template.labels[key] === value),
+    );
+    const own = backends.find((one) => subjectOf(one) === subject);
+    if (wanted.length === 0 || !own?.replicas) return 0;
+    const isTarget = (one: { readonly namespace: string; readonly service: string }): boolean =>
+      one.namespace === namespace && one.service === name;
+    const factor = demandAt(model.load?.users.get(`${namespace}/${name}`)?.demand ?? {}, model.warmUpUs);
+    const ofUsers = factor * sum(model.traffic.filter(isTarget), ({ ratePerSecond }) => sum(ratePerSecond));
+    const ofCalls = sum(
+      (model.discovery?.calls ?? []).filter(isTarget),
+      ({ from, fraction }) => fraction * requestsPerSecond(from, model, [...callees, subject]),
+    );
+    return ((ofUsers + ofCalls) * own.replicas) / sum(backends, ({ replicas }) => replicas);
+  });
+}
