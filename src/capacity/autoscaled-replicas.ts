@@ -2,7 +2,6 @@
  * Finds how many pods the workloads with a HorizontalPodAutoscaler run today. Their manifests often leave out `replicas`,
  * and then show only minReplicas. Measured pods and the CPU cost of the requests say more.
  */
-import { greatest, sum } from "d3-array";
 import { quantileSorted } from "../base/metrics/quantiles.js";
 import { groupedBy } from "../base/units/lists.js";
 import { coresUsed } from "../cluster/load/rules/cost.js";
@@ -38,7 +37,7 @@ export function replicasToday(
       { source: "measured", replicas: podsAtOnce(measured.get(workload) ?? [], percentile) },
       { source: "load", replicas: podsForLoad(workload, spec, model) },
     ];
-    const most = greatest(known, (one) => one.replicas);
+    const [most] = known.sort((a, b) => b.replicas - a.replicas);
     if (most !== undefined && most.replicas > replicas)
       found.set(keyOf(workload), { ...most, replicas: Math.min(most.replicas, spec.maxReplicas) });
     else if (most?.replicas === 0 && replicas === spec.minReplicas)
@@ -95,11 +94,16 @@ function requestsPerSecond(subject: string, model: Model, callees: readonly stri
     const isTarget = (one: { readonly namespace: string; readonly service: string }): boolean =>
       one.namespace === namespace && one.service === name;
     const factor = demandAt(model.load?.users.get(`${namespace}/${name}`)?.demand ?? {}, model.warmUpUs);
-    const ofUsers = factor * sum(model.traffic.filter(isTarget), ({ ratePerSecond }) => sum(ratePerSecond));
+    const ofUsers =
+      factor * sum(model.traffic.filter(isTarget), ({ ratePerSecond }) => sum(ratePerSecond, Number));
     const ofCalls = sum(
       (model.discovery?.calls ?? []).filter(isTarget),
       ({ from, fraction }) => fraction * requestsPerSecond(from, model, [...callees, subject]),
     );
     return ((ofUsers + ofCalls) * own.replicas) / sum(backends, ({ replicas }) => replicas);
   });
+}
+
+function sum<Item>(items: readonly Item[], amountOf: (item: Item) => number): number {
+  return items.reduce((total, item) => total + amountOf(item), 0);
 }

@@ -1,7 +1,6 @@
 /** Makes `planned.yaml`: the scenario with the planned nodes, with which `seatrial run` tests a plan. */
 
 import { join } from "node:path";
-import { least } from "d3-array";
 import { commandLine } from "../base/command-line.js";
 import { formatDuration } from "../base/units/time.js";
 import { listText } from "../base/words.js";
@@ -102,7 +101,7 @@ function nodesToDrain({ cluster, model, pools }: PlanSetup, counts: Counts): str
         const nodes = Array.from({ length }, (_, ordinal) => `${name.replace("/", "-")}-${ordinal}`);
         return { nodes, size, cpu: length * (allocatable.get("cpu") ?? 0) };
       });
-    return least(drains, (a, b) => b.cpu - a.cpu || a.size - b.size)?.nodes ?? [];
+    return drains.sort((a, b) => b.cpu - a.cpu || a.size - b.size)[0]?.nodes ?? [];
   });
 }
 
