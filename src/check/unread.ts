@@ -58,7 +58,8 @@ export function manifestsIn(field: Field): Field[] {
 const NOT_RENDERED =
   "it is not rendered, so the manifests that it produces are missing; check the output of its tool";
 const GENERATOR = /^(?:Chart\.yaml|helmfile\.ya?ml(?:\.gotmpl)?|.+\.jsonnet)$/;
-const ENCRYPTED = /\.(?:ya?ml|json)\.(?:enc|age|gpg|asc)$/;
+/** Ruby on Rails keeps its settings in credentials.yml.enc. */
+const ENCRYPTED = /(?<!^credentials)\.(?:ya?ml|json)\.(?:enc|age|gpg|asc)$/;
 const TEMPLATE = /\.(?:j2|jinja2?|tmpl|tpl|gotmpl|template|erb|envsubst|tftpl|in)$/;
 const DATA = /\.(?:ya?ml|json)$/i;
 const WORKLOAD_MANIFEST =

@@ -12,7 +12,7 @@ import type { Service, ServicePort } from "../../kube/api/services.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import {
   isMetricsPort,
-  isProxyName,
+  METRICS_PROXY,
   type ServiceClients,
   serviceClients,
 } from "../../kube/rules/service-clients.js";
@@ -31,6 +31,8 @@ const DASHBOARD =
 /** The Kubernetes Dashboard's images are called `dashboard`, as those of applications are. */
 const DASHBOARD_IMAGE = /(?:^|\/)(?:kubernetesui|gethomepage)\//;
 const CONTROLLER_NAME = /(?:^|-)(?:operator|controller|controller-manager)$/;
+/** Requests pass through these, whatever they are called. */
+const PROXY_NAME = /ingress|gateway|proxy|nginx|traefik|kong|envoy/;
 /** The values of `app.kubernetes.io/part-of` for controllers that consist of several workloads. */
 const CONTROLLER_SYSTEMS = ["argocd", "flux"];
 /** The values of `app.kubernetes.io/name` for the stores of metrics, logs and traces, and for their caches and gateways. */
@@ -177,7 +179,7 @@ export class Evidence {
       ?.manifest()
       .in("spec", "template", "spec", "serviceAccountName").value;
     const isProxy = [name, ...spec.containers.slice(0, 1).map(({ image }) => imageName(image))].some(
-      isProxyName,
+      (one) => PROXY_NAME.test(one) && one !== METRICS_PROXY,
     );
     return (
       CONTROLLER_NAME.test(name) &&

@@ -39,7 +39,9 @@ export interface Surroundings {
 export function exclusionFinder(trees: readonly Tree[], around: Surroundings): ExclusionOf {
   const { root, scanned, layout } = around;
   const releases = trees.flatMap((tree) => tree.releases);
-  const paths = releases.map(({ source }) => sourcePath(source, root));
+  const paths = releases
+    .map(({ source }) => sourcePath(source, root))
+    .filter((path) => PRODUCTION.test(path));
   const byName = new Map(releases.map((one) => [one, exclusionByName(one, paths, around)]));
   const undeployed = undeployedRoots(trees, (one) => byName.get(one) === undefined, layout);
   const others = releases.filter((one) => byName.get(one) === undefined);
@@ -75,7 +77,7 @@ function isNamed(release: Release, { root, inputs }: Surroundings): boolean {
 
 function exclusionByName(
   release: Release,
-  all: readonly string[],
+  production: readonly string[],
   around: Surroundings,
 ): Exclusion | undefined {
   const { root } = around;
@@ -97,15 +99,29 @@ function exclusionByName(
     return lineage
       .slice(-1)
       .some(
-        ({ source }) => source.kind !== "chart" && hasOtherStage(belowInputs(sourceFolder(source), around)),
+        ({ source }) =>
+          source.kind !== "chart" &&
+          (hasOtherStage(belowInputs(sourceFolder(source), around)) ||
+            isBesideProduction(sourcePath(source, root), production)),
       )
       ? "stage"
       : undefined;
   const isPlain =
     [...folders, ...values].some(hasOtherStage) ||
     values.some((file) => isOtherStage(environmentOfValues(posix.basename(file)) ?? "")) ||
-    folders.some((path) => all.some((other) => differOnlyInStage(path, other)));
+    folders.some((path) => isBesideProduction(path, production));
   return isOtherStage(name) && isPlain ? "stage" : undefined;
+}
+
+/** The path of a source with one file is that file, whose name may differ between the stages. */
+function isBesideProduction(path: string, production: readonly string[]): boolean {
+  return production.some(
+    (other) => differOnlyInStage(path, other) || differOnlyInStage(folderOf(path), folderOf(other)),
+  );
+}
+
+function folderOf(path: string): string {
+  return /\.(?:ya?ml|json)$/.test(path) ? posix.dirname(path) : path;
 }
 
 /** The folders at and above a checked path say nothing, because the user has chosen them. */
@@ -119,8 +135,11 @@ export function hasMixedPaths(
   files: readonly string[],
   around: Pick<Surroundings, "root" | "inputs">,
 ): boolean {
-  const folders = files.map((file) => `${posix.dirname(belowInputs(file, around))}/`);
-  return new Set(folders.map((folder) => isExample(folder) || hasOtherStage(folder))).size > 1;
+  const folders = [...new Set(files.map((file) => `${posix.dirname(belowInputs(file, around))}/`))];
+  const production = folders.filter((folder) => PRODUCTION.test(folder));
+  const isOther = (folder: string): boolean =>
+    isExample(folder) || hasOtherStage(folder) || isBesideProduction(folder, production);
+  return new Set(folders.map(isOther)).size > 1;
 }
 
 /** One part of a divided environment keeps its name. The others are named after their folders, if they have any to themselves. */
@@ -140,9 +159,7 @@ export function withExclusions(
     const main = kinds.find((kind) => parts.has(kind));
     return [...parts].map(([exclusion, own]): Environment => {
       const paths = own.filter(mayHaveWorkload).map(({ source }) => sourcePath(source, root));
-      const folder = commonFolder(
-        paths.map((path) => (/\.(?:ya?ml|json)$/.test(path) ? posix.dirname(path) : path)),
-      );
+      const folder = commonFolder(paths.map(folderOf));
       const hasOthers = releases.some(
         (one) => !own.includes(one) && isInside(sourcePath(one.source, root), folder),
       );

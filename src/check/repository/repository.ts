@@ -85,10 +85,13 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const around = { root, inputs, scanned: kept, layout: files };
   const environments = environmentsOf(trees, root, name);
   const releases = trees.flatMap((tree) => tree.releases);
-  const missed =
-    given.length > 0 || options.isProductionChosen ? [] : missedProduction(kept, releases, root, from);
+  const missed = (given.length > 0 ? [] : missedProduction(kept, releases, root, from)).map((one) =>
+    options.isProductionChosen ? { ...one, releases: [] } : one,
+  );
   const marked = (one: Unchecked): Unchecked =>
-    missed.some(({ values }) => values === one.subject) ? { ...one, isOfProduction: true } : one;
+    missed.some((own) => own.values === one.subject && own.releases.length > 0)
+      ? { ...one, isOfProduction: true }
+      : one;
   return {
     missedProduction: missed,
     environments:

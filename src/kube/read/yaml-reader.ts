@@ -61,7 +61,7 @@ function readParts(
     return documents;
   }
   const syntaxProblems = new Problems();
-  const isMarked = isMarkedAsGenerated(clean);
+  const isMarked = isMarkedAsGenerated(file, clean);
   for (const part of splitDocuments(clean)) {
     const document = readDocument(part, file, syntaxProblems, allowsDuplicateKeys);
     if (document === undefined || document.data === null) continue;

@@ -72,13 +72,6 @@ const PEER_WORD = /(?:^|-)(?:gossip|memberlist|peers?|raft|serf(?:lan|wan)?|jgro
 const PEER_SERVICE = /-(?:gossip|gossip-ring|memberlist|peers?|discovery)$/;
 const PROMETHEUS_SERVICE = /prometheus(?:-server)?$/;
 export const METRICS_PROXY = "kube-rbac-proxy";
-/** Requests pass through these, even if they are called controllers. */
-const PROXY_NAME = /ingress|gateway|proxy|nginx|traefik|kong|envoy/;
-
-/** For the name of a workload or of an image. */
-export function isProxyName(name: string): boolean {
-  return PROXY_NAME.test(name) && name !== METRICS_PROXY;
-}
 
 /** Returns the end of a name that says who calls a Service of that name, such as `-metrics`. It can be empty. */
 export function tellingSuffix(name: string): string {

@@ -8,7 +8,7 @@ import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
 import type { ServicePort } from "../../kube/api/services.js";
 import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { isMetricsPort, isProxyName, serviceClients } from "../../kube/rules/service-clients.js";
+import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.js";
 import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { imageName } from "../../scenario/applications/data-stores.js";
 import { isInterchangeable, signOfLocalData } from "./replication.js";
@@ -19,7 +19,10 @@ const TIMED_WORK = /(?:^|[^a-z])(celerybeat|beat|scheduler|cron|crond|clockwork|
 /** Programs that take their work from a queue, and need not listen on any port. */
 const QUEUED_WORK = /(?:^|[^a-z])(celery|sidekiq|resque|rqworker|worker|consumer)(?:$|[^a-z])/i;
 /** Programs that reconcile objects. Two of them compete unless they elect a leader, even if both also serve requests. */
-const CONTROLLER = /(?:^|[^a-z])(controller|operator)(?:$|[^a-z])/i;
+const CONTROLLER = /(?:^|[^a-z])(controller)(?:$|[^a-z])/i;
+const OPERATOR = /(?:^|[^a-z])(operator)(?:$|[^a-z])/i;
+/** Keycloak and Temporal then keep their state in the process. */
+const DEVELOPMENT_MODE = /(?:^|\s)(start-dev)(?:$|\s)/;
 /** With these, a Celery worker also runs the scheduler. */
 const CELERY_BEAT_FLAGS = ["-B", "--beat"];
 const LEADER_ELECTION = /--(?:enable-)?leader-elect(?:ion)?(?:[= ](true|false))?(?:\s|$)/;
@@ -57,6 +60,8 @@ function doubtAboutSecondPod(target: FixTarget): string | undefined {
   if (elections.includes("false")) return "Its leader election is switched off.";
   const data = signOfLocalData(target);
   if (data !== undefined) return `It seems to keep data of its own (${data}).`;
+  if (wordFor(target, DEVELOPMENT_MODE) !== undefined)
+    return "It runs in development mode, in which each pod has data of its own.";
   const word = wordFor(target, TIMED_WORK);
   if (word !== undefined) return `Its name or command ("${word}") suggests work that must happen only once.`;
   // The flag of a sidecar says nothing about the other containers.
@@ -70,9 +75,10 @@ function doubtAboutSecondPod(target: FixTarget): string | undefined {
     : "It has no readiness probe of its own, so nothing shows that it is built to share its requests.";
 }
 
+/** The pods of an ingress controller are proxies, and are built to run side by side. */
 function isController(target: FixTarget): boolean {
-  const word = wordFor(target, CONTROLLER);
-  return word === "operator" || (word === "controller" && !isProxyName(target.workload.metadata.name));
+  const isProxy = target.workload.metadata.name.includes("ingress");
+  return wordFor(target, OPERATOR) !== undefined || (!isProxy && wordFor(target, CONTROLLER) !== undefined);
 }
 
 /** A rollout that waits for the new pod to be Ready has already run two pods side by side. */

@@ -30,6 +30,11 @@ const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 const PINS: readonly unknown[] = [LABEL_ZONE, LABEL_ZONE_BETA, LABEL_HOSTNAME];
 
+const VOLUMES_STAY =
+  "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again.";
+/** See `requireAllTopologies` in kube-scheduler's plugins/podtopologyspread/scoring.go. */
+const NEEDS_ZONES = `On nodes without the label ${LABEL_ZONE}, the spread also ends the default one over nodes. If you have no zones, describe the nodes in spec.topology of seatrial.yaml.`;
+
 type Strength = "ScheduleAnyway" | "DoNotSchedule";
 
 /** A preference never leaves a pod Pending. Some operators add such constraints themselves, and reject a second one. */
@@ -94,15 +99,16 @@ function spread(
   const required = constraints.filter(
     (one, index) => one.whenUnsatisfiable === "DoNotSchedule" && !isDeepEqual(one, written[index]),
   );
+  const caveats = [
+    ...(hasClaimTemplate(target) && workloadSize(workload) !== 1 ? [VOLUMES_STAY] : []),
+    ...(losesDefault && wanted.has(LABEL_ZONE) && !cluster.knowsNodes ? [NEEDS_ZONES] : []),
+  ];
   return ifChanged({
     summary: `spread over ${domains}${strength === "DoNotSchedule" ? " (DoNotSchedule)" : ""}`,
     topic: "spread",
     edits: setMembers(source, paths.spread, { topologySpreadConstraints: orNothing(constraints) }),
     question: questionAboutSpread(target, cluster, required),
-    caveat:
-      hasClaimTemplate(target) && workloadSize(workload) !== 1
-        ? "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again."
-        : undefined,
+    caveat: caveats.join(" ") || undefined,
   });
 }
 

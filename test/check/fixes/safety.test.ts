@@ -113,7 +113,13 @@ describe("a safe fix", () => {
   it("gives an ingress controller a second pod, but not the operator of one", () => {
     const questionOf = (name: string) => stepOf(secondReplica, application(name), { name }).question;
     expect(questionOf("ingress-controller")).toBeUndefined();
-    expect(questionOf("ingress-operator")).toContain("elects a leader");
+    for (const name of ["ingress-operator", "ingress-controller-operator", "gateway-controller"])
+      expect(questionOf(name)).toContain("elects a leader");
+  });
+
+  it("says that a preference to spread needs zone labels, unless the nodes are known", () => {
+    expect(stepOf(preferSpread, two()).caveat).toContain(`without the label ${ZONE}`);
+    expect(stepOf(preferSpread, two(), { knowsNodes: true }).caveat).toBeUndefined();
   });
 
   it("requires a spread only where the nodes are known", () => {
@@ -178,6 +184,7 @@ describe("the owner is asked before a second replica of", () => {
       application("a", { container: { image: "acme/secrets-controller:1" } }),
       "elects a leader",
     ],
+    ["a server in development mode", application("a", { container: { args: ["start-dev"] } }), "development"],
     [
       "a Celery worker with a scheduler",
       application("a", { container: { args: ["celery", "worker", "-B"] } }),

@@ -54,6 +54,29 @@ it.each([
   expect(unread?.flatMap((one) => (one.isOfProduction ? one.subject : []))).toEqual(expected);
 });
 
+it.each([
+  ["web-prod", ["a/web-test/two.yaml"]],
+  ["api-prod", []],
+])("leaves out the manifests in web-test only beside their counterpart, given %s", async (name, expected) => {
+  const { environments } = await opened({
+    [`a/${name}/one.yaml`]: app("one"),
+    "a/web-test/two.yaml": app("two"),
+  });
+  const others = environments.filter(({ isProduction }) => !isProduction);
+  expect(others.flatMap(({ sources }) => sources.map(({ path }) => path))).toEqual(expected);
+});
+
+it("lists a custom resource whose namespace is a variable, and checks the rest", async () => {
+  const metadata = { name: "db", namespace: "$BRANCH" };
+  const database = object("postgresql.cnpg.io/v1", "Cluster", "db", { metadata, spec: { instances: 1 } });
+  const { reasons } = await opened({
+    ...folder("web"),
+    "db.yaml": database,
+    "config/credentials.yml.enc": "x",
+  });
+  expect(Object.values(reasons)).toEqual([expect.stringContaining("variable BRANCH")]);
+});
+
 describe("the name of an environment", () => {
   it.each([
     "dev",

@@ -1,6 +1,6 @@
 /**
- * Finds the charts whose values for production no source uses. Something that was not read then deploys production, and
- * the releases that were found are most likely for something else.
+ * Finds the charts whose values for production no source uses. Something that was not read then deploys production
+ * from the chart's defaults, and the releases that were found are most likely for something else.
  */
 import { posix } from "node:path";
 import type { FileSource } from "../../../kube/read/file-source.js";
@@ -13,7 +13,9 @@ import { PRODUCTION } from "./stages.js";
 
 export interface MissedProduction {
   readonly values: string;
-  /** The releases of the chart. */
+  /** The chart's values.yaml, on which they build. */
+  readonly defaults: string;
+  /** The releases of the chart. It is empty if one of them is named after production too. */
   readonly releases: readonly Release[];
 }
 
@@ -34,9 +36,15 @@ export function missedProduction(
         source.kind === "chart" ? source.namespace : sourcePath(source, root),
         ...valuesFilesIn(source).map(fromChart),
       ]);
-    if (releases.length === 0 || releases.flatMap(namesOf).some((name) => PRODUCTION.test(name))) return [];
+    if (releases.length === 0) return [];
+    const used = all.flatMap(({ source }) => valuesFilesIn(source));
+    const hasProduction = releases.flatMap(namesOf).some((name) => PRODUCTION.test(name));
+    const defaults = posix.join(chart.folder, "values.yaml");
     return valuesFilesOf(chart, scanned, from)
-      .filter((file) => PRODUCTION.test(fromChart(file)) && !INCOMPLETE.test(posix.basename(file)))
-      .map((values) => ({ values, releases }));
+      .filter(
+        (file) =>
+          PRODUCTION.test(fromChart(file)) && !INCOMPLETE.test(posix.basename(file)) && !used.includes(file),
+      )
+      .map((values) => ({ values, defaults, releases: hasProduction ? [] : releases }));
   });
 }

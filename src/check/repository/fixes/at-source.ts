@@ -4,6 +4,7 @@ import type { Change } from "../../../remedies/workloads/candidates.js";
 import type { CheckOutput } from "../../check.js";
 import type { EditedFile } from "../../fixes/in-place.js";
 import { changesOf } from "../../fixes/search.js";
+import type { MissedProduction } from "../discovery/missed-production.js";
 import { remembered } from "../render/repository-files.js";
 import type { RenderedRepository } from "../repository.js";
 import type { EditedTexts, Environment, Render } from "../types.js";
@@ -50,14 +51,11 @@ export async function fixAtSource(
     ],
     { files, render: repository.render, releaseOf: (document) => owners.get(document), readersOf },
   );
-  const originOf = (need: Need): Origin | undefined => {
-    const missed = repository.missedProduction.find((one) =>
-      one.releases.some((own) => own === need.release),
+  const originOf = (need: Need): Origin | undefined =>
+    repository.missedProduction.reduce(
+      (origin, missed) => origin && restricted(origin, need, missed, files),
+      origins.get(need),
     );
-    if (missed === undefined) return origins.get(need);
-    const obstacle = `This may not be production, because no source uses ${missed.values}. List the sources or spec.production in seatrial.yaml.`;
-    return { ...origins.get(need), routes: [], obstacle };
-  };
   const choices = changes.map(({ variants, ...wish }) =>
     variants.map(({ needs, ...variant }) => ({
       ...wish,
@@ -81,6 +79,21 @@ export async function fixAtSource(
   const chosen = unsafeFixes ? all : safe;
   const edited = files.edit(writesOf(chosen.accepted));
   return { findings: new Map(findings), files: edited.files, texts: edited.texts };
+}
+
+/** Removes the routes that may edit something other than production, or change production without a check. */
+function restricted(origin: Origin, need: Need, missed: MissedProduction, files: SourceFiles): Origin {
+  const { values, defaults, releases } = missed;
+  if (releases.some((one) => one === need.release)) {
+    const obstacle = `This may not be production, because no source uses ${values}. List the sources or spec.production in seatrial.yaml.`;
+    return { ...origin, routes: [], obstacle };
+  }
+  const routes = origin.routes.filter(({ writes }) =>
+    writes.every(({ file }) => file !== files.canonical(defaults)),
+  );
+  if (routes.length > 0 || origin.routes.length === 0) return { ...origin, routes };
+  const obstacle = `${values} may build on ${defaults}, but was not checked. List it with its chart in seatrial.yaml.`;
+  return { ...origin, routes, obstacle };
 }
 
 /** Returns the field behind each finding, and the forms of each change. */

@@ -19,9 +19,6 @@ import { deepValue, identityOf, parsed, stringDepth, withDeepValue } from "./dat
 import { nameOf } from "./differences.js";
 import type { Origin, Place, Spot, Write } from "./origins.js";
 
-/** The folders that hold copies of other projects' releases. */
-const VENDORED = /[\\/](?:vendor|vendored|third[-_]party)[\\/]/;
-
 export interface Edited {
   readonly files: readonly EditedFile[];
   readonly texts: EditedTexts;
@@ -103,7 +100,7 @@ export class SourceFiles {
     const place = this.placeOf(write.op === "patch" ? { file, document, path: ["patches"] } : write);
     const text = this.text(file) ?? "";
     const generated =
-      this.documents(file)[document]?.generated ?? (isMarkedAsGenerated(text) ? {} : undefined);
+      this.documents(file)[document]?.generated ?? (isMarkedAsGenerated(file, text) ? {} : undefined);
     if (generated !== undefined) return { place, routes: [], obstacle: generatedText(file, generated) };
     const reader = this.#blockedReader(file);
     if (reader !== undefined) {
@@ -111,20 +108,8 @@ export class SourceFiles {
       const obstacle = `${kind} ${name} also reads ${file}, and cannot be rendered to verify the change.`;
       return { place, routes: [], obstacle };
     }
-    if (this.#isVendored(file))
-      return {
-        place,
-        routes: [],
-        obstacle: `${file} seems to be vendored, so an update would undo an edit. Patch it in an overlay.`,
-      };
     const writes = [write, ...more].map((one) => ({ ...one, file: this.canonical(one.file) }));
     return { place, routes: [{ places: [place], writes }] };
-  }
-
-  #isVendored(file: string): boolean {
-    const real = this.#disk.locate(file) ?? file;
-    const paths = this.#checked.filter((path) => isInside(real, path));
-    return paths.length > 0 && paths.every((path) => VENDORED.test(real.slice(path.length)));
   }
 
   readonly #blockedReader = remembered((file: string) => {

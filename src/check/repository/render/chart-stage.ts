@@ -71,6 +71,19 @@ export class ChartStage {
     await this.#addDependencies(files, folder, names);
   }
 
+  /** Empties the template with that name if it has only Secrets, which decide no finding. Returns whether it did. */
+  removeSecrets(name: string): boolean {
+    const file = this.templates.get(name);
+    const kinds = decodeText(file?.bytes ?? new Uint8Array()).match(/^kind:.*/gm) ?? [];
+    const [path] = [...this.stage].find(([, content]) => content === file?.bytes) ?? [];
+    if (file === undefined || path === undefined || kinds.length === 0) return false;
+    if (!kinds.every((line) => /^kind: *["']?Secret["']?\s*$/.test(line))) return false;
+    this.stage.set(path, "");
+    const reason = "it has only Secrets, and cannot be rendered without values that are set elsewhere";
+    this.gaps.push({ ...omittedPath(file.origin, reason), affectsVerdict: false });
+    return true;
+  }
+
   removeSchemas(): void {
     for (const path of this.stage.keys()) if (path.endsWith("/values.schema.json")) this.stage.delete(path);
   }

@@ -61,9 +61,13 @@ export async function renderChart(
     "./chart",
   ];
   if (options?.skipsSchema) chart.removeSchemas();
-  const { output, error } = await programs.run("helm", args, chart.stage);
-  if (error !== undefined) throw failureOf(error, source, chart);
-  return { ...readOutput(output, chart), program: "helm" };
+  for (;;) {
+    const { output, error } = await programs.run("helm", args, chart.stage);
+    if (error === undefined) return { ...readOutput(output, chart), program: "helm" };
+    // Pipelines pass passwords with --set, so the repository lacks them.
+    const failed = error.includes("parse error") ? [] : (error.match(/(?<![^\s(])[^\s():"]+(?=:\d+)/g) ?? []);
+    if (!failed.some((name) => chart.removeSecrets(name))) throw failureOf(error, source, chart);
+  }
 }
 
 /** Follows `ShortenName` in helm-controller's internal/release/name.go. */

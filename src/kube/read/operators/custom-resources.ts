@@ -10,6 +10,7 @@ import { compileMatchLabels } from "../../api/selectors.js";
 import { ANNOTATION_APPLICATION, ANNOTATION_OPERATOR } from "../../api/well-known.js";
 import { controllerOf } from "../../rules/snapshot/controllers.js";
 import { isWorkload, workloadKindOf } from "../../rules/workload-kinds.js";
+import { DNS_LABEL, expectFormat } from "../api-rules/names.js";
 import type { Field } from "../field.js";
 import { readMetadata } from "../kinds/metadata.js";
 import { groupOf } from "../unmodelled.js";
@@ -73,7 +74,10 @@ export class CustomResources {
 
   #expand(operator: Operator, field: Field, neighbours: readonly ReadObject[], store: ObjectStore): void {
     const { name = "", namespace = "" } =
-      readOrLeaveOut(field, operator.kind, (own) => readMetadata(own, "namespaced")) ?? {};
+      readOrLeaveOut(field, operator.kind, (own) => {
+        expectFormat(own.in("metadata", "namespace"), DNS_LABEL);
+        return readMetadata(own, "namespaced");
+      }) ?? {};
     if (name === "") return;
     field.at("spec").checkMapping();
     const annotation = field.in("metadata", "annotations", ANNOTATION_APPLICATION);

@@ -101,6 +101,15 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     expect((await plan({ environment: findings[0]?.environments ?? [] })).texts).not.toEqual({});
   });
 
+  it("leaves the defaults alone if some values of production were not checked", async () => {
+    const { texts } = await checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "chart/values-production.yaml": "retries: 2\n",
+      "application.yaml": argo("retries: 3").replace("name: web", "name: live-chat"),
+    }).plan();
+    expect(Object.keys(texts)).toEqual(["application.yaml"]);
+  });
+
   it("adds the first values to an Application that has no field helm", async () => {
     const withoutHelm = argo("").replace(/ {4}helm:.*/s, "");
     const { texts } = await checker({
@@ -394,6 +403,11 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
     const { texts } = await checker(files).plan();
     expect(texts["kustomization.yaml"]).toContain("count: 2");
     expect(texts).not.toHaveProperty(["vendor/app.yaml"]);
+  });
+
+  it("does not edit vendored manifests", async () => {
+    const { review } = await checker({ "third-party/app.yaml": application("1") }).check();
+    expect(review.findings[0]?.fix?.obstacle).toContain("seems to be vendored");
   });
 
   it("points to the patch that wins, and leaves a generated base as it is", async () => {

@@ -21,6 +21,20 @@ function packaged(files: Files = {}): Uint8Array {
 }
 
 describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
+  it.each([
+    ["Secret", '{{ required "set it" .Values.password }}', true],
+    ["Secret", "{{ .Values.password | b64enc }}", true],
+    ["ConfigMap", "{{ .Values.password | b64enc }}", false],
+  ])("does without a %s that has %s, and no such value: %s", async (kind, value, isRendered) => {
+    const template = `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
+    const root = repository({ ...chartFiles("web", "web"), "web/templates/own.yaml": template });
+    const { documents, gaps } = await rendererIn(root)(chart("web"));
+    expect(documents).toHaveLength(isRendered ? 1 : 0);
+    expect(gaps).toMatchObject(
+      isRendered ? [{ subject: "web/templates/own.yaml", affectsVerdict: false }] : [],
+    );
+  });
+
   it("applies values in Helm's order, and maps local dependencies to their templates", async () => {
     const dependency = (name: string, more = {}) => ({
       name,
