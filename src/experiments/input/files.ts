@@ -15,7 +15,7 @@ const STDIN = "-";
 
 /** Reads from the file system, and from the standard input for the path `-`. Relative paths start at `base`. */
 export function userFiles(base = "."): FileSource {
-  const from = withCompressedManifests(base);
+  const from = withPipes(withCompressedManifests(base));
   let text: string | undefined;
   let isConsumed = false;
   function* chunksOfStdin(): Generator<Uint8Array, void, undefined> {
@@ -34,6 +34,25 @@ export function userFiles(base = "."): FileSource {
       if (path !== STDIN) return from.readChunks?.(path, range);
       if (text !== undefined) return [new TextEncoder().encode(text)];
       return isConsumed || range !== undefined ? undefined : chunksOfStdin();
+    },
+  };
+}
+
+/** What a shell passes for `<(COMMAND)`. Such a file can be read only once. */
+const PIPE = /^\/(?:dev|proc\/self)\/(?:fd\/\d+|stdin)$/;
+
+function withPipes(from: FileSource): FileSource {
+  const texts = new Map<string, string | undefined>();
+  return {
+    list: (folder) => from.list(folder),
+    readFile: (path) => {
+      if (PIPE.test(path) && !texts.has(path)) texts.set(path, from.readFile(path));
+      return texts.get(path) ?? from.readFile(path);
+    },
+    readChunks: (path, range) => {
+      const text = texts.get(path);
+      if (text === undefined) return from.readChunks?.(path, range);
+      return range === undefined ? [new TextEncoder().encode(text)] : undefined;
     },
   };
 }

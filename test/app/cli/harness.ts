@@ -18,7 +18,7 @@ import { type Line, plainText } from "../../../src/report/terminal/styles.js";
 import { WORKER_COMMANDS } from "../../worker-commands.js";
 
 export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
-const MAIN = join(ROOT, "dist/cli/main.js");
+export const MAIN = join(ROOT, "dist/cli/main.js");
 
 export interface CommandResult {
   readonly code: number;

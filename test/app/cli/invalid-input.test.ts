@@ -2,8 +2,9 @@
  * Tests that for invalid input, a command reports every error with its line number, exits with code 2 and
  * writes no results.
  */
+import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { deployment, MAIN, PLACEMENT, Workspace } from "./harness.js";
 
 let workspace: Workspace;
 
@@ -239,4 +240,11 @@ describe("an empty file", () => {
     const { code, stdout } = await workspace.inProcess("validate", empty, other);
     expect([code, stdout.includes("empty.yaml")]).toEqual([0, false]);
   });
+});
+
+it.skipIf(process.platform === "win32")("does not take a pipe for an empty file", () => {
+  const manifest = "{ apiVersion: v1, kind: Namespace, metadata: { name: a } }";
+  const script = 'echo "$2" | "$0" "$1" validate /dev/stdin';
+  const output = execFileSync("sh", ["-c", script, process.execPath, MAIN, manifest], { encoding: "utf8" });
+  expect(output).toContain("valid (1 object)");
 });
