@@ -224,13 +224,24 @@ export class Server implements RaftLoopHost, PeerUpcalls {
    * Confirms leadership before a leader-only action, like etcd's ensureLeadership. If the raft loop ticked
    * recently, the member is assumed to still lead. Otherwise the loop may have been blocked on the disk and
    * missed a new leader, so a ReadIndex request checks the leadership. `then` may be called synchronously.
+   *
+   * The check fails after the request timeout, which includes the wait for an earlier ReadIndex round
+   * (ensureLeadership in server.go at v3.5.30).
    */
   ensureLeadership(then: (isLeader: boolean) => void): void {
-    if (this.#group.clock.now < this.#tickedUs + ACTIVE_TICKS * this.#group.model.heartbeatUs) then(true);
-    else
-      this.reads.add((failure) =>
-        then(failure === undefined && this.loop.node.leader === raftId(this.member)),
-      );
+    const { clock, model } = this.#group;
+    if (clock.now < this.#tickedUs + ACTIVE_TICKS * model.heartbeatUs) {
+      then(true);
+      return;
+    }
+    let isDone = false;
+    const done = (isLeader: boolean): void => {
+      if (isDone) return;
+      isDone = true;
+      then(isLeader);
+    };
+    this.reads.add((failure) => done(failure === undefined && this.loop.node.leader === raftId(this.member)));
+    this.after(requestTimeoutUs(model), () => done(false));
   }
 
   get isLeader(): boolean {

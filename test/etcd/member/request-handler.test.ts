@@ -3,6 +3,7 @@
  * errors. The one-way delay is 1 ms.
  */
 import { describe, expect, it } from "vitest";
+import { NOT_PRIMARY } from "../../../src/etcd/member/api-errors.js";
 import { ETCD_LIMITS } from "../../../src/etcd/model.js";
 import type { Outcome, WatchResponse } from "../../../src/etcd/requests.js";
 import { constant, MS, modelOf, type PendingCall, S, TestGroup } from "../groups.js";
@@ -337,6 +338,22 @@ describe("leases", () => {
     expect(cluster.request(cluster.leader, { type: "leaseTimeToLive", id: 7 }).outcome).toMatchObject({
       ttl: -1,
     });
+  });
+
+  it("a leader that is blocked on its disk stops confirming its leadership after the request timeout", () => {
+    const cluster = new TestGroup(modelOf(3)).untilReady();
+    const { leader } = cluster;
+    cluster.request(leader, { type: "leaseGrant", ttl: 60, id: 7 });
+    cluster.group.setFsync(leader, constant(30 * S));
+    cluster.send(leader, { type: "put", key: "k", value: "v" });
+    cluster.run(S);
+    // This read occupies the read loop for 7 s. The keep-alive's own round would end another 7 s later.
+    cluster.send(leader, { type: "range", key: "k" });
+    cluster.run(S);
+    const { outcome, tookUs } = cluster.request(leader, { type: "leaseKeepAlive", id: 7 });
+    expect(outcome).toEqual(NOT_PRIMARY);
+    expect(tookUs).toBeGreaterThanOrEqual(7 * S);
+    expect(tookUs).toBeLessThan(7 * S + 10 * MS);
   });
 
   it("the member assigns an id to a lease without one", () => {
