@@ -32,6 +32,12 @@ export class RetransmissionTimer {
   readonly #reversePath: TcpPath;
   /** The current deadline for the first retransmission. */
   #dueUs: Micros = 0;
+  /**
+   * The timeout before any backoff, fixed when the timer starts. Linux doubles the stored value
+   * (tcp_retransmit_timer) and measures the round trip only from ACKs, so a stalled connection does not notice
+   * that the path's delay has changed.
+   */
+  #timeoutUs: Micros = 0;
 
   constructor(timers: EndpointTimers, path: TcpPath, reversePath: TcpPath) {
     this.#timers = timers;
@@ -42,12 +48,13 @@ export class RetransmissionTimer {
   /** Starts the timer for a segment that was sent at `sentUs`. */
   start(sentUs: Micros, now: Micros): void {
     this.tries = 0;
-    this.#set(Math.max(now, kernelTimerUs(sentUs, retransmissionTimeoutUs(this.#path, this.#reversePath))));
+    this.#timeoutUs = retransmissionTimeoutUs(this.#path, this.#reversePath);
+    this.#set(Math.max(now, kernelTimerUs(sentUs, this.#timeoutUs)));
   }
 
   /** Whether the timeout has expired for a segment that was sent at `sentUs`. */
   hasExpired(sentUs: Micros, now: Micros): boolean {
-    return sentUs + retransmissionTimeoutUs(this.#path, this.#reversePath) <= now;
+    return sentUs + this.#timeoutUs <= now;
   }
 
   /**
@@ -72,7 +79,7 @@ export class RetransmissionTimer {
   /** Doubles the timeout after a retransmission. */
   backOff(now: Micros): void {
     this.tries++;
-    const waitUs = retransmissionTimeoutUs(this.#path, this.#reversePath) * 2 ** this.tries;
+    const waitUs = this.#timeoutUs * 2 ** this.tries;
     this.#timers.arm(EndpointTimer.RETRANSMIT, kernelTimerUs(now, Math.min(waitUs, RTO_MAX_US)));
   }
 

@@ -134,6 +134,23 @@ describe("a dial", () => {
 });
 
 describe("a two-way partition", () => {
+  it("keeps doubling the first retransmission timeout when the link's delay changes meanwhile", () => {
+    const rig = new Rig({ oneWayMs: 1.25 });
+    const { a, b } = rig.pair();
+    const setDelay = (value: number): void =>
+      rig.network.setPath(0, 1, { oneWayUs: { kind: "constant", value }, loss: 0 });
+    rig.at(999, () => send(a, "x"));
+    rig.at(1000, () => rig.partitionBoth(0, 1));
+    // The fourth retransmission, at 4128 ms, falls in the slow period. The fifth is still at 7424 ms.
+    rig.at(3000, () => setDelay(900_000));
+    rig.at(5000, () => {
+      setDelay(1250);
+      rig.healBoth(0, 1);
+    });
+    rig.until(30_000);
+    expect(b.arrivals).toEqual([{ at: 7424 + 1.25, item: "x" }]);
+  });
+
   it("loses the data in flight, and recovers at the first retransmission after it heals", () => {
     // The round trip is 2.5 ms, which gives a retransmission timeout of 204 ms. The timeout doubles each
     // time, and Linux's timer wheel rounds each deadline up. The item sent at 999 ms is therefore
