@@ -349,3 +349,13 @@ describe("a rule for the workload of an operator's resource", () => {
     expect(replaced).toHaveLength(expected.length);
   });
 });
+
+describe("a data item without copies, for a workload that is no application", () => {
+  it.each([
+    ["mongo:7", false, "for a database, set spec.applications.detect: true, or give it a profile in"],
+    ["own:1", true, "for a database, give it a profile in spec.applications.rules"],
+  ])("is refused with a remedy: %s, detect: %s", (image, detect, remedy) => {
+    const spec = { applications: { detect }, data: [{ of: DB, writes: "30/s" }] };
+    expect(() => compiledOf(scenarioText([running(image)], spec))).toThrow(remedy);
+  });
+});
