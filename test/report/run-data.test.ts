@@ -11,6 +11,7 @@ import { pendingGroups } from "../../src/report/summary/facts/capacity.js";
 import { isolationResults } from "../../src/report/summary/facts/isolation.js";
 import { PolicyResults } from "../../src/report/summary/spread.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
+import { partly } from "../hand-made.js";
 import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
 
 function numbersOf(input: ReportInput) {
@@ -186,5 +187,18 @@ describe("an isolation rule", () => {
       { rule: "racks", health: "down", text: "broken for 1m 30s (1 of 3 runs)", shortText: "1m 30s" },
       { rule: "zones", health: "ok", text: "held", shortText: "held" },
     ]);
+  });
+
+  it("says that its time is a sum if several workloads broke it", () => {
+    const rules = ["a", "a", "b"].map((workload) => ({
+      rule: "racks",
+      source: "scenario" as const,
+      workload,
+      violatedUs: 720 * SECOND,
+    }));
+    const metrics = [measurement("violation", "isolation/racks", 36 * 60)];
+    const run = runOf(0, [], partly<Partial<Run>>({ metrics, isolation: { rules } }));
+    const [result] = isolationResults(new PolicyResults(inputOf([run]), "default"));
+    expect(result?.text).toBe("broken for 36m, summed over 2 workloads");
   });
 });

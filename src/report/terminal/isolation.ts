@@ -27,7 +27,13 @@ export function isolationLines(view: ResultView, width: number, details: boolean
   const cells = (text: (policy: string) => string): string[] => view.policies.map(text);
   const estimate = (metric: MetricName, of: string) => (policy: string) => {
     const row = view.row(policy, metric, of);
-    return row === undefined ? NONE : estimateText({ ...row, zeroFailureUpper95: null });
+    if (row === undefined) return NONE;
+    const { mean, ci95High, unit } = row;
+    // Without an interval, nothing else limits the digits of a mean count.
+    const isExactCount = mean !== null && (ci95High ?? mean) === mean && ["pods", "nodes"].includes(unit);
+    return isExactCount
+      ? String(Number(mean.toFixed(2)))
+      : estimateText({ ...row, zeroFailureUpper95: null });
   };
   const isHeld = (policy: string, of: string): boolean =>
     view.row(policy, "violation", of) !== undefined &&
@@ -37,7 +43,7 @@ export function isolationLines(view: ResultView, width: number, details: boolean
   );
   const rows = [
     ...required.map((of) => [
-      `${of.slice(RULE.length)}, broken for`,
+      `${of.slice(RULE.length)}, broken (sum over workloads)`,
       ...cells((policy) => {
         if (view.row(policy, "violation", of)?.max === 0) return "never";
         return isHeld(policy, of) ? `never${FOOTNOTE}` : estimate("violation", of)(policy);
@@ -83,5 +89,5 @@ function manifestRow(view: ResultView): string[] | undefined {
     const sum = seconds.reduce((all, one) => all + one, 0);
     return sum === 0 ? "never" : durationText((sum / seconds.length) * SECOND);
   });
-  return ["required by manifests, broken for", ...cells];
+  return ["required by manifests, broken (sum)", ...cells];
 }

@@ -48,9 +48,11 @@ describe("isolation-eight-ways", () => {
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     // The fourth policy does not fit into 80 columns, so the table continues below.
     expect(table).toMatch(/^\nIsolation +default +default-unruled +packed\n/);
-    expect(table).toMatch(/\none-a-rack, broken for +never +never +never\n/);
-    expect(table).toMatch(/\nPending pods \(mean\)( +[\d.]+){3}\nNodes in use( +[\d.]+){3}\n/);
-    expect(table).toMatch(/\nIsolation +packed-unruled\n(.+\n)*one-a-rack, broken for +2m\n/);
+    expect(table).toMatch(/\none-a-rack, broken \(sum over workloads\) +never +never +never\n/);
+    expect(table).toMatch(/\nPending pods \(mean\)( +\d+(\.\d\d?)?){3}\nNodes in use( +\d+(\.\d\d?)?){3}\n/);
+    expect(table).toMatch(
+      /\nIsolation +packed-unruled\n(.+\n)*one-a-rack, broken \(sum over workloads\) +2m\n/,
+    );
     expect(workspace.list("out")).toEqual(expect.arrayContaining(["blast-radius.csv", "isolation.csv"]));
     workspace.remove();
   });

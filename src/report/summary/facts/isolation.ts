@@ -57,10 +57,14 @@ function violatedRuns(results: PolicyResults, of: string): number[] {
 
 /** Whether a rule's violations in a run, if any, only mean that a second loss is not tolerated. */
 export function keptMinimum(run: Pick<Replication, "isolation"> | undefined, of: string): boolean {
-  const rows = run?.isolation?.rules.filter(
+  return ruleRows(run, of)?.every(({ violatedUs, facts }) => violatedUs === 0 || facts?.keptMinimum) ?? false;
+}
+
+/** A rule has a row for each of its workloads, in each period between failures. */
+function ruleRows(run: Pick<Replication, "isolation"> | undefined, of: string) {
+  return run?.isolation?.rules.filter(
     ({ rule, source }) => source === "scenario" && rule === qualifiedName(of),
   );
-  return rows?.every(({ violatedUs, facts }) => violatedUs === 0 || facts?.keptMinimum) ?? false;
 }
 
 export const SECOND_LOSS_TEXT = "held; a second loss is not tolerated";
@@ -89,7 +93,16 @@ export function isolationResults(results: PolicyResults): RuleResult[] {
       if (broken === 0 && violatedRuns(results, of).length > 0)
         return { rule, health: "degraded", text: SECOND_LOSS_TEXT, shortText: "held" };
       if (broken === 0) return { rule, health: "ok", text: "held", shortText: "held" };
-      return { rule, health: "down", text: `broken for ${shortText}${results.inRuns(broken)}`, shortText };
+      const rows = ruleRows(results.run(worst.replication), of) ?? [];
+      const workloads = new Set(rows.flatMap(({ violatedUs, workload }) => (violatedUs > 0 ? workload : [])))
+        .size;
+      const sum = workloads > 1 ? `, summed over ${workloads} workloads` : "";
+      return {
+        rule,
+        health: "down",
+        text: `broken for ${shortText}${sum}${results.inRuns(broken)}`,
+        shortText,
+      };
     }),
   );
 }
