@@ -4,12 +4,14 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { variantNamer } from "../../experiments/results/rankings.js";
+import type { Confirmation } from "../../experiments/results/tuning.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import { summarise } from "../../experiments/statistics/summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import type { AnyChart } from "./chart-types.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, rankingNumbers } from "./ranking-chart.js";
-import type { ReportBase } from "./report.js";
+import type { LargeNumber, ReportBase } from "./report.js";
 import { interactionChart, isOrdered, responseCharts, tornadoChart } from "./study-charts.js";
 import { verdictOf } from "./verdict.js";
 
@@ -23,7 +25,7 @@ export interface StudyReport extends ReportBase {
 }
 
 export function studyReport(details: StudyDetails): StudyReport {
-  const { head, answer, summary, verdicts } = details;
+  const { head, answer, summary, verdicts, tuning } = details;
   const nameOf = variantNamer(head);
   const sources = answer.rankings.map((ranking): RankingSource => {
     const rows = new Map(summary.rows.filter((row) => isOf(ranking, row)).map((row) => [nameOf(row), row]));
@@ -34,7 +36,13 @@ export function studyReport(details: StudyDetails): StudyReport {
     ({ variant, policy }) => `${variant}${head.policies.length > 1 ? `, ${policy}` : ""}`,
   );
   const objectives = objectiveNumber(candidates, "Variants");
-  const numbers = [...rankingNumbers(sources).slice(0, 4 - objectives.length), ...objectives];
+  // The verdict then quotes the runs on new seeds, whose values differ from those of the charts.
+  const hasNewSeeds = tuning !== undefined && "values" in tuning && !tuning.isRepeated;
+  const ranked =
+    hasNewSeeds && tuning.outcome === "held"
+      ? confirmedNumbers(tuning)
+      : withNotes(rankingNumbers(sources), hasNewSeeds ? ["in the study's own runs"] : []);
+  const numbers = [...ranked.slice(0, 4 - objectives.length), ...objectives];
   const method = methodOf(details);
   return {
     kind: "study",
@@ -43,7 +51,7 @@ export function studyReport(details: StudyDetails): StudyReport {
     text: method,
     warnings: head.caveats?.warnings ?? [],
     sections: [
-      ...sectionsOf(details, sources),
+      ...sectionsOf(details, sources, hasNewSeeds ? "In the study's own runs, without the new seeds" : ""),
       { title: "", charts: objectiveMatrix(candidates, "variant", METRICS.Scenario) },
     ].filter(({ charts }) => charts.length > 0),
     method,
@@ -51,21 +59,52 @@ export function studyReport(details: StudyDetails): StudyReport {
   };
 }
 
-/** The charts that suit the study's design come first. The first section needs no title. */
-function sectionsOf(details: StudyDetails, sources: readonly RankingSource[]): StudyReport["sections"] {
+/** The study's own runs selected the winner, so they tend to overstate its gain. */
+function confirmedNumbers({ rankings, values, seeds, baseline, winner }: Confirmation): LargeNumber[] {
+  const runs = [baseline, winner].flatMap(({ name }) => {
+    const own = values.filter(({ entrant }) => entrant.name === name);
+    return [...groupedBy(own, ({ replication }) => replication)].map(([replication, metrics]) => ({
+      policy: name,
+      replication,
+      metrics,
+    }));
+  });
+  const { rows } = summarise([baseline.name, winner.name], runs);
+  const sources = rankings.map(
+    (ranking): RankingSource => ({
+      ranking: {
+        ...ranking,
+        rows: ranking.rows.map((row) => ({ ...row, name: (row.isBaseline ? baseline : winner).name })),
+      },
+      rowOf: (name) => rows.find((row) => row.policy === name && isOf(ranking, row)),
+    }),
+  );
+  return withNotes(rankingNumbers(sources), [`on ${seeds} new seeds`]);
+}
+
+function withNotes(numbers: readonly LargeNumber[], notes: readonly string[]): LargeNumber[] {
+  return numbers.map((number) => ({ ...number, notes: [...number.notes, ...notes] }));
+}
+
+/** The charts that suit the study's design come first. `title` is that of the first section. */
+function sectionsOf(
+  details: StudyDetails,
+  sources: readonly RankingSource[],
+  title: string,
+): StudyReport["sections"] {
   const { axes } = details.head;
   const ranked = sources.map((source) => rankingChart(source, "variant"));
   const responses = sources.flatMap((source) => responseCharts(details, source));
   if (axes.length < 2) {
     return axes.some(({ values }) => isOrdered(values))
       ? [
-          { title: "", charts: responses },
+          { title, charts: responses },
           { title: "Ranking", charts: ranked },
         ]
-      : [{ title: "", charts: ranked }];
+      : [{ title, charts: ranked }];
   }
   return [
-    { title: "", charts: sources.flatMap(({ ranking }) => tornadoChart(details, ranking)) },
+    { title, charts: sources.flatMap(({ ranking }) => tornadoChart(details, ranking)) },
     { title: "Response to each parameter", charts: responses },
     {
       title: "Parameters in combination",

@@ -49,6 +49,12 @@ describe("the winner of a study that tunes the scheduler", () => {
     expect(replications.join("")).toBe("2345623456");
   });
 
+  it("has the values of the new seeds in the large numbers of its report", () => {
+    const [, confirmed] = /on those seeds: ([\d.]+),/.exec(shown) ?? [];
+    const report = workspace.read("out/report.html");
+    expect(report).toMatch(new RegExp(`Nodes in use[^]{0,80}${confirmed}[^]{0,120}on 5 new seeds`));
+  });
+
   it("is recommended for fixed manifests, although all seeds give the same result", async () => {
     const spec = "{ containers: [{ name: c, image: c, resources: { requests: { cpu: 300m } } }] }";
     const pods = ["a", "b", "c"].map(
