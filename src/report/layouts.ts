@@ -17,6 +17,8 @@ import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import { quorumCell, rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
 import type { ReportInput } from "./report-input.js";
 
+export const DOWNTIME_HEADER = "downtime per year";
+export const PRICE_HEADER = "price a month";
 export const LATENCY_HEADER = "etcd write latency";
 
 /** What can be wrong with a layout after a failure, from the worst to the least. */
@@ -213,13 +215,13 @@ export function valueColumns(
   clustersLengthMax = CLUSTERS_LENGTH_MAX,
 ): { header: string; texts: string[] }[] {
   const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
-    "downtime per year": ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
+    [DOWNTIME_HEADER]: ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
     clusters: (layout) => (hasClusters(layouts) ? clustersText(layout, clustersLengthMax) : undefined),
     nodes: (layout) => {
       const count = centresOf(layout).reduce((sum, { nodes }) => sum + nodes, 0);
       return layout.sketch && (hasStandIn(layout) ? `${count} + standby` : count);
     },
-    "price a month": (layout) =>
+    [PRICE_HEADER]: (layout) =>
       layout.sketch?.pricePerHour === undefined ? undefined : priceText(layout) || "unknown",
   };
   return Object.entries(columns)

@@ -63,6 +63,7 @@ function compared(...layouts: LayoutView[]) {
     chosen: rankLayouts(view)
       .chosen.map(({ name }) => name)
       .sort(),
+    report: () => layoutsReport({ kind: "Layouts", answer, view }),
     rows: () => layoutsReport({ kind: "Layouts", answer, view }).matrix.rows,
     lines: (showAll = false) => variantOutputLines(output, 80, showAll).map(plainText),
   };
@@ -92,6 +93,17 @@ describe("a failure that a layout does not survive", () => {
     expect(text).toContain(`With a, ${reason} under link.`);
     expect(rows()[0]?.cells[0]).toMatchObject({ text: expect.stringContaining(cell), health });
     expect(lines().find((line) => line.startsWith("link "))).toContain(cell);
+  });
+
+  it("is the slowest recovery of the report", () => {
+    const slowest = (runs: Record<string, Run[]>) =>
+      compared(layout("a", runs), layout("b", runs)).report().verdict.numbers[1];
+    expect(slowest({ node: [recovers(67)] })).toMatchObject({ value: "1m 07s", notes: ["a", "node"] });
+    expect(slowest({ node: [recovers(67)], link: [repaired], site: [repaired] })).toEqual({
+      label: "Slowest recovery",
+      value: "until repair",
+      notes: ["a", "under 2 failures", "1m 07s where it recovers"],
+    });
   });
 
   it("has its remark in the note of a cell that would cut it", () => {
@@ -130,6 +142,11 @@ describe("layouts with objectives", () => {
     expect(compared(dear, priced("slow", 0.5, recovers(300)), cheap).text).toMatch(
       /^Choose cheap: it meets every objective, with the lowest price, for €730 a month\. Avoid slow: under zone, it misses/,
     );
+  });
+
+  it("have the price among the columns that the page shows first", () => {
+    const { matrix, decidingColumns } = compared(dear, cheap).report();
+    expect(decidingColumns.map((column) => matrix.columns[column])).toEqual(["price a month"]);
   });
 
   it("name the nearest if none meets them, whatever its price", () => {

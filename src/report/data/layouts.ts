@@ -17,6 +17,7 @@ import {
   applicationLatencies,
   carriedFraction,
   cellOf,
+  DOWNTIME_HEADER,
   hasClusters,
   hasStandIn,
   isScaledDown,
@@ -26,6 +27,7 @@ import {
   lossesOf,
   lossTexts,
   outcomeOf,
+  PRICE_HEADER,
   priceText,
   quorumText,
   type Shortfall,
@@ -54,6 +56,8 @@ export interface LayoutsReport extends ReportBase {
   readonly findings: readonly string[];
   /** Its first columns are the failures. */
   readonly matrix: HeatMapData;
+  /** The matrix's columns with the figures that can decide the choice. */
+  readonly decidingColumns: readonly number[];
   /** In the order of the matrix's rows. */
   readonly layouts: readonly LayoutDetails[];
 }
@@ -75,6 +79,7 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   const { header, rows } = layoutsTable(view);
   const { verdict, rest } = openingOf({ verdict: answer.verdict, unmodelled: answer.unmodelled ?? [] });
   const failures = failuresByInterest(ranking);
+  const matrix = matrixOf(ranking, failures, view.replications);
   return {
     kind: "layouts",
     name: "layouts",
@@ -87,7 +92,10 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
           `${name}: ${cells.map((text, index) => `${header[index + 1]} ${text}`).join(", ")}.`,
       ),
     ],
-    matrix: matrixOf(ranking, failures, view.replications),
+    matrix,
+    decidingColumns: [DOWNTIME_HEADER, PRICE_HEADER]
+      .map((header) => matrix.columns.indexOf(header, failures.length))
+      .filter((column) => column >= 0),
     layouts: ranking.ranked.map((layout) => ({
       question: layout.question,
       sketch: layout.sketch,
@@ -130,7 +138,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
     rows: layouts.map((layout, index) => ({
       name: layout.name,
       // The last columns are in a later card if there are many failures.
-      note: [noteOf(layout), ...(hasClusters(layouts) ? designTexts(layout) : [])].join(" · "),
+      note: [noteOf(layout), ...(hasClusters(layouts) ? [clusterCountText(layout)] : [])].join(" · "),
       detail: layout.question,
       cells: [
         ...failures.map((failure) => heatCell(cellOf(layout, failure))),
@@ -147,9 +155,8 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
   };
 }
 
-function designTexts(layout: LayoutView): string[] {
-  const count = (layout.sketch?.clusters?.length ?? 1) + Number(hasStandIn(layout));
-  return [countText(count, "cluster"), priceText(layout)].filter(Boolean);
+function clusterCountText(layout: LayoutView): string {
+  return countText((layout.sketch?.clusters?.length ?? 1) + Number(hasStandIn(layout)), "cluster");
 }
 
 function replicationCell({ sketch }: LayoutView, application: string): HeatCell | null {
@@ -215,15 +222,12 @@ function failureDetails(result: ReportInput): FailureDetails {
 /** Describes the layout that comes first. */
 function numbersOf({ chosen: [layout], shared }: LayoutRanking): LargeNumber[] {
   if (layout === undefined) return [];
-  const { name, recovered, outcomes, year } = layout;
-  const [slowest] = outcomes
-    .filter(({ rto }) => rto?.course === "recovers")
-    .sort((a, b) => (b.rto?.value ?? 0) - (a.rto?.value ?? 0));
+  const { name, recovered, year } = layout;
   const number = (label: string, value: string | undefined, ...notes: string[]): LargeNumber[] =>
     value ? [{ label, value, notes: [name, ...notes] }] : [];
   return [
     ...number("Recovers by itself from", `${recovered} of ${shared.length}`),
-    ...number("Slowest recovery", slowest && timeText(slowest), slowest?.failure ?? ""),
+    ...slowestNumber(layout),
     ...number(
       "Downtime per year",
       year && yearlyCell({ downtimePerYear: year.downtime }),
@@ -231,4 +235,18 @@ function numbersOf({ chosen: [layout], shared }: LayoutRanking): LargeNumber[] {
     ),
     ...number("Price a month", priceText(layout)),
   ];
+}
+
+/** A failure without a recovery is slower than any that has one. */
+function slowestNumber({ name, outcomes }: RatedLayout): LargeNumber[] {
+  const label = "Slowest recovery";
+  const having = (course: "recovers" | "untilRepair" | "unknown") =>
+    outcomes.filter(({ rto }) => rto?.course === course);
+  const [slowest] = having("recovers").sort((a, b) => (b.rto?.value ?? 0) - (a.rto?.value ?? 0));
+  const [lasting, unknown] = [having("untilRepair"), having("unknown")];
+  if (lasting.length + unknown.length === 0)
+    return slowest ? [{ label, value: timeText(slowest), notes: [name, slowest.failure] }] : [];
+  const [value, { length }] = lasting.length > 0 ? ["until repair", lasting] : ["unknown", unknown];
+  const others = slowest ? [`${timeText(slowest)} where it recovers`] : [];
+  return [{ label, value, notes: [name, `under ${countText(length, "failure")}`, ...others] }];
 }

@@ -317,6 +317,9 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     expect(await page.innerText("h1")).toContain(layouts.output.answer?.verdict.headline);
 
     // The columns that do not fit are in a second card, and a result there has its causes below that card.
+    expect(await page.innerText("[aria-label='Recovery from each failure']")).toMatch(
+      /This card has \d+ of \d+ failures; the others continue below/,
+    );
     const cell = page.locator("[aria-label$=', continued'] .chart-cell[role=button]").last();
     const [, layout, failure] = /^(.+?), (.+?):/.exec((await cell.getAttribute("aria-label")) ?? "") ?? [];
     await cell.click();

@@ -22,6 +22,8 @@ interface HeatMapProps {
   readonly onSelect?: ((cell: CellIndex) => void) | undefined;
   /** Follows the card that has the selected cell. */
   readonly details?: ComponentChildren;
+  /** Says which part of the whole these columns are, if a count of columns would say too little. */
+  readonly contentsOf?: (columns: readonly number[]) => string | undefined;
   /** A picture between each row's name and its cells, if there is space for it. */
   readonly picture?:
     | {
@@ -45,7 +47,7 @@ const GAP = 4;
 const DESKTOP_WIDTH = 1200;
 
 /** The columns that do not fit continue in further cards. The first card has the table of all values. */
-export function HeatMap({ details, ...props }: HeatMapProps) {
+export function HeatMap({ details, contentsOf, ...props }: HeatMapProps) {
   const { data, selected, onSelect } = props;
   const [width, setWidth] = useState(0);
   const starts = useMemo(
@@ -57,10 +59,12 @@ export function HeatMap({ details, ...props }: HeatMapProps) {
       {blocksOf([...data.columns.keys()], starts).map((columns, index) => {
         const [first = 0] = columns;
         const block = blockOf(props, first, columns.length);
+        const contents = contentsOf?.(columns) ?? `${columns.length} of ${data.columns.length} columns`;
+        const note = `This card has ${contents}; the others continue below. ${data.note}`;
         return (
           <Fragment key={index}>
             <ChartFrame
-              chart={block.data}
+              chart={index === 0 && starts.length > 0 ? { ...block.data, note } : block.data}
               {...(index === 0 && { table: heatMapTable(data), onWidth: setWidth })}
             >
               {(available) => (

@@ -36,6 +36,11 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
         data={matrix}
         selected={selected && { ...selected, column: order.indexOf(selected.column) }}
         onSelect={({ row, column }) => select({ row, column: order[column] ?? 0 })}
+        contentsOf={(columns) => {
+          const total = layouts[0]?.failures.length ?? 0;
+          const shown = columns.filter((column) => (order[column] ?? 0) < total).length;
+          return shown < total ? `${shown} of ${total} failures` : undefined;
+        }}
         picture={width > 0 ? picture : undefined}
         details={
           selected && (
@@ -51,13 +56,17 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
 }
 
 /** About as many as fit beside the pictures in a window of 1,280 pixels. */
-const FIRST_FAILURES = 6;
+const FIRST_COLUMNS = 6;
 
-/** The failures that matter most come first. The latencies and the prices precede the other failures. */
-function reordered({ matrix, layouts }: LayoutsReport): { order: number[]; matrix: HeatMapData } {
-  const order = [...matrix.columns.keys()];
-  const figures = order.splice(layouts[0]?.failures.length ?? 0);
-  order.splice(FIRST_FAILURES, 0, ...figures);
+/** The deciding figures and the failures that matter most come first. The other figures precede the other failures. */
+function reordered({ matrix, layouts, decidingColumns }: LayoutsReport): {
+  order: number[];
+  matrix: HeatMapData;
+} {
+  const failures = [...matrix.columns.keys()].filter((column) => !decidingColumns.includes(column));
+  const figures = failures.splice(layouts[0]?.failures.length ?? 0);
+  const order = [...decidingColumns, ...failures];
+  order.splice(FIRST_COLUMNS, 0, ...figures);
   const columns = order.map((column) => matrix.columns[column] ?? "");
   const rows = matrix.rows.map((row) => ({
     ...row,
