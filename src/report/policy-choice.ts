@@ -48,6 +48,8 @@ export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   readonly recommended?: readonly string[];
   /** The best policy, if it plans with the actual run times. */
   readonly clairvoyant?: string | undefined;
+  /** Whether a failure occurred in the runs that are ranked. */
+  readonly hasFailures?: boolean;
 }
 
 export interface PolicyFigures {
@@ -72,7 +74,7 @@ export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 
 export function choosePolicy(input: ReportInput): PolicyChoice {
   const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
-  const { summary } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
+  const { summary, runs: ranked } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
   const results = (policy: string): PolicyResults => new PolicyResults(input, policy);
   const broken = new Map(policies.map((policy) => [policy, isolationRules(results(policy)).broken.length]));
   const means = rankings.flatMap(({ metric, of, comparisons }) =>
@@ -132,7 +134,15 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
   });
   const risk = placeholders.length > 0 ? undefined : pendingRisk(summary, choice.chosen);
   const clairvoyant = input.clairvoyantPolicies?.find((policy) => policy === choice.chosen[0]);
-  return { ...choice, figures, risk, clairvoyant, ...priceOfFairness(choice, figures, rankings) };
+  const hasFailures = ranked.some(({ failures }) => failures.length > 0);
+  return {
+    ...choice,
+    figures,
+    risk,
+    clairvoyant,
+    hasFailures,
+    ...priceOfFairness(choice, figures, rankings),
+  };
 }
 
 function priceOfFairness(

@@ -79,7 +79,9 @@ describe("a comparison in which a policy has no finished run", () => {
     const input = inputOf([...runsOf("a", 40), ...runsOf("b", 0)], [objective], {
       policies: ["a", "b", "lost"],
     });
-    expect(summaryOf(input).verdict.headline).toBe("Choose a: it meets every objective.");
+    expect(summaryOf(input).verdict.headline).toBe(
+      "Choose a: it meets every objective, but shop/cart took 1m 44s to recover; the worst RTO with b is 1m 04s.",
+    );
   });
 
   it("does not count it among the policies that miss an objective", () => {

@@ -60,6 +60,20 @@ describe("a comparison on a job log", () => {
     expect(`${text} ${table?.notes}`).not.toMatch(/exact|Choose/);
   });
 
+  it("names the largest cost of its choice, and not the first", () => {
+    const run = (policy: string, fairness: number, wait: number, slowdown: number): Run => ({
+      ...logRun(policy, []),
+      metrics: [
+        measurement("fairness", "cluster", fairness),
+        measurement("jobWaitMean", "cluster", wait),
+        measurement("jobSlowdown", "cluster", slowdown),
+      ],
+    });
+    expect(
+      answerTo("fairness", run("easy", 0.17, 8200, 118), run("narrow", 0.09, 8000, 36)).headline,
+    ).toMatch(/^Choose easy: .*, but its mean Job slowdown is 118 instead of 36\.$/);
+  });
+
   it("names the price of fairness against the quickest policy, even if that is not the baseline", () => {
     const runs = [logRun("slow", [1000, 20_000]), logRun("easy", [200, 4000]), logRun("mine", [3000, 3000])];
     expect(answerTo("fairness", ...runs).headline).toMatch(

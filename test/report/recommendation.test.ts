@@ -7,7 +7,7 @@ import { slowerSentence } from "../../src/report/summary/choice-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { clairvoyantAmong } from "../../src/scenario/plugin-points.js";
 import { compiledOf } from "../cluster/scenarios.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { inputOf, RTO, runOf } from "./hand-made-runs.js";
 
 function compared(values: Readonly<Record<string, readonly number[]>>, metric: MetricName = "nodesUsed") {
   const runs = Object.entries(values).flatMap(([policy, own]) =>
@@ -81,6 +81,53 @@ spec:
     - { name: shortest, plugin: ShortestJobFirst, args: { times: actual } }
 `);
     expect(clairvoyantAmong(policies)).toEqual(["easy", "shortest"]);
+  });
+});
+
+describe("the price of a policy in a failure", () => {
+  /** Each policy has its recovery time and its value of the metric. */
+  function runsOf(policies: Record<string, [number, number]>, metric: MetricName, of = "cluster") {
+    return [0, 1, 2].flatMap((nth) =>
+      Object.entries(policies).map(([policy, [seconds, value]]) => {
+        const run = runOf(nth, [{ name: "cart", seconds }], { policy });
+        return { ...run, metrics: [...run.metrics, measurement(metric, of, value)] };
+      }),
+    );
+  }
+  const isolating = runsOf(
+    { default: [60, 9], packed: [390, 9], apart: [378, 0] },
+    "violation",
+    "isolation/a",
+  );
+  const price = "shop/cart took 6m 18s to recover; the worst RTO with default is 1m.";
+
+  it("is named with a warning if isolation decides, and the chosen policy's outage is described", () => {
+    const { status, headline, text } = summaryOf(inputOf(isolating)).verdict;
+    expect([status, headline]).toEqual([
+      "warn",
+      `Choose apart: it keeps the most isolation rules, but ${price}`,
+    ]);
+    expect(text).toMatch(/With apart, .* failed for 6m 18s when centre a lost its power/);
+  });
+
+  it("is named against a policy other than the one that the gain is compared with", () => {
+    const runs = runsOf({ slow: [378, 9], default: [60, 8], packed: [378, 5] }, "nodesUsed");
+    const declaredMetrics = [{ metric: "nodesUsed", of: "cluster" }];
+    const { verdict } = summaryOf(inputOf(runs, [], { declaredMetrics }));
+    expect(verdict.headline).toContain(`than slow (a mean that includes the failure), but ${price}`);
+  });
+
+  it("is named if no policy meets every objective", () => {
+    const runs = runsOf({ default: [60, 9], packed: [378, 6] }, "nodesUsed");
+    const { verdict } = summaryOf(inputOf(runs, [{ metric: "nodesUsed", of: "cluster", atMost: 5 }]));
+    expect(verdict.detail).toContain(`With packed, ${price}`);
+  });
+
+  it("needs no warning if it meets an RTO objective", () => {
+    const runs = runsOf({ default: [60, 9], packed: [378, 5] }, "nodesUsed");
+    const declaredMetrics = [{ metric: "nodesUsed", of: "cluster" }];
+    const { verdict } = summaryOf(inputOf(runs, [{ ...RTO, atMost: 600 }], { declaredMetrics }));
+    expect([verdict.status, verdict.headline]).toEqual(["pass", expect.stringContaining(price)]);
   });
 });
 

@@ -54,7 +54,9 @@ export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[]): Ad
   if (!passes) {
     const isOpen = choice.figures.some(({ isUndecided }) => isUndecided);
     const lead = isOpen ? undecidedSentence("policy") : nearestSentence(choice, chosen, "policy");
-    return { sentences: [lead, ...avoided], recommended: [] };
+    const outage = slowerRecoveryText(choice);
+    const price = outage === undefined ? [] : [`With ${chosen[0]}, ${outage}.`];
+    return { sentences: [lead, ...price, ...avoided], recommended: [] };
   }
   const gain = steps.length === 0 ? undefined : gainOf(choice, rankings);
   const doubts = [
@@ -82,7 +84,9 @@ function adviceByMerit(choice: PolicyChoice, doubts: readonly string[]): Advice 
   const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
   const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
   const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
-  const lead = `${chooseText(chosen, doubts.length > 0)} ${reason}${tested}.`;
+  const outage = slowerRecoveryText(choice);
+  const price = outage === undefined ? "" : `, but ${outage}`;
+  const lead = `${chooseText(chosen, doubts.length > 0)} ${reason}${tested}${price}.`;
   return { sentences: [lead, ...doubts], recommended: chosen };
 }
 
@@ -98,6 +102,9 @@ function adviceByGain(
   const baseline = rowsOf(ranking, chosen).find((row) => row.isBaseline && !equal.includes(row));
   const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
   const price = priceText(best.name, rival.name, choice, rankings, ranking);
+  // A node that is down is not in use, so a failure changes the gain from that of normal operation.
+  const basis =
+    choice.hasFailures && ranking.metric === "nodesUsed" ? " (a mean that includes the failure)" : "";
   // A gain over a third policy is no reason to replace the baseline.
   const isAdvised = !choice.isFairByDelay && baseline === undefined;
   const sentences = [
@@ -106,7 +113,7 @@ function adviceByGain(
       : [
           `${best.name} and the baseline, ${baseline.name}, show no clear difference in ${phraseOf(ranking)}: ${meanText(best, ranking)} against ${meanText(baseline, ranking)}.`,
         ]),
-    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${price}.`,
+    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${basis}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
     ...doubts,
     ...(close.length === 0
@@ -238,7 +245,7 @@ export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { unit }: Ranking
   return `${mean === null ? "over " : ""}${text}`;
 }
 
-/** Names the first thing in which the chosen policy is clearly worse than its rival. */
+/** Names a slower recovery, or else the metric in which the chosen policy is furthest behind its rival. */
 function priceText(
   name: string,
   rival: string,
@@ -246,31 +253,56 @@ function priceText(
   rankings: readonly Ranking[],
   gain: Ranking,
 ): string {
-  const [own = null, other = null] = [name, rival].map((policy) => figuresOf(policy, choice)?.slowest);
-  const [seconds, rivalSeconds] = [recoverySeconds(own), recoverySeconds(other)];
-  if (own !== null && isClearlyLower(rivalSeconds, seconds, WORST_RTO_RESOLUTION_SECONDS))
-    return `, but ${outageText(own)}`;
+  const outage = slowerRecoveryText(choice, name);
+  if (outage !== undefined) return `, but ${outage}`;
   const waits = rankings.find((one) => isOf(MEAN_WAIT, one));
   const [slower, quickest] = waits ? rowsOf(waits, [name, choice.quicker ?? ""]) : [];
   if (waits && slower && quickest)
     return `, but its mean wait is ${meanText(slower, waits)}, against ${meanText(quickest, waits)} with ${quickest.name}`;
-  for (const ranking of rankings) {
-    const [first, second] = ranking.rows.filter((row) => row.name === name || row.name === rival);
-    if (first?.name !== rival || first.mean === null || second === undefined || second.runs === 0) continue;
-    // Without randomness, even the smallest difference is certain.
-    if (ranking.isExact && Math.abs((second.mean ?? 0) / first.mean - 1) < NEGLIGIBLE) continue;
-    const isClear = first.isBaseline
-      ? second.difference?.significant
-      : second.isBaseline
-        ? first.difference?.significant
-        : second.isBehindBest && !first.isBehindBest;
-    if (isClear || second.mean === null)
-      return `, but its ${phraseOf(ranking)} is ${meanText(second, ranking)} instead of ${meanText(first, ranking)}`;
-  }
+  const [loss] = rankings
+    .flatMap((ranking) => lossIn(ranking, name, rival) ?? [])
+    .sort((a, b) => b.factor - a.factor || 0);
+  if (loss !== undefined) return `, but ${loss.text}`;
+  const [own = null, other = null] = [name, rival].map((policy) => figuresOf(policy, choice)?.slowest);
+  const [seconds, rivalSeconds] = [recoverySeconds(own), recoverySeconds(other)];
   const isAlike = !isClearlyLower(seconds, rivalSeconds) && !isClearlyLower(rivalSeconds, seconds);
   return own !== null && seconds < Number.POSITIVE_INFINITY && isAlike && gain.metric !== "rto"
     ? ", and recovers as fast"
     : "";
+}
+
+/** Returns nothing unless the policy is clearly worse than its rival. `factor` is the ratio of their means, at least 1. */
+function lossIn(ranking: Ranking, name: string, rival: string): { text: string; factor: number } | undefined {
+  const [first, second] = ranking.rows.filter((row) => row.name === name || row.name === rival);
+  if (first?.name !== rival || first.mean === null || second === undefined || second.runs === 0)
+    return undefined;
+  const text = `its ${phraseOf(ranking)} is ${meanText(second, ranking)} instead of ${meanText(first, ranking)}`;
+  if (second.mean === null) return { text, factor: Number.POSITIVE_INFINITY };
+  // Without randomness, even the smallest difference is certain.
+  if (ranking.isExact && Math.abs(second.mean / first.mean - 1) < NEGLIGIBLE) return undefined;
+  const isClear = first.isBaseline
+    ? second.difference?.significant
+    : second.isBaseline
+      ? first.difference?.significant
+      : second.isBehindBest && !first.isBehindBest;
+  // Success rates are all close to 1, so the fractions of failed requests are compared.
+  const sizes = [first.mean, second.mean].map((mean) =>
+    ranking.metric === "availability" ? 1 - mean : mean,
+  );
+  return isClear ? { text, factor: Math.max(...sizes) / Math.min(...sizes) } : undefined;
+}
+
+/** Describes the slowest recovery of a chosen policy, if that of any other policy is clearly shorter. */
+export function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]): string | undefined {
+  const own = figuresOf(name, choice)?.slowest;
+  const unfinished = choice.steps.find(({ merit }) => merit === "finished")?.removed ?? [];
+  const [fastest] = choice.figures
+    .filter(({ policy }) => !unfinished.includes(policy))
+    .map(({ policy, slowest }) => ({ policy, seconds: recoverySeconds(slowest) }))
+    .sort((a, b) => a.seconds - b.seconds || 0);
+  return own && fastest && isClearlyLower(fastest.seconds, recoverySeconds(own), WORST_RTO_RESOLUTION_SECONDS)
+    ? `${outageText(own)}; the worst RTO with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
+    : undefined;
 }
 
 /** Only the first of the policies is described, unless all have the same fault. */

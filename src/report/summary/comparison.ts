@@ -6,7 +6,13 @@ import { describedConditions } from "../condition-sentences.js";
 import { choosePolicy, type PolicyChoice } from "../policy-choice.js";
 import { horizonText } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
-import { adviceOf, clairvoyantSentence, NO_ADVICE, unfairSentence } from "./choice-text.js";
+import {
+  adviceOf,
+  clairvoyantSentence,
+  NO_ADVICE,
+  slowerRecoveryText,
+  unfairSentence,
+} from "./choice-text.js";
 import { isJobFailure } from "./facts/conditions.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
@@ -27,7 +33,7 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. A comparison leaves out those that its `sentences` repeat. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
-  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter, and if the advice is in doubt. */
+  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter, and if the advice is in doubt or costs recovery time. */
   readonly warns?: boolean;
 }
 
@@ -63,7 +69,7 @@ export function comparisonAnswer(
     ...isolationSentences(policies),
     ...requeueSentences(baseline),
     ...failedJobSentences(policies),
-    ...(isOutageNamed ? [] : worsePolicySentences(baseline, policies)),
+    ...(isOutageNamed ? [] : worsePolicySentences(baseline, policies, choice.chosen)),
     ...jobSentences(policies),
     ...[horizonText(input.recovery?.flatMap(({ failures }) => failures) ?? [])].filter(Boolean),
     ...(areDeclared || baseline.services.length > 0 ? [] : noWaitSentences(policies)),
@@ -72,7 +78,10 @@ export function comparisonAnswer(
   const idle = choice.steps.flatMap(({ merit, removed }) =>
     merit === "placement" || merit === "jobs" || merit === "work" ? removed : [],
   );
+  // An RTO objective says which recovery is acceptable.
+  const hasRtoObjective = input.objectives.some(({ objective }) => objective.metric === "rto");
   const warns =
+    (chosen.length > 0 && !hasRtoObjective && slowerRecoveryText(choice) !== undefined) ||
     lenientPolicies.length > 0 ||
     isDoubted === true ||
     choice.isFairByDelay === true ||
@@ -113,17 +122,22 @@ function noWaitSentences(policies: readonly PolicyHarm[]): string[] {
   return means.every((mean) => mean < 1) ? ["Jobs waited less than 1s on average with every policy."] : [];
 }
 
-/** A ranking compares means, which hide an outage that occurs in only a few runs of one policy. */
-function worsePolicySentences(baseline: FactSources, policies: readonly FactSources[]): string[] {
+/** A ranking compares means, which hide an outage that occurs in only a few runs of one policy. That of a chosen policy matters most. */
+function worsePolicySentences(
+  baseline: FactSources,
+  policies: readonly FactSources[],
+  chosen: readonly string[],
+): string[] {
   const servicesOf = (policy: FactSources) =>
     (policy.underFailures ?? [policy]).flatMap(({ input, results, services }) =>
       services.map((service) => ({ results, service, key: `${input.failure} ${service.of}` })),
     );
   const usual = new Map(servicesOf(baseline).map(({ key, service }) => [key, service]));
-  const [worst] = policies
+  const worse = policies
     .flatMap(servicesOf)
     .filter(({ key, service }) => isMuchWorse(service, usual.get(key)))
     .sort((a, b) => moreHarmedFirst(a.service, b.service));
+  const worst = worse.find(({ results }) => chosen.includes(results.policy)) ?? worse[0];
   if (worst === undefined) return [];
   return [withPolicy(worst.results.policy, harmHeadline(worst.results, worst.service).text)];
 }
