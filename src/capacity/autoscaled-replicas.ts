@@ -4,10 +4,12 @@
  */
 import { quantileSorted } from "../base/metrics/quantiles.js";
 import { groupedBy } from "../base/units/lists.js";
+import { milliValue } from "../base/units/quantity.js";
 import { coresUsed } from "../cluster/load/rules/cost.js";
 import { demandAt } from "../cluster/load/rules/demand.js";
 import type { Model } from "../cluster/model/model.js";
 import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.js";
+import { type PodSpec, sidecarsOf } from "../kube/api/pods.js";
 import type { WorkloadObject } from "../kube/api/workloads.js";
 import type { PodUsage } from "../kube/read/usage.js";
 import { keyOf } from "../kube/rules/snapshot/controllers.js";
@@ -57,7 +59,10 @@ function podsAtOnce(usage: readonly PodUsage[], percentile: number): number {
   return Math.ceil(Math.max(0, ...counts));
 }
 
-/** The pods at which the CPU use is at its target (pkg/controller/podautoscaler/replica_calculator.go). */
+/**
+ * The pods at which the CPU use is at its target (pkg/controller/podautoscaler/replica_calculator.go). The controller
+ * also leaves a number alone whose use is within its tolerance of the target, by default 10 %.
+ */
 function podsForLoad(
   workload: WorkloadObject,
   { metrics }: HorizontalPodAutoscalerSpec,
@@ -66,16 +71,33 @@ function podsForLoad(
   const cost = model.load?.costs.get(subjectOf(workload));
   if (cost === undefined) return 0;
   const cores = coresUsed(cost, requestsPerSecond(subjectOf(workload), model, []));
+  const { spec } = workload.template;
   const counts = metrics.map((metric) => {
     if (!("resource" in metric) || metric.resource !== "cpu") return 0;
+    const container = metric.type === "ContainerResource" ? metric.container : undefined;
+    // As in the simulation, the first container serves the requests.
+    if (container !== undefined && container !== spec.containers[0]?.name) return 0;
     const { target } = metric;
     const perPod =
       target.type === "Utilization"
-        ? (requestOf(workload.template.spec, "cpu") * target.percent) / 100
+        ? (coresRequested(spec, container) * target.percent) / 100
         : target.milli / 1000;
     return perPod > 0 ? Math.ceil(cores / perPod - 1e-6) : 0;
   });
   return Math.max(0, ...counts);
+}
+
+/**
+ * What a utilisation is a fraction of (calculateRequests in the same file). Unlike the scheduler, the controller leaves
+ * out init containers that end. Returns 0 if a container has no request, because the controller then does not scale.
+ */
+function coresRequested(spec: PodSpec, container: string | undefined): number {
+  const hasPodLevel = Object.keys(spec.resources?.requests ?? {}).length > 0;
+  if (hasPodLevel && container === undefined) return requestOf(spec, "cpu");
+  const requests = [...spec.containers, ...sidecarsOf(spec)]
+    .filter(({ name }) => container === undefined || name === container)
+    .map(({ resources }) => resources.requests.cpu);
+  return requests.every((cpu) => cpu !== undefined) ? sum(requests, milliValue) / 1000 : 0;
 }
 
 /** Counts users and calls at the end of the warm-up. `callees` ends a cycle of calls. */

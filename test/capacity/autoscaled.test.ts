@@ -108,6 +108,44 @@ describe("today's replicas", () => {
   });
 });
 
+describe("the request that a CPU target of 50 % refers to, with 3 cores in use", () => {
+  const container = (name: string, cpu?: string) => ({ name, image: name, resources: { requests: { cpu } } });
+  const [main, proxy] = [container("main", "500m"), container("proxy", "500m")];
+  const target = { type: "Utilization", averageUtilization: 50 };
+  const ofContainer = (name: string) => [
+    { type: "ContainerResource", containerResource: { name: "cpu", container: name, target } },
+  ];
+
+  it.each([
+    ["leaves out an init container", { containers: [main], initContainers: [container("init", "2")] }, 12],
+    [
+      "includes a sidecar",
+      { containers: [main], initContainers: [{ ...proxy, restartPolicy: "Always" }] },
+      6,
+    ],
+    ["is that of the pod, if set", { containers: [main], resources: { requests: { cpu: "1" } } }, 6],
+    ["is unknown if a container has none", { containers: [main, container("proxy")] }, 4],
+    ["is that of the named container", { containers: [main, proxy] }, 12, ofContainer("main")],
+    [
+      "says nothing for a container that serves no requests",
+      { containers: [main, proxy] },
+      4,
+      ofContainer("proxy"),
+    ],
+  ])("%s", async (_, pod, replicas, metrics: object[] = HPA.spec.metrics) => {
+    const { plan } = await planOf(
+      1,
+      {},
+      {
+        objects: [workloadOf("web", 1, pod), { ...HPA, spec: { ...HPA.spec, metrics } }, service("web")],
+        traffic: [{ service: "web", from: { metro: "150/s" } }],
+        load: [{ of: "deployment/default/web", cpu: "20ms" }],
+      },
+    );
+    expect(plan.report.autoscaled[0]?.replicas).toBe(replicas);
+  });
+});
+
 describe("a request under a utilisation target of 50 %", () => {
   it.each([
     ["200m", 0.4],
