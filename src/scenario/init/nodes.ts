@@ -147,7 +147,7 @@ function dedicatedTo(groups: readonly PodGroup[], key: string | undefined): Pick
 }
 
 /** The architecture and the operating system say what a node is, and other labels what it is for. */
-function hasRole(labels: Labels): boolean {
+export function hasRole(labels: Labels): boolean {
   return Object.keys(labels).some((key) => !/^(?:beta\.)?kubernetes\.io\/(?:arch|os)$/.test(key));
 }
 

@@ -29,6 +29,18 @@ spec:
 `;
 
 describe("The scenario of a table of services", () => {
+  it.each([
+    ["seatrial.dev/node-pool", []],
+    ["pool", [expect.stringMatching(/matches no other pool: nodes-2 \(pool=data\)$/)]],
+  ])("lists the pool that it adds for a manifest that selects %s", (label, expected) => {
+    const { spec } = scenarioOf(
+      "name,replicas,cpu,memory,pool\nweb,2,1,1Gi,\nqueue,1,1,1Gi,data\n",
+      DATABASE.replace("spec: { containers", `spec: { nodeSelector: { ${label}: data }, containers`),
+    );
+    const texts: string[] = spec.assumptions.map(({ text }: { text: string }) => text);
+    expect(texts.filter((text) => text.includes("selector"))).toEqual(expected);
+  });
+
   it("runs with the table's start-up times, calls, profiles, pools and growth", () => {
     const { spec, model, run } = scenarioOf(`name,replicas,cpu,memory,startup,calls,profile,pool,growth
 web,2,1,1Gi,200s,db,,,100% per year

@@ -1,12 +1,13 @@
 /** The zones and nodes. Node objects bring their own, so a topology is written only without them. */
 import { counted } from "../../../base/text-table.js";
+import { listText } from "../../../base/words.js";
 import { unlabelledNodeCount } from "../../../kube/read/snapshot.js";
 import type { ClusterFacts } from "../facts.js";
-import { layoutTopology } from "../nodes.js";
-import type { Contribution } from "../part.js";
+import { hasRole, layoutTopology, type NodePool } from "../nodes.js";
+import type { Contribution, Guess } from "../part.js";
 import { nodeGroupsTopology } from "./node-groups.js";
 
-export function topologyPart({ layout, nodes, nodeGroups }: ClusterFacts): Contribution {
+export function topologyPart({ layout, nodes, nodeGroups, table }: ClusterFacts): Contribution {
   if (nodeGroups !== undefined) return nodeGroupsTopology(nodeGroups);
   if (layout === undefined) {
     const count = unlabelledNodeCount(nodes);
@@ -22,6 +23,20 @@ export function topologyPart({ layout, nodes, nodeGroups }: ClusterFacts): Contr
     },
     assumptions: [
       { text: `${counted(total, "node")} in ${counted(zones.length, "zone")}`, field: "topology" },
+      ...selectorGuesses(pools, table),
     ],
   };
+}
+
+/** A mistyped selector gets a pool too. The pools that a table of services names are no guess. */
+function selectorGuesses(pools: readonly NodePool[], table: ClusterFacts["table"]): Guess[] {
+  const added = pools
+    .filter(({ name, labels }) => hasRole(labels) && !table?.some(({ pool }) => pool === name))
+    .map(({ name, labels }) => {
+      const selector = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+      return `${name} (${selector.join(",")})`;
+    });
+  if (pools.length === 1 || added.length === 0) return [];
+  const text = `a further pool for each node selector that matches no other pool: ${listText(added)}`;
+  return [{ text, field: "topology" }];
 }
