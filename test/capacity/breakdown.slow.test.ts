@@ -83,6 +83,13 @@ describe("the steps from the requests to the plan", () => {
     expect(why.sentences?.[2]).toContain("gaps too small for pods of up to 2.5 cores");
   });
 
+  it("name the large pods of each set of nodes that has fragmentation", async () => {
+    const web = workloadOf("web", 8, requesting({ cpu: "2500m" }));
+    const db = workloadOf("db", 3, { ...ON_DATA, ...requesting({ cpu: "2100m" }) });
+    const why = await whyOf({ a: [nodePool("web", 3), DATA_POOL] }, [web, db]);
+    expect(why.sentences?.[2]).toContain("2.5 cores (3 nodes of web) and 2.1 cores (1 node of data)");
+  });
+
   it("separate the capacity that a loss takes from the gaps that spreading leaves", async () => {
     // 3 nodes hold the 11 cores. Of 4 or 5 nodes, each has a small pod, so none has 4 free cores for the large one.
     const large = workloadOf("large", 1, { ...requesting({ cpu: "4" }), priorityClassName: "first" });

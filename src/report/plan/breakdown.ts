@@ -26,7 +26,7 @@ export function breakdownAnswer(report: MultiPoolReport, terms: Terms): Breakdow
   const sum = (of: (set: SetBreakdown) => number): number => sets.reduce((all, set) => all + of(set), 0);
   const nodesFor = (step: StepName): number => sum(({ steps }) => steps[step] ?? 0);
   const divisions = sets.flatMap((set) => divisionText(set, sets.length > 1 ? ` ${nameOf(set)}` : ""));
-  const gaps = gapsText(sets);
+  const gaps = gapsText(sets, nameOf);
   const loss = `the loss of ${lossesText(report.survive, terms)}`;
   const all: [step: StepName, name: string, explanation: string][] = [
     ["requests", "requests", divisions.join("; ")],
@@ -34,7 +34,7 @@ export function breakdownAnswer(report: MultiPoolReport, terms: Terms): Breakdow
     [
       "packing",
       "fragmentation",
-      `Free capacity is split into ${gaps}. Larger nodes or smaller pods may help.`,
+      `Free capacity is split into ${gaps}. Larger nodes or smaller pods may help, unless a later step needs these nodes too.`,
     ],
     ["rules", "placement rules", "Required spread and affinity, node selectors and host ports."],
     ["loss", loss, "They replace the lost nodes, and keep replicas apart."],
@@ -88,11 +88,17 @@ function divisionText({ division }: SetBreakdown, where: string): string[] {
   return [`${left} / ${amount(perNode)} a node = ${nodes}${where}`];
 }
 
-/** Names the largest pod of the nodes that lose most to fragmentation. */
-function gapsText(sets: readonly SetBreakdown[]): string {
+/** Names the largest pod of each set of nodes, starting with the set that loses most to fragmentation. */
+function gapsText(sets: readonly SetBreakdown[], nameOf: (set: SetBreakdown) => string): string {
   const lost = ({ steps }: SetBreakdown): number => (steps.packing ?? 0) + (steps.lossPacking ?? 0);
-  const division = sets.toSorted((a, b) => lost(b) - lost(a))[0]?.division;
-  return `gaps too small for ${division ? `pods of up to ${amountText(division.resource, division.largestPod)}` : "a pod"}`;
+  const sizes = sets
+    .toSorted((a, b) => lost(b) - lost(a))
+    .flatMap((set) => {
+      if (set.division === undefined || lost(set) === 0) return [];
+      const where = sets.length > 1 ? ` (${counted(lost(set), "node")} of ${nameOf(set)})` : "";
+      return amountText(set.division.resource, set.division.largestPod) + where;
+    });
+  return `gaps too small for ${sizes.length > 0 ? `pods of up to ${listText(sizes, 2)}` : "a pod"}`;
 }
 
 function amountText(resource: string, value: number): string {
