@@ -30,10 +30,20 @@ export function tableLines({
   return alignedLines([header, ...rows], header.length, isLeft, gap);
 }
 
-/** Returns the first `count` rows and the kept ones, with `...` in place of the others. */
+/** Hiding fewer successive rows than this would save at most one line. */
+const HIDDEN_ROWS_MIN = 3;
+
+/** Returns the first `count` rows and the kept ones, with `...` in place of longer runs of the others. */
 export function shortenedRows({ rows, kept = [] }: TextTable, count: number): Row[] {
-  const isShown = (index: number): boolean => index < count || kept.includes(index);
-  return rows.flatMap((row, index) => (isShown(index) ? [row] : isShown(index - 1) ? [["..."]] : []));
+  const shown: Row[] = [];
+  let start = 0;
+  for (let index = 0; index <= rows.length; index++) {
+    if (index < rows.length && index >= count && !kept.includes(index)) continue;
+    const others = index - start < HIDDEN_ROWS_MIN ? rows.slice(start, index) : [["..."]];
+    shown.push(...others, ...rows.slice(index, index + 1));
+    start = index + 1;
+  }
+  return shown;
 }
 
 /** Formats rows as lines of left-aligned columns, without a header. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fittedTableLines, listLines, tableLines } from "../../src/base/text-table.js";
+import { fittedTableLines, listLines, shortenedRows, tableLines } from "../../src/base/text-table.js";
 
 const TABLE = {
   header: ["zone", "pool", "nodes", "pods", "note"],
@@ -28,5 +28,17 @@ describe("a text table", () => {
 
   it("aligns a list to the left, whatever the length of its rows", () => {
     expect(listLines([["a", "bb", "c"], ["ddd"], ["e", "f"]])).toEqual(["a     bb   c", "ddd", "e     f"]);
+  });
+});
+
+describe("a shortened table", () => {
+  it.each([
+    [5, [], "a b c d e f"],
+    [2, [4], "a b c d e f"],
+    [3, [], "a b c ..."],
+    [1, [4], "a ... e f"],
+  ])("with %d rows and %j kept hides only three or more rows at once: %s", (count, kept, expected) => {
+    const rows = [..."abcdef"].map((name) => [name]);
+    expect(shortenedRows({ header: ["name"], rows, kept }, count).join(" ")).toBe(expected);
   });
 });

@@ -52,7 +52,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
   const [headline = "", detail = ""] = verdict;
   const top = [
     ...warnings.map((text): Note => ({ text, health: "degraded" })),
-    ...(range ? [{ text: range.text }] : []),
+    ...(range ? [{ text: range.text, ...(range.health && { health: range.health }) }] : []),
     ...checks,
   ];
   const blocks = [
@@ -60,7 +60,9 @@ export function planReport(plan: CapacityPlan): PlanReport {
       title: own.title,
       notes: [{ text: "", table: own }, ...(own.footnotes ?? []).map((text) => ({ text }))],
     })),
-    ...(range ? [{ title: "Lower and higher growth", notes: [{ ...range, text: "" }] }] : []),
+    ...(range?.table
+      ? [{ title: "Lower and higher growth", notes: [{ text: "", table: range.table }] }]
+      : []),
     ...(why ? [{ title: why.title, notes: [{ text: "", table: why.table }] }] : []),
     ...budget,
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },

@@ -6,7 +6,7 @@ import type { Note, VerdictData } from "../data/report.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
 import { assumptionsOf } from "./growth.js";
 import { monthsAnswer } from "./months-answer.js";
-import { todayAnswer } from "./multi-pool.js";
+import { claimText, todayAnswer } from "./multi-pool.js";
 import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
 import { singlePoolAnswer } from "./single-pool.js";
@@ -46,8 +46,7 @@ export interface PlanAnswer
   readonly usage: PlanTable | undefined;
 }
 
-const NOT_SIMULATED =
-  "This result is based on placement only. No objective was checked, because nothing was simulated.";
+const NOT_SIMULATED = "This result is based on placement only; no objective was checked by simulation.";
 
 export function planAnswer(plan: CapacityPlan): PlanAnswer {
   const answer = searchAnswer(plan);
@@ -58,7 +57,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     ...answer,
     ...statusOf(plan, answer),
     question: isOfPools
-      ? `Which nodes ${goalText(plan)}?`
+      ? `Which nodes ${claimText(plan.report, 2, plan.terms)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
     checks: [...(plan.isFeasible ? [check] : []), ...(plan.planned ? [plannedNote(plan, plan.planned)] : [])],
     why: isOfPools ? breakdownAnswer(plan.report, plan.terms) : undefined,
@@ -83,11 +82,14 @@ function statusOf(
   plan: CapacityPlan,
   { confirmation, warnings }: SearchAnswer,
 ): Pick<VerdictData, "status" | "label"> {
-  const { stopped, uncounted, blockedDrains } = plan.kind === "multiPool" ? plan.report : {};
+  const { stopped, uncounted, blockedDrains, drained = 0 } = plan.kind === "multiPool" ? plan.report : {};
   if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
   if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
   if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
   if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
   if (confirmation === undefined) return { status: "warn", label: "NOT SIMULATED" };
-  return warnings.length > 0 ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
+  if (warnings.length > 0) return { status: "warn" };
+  // Only placement checks a drain.
+  if (drained > 0) return { status: "warn", label: "DRAIN NOT SIMULATED" };
+  return { status: "pass", label: "CONFIRMED" };
 }

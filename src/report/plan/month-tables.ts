@@ -1,12 +1,12 @@
 /** The tables of a plan over several months: the orders, and the months in which the nodes change. */
 
-import { sum } from "d3-array";
+import { greatest, sum } from "d3-array";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Order } from "../../capacity/months/orders.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
-import type { PlanPool } from "../../capacity/pools.js";
+import { type PlanPool, workersIn } from "../../capacity/pools.js";
 import { costOf, pointOf } from "../../capacity/search/space.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { PlanTable } from "./answer.js";
@@ -83,7 +83,7 @@ export function neededFor({ isReplacement, limit }: Order, terms: Terms): string
     : limitText(limit, terms).replace(/^Insufficient /, "");
 }
 
-/** A shortened table still has this many rows of the peak, the change after it and the last one. */
+/** A shortened table still has this many rows of each peak, the change after it and the last one. */
 const KINDS_KEPT = 2;
 
 /** A row for each kind of node whose number changes. The last column says why. */
@@ -136,12 +136,11 @@ export function changeTable(
       return { month, index, cells };
     });
   });
-  const around = [
-    rows.findLast(({ month }) => month <= peak),
-    rows.find(({ month }) => month > peak),
-    rows.at(-1),
-  ];
-  const keptMonths = around.map((one) => one?.month);
+  const around = [firstYearPeak(report, plan) ?? peak, peak].flatMap((one) => [
+    rows.findLast(({ month }) => month <= one),
+    rows.find(({ month }) => month > one),
+  ]);
+  const keptMonths = [...around, rows.at(-1)].map((one) => one?.month);
   return {
     title: "When the nodes change",
     footnotes: zoneNotes(kinds, terms),
@@ -163,6 +162,16 @@ export function changeTable(
     labelColumns: kinds.length > 1 ? 2 : 1,
     endsWithText: true,
   };
+}
+
+/** Of the first 12 months, returns the one with the most nodes that comes after a rise and just before a fall. */
+function firstYearPeak({ pools }: MultiPoolReport, { months }: MonthlyPlan): number | undefined {
+  const nodes = months.map(({ counts }) => workersIn(pools, counts));
+  const peaks = nodes.slice(0, 13).flatMap((count, month) => {
+    const hasRisen = nodes.slice(0, month).some((earlier) => earlier < count);
+    return hasRisen && (nodes[month + 1] ?? count) < count ? month : [];
+  });
+  return greatest(peaks, (month) => nodes[month]);
 }
 
 function zoneOf({ name }: PlanPool): string {

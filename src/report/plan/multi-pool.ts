@@ -51,7 +51,7 @@ export function todayAnswer(report: MultiPoolReport, terms: Terms): SearchAnswer
     table: poolTable(report, counts, money),
     confirmation: report.simulated ? confirmationOf(report) : undefined,
     reasons: oneLessNotes(report, terms),
-    context: [today, ...context.map((text) => ({ text }))],
+    context: [today, ...context.map((text) => ({ text })), ...onePoolNotes(report)],
   };
 }
 
@@ -162,14 +162,11 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): PlanT
     .filter(({ name }) => (now[name] ?? 0) + (counts[name] ?? 0) > 0)
     .sort((a, b) => Number(!counts[a.name]) - Number(!counts[b.name]));
   const hasTypes = pools.some(({ type }) => type !== undefined);
-  const alone = Object.values(plan.alone);
-  const hasAlone = pools.length > 1 && alone.length > 0 && !alone.includes(null);
-  const row = (name: string, type: string, today: string, planned: string, least = ""): string[] => [
+  const row = (name: string, type: string, today: string, planned: string): string[] => [
     name,
     ...(hasTypes ? [type] : []),
     today,
     planned,
-    ...(hasAlone ? [least] : []),
   ];
   const today = costToday(report);
   const costRow = (name: string, months: number): string[] => {
@@ -188,16 +185,31 @@ function poolTable(report: MultiPoolReport, counts: Counts, money: Money): PlanT
   ];
   return {
     title: "Node pools",
-    header: row("POOL", "TYPE", "TODAY", "PLAN", "NEEDED IF NO OTHER POOL CHANGES"),
+    header: row("POOL", "TYPE", "TODAY", "PLAN"),
     labelColumns: hasTypes ? 2 : 1,
     rows: [
       ...pools.map(({ name, type = "" }) =>
-        row(name, type, String(now[name] ?? 0), String(counts[name] ?? 0), String(plan.alone[name] ?? "-")),
+        row(name, type, String(now[name] ?? 0), String(counts[name] ?? 0)),
       ),
       ...sums,
     ],
     kept: sums.map((_, index) => pools.length + index),
   };
+}
+
+/** The numbers are not a column beside the plan, where they would read as advice for all pools at once. */
+function onePoolNotes({ now, plan }: MultiPoolReport): Note[] {
+  const pools = Object.entries(plan.alone);
+  if (pools.length < 2 || pools.some(([, least]) => least === null)) return [];
+  return [
+    {
+      text: "Instead of the plan, you can resize one pool and keep today's nodes in all others. By placement, that one pool needs:",
+      table: {
+        header: ["POOL", "TODAY", "AT LEAST"],
+        rows: pools.map(([name, least]) => [name, String(now[name] ?? 0), String(least)]),
+      },
+    },
+  ];
 }
 
 function alternativeText({ nodes, cost }: Alternative, money: Money): string {

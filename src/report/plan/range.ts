@@ -2,7 +2,7 @@
 
 import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
-import { boundsText, rangeText } from "../../base/words.js";
+import { boundsText, listText, rangeText } from "../../base/words.js";
 import type { GrowthCase, MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import { workersIn } from "../../capacity/pools.js";
@@ -61,7 +61,17 @@ export function rangeNote(report: MultiPoolReport, plan: MonthlyPlan, money: Mon
     gap: 2,
     endsWithText: true,
   };
-  return { text: summaryOf(plan, cases, money), table };
+  const late = [lower, higher].flatMap((one) => lateLines(plan, one));
+  const text = [summaryOf(plan, cases, money), ...late].join(" ");
+  return { text, table, ...(late.length > 0 && { health: "degraded" }) };
+}
+
+/** If the same months are short with the given growth, the plan's own warning names them. */
+function lateLines(plan: MonthlyPlan, { change, months }: GrowthCase): string[] {
+  const short = months.flatMap(({ isShort }, index) => (isShort ? index + 1 : []));
+  if (short.every((month) => plan.months[month]?.missing !== undefined)) return [];
+  const when = listText(short.map((month) => monthName(plan, month)));
+  return [`With ${change < 0 ? "less" : "more"} growth, even an immediate order is too late for ${when}.`];
 }
 
 function summaryOf(plan: MonthlyPlan, cases: readonly GrowthCase[], money: Money): string {

@@ -1,0 +1,60 @@
+/** What the answer of a plan shows first. Each node has 4 CPUs, and each pod requests one. */
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { shortenedRows } from "../../src/base/text-table.js";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { planAnswer } from "../../src/report/plan/answer.js";
+import { Workspace } from "../app/cli/harness.js";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+async function answerOf(pools: Parameters<typeof writeScenario>[1], pods: number, options: PlanOptions = {}) {
+  const file = writeScenario(workspace, pools, [workloadOf("web", pods)], { replications: 1 });
+  return planAnswer(
+    await findPlan(file, { simulate: false, out: `${file}-plan`, ...options }, { workers: 0 }),
+  );
+}
+
+function forecastOf(loads: readonly number[]): string {
+  const text = `month,load\n${loads.map((load, month) => `${month},${load}\n`).join("")}`;
+  return `${workspace.folder}/${workspace.write("forecast.csv", text)}`;
+}
+
+describe("the answer of a plan", () => {
+  it("asks about the drain, and does not call it confirmed", async () => {
+    const options = { survive: ["anyNode" as const], drained: 1, simulate: true };
+    expect(await answerOf({ a: [nodePool("web", 3)] }, 2, options)).toMatchObject({
+      question: "Which nodes survive the loss of any node with 1 node drained?",
+      status: "warn",
+      label: "DRAIN NOT SIMULATED",
+    });
+  });
+
+  it("keeps the least size of each single pool out of the plan's table, and explains it", async () => {
+    const { table, context } = await answerOf({ a: [nodePool("web", 2)], b: [nodePool("web", 2)] }, 8);
+    expect(table?.header).toEqual(["POOL", "TODAY", "PLAN"]);
+    expect(context.at(-1)?.text).toContain("resize one pool and keep today's nodes in all others");
+    expect(context.at(-1)?.table?.rows.map((row) => row.join(" "))).toEqual(["a/web 2 0", "b/web 2 0"]);
+  });
+
+  it.each([
+    [6, undefined],
+    [8, "With more growth, even an immediate order is too late for month 2."],
+    [12, undefined],
+  ])("names a month that only more growth leaves short, with %d pods in it", async (load, sentence) => {
+    const options = { forecast: forecastOf([4, 4, load, 12]), range: 0.25, leadTime: "2mo" };
+    const { range } = await answerOf({ a: [nodePool("web", 2)] }, 4, options);
+    expect(present(range, "a range was asked for").text.match(/With more.*/)?.[0]).toBe(sentence);
+  });
+
+  it("keeps the first year's peak and the fall after it in a shortened table", async () => {
+    const forecast = forecastOf([1, 2, 1, 2, 3, 5, 4, 3, 2, 1, 2, 3, 4, 6, 5]);
+    const pool = nodePool("web", 1, { procurement: { ownership: "rented" } });
+    const { table } = await answerOf({ a: [pool] }, 4, { forecast });
+    const months = shortenedRows(present(table, "a feasible plan"), 1).map(([month]) => month);
+    expect(months).toEqual(["today", "...", "month 5", "month 6", "...", "month 13", "month 14"]);
+  });
+});
