@@ -84,13 +84,20 @@ export function addProblem(
 export function addUnknown(
   place: Place,
   below: YamlPath,
-  unknown: { readonly what: string; readonly value: string; readonly known: readonly string[] },
+  unknown: {
+    readonly what: string;
+    readonly value: string;
+    readonly known: readonly string[];
+    /** For generated names, where a similar one is another object and no likely correction. All of them are listed. */
+    readonly isGenerated?: boolean;
+  },
   problems: Problems,
 ): void {
-  const { what, value, known } = unknown;
-  const choices = known.length > 0 && known.length <= KNOWN_SHOWN_MAX ? ` (${known.join(", ")})` : "";
+  const { what, value, known, isGenerated = false } = unknown;
+  const choices = isGenerated || known.length <= KNOWN_SHOWN_MAX ? ` (${known.join(", ")})` : "";
   const message = known.length === 0 ? `expected ${what}, but there is none` : `expected ${what}${choices}`;
-  addProblem(place, below, { message, value, suggestion: closestOf(value, known) }, problems);
+  const suggestion = isGenerated ? undefined : closestOf(value, known);
+  addProblem(place, below, { message, value, suggestion }, problems);
 }
 
 const KNOWN_SHOWN_MAX = 6;

@@ -198,11 +198,19 @@ const ERROR_CASES: readonly ErrorCase[] = [
     ],
   ],
   [
-    "a failure of an unknown etcd member",
+    "a step on an unknown etcd member, without suggesting another member",
+    "  failures:",
+    "  actors: [{ name: admin, at: 2m, do: [{ forceNewCluster: etcd-local-dr-1 }] }]\n  failures:",
+    [
+      'scenario.yaml:28:59: spec.actors[0].do[0].forceNewCluster: expected an etcd member (etcd-production-0, etcd-production-1, etcd-local-dr-0), got "etcd-local-dr-1"',
+    ],
+  ],
+  [
+    "a failure of an unknown etcd member, without suggesting another member",
     "kind: power\n      scope: { centre: production }",
     "kind: crash\n      scope: { etcdMember: etcd-production-2 }",
     [
-      'scenario.yaml:30:28: spec.failures[0].scope.etcdMember: expected an etcd member (etcd-production-0, etcd-production-1, etcd-local-dr-0), got "etcd-production-2"; did you mean "etcd-production-0"?',
+      'scenario.yaml:30:28: spec.failures[0].scope.etcdMember: expected an etcd member (etcd-production-0, etcd-production-1, etcd-local-dr-0), got "etcd-production-2"',
     ],
   ],
   [

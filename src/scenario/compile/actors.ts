@@ -467,7 +467,7 @@ function memberOf(
   const member = members.findIndex(({ name }) => name === input);
   if (member >= 0) return member;
   const known = members.map(({ name }) => name);
-  addUnknown(place, steps, { what: "an etcd member", value: input, known }, problems);
+  addUnknown(place, steps, { what: "an etcd member", value: input, known, isGenerated: true }, problems);
   return undefined;
 }
 

@@ -459,7 +459,8 @@ function find<Item extends { readonly name: string }>(
   const found = targetsOf.find((item) => item.name === name);
   if (found !== undefined) return found;
   const known = targetsOf.map((item) => item.name);
-  addUnknown(place, steps, { what: `${article(what)} ${what}`, value: name, known }, problems);
+  const isGenerated = steps[0] === "etcdMember";
+  addUnknown(place, steps, { what: `${article(what)} ${what}`, value: name, known, isGenerated }, problems);
   return undefined;
 }
 
