@@ -153,7 +153,7 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
   return merged(entries, max).map((entry) => {
     const { kind, from, to, remark, relation, briefSeconds, parts = [entry] } = entry;
     const remarks = [remark, relation].filter((one) => one !== undefined);
-    const text = kind === "step" || kind === "aside" ? `to ${stepsText(parts)}` : parts.at(-1)?.text;
+    const text = kind === "step" || kind === "aside" ? stepsText(parts, lengthOf(entry)) : parts.at(-1)?.text;
     const longSteps = kind === "step" ? parts.filter((one) => lengthOf(one) >= LONG_STEP_SECONDS) : [];
     return {
       kind,
@@ -169,11 +169,14 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
 /** A longer text would take a second line in the terminal, so that merging would save none. */
 const TEXT_LENGTH_MAX = 50;
 
-function stepsText(steps: readonly Entry[]): string {
+/** A row of several steps names the longest, with its own time unless it takes all of the row's `seconds`. */
+function stepsText(steps: readonly Entry[], seconds: number): string {
   const all = steps.map(({ text }) => text).join(" and ");
-  if (steps.length === 1 || (steps.length === 2 && all.length <= TEXT_LENGTH_MAX)) return all;
+  if (steps.length === 1 || (steps.length === 2 && all.length <= TEXT_LENGTH_MAX)) return `to ${all}`;
   const longest = steps.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
-  return `${longest.text} (+ ${countText(steps.length - 1, "step")})`;
+  return lengthOf(longest) === seconds
+    ? `to ${longest.text} (+ ${countText(steps.length - 1, "step")})`
+    : `for ${steps.length} steps (${secondsText(lengthOf(longest))} to ${longest.text})`;
 }
 
 function lengthOf({ from, to }: Entry): number {

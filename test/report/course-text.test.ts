@@ -40,6 +40,13 @@ describe("the way back", () => {
     expect(lengths).toEqual(["5m 05s", "3h 20m", "3m 20s", "300ms"]);
   });
 
+  it("does not attribute the time of merged steps to one of them", () => {
+    expect(wayBackCourse(outcome, 2)?.rows[0]).toMatchObject({
+      length: "3h 28m 25s",
+      text: "for 4 steps (3h 20m to rebuild the database)",
+    });
+  });
+
   it("gets a row for each long step before advice gets room", () => {
     const paragraphs = [...courseParagraphs([outcome], 80, false), [whole(1, ["advice"])]];
     // The title, the header and three rows would leave room for the advice and the empty line before it.
