@@ -147,10 +147,12 @@ export function withWorstClusterLoss(view: LayoutsView): LayoutsView {
 const DISASTERS: readonly FailureClass[] = ["anyCluster", "anySite", "anyCentre", "anyIsolation"];
 
 /**
- * The failures under which the layouts fare differently come first, and then those that harm them all. With several
- * clusters, one disaster of each class precedes them, because many similar failures could fill the first screen.
+ * The failures that rule out a layout come first, then the others under which the layouts fare differently, and then
+ * those that harm them all. With several clusters, one disaster of each class precedes those others, because many
+ * similar failures could fill the first screen.
  */
-export function failuresByInterest({ ranked, shared, unshared }: LayoutRanking): string[] {
+export function failuresByInterest(ranking: LayoutRanking): string[] {
+  const { ranked, shared, unshared } = ranking;
   const cellsOf = (failure: string): LayoutCell[] =>
     ranked.flatMap((layout) => cellOf(layout, failure) ?? []);
   const interestOf = (failure: string): number => {
@@ -162,7 +164,34 @@ export function failuresByInterest({ ranked, shared, unshared }: LayoutRanking):
   const disasters = hasClusters(ranked)
     ? DISASTERS.flatMap((one) => sorted.find((failure) => classOf(failure) === one) ?? [])
     : [];
-  return [...new Set([...disasters, ...sorted]), ...unshared];
+  return [...new Set([...decidingFailures(ranking), ...disasters, ...sorted, ...unshared])];
+}
+
+/** The verdict names at most this many layouts to avoid. */
+export const AVOIDED_MAX = 2;
+
+/** The failures that rule out the worst layouts, which the verdict names. */
+export function decidingFailures({ chosen: [best], steps }: LayoutRanking): string[] {
+  const failures = steps.flatMap(({ merit, removed }) =>
+    removed.toReversed().flatMap((layout) => decidingCell(layout, best, merit)?.failure ?? []),
+  );
+  return [...new Set(failures.slice(0, AVOIDED_MAX))];
+}
+
+/** For a layout that lost by `merit`: the failure under which it falls furthest behind the best, if a failure decided. */
+export function decidingCell(
+  { cells }: RatedLayout,
+  best: RatedLayout | undefined,
+  merit: Merit,
+): LayoutCell | undefined {
+  if (best === undefined || !["objectives", "survival", "availability", "capacity"].includes(merit))
+    return undefined;
+  const behind = cells.filter((cell) => {
+    const own = cellOf(best, cell.failure);
+    if (merit === "objectives" && isMissedIn(cell) && !(own && isMissedIn(own))) return true;
+    return own !== undefined && severityOf(cell) > severityOf(own);
+  });
+  return behind.sort((a, b) => severityOf(b) - severityOf(a))[0];
 }
 
 /** It is 0 for a failure that the layout survives unharmed. */

@@ -290,6 +290,22 @@ describe("the matrix of layouts in the terminal", () => {
     expect(lines().join("\n")).toMatch(/^zone +1m 30s .*\n {2}db RPO +2s +–$/m);
   });
 
+  it("begins with the failure that the verdict names, and counts only recoveries without help", () => {
+    const shifted = changed(recovers(480), { users: [{ stage: "shifted", fromUs: 0, toUs: 480 * SECOND }] });
+    const helped = { ...shifted, facts: { interventionsUs: [5 * MINUTE] } } as Run;
+    const repaired = changed(recovers(360), {
+      users: [{ stage: "repaired", fromUs: 0, toUs: 360 * SECOND }],
+    });
+    const { text, lines, rows } = compared(
+      layout("spread", { site: [helped], centre: [recovers()] }),
+      layout("in-town", { site: [repaired], centre: [recovers()] }),
+      layout("in-one", { site: [repaired], centre: [repaired] }),
+    );
+    expect(text).toContain("Avoid in-town: under site,");
+    expect(lines().join("\n")).toMatch(/^site .*^centre /ms);
+    expect(JSON.stringify(rows()[1])).toContain("recovers by itself from 1 of 2");
+  });
+
   it("fits one screen with the best layouts, and counts the others", () => {
     const failures = (run: Run) =>
       Object.fromEntries([...Array(12).keys()].map((n) => [`failure-${n}`, [run]]));
@@ -323,4 +339,23 @@ it("shows a failure beside the prices, even if the cells are too wide for a row 
     return { ...layout(name, { "city-lost": [lossy], ...machines }), sketch: { sites: [], pricePerHour: 1 } };
   };
   expect(compared(wide("one", 60), wide("two", 600)).lines().join("\n")).toMatch(/^city-lost +1m +10m$/m);
+});
+
+it("shows the deciding failure without its details, if neither the cells nor the layouts fit side by side", () => {
+  const stores = ["orders", "documents", "messages", "sessions"].map((store) => `statefulset/shop/${store}`);
+  const lossy = (run: Run): Run => ({
+    ...run,
+    metrics: [...run.metrics, ...stores.map((store) => measurement("rpo", store, 65))],
+  });
+  const repaired = changed(recovers(360), { users: [{ stage: "repaired", fromUs: 0, toUs: 360 * SECOND }] });
+  const machines = Object.fromEntries([...Array(40).keys()].map((n) => [`node-${n}-lost`, [recovers()]]));
+  const layouts = [recovers(), recovers(), recovers(), repaired].map((run, n) => ({
+    ...layout(`a-layout-with-a-long-name-${n}`, { ...machines, "city-lost": [lossy(run)] }),
+    sketch: { sites: [], pricePerHour: 1 },
+  }));
+  const screen = compared(...layouts)
+    .lines()
+    .join("\n");
+  expect(screen).toMatch(/^a-layout-with-a-long-name-3 .* until repair/m);
+  expect(screen).toContain("Lost data, quorums and capacity are left out");
 });

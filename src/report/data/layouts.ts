@@ -117,7 +117,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
     if (!layout.isFinished || chosen.length === 0) return "not ranked";
     if (chosen.includes(layout) && isRecommended(ranking)) return "recommended";
     if (chosen.includes(layout) && !passes && steps.length > 0) return "nearest";
-    return `recovers from ${layout.recovered} of ${shared.length}`;
+    return `recovers by itself from ${layout.recovered} of ${shared.length}`;
   };
   return {
     title: "Recovery from each failure",

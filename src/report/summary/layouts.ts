@@ -4,18 +4,18 @@ import { choose } from "../../experiments/statistics/choice.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { fractionText } from "../disaster-text.js";
 import {
+  AVOIDED_MAX,
+  decidingCell,
   isMissedIn,
   isUndecidedIn,
   type LayoutRanking,
   type Merit,
   missedIn,
   type RatedLayout,
-  severityOf,
   writeCriteria,
 } from "../layout-ranking.js";
 import {
   applicationLatencies,
-  cellOf,
   hasClusters,
   hasStandIn,
   isReplicatedDifferently,
@@ -168,24 +168,15 @@ function isOpen({ cells }: RatedLayout): boolean {
   );
 }
 
-const AVOIDED_MAX = 2;
-
 /** Names the worst layouts, each with the failure under which it falls furthest behind the chosen one. */
 function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
   const sentences = steps.flatMap(({ merit, removed }) =>
     removed.toReversed().flatMap((layout) => {
-      const { name, cells } = layout;
+      const { name } = layout;
       if (merit === "objectives" && isOpen(layout))
         return `The runs are too short to decide the objectives of ${name}.`;
       if (merit === "placement") return `Avoid ${name}, which leaves pods Pending without any failure.`;
-      if (best === undefined || !["objectives", "survival", "availability", "capacity"].includes(merit))
-        return [];
-      const behind = cells.filter((cell) => {
-        const own = cellOf(best, cell.failure);
-        if (merit === "objectives" && isMissedIn(cell) && !(own && isMissedIn(own))) return true;
-        return own !== undefined && severityOf(cell) > severityOf(own);
-      });
-      const [worst] = behind.sort((a, b) => severityOf(b) - severityOf(a));
+      const worst = decidingCell(layout, best, merit);
       if (worst === undefined) return [];
       const shortfall = shortfallOf(outcomeOf(worst));
       const isMiss = isMissedIn(worst) && !OUTAGES.some((one) => one === shortfall);

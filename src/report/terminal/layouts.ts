@@ -3,7 +3,13 @@
 import { counted, tableLines } from "../../base/text-table.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { fractionText } from "../disaster-text.js";
-import { failuresByInterest, missedIn, type RatedLayout, rankLayouts } from "../layout-ranking.js";
+import {
+  decidingFailures,
+  failuresByInterest,
+  missedIn,
+  type RatedLayout,
+  rankLayouts,
+} from "../layout-ranking.js";
 import {
   applicationLatencies,
   carriedFraction,
@@ -37,6 +43,8 @@ interface Figure {
 interface Detail extends Figure {
   /** For each layout, whether its text tells of any harm. */
   readonly isHarm: readonly boolean[];
+  /** For each layout, whether it misses an objective. */
+  readonly isMiss?: readonly boolean[];
 }
 
 const MISSED = "!";
@@ -87,24 +95,39 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
   const last = [...late, ...latencies].filter(({ texts }) => !hasClusters(ranked) || new Set(texts).size > 1);
   const columns = measured([...early, ...failures, ...last]);
   return tables(rowPerLayout(names, columns, width), (rowsMax) => {
-    const linesOf = (count: number): string[] =>
-      rowPerLayout(names.slice(0, rowsMax), columns.slice(0, count), width);
-    // An empty line starts a second block of columns.
-    let count = 1;
-    while (count < columns.length && !linesOf(count + 1).includes("")) count++;
-    // If not even one failure fits beside the price, the layouts stand side by side with the failures that fit.
+    const byLayout = (figures: readonly Figure[], omitted: readonly string[] = []) => {
+      const linesOf = (count: number): string[] =>
+        rowPerLayout(names.slice(0, rowsMax), figures.slice(0, count), width);
+      // An empty line starts a second block of columns.
+      let count = 1;
+      while (count < figures.length && !linesOf(count + 1).includes("")) count++;
+      const counts = [...more(names.length, rowsMax, "layout"), ...more(figures.length, count, "column")];
+      return {
+        shown: count - measured(early).length,
+        lines: [...linesOf(count), ...hidden(counts), ...omitted],
+      };
+    };
     const narrow = valueColumns(ranked, 0);
     const fitting = failures.findIndex((_, index) =>
       rowsOf(narrow, index + 1).some(({ length }) => length > width),
     );
     const shown = Math.min(rowsMax, fitting);
-    if (count <= measured(early).length && shown > 0)
-      return [...rowsOf(narrow, shown), ...hidden(more(failures.length, shown, "failure"))];
-    return [
-      ...linesOf(count),
-      ...hidden([...more(names.length, rowsMax, "layout"), ...more(columns.length, count, "column")]),
+    // The failures that the verdict names must fit. If they do not, the layouts stand side by side, or the cells get shorter.
+    const needed = Math.max(1, decidingFailures(ranking).length);
+    const forms = [
+      byLayout(columns),
+      { shown, lines: [...rowsOf(narrow, shown), ...hidden(more(failures.length, shown, "failure"))] },
+      byLayout(columns.map(withOnlyMisses), [
+        "Lost data, quorums and capacity are left out, unless they miss an objective.",
+      ]),
     ];
+    const fitOf = (form: { shown: number }): number => Math.max(0, Math.min(needed, form.shown));
+    return forms.reduce((best, form) => (fitOf(form) > fitOf(best) ? form : best)).lines;
   });
+}
+
+function withOnlyMisses({ details = [], ...figure }: Figure): Figure {
+  return { ...figure, details: details.map((detail) => ({ ...detail, isHarm: detail.isMiss ?? [] })) };
 }
 
 function rowPerFigure(names: readonly string[], figures: readonly Figure[]): string[] {
@@ -131,13 +154,13 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
   const outcomes = cells.map((cell) => cell && outcomeOf(cell));
   const losses = outcomes.map((outcome) => (outcome ? lossesOf(outcome).map(({ store }) => store) : []));
   const stores = [...new Set(losses.flat())];
-  const marked = (index: number, store: string | undefined, text: string): string => {
-    const isMissed = missedIn(cells[index]).some(({ of, objective }) => {
+  const isMissed = (index: number, store: string | undefined): boolean =>
+    missedIn(cells[index]).some(({ of, objective }) => {
       const hasRow = DATA_METRICS.includes(objective.metric) && losses[index]?.includes(of);
       return store === (hasRow ? of : undefined);
     });
-    return isMissed ? `${MISSED} ${text}` : text;
-  };
+  const marked = (index: number, store: string | undefined, text: string): string =>
+    isMissed(index, store) ? `${MISSED} ${text}` : text;
   const pending = outcomes.map((outcome) => outcome?.capacity.pendingPods);
   // Without requests that succeed, nothing is carried.
   const carried = outcomes.map((one) => (one?.rto?.course === "recovers" ? carriedFraction(one) : undefined));
@@ -156,6 +179,7 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
         return own ? marked(index, store, rpoCell(own)) : NONE;
       }),
       isHarm: losses.map((own) => own.includes(store)),
+      isMiss: losses.map((_, index) => isMissed(index, store)),
     })),
     {
       header: "Pending",
