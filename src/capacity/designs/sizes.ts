@@ -89,7 +89,17 @@ export class Sizer {
     };
     const more = withMoreNodes(counts, shortage, planner, times, lostCentres);
     if (more === null) return undefined;
-    return addsMore ? { standing, added: this.#beyond(standing, more) } : { standing: more, added };
+    if (addsMore) return { standing, added: this.#beyond(standing, more) };
+    if (design.layout !== "stretched" || !trial.losesHome) return { standing: more, added };
+    // The new remote nodes also take pods when a centre at home is lost, so the home site may now need fewer.
+    const resized = await this.#cheapest(
+      await this.#problem(design, goal, !isPartial(design, goal), this.#beyond({}, more)),
+    );
+    const priceOf = (one: Counts): number => costOf(planner.space, pointOf(planner.space, one));
+    // Counts below the present price would undo what earlier trials have added.
+    const saves =
+      resized !== null && priceOf(standing) <= priceOf(resized) && priceOf(resized) < priceOf(more);
+    return { standing: saves ? resized : more, added };
   }
 
   /** The search can end on counts that leave a centre at home empty, although the same nodes fit if they are spread evenly. */

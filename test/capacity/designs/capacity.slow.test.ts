@@ -46,6 +46,13 @@ describe("a part of the load", () => {
     expect([result, nodes?.standing["far/app"]]).toEqual(["passes", 3]);
   });
 
+  it("gives up a node at home once a further remote node can take its pods", async () => {
+    // Three nodes must be left for 9 pods and the database. With two remote nodes, that takes 2 + 1 at home, not 2 + 2.
+    const company = { pods: 9, objectives: [rto("30m", [CITY, "anyCentre"])] };
+    const { result, nodes } = await assessed(company, 0.55);
+    expect([result, nodes?.standing]).toEqual(["passes", { "a/app": 2, "b/app": 1, "far/app": 2 }]);
+  });
+
   it("is measured in the same way for a standby cluster", async () => {
     const clusters = [
       { name: "city", centres: ["city"] },
