@@ -11,8 +11,9 @@ import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Basis } from "./basis.js";
 import { type Design, hasOneCluster, primaryCluster, TODAY } from "./design.js";
 import { type Goal, recoversHome } from "./goal.js";
-import { confirmationsFor, isSyncAcross } from "./replication.js";
-import type { Store, StoreChoice } from "./stores.js";
+import { liftedRules } from "./lifted-rules.js";
+import { confirmationsFor, isSyncAcross, replicationOf } from "./replication.js";
+import { replicasIn, type Store, type StoreChoice } from "./stores.js";
 
 /** Why a layout has no design. */
 export type Omission =
@@ -76,10 +77,29 @@ function designsOf(layout: Layout, basis: Basis, goal: Goal): Design[] {
     ["backups", "stretched", "coldStandby", "warmStandby"].includes(layout);
   const stores = storeChoices(layout, basis, goal);
   return (canAdd ? [false, true] : [false]).flatMap((addsNodes) =>
-    etcdChoices(layout, basis, goal).flatMap((etcd) =>
-      stores.map((own) => ({ layout, etcd, stores: own, addsNodes })),
-    ),
+    etcdChoices(layout, basis, goal)
+      .flatMap((etcd) => stores.map((own) => ({ layout, etcd, stores: own, addsNodes })))
+      .map((design) => ({ design, changes: storeChangeCount(design, basis) }))
+      .sort((a, b) => a.changes - b.changes)
+      .map(({ design }) => design),
   );
+}
+
+/**
+ * Among equal prices the earlier design wins, so those that change the stores least come first. Writes that wait for a
+ * remote centre count as a change too. Otherwise a design would win that saves a replica at their expense.
+ */
+function storeChangeCount(design: Design, basis: Basis): number {
+  return design.stores.flatMap((choice) => {
+    const { forbidden, sharesDomain } = liftedRules(choice, design, basis);
+    return [
+      forbidden.length > 0,
+      sharesDomain,
+      choice.replicas !== choice.store.replicas,
+      choice.replication !== "asToday",
+      replicationOf(choice, design, basis).confirmations >= replicasIn(choice, basis.home)[0],
+    ].filter(Boolean);
+  }).length;
 }
 
 function etcdChoices(layout: Layout, basis: Basis, goal: Goal): (Counts | undefined)[] {

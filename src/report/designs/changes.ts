@@ -3,6 +3,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { sortTexts } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { type Design, hasOneCluster, isBuiltLater } from "../../capacity/designs/design.js";
+import { liftedRules } from "../../capacity/designs/lifted-rules.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "../../capacity/designs/replication.js";
 import type { Assessment } from "../../capacity/designs/search.js";
@@ -33,6 +34,7 @@ export function changesFromToday({ design, nodes }: Assessment, model: Model, pl
   const hasDns = ({ network }: Model): boolean =>
     network.entryPoints?.some(({ kind }) => kind === "dns") === true;
   return [
+    ...design.stores.flatMap((choice) => liftedRuleTexts(choice, design, plan)),
     ...changed("clusters", ({ clusters = [] }) =>
       clusters.length > 1 ? clusters.map(({ centres }) => centres.join("+")).join(", ") : "one",
     ),
@@ -60,6 +62,16 @@ export function changesFromToday({ design, nodes }: Assessment, model: Model, pl
       plan,
     ),
   ];
+}
+
+/** A rule may have a reason that the scenario does not show, so these come before the changes that a screen can leave out. */
+function liftedRuleTexts(choice: StoreChoice, design: Design, { basis }: DesignPlan): string[] {
+  const { forbidden, sharesDomain } = liftedRules(choice, design, basis);
+  const rules = [
+    ...(forbidden.length > 0 ? [`the node affinity that keeps it out of ${listText(forbidden)}`] : []),
+    ...(sharesDomain ? ["the anti-affinity that keeps its replicas in different zones or regions"] : []),
+  ];
+  return rules.length === 0 ? [] : [`${parseSubject(choice.store.of).name}: remove ${rules.join(", and ")}`];
 }
 
 /** The centre of each replica of each store in today's design. */

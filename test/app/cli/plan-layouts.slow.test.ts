@@ -6,6 +6,7 @@ import { planDesign } from "../../../src/app/experiments/plan-design.js";
 import {
   CITY,
   type Company,
+  NOT_IN_B,
   PG,
   rpo,
   rto,
@@ -128,6 +129,15 @@ it("says which part of the load is left, what all of it costs, and that the sche
     /hold \d+ % of the load \(required: 40 %\).* For all of it, this design costs [\d,]+ \(plan.layouts.capacity: 100%\)/,
   );
   expect(screen).toContain("The scheduler decides which centre gets most replicas of shop/pg.");
+});
+
+it("names the required rules of a store that the answer lifts", async () => {
+  const stores = [{ of: PG, centres: [["b", "far"]] }];
+  const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores };
+  const company = { affinity: NOT_IN_B, remoteNodes: 1, objectives: [rto("30m", CITY)], layouts };
+  expect((await plan(company, "part")).stdout).toContain(
+    "- pg: remove the node affinity that keeps it out of b\n",
+  );
 });
 
 it("says why a run shows more of the load than the plan", async () => {

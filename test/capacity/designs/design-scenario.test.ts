@@ -87,7 +87,10 @@ describe("the scenario of a design", () => {
   it("promotes nothing when the remote centre is lost", async () => {
     const applications = { rules: [{ of: PG, serves: "primary", election: "none" }] };
     const { actors } = await specOf(
-      { spec: { applications }, layouts: { times: TIMES } },
+      {
+        spec: { applications },
+        layouts: { times: TIMES, stores: [{ of: PG, centres: [["a", "b", "far"]] }] },
+      },
       layout("stretched"),
     );
     expect(actors?.map(({ name }) => name)).toEqual(["a-lost", "b-lost", "city-lost"]);

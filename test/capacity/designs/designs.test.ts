@@ -3,9 +3,10 @@ import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { certainMisses } from "../../../src/capacity/designs/arithmetic.js";
 import type { Design } from "../../../src/capacity/designs/design.js";
+import { liftedRules } from "../../../src/capacity/designs/lifted-rules.js";
 import { runbooksOf } from "../../../src/capacity/designs/runbooks.js";
 import { Workspace } from "../../app/cli/harness.js";
-import { CITY, type Company, PG, rpo, rto, searchOf, TIMES } from "./support.js";
+import { CITY, type Company, NOT_IN_B, PG, rpo, rto, searchOf, TIMES } from "./support.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -53,6 +54,22 @@ describe("the designs", () => {
     expect(designs.flatMap(({ stores }) => stores)).toContainEqual(
       expect.objectContaining({ centres: ["a", "far"], replicas: 3 }),
     );
+  });
+
+  it("keep a store's required rules and its replicas before they lift or add any", async () => {
+    const { basis, search } = await open({ affinity: NOT_IN_B, remoteNodes: 1 });
+    const stretched = search.designs.filter(({ layout }) => layout === "stretched");
+    const liftedBy = (design: Design) => liftedRules(present(design.stores[0], "pg"), design, basis);
+    const over = (centres: string) =>
+      present(
+        stretched.find(({ stores }) => stores[0]?.centres?.join("+") === centres),
+        centres,
+      );
+    expect(stretched[0]?.stores).toMatchObject([{ centres: ["a", "far"], replicas: 2 }]);
+    expect(liftedBy(over("a+far"))).toEqual({ forbidden: [], sharesDomain: false });
+    expect(liftedBy(over("a+b+far"))).toEqual({ forbidden: ["b"], sharesDomain: false });
+    const perCentre = present(search.designs.at(-1), "a cluster in each centre");
+    expect(liftedBy(perCentre)).toEqual({ forbidden: ["b"], sharesDomain: true });
   });
 
   it("never stretch a managed control plane over two sites", async () => {

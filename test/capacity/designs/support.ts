@@ -15,6 +15,8 @@ export interface Company {
   /** The pods of the portal. Four fit on a node, which costs 1 an hour. A control plane machine costs 0.1. */
   readonly pods?: number;
   readonly replicas?: number;
+  /** That of the database's pods. */
+  readonly affinity?: object;
   /** The cores of a pod of the portal. */
   readonly cpu?: number;
   /** Further objects, and further fields of `spec.workload`. */
@@ -32,6 +34,21 @@ export const TIMES = { decide: "10m", restoreEtcd: "5m", promote: "1m" };
 /** The one-way latency to the remote centre. */
 export const REMOTE_MS = 9;
 
+const ZONE = "topology.kubernetes.io/zone";
+/** Keeps the database out of centre b, and its replicas in different centres. */
+export const NOT_IN_B = {
+  nodeAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: {
+      nodeSelectorTerms: [{ matchExpressions: [{ key: ZONE, operator: "NotIn", values: ["b"] }] }],
+    },
+  },
+  podAntiAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      { topologyKey: ZONE, labelSelector: { matchLabels: { app: "pg" } } },
+    ],
+  },
+};
+
 export function rto(atMost: string, under: unknown): object {
   return { metric: "rto", of: PORTAL, atMost, over: "worst", under };
 }
@@ -40,13 +57,13 @@ export function rpo(atMost: string, under: unknown): object {
   return { metric: "rpo", of: PG, atMost, over: "worst", under };
 }
 
-export function workload(kind: string, name: string, replicas: number, cpu = 1): object {
+export function workload(kind: string, name: string, replicas: number, cpu = 1, affinity?: object): object {
   const labels = { app: name };
   const containers = [{ name, image: name, resources: { requests: { cpu } } }];
   const spec = {
     replicas,
     selector: { matchLabels: labels },
-    template: { metadata: { labels }, spec: { containers } },
+    template: { metadata: { labels }, spec: { containers, affinity } },
   };
   return { apiVersion: "apps/v1", kind, metadata: { name, namespace: "shop" }, spec };
 }
@@ -56,6 +73,7 @@ export function scenarioOfCompany({
   layouts,
   pods = 2,
   replicas = 2,
+  affinity,
   cpu = 1,
   objects = [],
   workload: fields,
@@ -102,7 +120,7 @@ export function scenarioOfCompany({
       objects: [
         workload("Deployment", "portal", pods, cpu),
         service("portal", { app: "portal" }),
-        workload("StatefulSet", "pg", replicas),
+        workload("StatefulSet", "pg", replicas, 1, affinity),
         service("pg", { app: "pg", "spilo-role": "master" }),
         ...objects,
       ],
