@@ -75,9 +75,13 @@ function doubtAboutSecondPod(target: FixTarget): string | undefined {
     : "It has no readiness probe of its own, so nothing shows that it is built to share its requests.";
 }
 
-/** The pods of an ingress controller are proxies, and are built to run side by side. */
+/** An ingress controller that takes the requests itself is built to run twice. One that configures a load balancer is not. */
 function isController(target: FixTarget): boolean {
-  const isProxy = target.workload.metadata.name.includes("ingress");
+  const { metadata, template } = target.workload;
+  const ports = template.spec.containers.flatMap((container) => container.ports);
+  const isProxy =
+    metadata.name.includes("ingress") &&
+    ports.some(({ name, containerPort }) => name === "https" || containerPort === 443);
   return wordFor(target, OPERATOR) !== undefined || (!isProxy && wordFor(target, CONTROLLER) !== undefined);
 }
 

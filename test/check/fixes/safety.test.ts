@@ -111,7 +111,10 @@ describe("a safe fix", () => {
   });
 
   it("gives an ingress controller a second pod, but not the operator of one", () => {
-    const questionOf = (name: string) => stepOf(secondReplica, application(name), { name }).question;
+    const ports = [{ containerPort: 8080 }, { containerPort: 443 }];
+    const questionOf = (name: string, container: object = { ports }) =>
+      stepOf(secondReplica, application(name, { container }), { name }).question;
+    expect(questionOf("alb-ingress-controller", {})).toContain("elects a leader");
     expect(questionOf("ingress-controller")).toBeUndefined();
     for (const name of ["ingress-operator", "ingress-controller-operator", "gateway-controller"])
       expect(questionOf(name)).toContain("elects a leader");

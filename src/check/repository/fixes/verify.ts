@@ -68,6 +68,8 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
           isDeepEqual(inputsOf(release.source), inputsOf(after.source));
         return isUntouched ? [] : [{ environment, release }];
       }
+      // The render does without a Secret that fails, but a deployment does not.
+      if (after.gaps.length > release.gaps.length) return [{ environment, release }];
       const own = (edits.get(release) ?? []).flatMap((one) =>
         one.environment === environment ? one.edit : [],
       );

@@ -74,10 +74,8 @@ export class ChartStage {
   /** Empties the template with that name if it has only Secrets, which decide no finding. Returns whether it did. */
   removeSecrets(name: string): boolean {
     const file = this.templates.get(name);
-    const kinds = decodeText(file?.bytes ?? new Uint8Array()).match(/^kind:.*/gm) ?? [];
     const [path] = [...this.stage].find(([, content]) => content === file?.bytes) ?? [];
-    if (file === undefined || path === undefined || kinds.length === 0) return false;
-    if (!kinds.every((line) => /^kind: *["']?Secret["']?\s*$/.test(line))) return false;
+    if (file === undefined || path === undefined || !hasOnlySecrets(decodeText(file.bytes))) return false;
     this.stage.set(path, "");
     const reason = "it has only Secrets, and cannot be rendered without values that are set elsewhere";
     this.gaps.push({ ...omittedPath(file.origin, reason), affectsVerdict: false });
@@ -149,6 +147,22 @@ export class ChartStage {
     const isLocked = locked.length === 1 && !/^v?\d+\.\d+\.\d+\S*$/.test(versionOf(dependency));
     return this.#download({ repository, name, version: versionOf(isLocked ? locked[0] : dependency) });
   }
+}
+
+/** The actions that print nothing: comments, conditions, loops and assignments. */
+const SILENT_ACTION = /\{\{-?\s*(?:\/\*|(?:if|else|end|range|with|fail)\b|\$\w*\s*:?=)[^}]*\}\}/g;
+
+/** An action at the start of a line can print any object, unless it indents its output. */
+function hasOnlySecrets(template: string): boolean {
+  const text = template.replace(SILENT_ACTION, "");
+  const kinds = text.match(/^kind:.*/gm) ?? [];
+  const documents = text.split(/^---.*/m).filter((part) => /^\s*[^\s#]/m.test(part));
+  return (
+    kinds.length > 0 &&
+    kinds.length === documents.length &&
+    kinds.every((line) => /^kind: *["']?Secret["']?\s*$/.test(line)) &&
+    !/^\{\{(?!.*indent)/m.test(text)
+  );
 }
 
 const parsed = new WeakMap<Uint8Array, Mapping>();

@@ -110,6 +110,16 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     expect(Object.keys(texts)).toEqual(["application.yaml"]);
   });
 
+  it("sets no value with which a Secret needs a value that is missing", async () => {
+    const secret =
+      'apiVersion: v1\nkind: Secret\nmetadata: {name: web}\ndata: {key: {{ required "set it" .Values.key }} }';
+    const { texts } = await checker({
+      ...chart(application("{{ .Values.size }}", SPREAD)),
+      "chart/templates/secret.yaml": `{{- if gt (int .Values.size) 1 }}\n${secret}\n{{- end }}\n`,
+    }).plan();
+    expect(texts["chart/values.yaml"] ?? "").not.toContain("size: 2");
+  });
+
   it("adds the first values to an Application that has no field helm", async () => {
     const withoutHelm = argo("").replace(/ {4}helm:.*/s, "");
     const { texts } = await checker({

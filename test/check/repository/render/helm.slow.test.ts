@@ -24,6 +24,9 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
   it.each([
     ["Secret", '{{ required "set it" .Values.password }}', true],
     ["Secret", "{{ .Values.password | b64enc }}", true],
+    ["Secret", '{{ .Values.password | b64enc }}\n---\n{{ include "api" . }}', false],
+    ["Secret", '{{ .Values.password | b64enc }}\n{{ include "api" . }}', false],
+    ["Secret", "{{ .Values.password | b64enc }}\n{{- if .Values.more }}\n  more: a\n{{- end }}", true],
     ["ConfigMap", "{{ .Values.password | b64enc }}", false],
   ])("does without a %s that has %s, and no such value: %s", async (kind, value, isRendered) => {
     const template = `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
