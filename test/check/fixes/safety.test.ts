@@ -112,7 +112,7 @@ describe("a safe fix", () => {
 
   it("gives an ingress controller a second pod, but not the operator of one", () => {
     const ports = [{ containerPort: 8080 }, { containerPort: 443 }];
-    const questionOf = (name: string, container: object = { ports }) =>
+    const questionOf = (name: string, container: Record<string, unknown> = { ports }) =>
       stepOf(secondReplica, application(name, { container }), { name }).question;
     expect(questionOf("alb-ingress-controller", {})).toContain("elects a leader");
     expect(questionOf("ingress-controller")).toBeUndefined();
