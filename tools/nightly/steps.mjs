@@ -18,11 +18,6 @@ const tests = (env, ...files) => ({
 /** Returns the arguments of npm and the variables for each step. `seed` selects the inputs that are new in each run. */
 export function nightlySteps(seed) {
   return {
-    "etcd-fuzzer": script("fuzz:etcd", "--runs", "50000"),
-    combinations: tests(
-      { SEATRIAL_COMBINATIONS: "2000", SEATRIAL_SEED: seed },
-      "cluster/fuzz/combinations.slow",
-    ),
     statistics: script("validate:statistics"),
     "entry-points": script("validate:entry-points", "--known-misses", "tools/recordings/front-doors"),
     "control-plane": script(
@@ -58,5 +53,11 @@ export function nightlySteps(seed) {
       "app/cli/secrets.slow",
     ),
     "all-scenarios": tests({ SEATRIAL_SCENARIOS: "all" }, "app/web/page.slow", "app/cli/determinism.slow"),
+    // The two longest steps come last, so that a failure of another step shows early.
+    combinations: tests(
+      { SEATRIAL_COMBINATIONS: "2000", SEATRIAL_SEED: seed },
+      "cluster/fuzz/combinations.slow",
+    ),
+    "etcd-fuzzer": script("fuzz:etcd", "--runs", "50000"),
   };
 }
