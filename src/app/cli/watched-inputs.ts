@@ -13,6 +13,8 @@ import { attempt, type FileSource } from "../../kube/read/files.js";
 const POLL_INTERVAL_MIN_MS = 100;
 /** In a large repository, the pause between two polls is this many times as long as a poll. */
 const PAUSE_PER_POLL = 20;
+/** A poll also seems long if the process was stopped or the computer slept during it. */
+const POLL_INTERVAL_MAX_MS = 5000;
 /** The swap, lock and backup files of Vim, Emacs and JetBrains, and the folder settings of macOS. */
 const EDITOR_FILE = /^\..*\.sw[a-px]$|^4913$|~$|^\.#|^#.*#$|___jb_\w+___$|^\.DS_Store$/;
 
@@ -64,7 +66,7 @@ export class WatchedInputs {
       const current = JSON.stringify(changes);
       if (changes.length > 0 && current === previous) return [...new Map(changes).keys()];
       previous = current;
-      pauseMs = Math.max(POLL_INTERVAL_MIN_MS, (Date.now() - startedMs) * PAUSE_PER_POLL);
+      pauseMs = pauseAfter(Date.now() - startedMs);
     }
   }
 
@@ -78,6 +80,10 @@ export class WatchedInputs {
       }),
     );
   }
+}
+
+export function pauseAfter(pollMs: number): number {
+  return Math.min(Math.max(POLL_INTERVAL_MIN_MS, pollMs * PAUSE_PER_POLL), POLL_INTERVAL_MAX_MS);
 }
 
 const VERSIONS_OF = {

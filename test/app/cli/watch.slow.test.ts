@@ -2,7 +2,7 @@
 import { renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
+import { pauseAfter, WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
 import { Disk } from "../../../src/check/repository/render/repository-files.js";
 import { userFiles } from "../../../src/experiments/input/files.js";
 import { deployment, SERVICE, Workspace } from "./harness.js";
@@ -16,6 +16,10 @@ beforeEach(() => {
 afterEach(() => workspace.remove());
 
 describe("the watched inputs", () => {
+  it("are polled less often if that is slow, but soon after the computer has slept", () => {
+    expect([0, 50, 3_600_000].map(pauseAfter)).toEqual([100, 1000, 5000]);
+  });
+
   /** Reads some paths, makes the edits before the first poll, and returns the changes. */
   async function changesAfter(edit: () => void): Promise<string[]> {
     workspace.write("values.yaml", "a: 1");
