@@ -16,6 +16,7 @@ import { extract } from "./release-files.mjs";
 
 const LANES = 2;
 const KEY_DEPTH_MAX = 3;
+const QUOTED_CHARACTERS_MAX = 600;
 
 /** Returns `{ fault, items }` for each command. `stored` is the folder of the release's stored files. */
 export async function observe(commit, contracts, stored, cli) {
@@ -58,7 +59,9 @@ async function observeOne({ command, exit, holds }, out, work, cli) {
     const output = /^[[{]/.test(stdout) ? JSON.parse(stdout) : stdout;
     const read = (file) => readFileSync(resolve(work, withOut(file)), "utf8");
     const items = [...new Set([...keysOf(output), ...filesAndColumnsOf(out)])].sort();
-    return { fault: !holds || holds(output, read) ? undefined : "its condition is false", items };
+    if (!holds || holds(output, read)) return { fault: undefined, items };
+    const printed = stdout.replace(/\s+/g, " ").slice(0, QUOTED_CHARACTERS_MAX);
+    return { fault: `its condition is false; it printed: ${printed}`, items };
   } catch (error) {
     return { fault: `its output cannot be read (${error.message})`, items: [] };
   }
