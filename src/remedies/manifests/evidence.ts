@@ -21,7 +21,7 @@ const QUEUED_WORK = /(?:^|[^a-z])(celery|sidekiq|resque|rqworker|worker|consumer
 /** Programs that reconcile objects. Two of them compete unless they elect a leader, even if both also serve requests. */
 const CONTROLLER = /(?:^|[^a-z])(controller)(?:$|[^a-z])/i;
 const OPERATOR = /(?:^|[^a-z])(operator)(?:$|[^a-z])/i;
-/** Keycloak and Temporal then keep their state in the process. */
+/** Keycloak then switches off its clustering (its option `cache`), and Temporal uses an SQLite database of its own. */
 const DEVELOPMENT_MODE = /(?:^|\s)(start-dev)(?:$|\s)/;
 /** With these, a Celery worker also runs the scheduler. */
 const CELERY_BEAT_FLAGS = ["-B", "--beat"];

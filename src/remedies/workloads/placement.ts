@@ -2,7 +2,7 @@
 
 import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
 import { ROLES } from "../../cluster/applications/rules/model.js";
-import type { PodAffinityTerm } from "../../kube/api/affinity.js";
+import type { PodAffinityTerm, TopologySpreadConstraint } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
 import {
@@ -15,6 +15,7 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { applicationOf, hasClaimTemplate, whyVolumeIsExclusive } from "../manifests/replication.js";
+import { signOfSelfHosting } from "../manifests/self-hosted.js";
 import type { FixTarget } from "../manifests/targets.js";
 import {
   type ClusterTraits,
@@ -32,8 +33,6 @@ const PINS: readonly unknown[] = [LABEL_ZONE, LABEL_ZONE_BETA, LABEL_HOSTNAME];
 
 const VOLUMES_STAY =
   "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again.";
-/** See `requireAllTopologies` in kube-scheduler's plugins/podtopologyspread/scoring.go. */
-const NEEDS_ZONES = `On nodes without the label ${LABEL_ZONE}, the spread also ends the default one over nodes. If you have no zones, describe the nodes in spec.topology of seatrial.yaml.`;
 
 type Strength = "ScheduleAnyway" | "DoNotSchedule";
 
@@ -99,15 +98,18 @@ function spread(
   const required = constraints.filter(
     (one, index) => one.whenUnsatisfiable === "DoNotSchedule" && !isDeepEqual(one, written[index]),
   );
+  const assumesZones = wanted.has(LABEL_ZONE) && !cluster.knowsNodes;
+  const harm = assumesZones ? harmWithoutZones(existing, losesDefault) : undefined;
+  const question = questionAboutSpread(target, cluster, required) ?? (harm && questionAboutZones(target));
   const caveats = [
     ...(hasClaimTemplate(target) && workloadSize(workload) !== 1 ? [VOLUMES_STAY] : []),
-    ...(losesDefault && wanted.has(LABEL_ZONE) && !cluster.knowsNodes ? [NEEDS_ZONES] : []),
+    ...(harm === undefined ? [] : [harm]),
   ];
   return ifChanged({
     summary: `spread over ${domains}${strength === "DoNotSchedule" ? " (DoNotSchedule)" : ""}`,
     topic: "spread",
     edits: setMembers(source, paths.spread, { topologySpreadConstraints: orNothing(constraints) }),
-    question: questionAboutSpread(target, cluster, required),
+    question,
     caveat: caveats.join(" ") || undefined,
   });
 }
@@ -126,6 +128,29 @@ function questionAboutSpread(
     ? `Do the nodes have the label ${LABEL_ZONE}, and free capacity in every zone?`
     : "Does every node have free capacity for a pod?";
   return `${needed} If not, pods of ${target.name} stay Pending. If so, describe the nodes in spec.topology of seatrial.yaml.`;
+}
+
+/**
+ * A node that lacks the key of one preference gets no score for any of them. See `requireAllTopologies` in
+ * kube-scheduler's plugins/podtopologyspread/scoring.go.
+ */
+function harmWithoutZones(
+  existing: readonly TopologySpreadConstraint[],
+  losesDefault: boolean,
+): string | undefined {
+  const keys = existing.flatMap((one) => (one.whenUnsatisfiable === "ScheduleAnyway" ? one.topologyKey : []));
+  if (!losesDefault && (keys.length === 0 || keys.includes(LABEL_ZONE))) return undefined;
+  const ended = losesDefault ? "the default one over nodes" : "the other preferred ones";
+  return `On nodes without the label ${LABEL_ZONE}, the spread also ends ${ended}. If you have no zones, describe the nodes in spec.topology of seatrial.yaml.`;
+}
+
+/** The check assumes zones, unless the manifests give a reason to doubt them. */
+function questionAboutZones({ manifests }: FixTarget): string | undefined {
+  const sign = signOfSelfHosting(manifests.written);
+  return (
+    sign &&
+    `Do the nodes have the label ${LABEL_ZONE}? The manifests use ${sign}, which suggests that no cloud provider sets it. Describe the nodes in spec.topology of seatrial.yaml.`
+  );
 }
 
 /** Adds a constraint, or tightens the existing one. The API allows only one for each key and strength. */

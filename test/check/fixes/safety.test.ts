@@ -32,6 +32,7 @@ import {
   claimSpec,
   DATA,
   document,
+  HOSTNAME,
   ownTerms,
   stepOf,
   targetOf,
@@ -123,6 +124,37 @@ describe("a safe fix", () => {
   it("says that a preference to spread needs zone labels, unless the nodes are known", () => {
     expect(stepOf(preferSpread, two()).caveat).toContain(`without the label ${ZONE}`);
     expect(stepOf(preferSpread, two(), { knowsNodes: true }).caveat).toBeUndefined();
+  });
+
+  it.each([
+    [
+      "the storage class local-path",
+      document("v1", "PersistentVolumeClaim", "x", { ...claimSpec(), storageClassName: "local-path" }),
+    ],
+    [
+      "the storage class longhorn",
+      document("example.com/v1", "Store", "x", { pools: [{ storageClass: "longhorn" }] }),
+    ],
+    ["the API group metallb.io", document("metallb.io/v1beta1", "IPAddressPool", "x", {})],
+  ])("does not spread over assumed zones beside %s", (sign, other) => {
+    expect(stepOf(preferSpread, two() + other).question).toContain(`The manifests use ${sign},`);
+    expect(stepOf(preferSpread, two() + other, { knowsNodes: true }).question).toBeUndefined();
+  });
+
+  it("says that a preference for zones can end one for nodes, but not a requirement", () => {
+    const overNodes = (whenUnsatisfiable: string) =>
+      two(constraint({ topologyKey: HOSTNAME, whenUnsatisfiable }));
+    const metalLb = document("metallb.io/v1beta1", "IPAddressPool", "x", {});
+    const preferred = stepOf(preferSpread, overNodes("ScheduleAnyway") + metalLb);
+    expect(preferred.caveat).toContain("ends the other preferred ones");
+    expect(preferred.question).toContain("metallb.io");
+    const required = stepOf(preferSpread, overNodes("DoNotSchedule") + metalLb);
+    expect([required.caveat, required.question]).toEqual([undefined, undefined]);
+  });
+
+  it("spreads over assumed zones beside a cloud's storage class", () => {
+    const other = document("v1", "PersistentVolumeClaim", "x", { ...claimSpec(), storageClassName: "gp3" });
+    expect(stepOf(preferSpread, two() + other).question).toBeUndefined();
   });
 
   it("requires a spread only where the nodes are known", () => {
