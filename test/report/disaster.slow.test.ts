@@ -174,6 +174,30 @@ describe("a runbook that does not end the outage", () => {
   });
 });
 
+describe("a run that recovers without its runbook", () => {
+  async function openingOf(steps: string, horizon: string): Promise<string> {
+    const [head = ""] = scenario({ repair: "" }).split("  actors:");
+    const text = `${head.replace("site: city", "centre: far").replace("horizon: 50m", `horizon: ${horizon}`)}  actors:
+    - { name: late, when: { unreachable: { location: far, for: 1m } }, after: 10m, do: [${steps}] }\n`;
+    return prose(await run(text, "--out", "late"));
+  }
+  const FENCE = `{ wait: 5m }, { fence: { ${PG}, in: city } }`;
+
+  it.each(["10m", "15m"])("is no PASS if it ends after %s, before a fence", async (horizon) => {
+    expect(await openingOf(FENCE, horizon)).toMatch(
+      /^WARN The run ended before runbook "late" had finished\./,
+    );
+  });
+
+  it("fails once the fence is part of it", async () => {
+    expect(await openingOf(FENCE, "45m")).toMatch(/^FAIL /);
+  });
+
+  it("is complete if the runbook only waits for the repair", async () => {
+    expect(await openingOf("{ waitUntil: { reachable: far } }", "15m")).not.toContain("The run ended before");
+  });
+});
+
 it("does not put a step of another team outside the RTO if the recovery needed it", async () => {
   const etcd = "{ forceNewCluster: etcd-far-0, duration: 4m }";
   const team = `    - { name: platform, when: { unreachable: { location: city, for: 1m } }, after: 1m, do: [${etcd}, { wait: 20m }] }\n`;

@@ -161,7 +161,12 @@ function warningTexts(policies: readonly PolicyFacts[]): string[] {
 }
 
 /** These facts are the answer if they are the reason for the label. */
-const LEADING_KINDS: readonly RankedFact["kind"][] = ["data", "manualAction", "slowResponses"];
+const LEADING_KINDS: readonly RankedFact["kind"][] = [
+  "data",
+  "manualAction",
+  "pendingRunbook",
+  "slowResponses",
+];
 
 /** Without a failure, a lowest success rate from this on matters less than a bad state. */
 const MINOR_HARM_SUCCESS_MIN = 0.99;

@@ -5,7 +5,7 @@ import type { FailureOutcome } from "../../../outages/types.js";
 import { failureCount } from "../../failure-groups.js";
 import { incidentsOf } from "../../incidents.js";
 import { sharedText } from "../../recovery-text.js";
-import type { Fact, FactSources } from "./fact.js";
+import { type Fact, type FactSources, outcomeIn } from "./fact.js";
 
 /** A failure that meets a Service that is already down tests nothing, so this comes before any other result. */
 export function alreadyDownFacts({ input, results, recovery }: FactSources): Fact[] {
@@ -23,6 +23,20 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   const [verb, its] = names.length === 1 ? ["was", "its"] : ["were", "their"];
   const sentence = `${listText(names)} ${verb} already down before any failure, so ${its} recovery was not tested.`;
   return [{ severity: "answer", sentences: [sentence], warns: true, warnsAlways: true }];
+}
+
+/** A runbook acts even if the Services have recovered without it, and a fence or a promotion can then cause the longer outage. */
+export function pendingRunbookFacts(sources: FactSources): Fact[] {
+  const { timeline, result } = outcomeIn(sources) ?? {};
+  if (timeline === undefined || timeline.stages.length > 0 || result === "missed") return [];
+  const busy = timeline.steps.flatMap(({ runbook, kind, toSeconds }) =>
+    toSeconds === null && kind !== "waitUntil" && kind !== "rebuildReplica" ? runbook : [],
+  );
+  const names = [...new Set([...timeline.undecided, ...busy])].map((name) => `"${name}"`);
+  if (names.length === 0) return [];
+  const subject = `${names.length > 1 ? "runbooks" : "runbook"} ${listText(names)}`;
+  const sentence = `The run ended before ${subject} had finished. Later steps can cause an outage or lose data, so raise the horizon.`;
+  return [{ severity: "problem", sentences: [sentence], warns: true, isEssential: true }];
 }
 
 /** The table names the failures too, so a long list would only lengthen the verdict. */

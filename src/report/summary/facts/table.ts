@@ -4,7 +4,7 @@ import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
-import { alreadyDownFacts, manualActionFacts } from "./failures.js";
+import { alreadyDownFacts, manualActionFacts, pendingRunbookFacts } from "./failures.js";
 import { allUnhealthyFacts } from "./health-checks.js";
 import { isolationFacts } from "./isolation.js";
 import { interruptedJobFacts, jobFacts, jobLogFacts } from "./jobs.js";
@@ -31,6 +31,7 @@ const FACT_KINDS = {
   requests: underEachFailure(requestFacts),
   usualMetric: usualMetricFacts,
   manualAction: manualActionFacts,
+  pendingRunbook: underEachFailure(pendingRunbookFacts),
   slowResponses: underEachFailure(slowResponseFacts),
   entryPoint: underEachFailure(entryPointFacts),
   isolation: underEachFailure(isolationFacts),
