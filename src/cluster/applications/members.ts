@@ -55,7 +55,7 @@ export class Members {
   readonly #hasQuorumIn = new Map<number, boolean>();
   /** The members whose volumes have been deleted, each with the pod that may still use its own. */
   readonly #losingVolume = new Map<Member, PodRecord>();
-  /** A run begins with standby clusters that have the data. That holds only for the members that start before a failure. */
+  /** A run begins with members that have the data. That holds only for those that start before a failure. */
   hasFailureBegun = false;
 
   /** `stores` has the store of each cluster. */
@@ -234,12 +234,21 @@ export class Members {
     const { pod, node, holdsData } = member;
     const home = this.homeOf(member);
     member.node = pod.node;
-    if (node < 0 && holdsData && this.hasFailureBegun && member.cluster !== this.#firstPrimaryCluster)
-      discardData(member);
+    if (node < 0 && holdsData && this.#startsTooLate(member)) discardData(member);
     if (node < 0 || !holdsData || this.#model.recovery === undefined) return;
     if (pod.template.spec.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate)) return;
     discardData(member);
     if (member.standing === "detached" || this.homeOf(member) !== home) member.standing = "active";
+  }
+
+  /**
+   * Whether a member that starts for the first time lacks even the data from before the run. The new pod of a
+   * Deployment can have the volume of an old one, and the members of a store without writes begin it together.
+   */
+  #startsTooLate({ cluster, pod }: Member): boolean {
+    if (!this.hasFailureBegun) return false;
+    if (cluster !== this.#firstPrimaryCluster) return true;
+    return pod.owner.kind === "StatefulSet" && this.all.some(({ syncedUs }) => syncedUs >= 0);
   }
 
   /** Returns the centre in which the member last ran, or else that of its pod, or -1. */

@@ -234,6 +234,18 @@ describe("a backup", () => {
     expect([metric("rpo").value, metric("rpo").censored]).toEqual([3600, undefined]);
   });
 
+  it("gives the RPO if the only member left was Pending until after the failure", () => {
+    const more = {
+      actors: [
+        { name: "cordon", at: "0s", do: [{ cordon: { centre: "c" } }] },
+        { name: "uncordon", at: "6m", do: [{ uncordon: { centre: "c" } }] },
+      ],
+    };
+    const { metric, result } = disaster({ rule: ASYNC, data, failures: [cityLost()], more });
+    expect(result.pods.some(({ zone }) => zone === "c")).toBe(true);
+    expect(metric("rpo").value).toBe(3600);
+  });
+
   it("ages while its centre is unreachable", () => {
     const failures = [cut("a", "control", { at: "4m" }), ...everything];
     expect(disaster({ rule: ASYNC, data, failures }).values("rpo")).toEqual([3660]);
