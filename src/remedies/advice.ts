@@ -114,6 +114,7 @@ const ROOT_REMEDIES: {
   needsRunbook: ({ step, isPlanned, atEnd }, { object }) => {
     if (!isPlanned) return `add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`;
     if (atEnd === "working") return "raise the horizon, because the run ended before the runbook was done";
+    if (atEnd === "refused") return `remove the reason for which the step ${step} was refused`;
     return atEnd === "notReached"
       ? `check the runbook's trigger, its earlier steps and the horizon, because it did not reach ${step}`
       : `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`;

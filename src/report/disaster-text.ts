@@ -8,7 +8,7 @@ import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
 import type { Summary } from "./summary/types.js";
 
-/** Returns what must stand beside the verdict: a step that was refused, and an RTO that rests on too few pods. */
+/** Returns what must stand beside the verdict: a step that was refused, pods that never ran, and an RTO that rests on too few pods. */
 export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Summary): string[] {
   const failures = (worseRecovery ?? recovery)?.failures ?? [];
   const under = ({ failure }: FailureOutcome): string => (failures.length > 1 ? ` under ${failure}` : "");
@@ -28,7 +28,8 @@ export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Sum
   const assumed =
     short?.carriedLoad &&
     `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`;
-  return [refused, assumed].filter((text) => text !== undefined);
+  const [pending] = facts.find(({ kind }) => kind === "neverScheduled")?.sentences ?? [];
+  return [refused, pending, assumed].filter((text) => text !== undefined);
 }
 
 /** Returns the failure whose RTO rests on the fewest pods. */

@@ -152,6 +152,16 @@ describe("a runbook that does not end the outage", () => {
     );
   });
 
+  it("names the member that was Pending all along, and advises no faster runbook", async () => {
+    const small = pool(1).replace('cpu: "5"', 'cpu: "500m"');
+    const text = scenario({ repair: "" })
+      .replace(`far, ${pool(1)}`, `far, ${small}`)
+      .replace("horizon: 50m", "horizon: 40m");
+    const screen = prose(await run(text, "--out", "pending"));
+    expect(screen).toMatch(/Even without a failure, pods of .{0,40}StatefulSet pg .{0,40}stay Pending/);
+    expect(screen).not.toContain("sooner");
+  });
+
   it("leaves the outage to the repair as soon as it was refused", async () => {
     const text = scenario({ promoteIn: "b", repair: "" }).replace("horizon: 50m", "horizon: 25m");
     expect((await outcomeOf(text)).rto?.course).toBe("untilRepair");

@@ -188,8 +188,9 @@ function runbookChain(
     const isNeeded = (kind: string): boolean => kind === step || alternatives.includes(kind);
     const isPlanned = runbookSteps.some(isNeeded);
     const isWorking = runbooks.some((one) => idleSinceUs(one) === undefined);
-    const isReached = runbooks.some(({ steps }) => steps.some(({ kind }) => isNeeded(kind)));
-    const atEnd = isWorking ? "working" : !isReached && "notReached";
+    const reached = runbooks.flatMap(({ steps }) => steps.filter(({ kind }) => isNeeded(kind)));
+    const isRefused = reached.every(({ refusal }) => refusal !== undefined);
+    const atEnd = isWorking ? "working" : reached.length === 0 ? "notReached" : isRefused && "refused";
     return [{ kind: "needsRunbook", step, isPlanned, ...(isPlanned && ongoing && atEnd && { atEnd }) }];
   };
   if (outage === "noApiAccess" || root?.kind === "noLeader") {

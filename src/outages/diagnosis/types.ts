@@ -70,8 +70,8 @@ export type Root =
       readonly kind: "needsRunbook";
       readonly step: RecoveryStep;
       readonly isPlanned: boolean;
-      /** Set if the outage outlasted the run: whether a runbook was still at work, or none had reached the step. */
-      readonly atEnd?: "working" | "notReached";
+      /** Set if the outage outlasted the run: a runbook was still at work, none had reached the step, or it was refused. */
+      readonly atEnd?: "working" | "notReached" | "refused";
     }
   | { readonly kind: "operatorLost"; readonly operator: string }
   | { readonly kind: "onePodService"; readonly service: string }

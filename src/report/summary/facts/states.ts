@@ -7,7 +7,9 @@ import { mainCauses } from "../prose.js";
 import type { Fact, FactSources } from "./fact.js";
 
 /** Returns the explanation of the first row of a group, if that is a bad state. */
-export function explainerFor({ input }: FactSources): (group: ConditionGroup) => ExplainedState | undefined {
+export function explainerFor({
+  input,
+}: FactSources): (group: Pick<ConditionGroup, "run" | "row">) => ExplainedState | undefined {
   const known = new Map<ConditionGroup["run"], ReturnType<typeof explainStates>>();
   return ({ run, row }) => {
     const states = known.get(run) ?? explainStates(run, run.endUs ?? input.horizonUs, input.settingLines);
@@ -56,6 +58,24 @@ export function stateFacts(sources: FactSources): Fact[] {
       },
     ];
   });
+}
+
+/** A replica that never had a node can be why a failure misses its objective, although no cause of a failed request says so. */
+export function neverScheduledFacts(sources: FactSources): Fact[] {
+  if (!sources.recovery?.failures.some(({ result }) => result === "missed")) return [];
+  const explain = explainerFor(sources);
+  const groups = conditionGroups(sources.results.runs).filter(({ row }) => row.condition === "unscheduled");
+  // A group has the rows of several workloads.
+  const owners = [...new Set(groups.map(({ run }) => run))].flatMap((run) =>
+    (run.conditions ?? []).flatMap((row) => {
+      const state = row.condition === "unscheduled" ? explain({ run, row }) : undefined;
+      return state?.warns && state.alsoWithoutFailures ? subjectText(state.of) : [];
+    }),
+  );
+  const names = [...new Set(owners)];
+  if (names.length === 0) return [];
+  const sentence = `Even without a failure, pods of ${listText(names, 2)} stay Pending.`;
+  return [{ severity: "detail", sentences: [sentence] }];
 }
 
 /** The other states of a workload belong to its stuck rollout, if they start the same chain. */

@@ -20,7 +20,7 @@ import { recoveryStageFacts, replicaFacts } from "./recovery.js";
 import { entryPointFacts, requestFacts, serviceFacts } from "./requests.js";
 import { reroutingFacts } from "./rerouting.js";
 import { slowResponseFacts } from "./slow-responses.js";
-import { stateFacts } from "./states.js";
+import { neverScheduledFacts, stateFacts } from "./states.js";
 import { underEachFailure } from "./under-each-failure.js";
 
 /** Among facts of equal severity, those of an earlier line rank higher. */
@@ -31,6 +31,7 @@ const FACT_KINDS = {
   requests: underEachFailure(requestFacts),
   usualMetric: usualMetricFacts,
   manualAction: manualActionFacts,
+  neverScheduled: neverScheduledFacts,
   pendingRunbook: underEachFailure(pendingRunbookFacts),
   slowResponses: underEachFailure(slowResponseFacts),
   entryPoint: underEachFailure(entryPointFacts),
