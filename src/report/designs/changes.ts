@@ -4,6 +4,7 @@ import { sortTexts } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { type Design, hasOneCluster, isBuiltLater } from "../../capacity/designs/design.js";
 import { liftedRules } from "../../capacity/designs/lifted-rules.js";
+import { recoverySeconds } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "../../capacity/designs/replication.js";
 import type { Assessment } from "../../capacity/designs/search.js";
@@ -15,7 +16,11 @@ import { sketchOf } from "../layout-sketch.js";
 import type { LayoutSketch } from "../layouts-view.js";
 
 /** `model` is that of the design. */
-export function changesFromToday({ design, nodes }: Assessment, model: Model, plan: DesignPlan): string[] {
+export function changesFromToday(
+  { design, nodes, trials }: Assessment,
+  model: Model,
+  plan: DesignPlan,
+): string[] {
   if (design.layout === "today" || nodes === undefined) return [];
   const { basis } = plan;
   const now = currentCounts(basis.opened.parsed.scenario);
@@ -26,6 +31,11 @@ export function changesFromToday({ design, nodes }: Assessment, model: Model, pl
   const added = Object.entries(nodes.added).flatMap(([pool, count]) =>
     count > 0 ? `${count} x ${pool}` : [],
   );
+  const waitsForNodes = (trial: Trial): boolean =>
+    trial.losesHome && (recoverySeconds(trial, plan.goal) ?? 0) > (trial.outcome?.rto?.value ?? Infinity);
+  const wait = trials.some(waitsForNodes)
+    ? "; the RTO here includes the wait for them, and that of seatrial run does not"
+    : "";
   const [today, planned] = [sketchOf(basis.model), sketchOf(model)];
   const changed = (what: string, textOf: (sketch: LayoutSketch) => string): string[] =>
     textOf(today) === textOf(planned) ? [] : [`${what}: ${textOf(today)} -> ${textOf(planned)}`];
@@ -45,7 +55,7 @@ export function changesFromToday({ design, nodes }: Assessment, model: Model, pl
     ...(pools.length > 0 ? [`nodes: ${pools.join(", ")}`] : []),
     ...(added.length > 0
       ? [
-          `${isBuiltLater(design) ? "a cluster" : "nodes"} to get once ${basis.homeSite} is lost, not in the price: ${added.join(", ")}`,
+          `${isBuiltLater(design) ? "a cluster" : "nodes"} to get once ${basis.homeSite} is lost, not in the price: ${added.join(", ")}${wait}`,
         ]
       : []),
     ...(hasDns(model) && !hasDns(basis.model)

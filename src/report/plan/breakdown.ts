@@ -121,6 +121,6 @@ function restOf({ breakdown, byMonth, byPlacement, plan }: MultiPoolReport): [na
     (byMonth ?? !(plan.search.proven || byPlacement)) && "an inexact search",
     "pool limits",
   ].filter(Boolean);
-  const name = byMonth === undefined && causes.length === 1 ? "pool limits" : "other reasons";
+  const name = byMonth === undefined ? causes.join(" or ") : "other reasons";
   return [name, `By placement, the pods fit without these. Possible causes: ${causes.join(", ")}.`];
 }

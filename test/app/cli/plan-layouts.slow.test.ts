@@ -207,3 +207,14 @@ describe("a plan of layouts without an answer", () => {
     ]);
   });
 });
+
+it("says that its RTO includes the wait for the nodes that a runbook adds", async () => {
+  const layouts = {
+    only: ["stretched"],
+    etcd: ETCD.slice(1),
+    times: { ...TIMES, addNodes: "1h" },
+    capacity: "100%",
+  };
+  const { stdout } = await plan({ pods: 8, objectives: [rto("2h", CITY)], layouts }, "added");
+  expect(oneLine(stdout)).toMatch(/nodes to get once city is lost.*the RTO here includes the wait for them/);
+});
