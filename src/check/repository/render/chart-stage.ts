@@ -151,9 +151,15 @@ export class ChartStage {
 
 /** The actions that print nothing: comments, conditions, loops and assignments. */
 const SILENT_ACTION = /\{\{-?\s*(?:\/\*|(?:if|else|end|range|with|fail)\b|\$\w*\s*:?=)[^}]*\}\}/g;
+/** An action that starts a line can print any object, unless it prints a key or indents its output. */
+const OPEN_ACTION = /^(?:---)?[ \t]*\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)/m;
+/** The other templates see a change to the values. */
+const CHANGES_VALUES = /\b(?:set|unset|(?:mustM|m)erge\w*)\s+\$?\.Values\b/;
+/** Without the template, nothing would show that a fix with more replicas makes it fail. */
+const READS_REPLICAS = /\.(?:min|max)?replica(?:s|Count)\b/i;
 
-/** An action at the start of a line can print any object, unless it indents its output. */
 function hasOnlySecrets(template: string): boolean {
+  if (CHANGES_VALUES.test(template) || READS_REPLICAS.test(template)) return false;
   const text = template.replace(SILENT_ACTION, "");
   const kinds = text.match(/^kind:.*/gm) ?? [];
   const documents = text.split(/^---.*/m).filter((part) => /^\s*[^\s#]/m.test(part));
@@ -161,7 +167,7 @@ function hasOnlySecrets(template: string): boolean {
     kinds.length > 0 &&
     kinds.length === documents.length &&
     kinds.every((line) => /^kind: *["']?Secret["']?\s*$/.test(line)) &&
-    !/^\{\{(?!.*indent)/m.test(text)
+    !OPEN_ACTION.test(text)
   );
 }
 

@@ -27,6 +27,20 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
     ["Secret", '{{ .Values.password | b64enc }}\n---\n{{ include "api" . }}', false],
     ["Secret", '{{ .Values.password | b64enc }}\n{{ include "api" . }}', false],
     ["Secret", "{{ .Values.password | b64enc }}\n{{- if .Values.more }}\n  more: a\n{{- end }}", true],
+    ["Secret", '{{ .Values.password | b64enc }}\n{{- include "api" . | nindent 0 }}', false],
+    ["Secret", '{{ .Values.password | b64enc }}\n  {{ include "api" . }}', false],
+    ["Secret", '{{ .Values.password | b64enc }}\n--- {{ include "api" . }}', false],
+    ["Secret", '{{ .Values.password | b64enc }}\n{{- $_ := set .Values "size" 1 }}', false],
+    [
+      "Secret",
+      "{{ .Values.password | b64enc }}\n{{- if gt .Values.replicas 1 }}\n  more: a\n{{- end }}",
+      false,
+    ],
+    [
+      "Secret",
+      "{{ .Values.password | b64enc }}\n  {{ $.Release.Name }}-key: a\n  {{- toYaml .Values.more | nindent 2 }}",
+      true,
+    ],
     ["ConfigMap", "{{ .Values.password | b64enc }}", false],
   ])("does without a %s that has %s, and no such value: %s", async (kind, value, isRendered) => {
     const template = `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
