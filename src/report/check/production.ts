@@ -33,7 +33,9 @@ export function placeText({ environments = [] }: CheckReview): string {
 export function missingText(review: CheckReview, gaps: readonly Unchecked[]): string {
   const { environments } = review;
   if (environments === undefined || !gaps.some(({ type }) => type === "source")) return "";
-  const names = environments.flatMap((one) => (one.isProduction && !isChecked(one) ? one.name : []));
+  const unchecked = environments.flatMap((one) => (one.isProduction && !isChecked(one) ? one.name : []));
+  // Environments with unclear names count as production too, and must not displace the real one from a short list.
+  const names = [...new Set([...unchecked.filter((name) => /prod|prd/i.test(name)), ...unchecked])];
   const values = gaps.flatMap(({ subject, isOfProduction }) => (isOfProduction ? subject : []));
   if (names.length === 0 && values.length > 0)
     return `Production may not have been checked: no source uses ${listText([...new Set(values)], 2)}. In all, ${gapsText(gaps)}. `;

@@ -21,11 +21,16 @@ export interface EditedFiles {
 /** More changes with the same obstacle are only counted. */
 const REPEATS_MAX = 2;
 const NAMES_MAX = 3;
+const LEFT_OUT_MAX = 3;
 
 export function editedLines({ files, applied, withheld, isPreview }: EditedFiles, columns: number): Line[] {
   const width = proseWidth(columns);
   const fixes = fixesOf(applied);
-  // After `--fix`, the findings follow with their questions.
+  // After `--fix`, the verdict follows, so only a preview lists every change that is left out, with its questions.
+  const shortened = (texts: readonly string[]): readonly string[] =>
+    isPreview || texts.length <= LEFT_OUT_MAX + 1
+      ? texts
+      : [...texts.slice(0, LEFT_OUT_MAX), `and ${texts.length - LEFT_OUT_MAX} more (--diff)`];
   const unsafe = fixesOf(withheld).filter(({ obstacle }) => obstacle === undefined);
   const left = changeTexts(unsafe, ({ questions }) => (isPreview ? questions?.join(" ") : undefined));
   const blocked = fixesOf(withheld).filter(({ obstacle }) => obstacle !== undefined);
@@ -50,14 +55,14 @@ export function editedLines({ files, applied, withheld, isPreview }: EditedFiles
           ),
       listLines("Check before you deploy the changes:", noteTexts(fixes), width, "warning"),
       listLines(
-        `Left out ${counted(left.length, "unsafe change")}. Answer the questions, then add --unsafe-fixes:`,
-        left,
+        `Left out ${counted(left.length, "unsafe change")}. Answer the questions${isPreview ? "" : " that --diff prints"}, then add --unsafe-fixes:`,
+        shortened(left),
         width,
         "warning",
       ),
       listLines(
         `Left out ${counted(byHandCount, "change")} that --fix cannot apply:`,
-        byHand,
+        shortened(byHand),
         width,
         "warning",
       ),

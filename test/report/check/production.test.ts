@@ -68,6 +68,24 @@ describe("the verdict on a repository", () => {
     expect(headline).toMatch(/^Production may not have been checked: no source uses chart\/values-prod.yaml/);
   });
 
+  it("names an unchecked production before the environments with unclear names", () => {
+    const missing = result([], { services: [], unchecked: [omittedPath("chart", "it is remote")] });
+    const { headline } = checkVerdict(
+      reviewed({ a: missing, b: missing, c: missing, main: WEAK, prod: missing }),
+    );
+    expect(headline).toMatch(/^Environments prod, a, b and 1 more were not checked/);
+  });
+
+  it("lists only the first unsafe changes after --fix, and says where all are with their questions", () => {
+    const withheld = [1, 2, 3, 4, 5].map((line) =>
+      finding("cart", { fix: { ...FIX, line, questions: ["Really?"] } }),
+    );
+    const textOf = (isPreview: boolean): string =>
+      editedLines({ files: [], applied: [], withheld, isPreview }, 80).map(plainText).join(" ");
+    expect(textOf(false)).toMatch(/5 unsafe changes\. Answer the questions that --diff prints.*and 2 more/);
+    expect(textOf(true).match(/Really\?/g)).toHaveLength(5);
+  });
+
   it("counts the changes that --fix leaves out for the same reason", () => {
     const fixes = [1, 2, 3].map((line) => ({ ...FIX, line, obstacle: "a.yaml is generated." }));
     const withheld = fixes.map((fix) => finding("cart", { fix }));
