@@ -78,10 +78,12 @@ function doubtAboutSecondPod(target: FixTarget): string | undefined {
 /** An ingress controller that takes the requests itself is built to run twice. One that configures a load balancer is not. */
 function isController(target: FixTarget): boolean {
   const { metadata, template } = target.workload;
-  const ports = template.spec.containers.flatMap((container) => container.ports);
+  const has = ({ ports }: Container, scheme: string, usual: number): boolean =>
+    ports.some(({ name, containerPort }) => name === scheme || containerPort === usual);
+  // HTTPS alone can be a webhook, or a sidecar that protects the metrics.
   const isProxy =
     metadata.name.includes("ingress") &&
-    ports.some(({ name, containerPort }) => name === "https" || containerPort === 443);
+    template.spec.containers.some((one) => has(one, "http", 80) && has(one, "https", 443));
   return wordFor(target, OPERATOR) !== undefined || (!isProxy && wordFor(target, CONTROLLER) !== undefined);
 }
 

@@ -14,8 +14,8 @@ import {
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { signOfSelfHosting } from "../manifests/cluster-signs.js";
 import { applicationOf, hasClaimTemplate, whyVolumeIsExclusive } from "../manifests/replication.js";
-import { signOfSelfHosting } from "../manifests/self-hosted.js";
 import type { FixTarget } from "../manifests/targets.js";
 import {
   type ClusterTraits,

@@ -3,9 +3,11 @@
 import { valueAt } from "../../base/units/plain-data.js";
 import { preStopSeconds } from "../../kube/api/pods.js";
 import { TAINT_NOT_READY, TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
+import { removedVersionIn } from "../manifests/cluster-signs.js";
 import { type Edit, keyOfManifest } from "../manifests/edits.js";
 import { addedProbe, questionAboutOverlap, questionAboutPort, servedPorts } from "../manifests/evidence.js";
 import { holdsData, whyVolumeIsExclusive } from "../manifests/replication.js";
+import type { FixTarget } from "../manifests/targets.js";
 import { longerProxyDrain } from "./mesh-proxy.js";
 import { itemsAt, type Remedy, setMembers } from "./remedy.js";
 
@@ -51,8 +53,17 @@ export function preStopSleep(seconds: number): Remedy {
       ...(longer ? [`terminationGracePeriodSeconds ${grace} -> ${longer}`] : []),
     ].join(", ");
     const caveat = hooks.length > 0 ? "The sleep action needs Kubernetes 1.30 or newer." : undefined;
-    return edits.length > 0 ? { summary, edits, caveat, question: undefined } : undefined;
+    const question = hooks.length > 0 ? questionAboutVersion(target) : undefined;
+    return edits.length > 0 ? { summary, edits, caveat, question } : undefined;
   };
+}
+
+function questionAboutVersion({ manifests }: FixTarget): string | undefined {
+  const removed = removedVersionIn(manifests.written);
+  return (
+    removed &&
+    `Does the cluster run Kubernetes 1.30 or newer? The manifests use ${removed}, which only older versions serve, and those reject the sleep action.`
+  );
 }
 
 export const readinessProbe: Remedy = (target) => {

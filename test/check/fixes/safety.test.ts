@@ -112,10 +112,12 @@ describe("a safe fix", () => {
   });
 
   it("gives an ingress controller a second pod, but not the operator of one", () => {
-    const ports = [{ containerPort: 8080 }, { containerPort: 443 }];
+    const ports = [{ name: "http", containerPort: 8080 }, { containerPort: 443 }];
     const questionOf = (name: string, container: Record<string, unknown> = { ports }) =>
       stepOf(secondReplica, application(name, { container }), { name }).question;
     expect(questionOf("alb-ingress-controller", {})).toContain("elects a leader");
+    const webhook = { ports: [{ containerPort: 8080 }, { name: "https", containerPort: 8443 }] };
+    expect(questionOf("tunnel-ingress-controller", webhook)).toContain("elects a leader");
     expect(questionOf("ingress-controller")).toBeUndefined();
     for (const name of ["ingress-operator", "ingress-controller-operator", "gateway-controller"])
       expect(questionOf(name)).toContain("elects a leader");
@@ -134,6 +136,10 @@ describe("a safe fix", () => {
     [
       "the storage class longhorn",
       document("example.com/v1", "Store", "x", { pools: [{ storageClass: "longhorn" }] }),
+    ],
+    [
+      "the storage class local-path",
+      "---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: local-path}, provisioner: rancher.io/local-path}\n",
     ],
     ["the API group metallb.io", document("metallb.io/v1beta1", "IPAddressPool", "x", {})],
   ])("does not spread over assumed zones beside %s", (sign, other) => {
@@ -155,6 +161,12 @@ describe("a safe fix", () => {
   it("spreads over assumed zones beside a cloud's storage class", () => {
     const other = document("v1", "PersistentVolumeClaim", "x", { ...claimSpec(), storageClassName: "gp3" });
     expect(stepOf(preferSpread, two() + other).question).toBeUndefined();
+  });
+
+  it("adds no sleep action beside an API version that only older clusters serve", () => {
+    const old = budget("a", { maxUnavailable: 1 }).replace("policy/v1", "policy/v1beta1");
+    const text = application("a", { container: { lifecycle: undefined } }) + old;
+    expect(stepOf(preStopSleep(5), text).question).toContain("The manifests use policy/v1beta1");
   });
 
   it("requires a spread only where the nodes are known", () => {

@@ -1,8 +1,5 @@
-/**
- * Recognises a cluster that runs without a cloud provider. The zone label of a node comes from that provider, so such
- * nodes have it only if their owner has set it (https://kubernetes.io/docs/reference/node/node-labels).
- */
-import { isMapping } from "../../base/units/plain-data.js";
+/** What the manifests suggest about the cluster that they are for. No result is other text of the input. */
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { groupOf } from "../../kube/read/unmodelled.js";
 import type { WrittenObjects } from "./edits.js";
 
@@ -11,12 +8,34 @@ const LOCAL_STORAGE_CLASSES = ["local-path", "longhorn", "microk8s-hostpath", "o
 /** The Helm controller of k3s and RKE2, and the load balancer for bare metal. */
 const API_GROUPS = ["helm.cattle.io", "metallb.io"];
 
-/** Returns what suggests it, for a message. It is never other text of the input. */
+/** Common API versions that 1.26 at the latest removed (https://kubernetes.io/docs/reference/using-api/deprecation-guide). */
+const REMOVED_VERSIONS = [
+  "extensions/v1beta1",
+  "apps/v1beta1",
+  "apps/v1beta2",
+  "batch/v1beta1",
+  "policy/v1beta1",
+  "autoscaling/v2beta1",
+  "autoscaling/v2beta2",
+];
+
+export function removedVersionIn(written: WrittenObjects): string | undefined {
+  const used = new Set(written.all().map(({ manifest }) => manifest.apiVersion));
+  return REMOVED_VERSIONS.find((version) => used.has(version));
+}
+
+/**
+ * Returns what suggests that the cluster has no cloud provider. The zone label of a node comes from that provider, so
+ * its nodes have the label only if their owner has set it (https://kubernetes.io/docs/reference/node/node-labels).
+ */
 export function signOfSelfHosting(written: WrittenObjects): string | undefined {
   for (const { manifest } of written.all()) {
     const group = groupOf(manifest.apiVersion);
     if (API_GROUPS.includes(group)) return `the API group ${group}`;
-    const storageClass = localStorageClassIn(manifest.spec);
+    const declared = {
+      storageClass: manifest.kind === "StorageClass" && valueAt(manifest, ["metadata", "name"]),
+    };
+    const storageClass = localStorageClassIn([declared, manifest.spec]);
     if (storageClass !== undefined) return `the storage class ${storageClass}`;
   }
   return undefined;
