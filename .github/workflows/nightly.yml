@@ -20,6 +20,12 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: "24"
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Install kube-scheduler, Helm and kustomize
+        run: |
+          micromamba create --quiet --yes --prefix "$RUNNER_TEMP/kubernetes" --override-channels --channel conda-forge \
+            "kubernetes-server=1.34" kubernetes-helm kustomize
+          echo "$RUNNER_TEMP/kubernetes/bin" >> "$GITHUB_PATH"
       - run: npm ci
       - run: npm run nightly
       - name: Keep the inputs that failed

@@ -18,6 +18,8 @@ import { Workspace } from "../app/cli/harness.js";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 5);
 const NODES_MAX = 3;
+/** Pods that fit only just have a node in some runs and not in others, and a plan must not rest on such luck. */
+const CONFIRMING_RUNS = 8;
 
 const shop = new Workspace();
 afterAll(() => shop.remove());
@@ -86,19 +88,24 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): P
   for (const counts of all) {
     if (costOf(counts) === 0) continue;
     const scenario = withCounts(parsed.scenario, named(counts));
-    if (await survivesAll({ ...parsed, scenario }, [undefined, ...planCluster.losses(named(counts))]))
-      return costOf(counts);
+    const losses = [undefined, ...planCluster.losses(named(counts))];
+    const survives = (runs: number) => survivesAll({ ...parsed, scenario }, losses, runs);
+    if ((await survives(1)) && (await survives(CONFIRMING_RUNS))) return costOf(counts);
   }
   return null;
 }
 
-async function survivesAll(parsed: ScenarioFile, losses: readonly (Loss | undefined)[]): Promise<boolean> {
+async function survivesAll(
+  parsed: ScenarioFile,
+  losses: readonly (Loss | undefined)[],
+  runs: number,
+): Promise<boolean> {
   for (const loss of losses) {
     const failures = loss ? [{ kind: "power" as const, scope: { [loss.scope]: loss.of }, at: "3m" }] : [];
     const noPending = [{ metric: "podsPendingAtEnd", atMost: 0 }];
     const scenario = {
       ...parsed.scenario,
-      spec: { ...parsed.scenario.spec, horizon: "20m", failures, objectives: noPending },
+      spec: { ...parsed.scenario.spec, horizon: "20m", replications: runs, failures, objectives: noPending },
     };
     const { compiled, objectives } = compiledOf({ ...parsed, scenario });
     const { replications, summary } = await runExperiment(compiled, { workers: 0 });
