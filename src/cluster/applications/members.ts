@@ -242,13 +242,16 @@ export class Members {
   }
 
   /**
-   * Whether a member that starts for the first time lacks even the data from before the run. The new pod of a
-   * Deployment can have the volume of an old one, and the members of a store without writes begin it together.
+   * Whether a member that starts for the first time lacks even the data from before the run. The start of a run stands
+   * for normal operation, so one that finds a member with the data has it too. The new pod of a Deployment can have the
+   * volume of an old one, and the members of a store without writes begin it together.
    */
-  #startsTooLate({ cluster, pod }: Member): boolean {
+  #startsTooLate(member: Member): boolean {
     if (!this.hasFailureBegun) return false;
-    if (cluster !== this.#firstPrimaryCluster) return true;
-    return pod.owner.kind === "StatefulSet" && this.all.some(({ syncedUs }) => syncedUs >= 0);
+    if (member.cluster !== this.#firstPrimaryCluster) return true;
+    const holders = this.all.filter(({ holdsData, syncedUs }) => holdsData && syncedUs >= 0);
+    const isReached = holders.some((one) => this.started.includes(one) && this.reaches(member, one));
+    return member.pod.owner.kind === "StatefulSet" && holders.length > 0 && !isReached;
   }
 
   /** Returns the centre in which the member last ran, or else that of its pod, or -1. */

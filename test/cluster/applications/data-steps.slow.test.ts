@@ -319,6 +319,17 @@ describe("a database whose only volume is in the lost zone", () => {
 });
 
 describe("a replica with a size", () => {
+  it("has the data if an unrelated failure begins while the store is still starting", () => {
+    const actors = [
+      { name: "cordon", at: "0s", do: [{ cordon: { centre: "c" } }] },
+      { name: "uncordon", at: "2m", do: [{ uncordon: { centre: "c" } }] },
+    ];
+    const failures = [cut("b", "control", { at: "1m", for: "10s" }), cityLost()];
+    const data = { size: "500GB", writeSize: "100B" };
+    const { metric } = disaster({ rule: ASYNC, data, failures, more: { actors } });
+    expect(metric("rpo").value).toBeLessThan(60);
+  });
+
   it("catches up its backlog at the bandwidth minus the writes", () => {
     const { periods } = disaster({ rule: ASYNC, data: SIZED, failures: [cut("a", "c", { for: "100s" })] });
     expect(periods("catchingUp")).toEqual([["c", 400, 500]]);
