@@ -152,7 +152,9 @@ export class ChartStage {
 /** The actions that print nothing: comments, conditions, loops and assignments. */
 const SILENT_ACTION = /\{\{-?\s*(?:\/\*|(?:if|else|end|range|with|fail)\b|\$\w*\s*:?=)[^}]*\}\}/g;
 /** An action that starts a line can print any object, unless it prints a key or indents its output. */
-const OPEN_ACTION = /^(?:---)?[ \t]*\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)/m;
+const OPEN_ACTION = /^(?:--- *)?\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)/m;
+/** On an indented line, that takes the text of another template or file. */
+const OPEN_INCLUDE = /^[ \t]+\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)[^}]*\b(?:include|template|tpl|Files)\b/m;
 /** The other templates see a change to the values. */
 const CHANGES_VALUES = /\b(?:set|unset|(?:mustM|m)erge\w*)\s+\$?\.Values\b/;
 /** Without the template, nothing would show that a fix with more replicas makes it fail. */
@@ -167,7 +169,8 @@ function hasOnlySecrets(template: string): boolean {
     kinds.length > 0 &&
     kinds.length === documents.length &&
     kinds.every((line) => /^kind: *["']?Secret["']?\s*$/.test(line)) &&
-    !OPEN_ACTION.test(text)
+    !OPEN_ACTION.test(text) &&
+    !OPEN_INCLUDE.test(text)
   );
 }
 

@@ -41,6 +41,7 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
       "{{ .Values.password | b64enc }}\n  {{ $.Release.Name }}-key: a\n  {{- toYaml .Values.more | nindent 2 }}",
       true,
     ],
+    ["Secret", '|-\n    {{ required "set it" .Values.password }}', true],
     ["ConfigMap", "{{ .Values.password | b64enc }}", false],
   ])("does without a %s that has %s, and no such value: %s", async (kind, value, isRendered) => {
     const template = `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
