@@ -21,6 +21,8 @@ export interface RecoveryTimeline {
   readonly calledOff: readonly string[];
   /** The run ended during their reaction time. */
   readonly undecided: readonly string[];
+  /** The runbooks that may still perform a disruptive step after the end of the run, if there are any. */
+  readonly unfinished?: readonly string[];
 }
 
 export interface TimelineStage {

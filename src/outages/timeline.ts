@@ -1,7 +1,7 @@
 /** Builds the {@link RecoveryTimeline} of a failure from its worst run. */
 import { fittingFraction } from "../base/metrics/remaining-capacity.js";
 import { type FailureRow, type InjectedFailure, outageStartUs } from "../base/metrics/replication.js";
-import { interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
+import { idleSinceUs, interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
@@ -68,9 +68,10 @@ function timelineOf(
   run: OutageRun,
   failure: InjectedFailure,
   stages: readonly TimelineStage[],
-  { runbooks: planned = [] }: TrialFacts,
+  facts: TrialFacts,
 ): Omit<RecoveryTimeline, "of"> | undefined {
   const { atUs, endedUs } = failure;
+  const { runbooks: planned = [] } = facts;
   const names = new Set([...planned, ...stages.flatMap(({ runbook }) => runbook ?? [])]);
   // A run that an older version stored does not say what its actors did.
   const isUnrecorded = run.runbooks === undefined && run.facts?.interventionsUs?.length !== 0;
@@ -91,6 +92,7 @@ function timelineOf(
     runbooks.flatMap(({ actor, steps: own, endUs }) =>
       own.length === 0 && (endUs !== null) === hasEnded ? actor : [],
     );
+  const unfinished = unfinishedRunbooks(failure, runbooks, facts);
   return {
     replication: run.replication,
     stages,
@@ -100,7 +102,27 @@ function timelineOf(
     notTriggered: planned.filter((name) => !runbooks.some(({ actor }) => actor === name)),
     calledOff: withoutSteps(true),
     undecided: withoutSteps(false),
+    ...(unfinished.length > 0 && { unfinished }),
   };
+}
+
+/** A runbook acts even if the Services have recovered without it. Only a repair before its first step calls it off. */
+function unfinishedRunbooks(
+  { atUs, endedUs }: InjectedFailure,
+  executions: readonly RunbookRun[],
+  { disruptiveRunbooks = [], horizonUs }: TrialFacts,
+): string[] {
+  const isLasting = endedUs === null;
+  return disruptiveRunbooks.flatMap(({ name, lastStep, forUs }) => {
+    const own = executions.filter(({ actor }) => actor === name);
+    // A run does not record a trigger whose state has not lasted long enough yet.
+    if (own.length === 0) return isLasting && forUs !== undefined && atUs + forUs >= horizonUs ? name : [];
+    const isAhead = (one: RunbookRun): boolean =>
+      idleSinceUs(one) === undefined &&
+      (isLasting || one.steps.length > 0) &&
+      (one.steps[lastStep]?.endUs ?? null) === null;
+    return own.some(isAhead) ? name : [];
+  });
 }
 
 function stepsOf(

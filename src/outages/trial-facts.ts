@@ -29,7 +29,17 @@ export interface TrialFacts {
   readonly hasArrivals?: boolean;
   /** The actors that react to a state, or that have a step of a recovery or of the way back. */
   readonly runbooks?: readonly string[];
+  readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
   readonly failures?: readonly FailureFacts[];
+}
+
+/** A runbook with a step that can itself cause an outage or lose data. */
+export interface DisruptiveRunbook {
+  readonly name: string;
+  /** The index of the last such step. */
+  readonly lastStep: number;
+  /** How long a state must last to trigger it. It is undefined if the trigger is no state. */
+  readonly forUs?: Micros;
 }
 
 export interface FailureFacts {
@@ -56,6 +66,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     caches: cachesOf(model),
     hasArrivals: model.arrivals.length > 0,
     runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
+    disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     failures: failureFactsOf(model),
   };
 }
@@ -79,6 +90,20 @@ const ORDINARY_STEPS: readonly ActorStep["kind"][] = [
 function isRunbook({ trigger, steps }: ActorModel): boolean {
   if (trigger.kind === "at") return steps.some(({ kind }) => !ORDINARY_STEPS.includes(kind));
   return trigger.kind !== "rolloutFailed";
+}
+
+const DISRUPTIVE_STEPS: readonly ActorStep["kind"][] = [
+  "fence",
+  "promoteReplica",
+  "forceQuorum",
+  "restoreData",
+  "forceNewCluster",
+  "restore",
+];
+
+function disruptiveRunbookOf({ name, trigger, steps }: ActorModel): DisruptiveRunbook[] {
+  const lastStep = steps.findLastIndex(({ kind }) => DISRUPTIVE_STEPS.includes(kind));
+  return lastStep < 0 ? [] : [{ name, lastStep, ...("forUs" in trigger && { forUs: trigger.forUs }) }];
 }
 
 function failureFactsOf(model: Model): FailureFacts[] {

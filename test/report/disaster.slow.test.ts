@@ -185,17 +185,21 @@ describe("a runbook that does not end the outage", () => {
 });
 
 describe("a run that recovers without its runbook", () => {
-  async function openingOf(steps: string, horizon: string): Promise<string> {
-    const [head = ""] = scenario({ repair: "" }).split("  actors:");
+  async function openingOf(
+    steps: string,
+    horizon: string,
+    { lasts = "1m", repair = "" } = {},
+  ): Promise<string> {
+    const [head = ""] = scenario({ repair }).split("  actors:");
     const text = `${head.replace("site: city", "centre: far").replace("horizon: 50m", `horizon: ${horizon}`)}  actors:
-    - { name: late, when: { unreachable: { location: far, for: 1m } }, after: 10m, do: [${steps}] }\n`;
+    - { name: late, when: { unreachable: { location: far, for: ${lasts} } }, after: 10m, do: [${steps}] }\n`;
     return prose(await run(text, "--out", "late"));
   }
   const FENCE = `{ wait: 5m }, { fence: { ${PG}, in: city } }`;
 
   it.each(["10m", "15m"])("is no PASS if it ends after %s, before a fence", async (horizon) => {
     expect(await openingOf(FENCE, horizon)).toMatch(
-      /^WARN The run ended before runbook "late" had finished\./,
+      /^WARN The run ended before runbook "late" could finish\./,
     );
   });
 
@@ -203,9 +207,23 @@ describe("a run that recovers without its runbook", () => {
     expect(await openingOf(FENCE, "45m")).toMatch(/^FAIL /);
   });
 
-  it("is complete if the runbook only waits for the repair", async () => {
-    expect(await openingOf("{ waitUntil: { reachable: far } }", "15m")).not.toContain("The run ended before");
+  it("is no PASS either if it is too short for the trigger", async () => {
+    expect(await openingOf(FENCE, "10m", { lasts: "15m" })).toMatch(/^WARN The run ended before/);
   });
+
+  it.each([
+    ["waits for the repair", `{ waitUntil: { reachable: far } }, ${FENCE}`, "15m", ""],
+    ["only adds nodes", "{ addNodes: { like: a-w-0, count: 1 }, duration: 1h }", "15m", ""],
+    ["will be called off", FENCE, "10m", ", for: 3m"],
+  ])("is complete if the runbook %s", async (_, steps, horizon, repair) => {
+    expect(await openingOf(steps, horizon, { repair })).not.toContain("The run ended before");
+  });
+});
+
+it("warns of a pending fence although another runbook has ended the outage", async () => {
+  const late = `    - { name: late, when: { unreachable: { location: city, for: 1m } }, after: 2h, do: [{ fence: { ${PG}, in: far } }] }\n`;
+  const screen = prose(await run(scenario({ repair: "" }) + late, "--out", "helped"));
+  expect(screen).toMatch(/^WARN .*The run ended before runbook "late" could finish/);
 });
 
 it("does not put a step of another team outside the RTO if the recovery needed it", async () => {

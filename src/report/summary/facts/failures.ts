@@ -25,17 +25,13 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   return [{ severity: "answer", sentences: [sentence], warns: true, warnsAlways: true }];
 }
 
-/** A runbook acts even if the Services have recovered without it, and a fence or a promotion can then cause the longer outage. */
+/** A fence or a promotion can cause a longer outage than the failure did. */
 export function pendingRunbookFacts(sources: FactSources): Fact[] {
   const { timeline, result } = outcomeIn(sources) ?? {};
-  if (timeline === undefined || timeline.stages.length > 0 || result === "missed") return [];
-  const busy = timeline.steps.flatMap(({ runbook, kind, toSeconds }) =>
-    toSeconds === null && kind !== "waitUntil" && kind !== "rebuildReplica" ? runbook : [],
-  );
-  const names = [...new Set([...timeline.undecided, ...busy])].map((name) => `"${name}"`);
-  if (names.length === 0) return [];
+  const names = (timeline?.unfinished ?? []).map((name) => `"${name}"`);
+  if (names.length === 0 || result === "missed") return [];
   const subject = `${names.length > 1 ? "runbooks" : "runbook"} ${listText(names)}`;
-  const sentence = `The run ended before ${subject} had finished. Later steps can cause an outage or lose data, so raise the horizon.`;
+  const sentence = `The run ended before ${subject} could finish. Later steps can cause an outage or lose data, so raise the horizon.`;
   return [{ severity: "problem", sentences: [sentence], warns: true, isEssential: true }];
 }
 
