@@ -18,6 +18,8 @@ import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-sce
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
 const RUNS_EVERY_SEED = process.env.SEATRIAL_FUZZ_RUNS !== undefined;
 const TIMES_MIN = 6;
+/** After a webhook has rejected its pods for minutes, a ReplicaSet waits up to 1,000 s. The pods then have to start. */
+const CREATION_BACKOFF_US = 18 * MINUTE;
 
 describe("the cluster fuzzer", () => {
   it(
@@ -35,6 +37,7 @@ describe("the cluster fuzzer", () => {
           runs++;
           const { cluster, invariants } = clusterOf(compiled);
           cluster.sim.run(compiled.model.horizonUs);
+          if (lacksPods(cluster)) cluster.sim.run(compiled.model.horizonUs + CREATION_BACKOFF_US);
           checks += invariants.checks;
           expectRecovered(cluster, compiled);
           for (const kind of kinds) injected.set(kind, (injected.get(kind) ?? 0) + 1);
@@ -69,6 +72,13 @@ describe("the cluster fuzzer", () => {
     expect(digest(8, 0)).not.toBe(digest(7, 0));
   });
 });
+
+function lacksPods({ store }: Cluster): boolean {
+  const pods = [...store.livePods].filter(({ deletingUs }) => deletingUs < 0);
+  return [...store.deployments].some(
+    ({ workload, replicas }) => pods.filter((pod) => pod.workload === workload).length < replicas,
+  );
+}
 
 /**
  * Checks that the cluster has recovered after the last repair. Leaders are elected, nodes are Ready and
