@@ -10,7 +10,8 @@ import type { ControllerManagerModel } from "../model/control-plane.js";
 import type { NodeReady } from "../store/records.js";
 import { EvictionQueue } from "./eviction-queue.js";
 
-export type ZoneState = "Initial" | "Normal" | "PartialDisruption" | "FullDisruption";
+/** The real controller has no entry for an `Empty` zone, in which no node counts. */
+export type ZoneState = "Initial" | "Empty" | "Normal" | "PartialDisruption" | "FullDisruption";
 
 /** A partial disruption needs more than this many nodes that are not ready. */
 const SMALL_LOSS_MAX = 2;
@@ -20,7 +21,7 @@ const SMALL_LOSS_MAX = 2;
  * fraction of not-ready nodes is compared in single precision, so 11 of 20 nodes reach a threshold of 0.55.
  */
 export function zoneState(ready: number, notReady: number, unhealthyZoneThreshold: number): ZoneState {
-  if (ready === 0 && notReady > 0) return "FullDisruption";
+  if (ready === 0) return notReady > 0 ? "FullDisruption" : "Empty";
   const fraction = Math.fround(notReady / (notReady + ready));
   if (notReady > SMALL_LOSS_MAX && fraction >= Math.fround(unhealthyZoneThreshold))
     return "PartialDisruption";
@@ -56,13 +57,19 @@ export function disruptionChange(
   before: readonly ZoneState[],
   after: readonly ZoneState[],
 ): DisruptionChange {
-  const allWere = before.every((state) => state === "FullDisruption");
-  const allAre = after.every((state) => state === "FullDisruption");
+  // A real node is not Ready when it registers, so a new zone begins fully disrupted, and its first Ready node ends that.
+  const allWere = areAllDisrupted(before.filter((_, zone) => after[zone] !== "Empty"));
+  const allAre = areAllDisrupted(after);
   if (allWere && allAre) return { kind: "none" };
   if (allAre) return { kind: "enterMasterDisruption" };
   if (allWere) return { kind: "leaveMasterDisruption" };
   const changed = after.flatMap((state, zone) => (state === before[zone] ? [] : [zone]));
   return changed.length === 0 ? { kind: "none" } : { kind: "zones", changed };
+}
+
+function areAllDisrupted(states: readonly ZoneState[]): boolean {
+  const known = states.filter((state) => state !== "Empty");
+  return known.length > 0 && known.every((state) => state === "FullDisruption");
 }
 
 /** The zones of a cluster, with their nodes, eviction queues and disruption states. */

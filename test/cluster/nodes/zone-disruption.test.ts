@@ -13,7 +13,7 @@ describe("the state of a zone", () => {
     [1, 2, "Normal"], // A partial disruption needs at least three unready nodes.
     [2, 3, "PartialDisruption"],
     [1, 11, "PartialDisruption"],
-    [0, 0, "Normal"],
+    [0, 0, "Empty"],
   ] as const)("with %i ready and %i unready nodes is %s", (ready, notReady, expected) => {
     expect(zoneState(ready, notReady, 0.55)).toBe(expected);
   });
@@ -30,6 +30,9 @@ describe("the disruption change at the end of a pass", () => {
     ["all zones are lost at once", [N, N], [F, F], { kind: "enterMasterDisruption" }],
     ["all zones stay lost", [F, F], [F, F], { kind: "none" }],
     ["the first node returns", [F, F], [F, P], { kind: "leaveMasterDisruption" }],
+    ["the only zone with nodes is lost", [N, "Empty"], [F, "Empty"], { kind: "enterMasterDisruption" }],
+    ["a lost zone's last node is deleted", [F, F], [F, "Empty"], { kind: "none" }],
+    ["a Ready node joins a new zone", [F, "Empty"], [F, N], { kind: "leaveMasterDisruption" }],
     ["the first pass", ["Initial", "Initial"], [N, F], { kind: "zones", changed: [0, 1] }],
   ] as const)("%s", (_, before, after, expected) => {
     expect(disruptionChange(before, after)).toEqual(expected);
