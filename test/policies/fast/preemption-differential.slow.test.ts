@@ -248,9 +248,11 @@ describe.each([
     for (let step = 0; step < STEPS / 4; step++) run.step(false);
     expect(run.seen.scheduled).toBeGreaterThan(STEPS / 10);
     expect(run.seen.unschedulable).toBeGreaterThan(STEPS / 10);
+    expect(scan.mock.calls.length).toBeGreaterThan(STEPS / 2);
+    // Not every seed has the rare cases. The first one, which is always run, must have them.
+    if (seed > 0) return;
     expect(run.seen.gpuFit).toBeGreaterThan(0);
     if (percentage < 100) expect(run.seen.elsewhere).toBeGreaterThan(0);
-    expect(scan.mock.calls.length).toBeGreaterThan(STEPS / 2);
   });
 });
 
