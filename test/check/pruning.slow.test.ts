@@ -15,14 +15,13 @@ function randomCluster(seed: string): Record<string, unknown>[] {
   const shape = { zones: 1 + random.below(3), nodesPerZone: 2 + random.below(2), cores: 16 };
   // One cluster in four has no pods yet, and one in four no nodes either.
   const form = Number(seed) % 4;
-  const applications = Array.from({ length: form < 2 ? 5 : 2 }, (_, index) =>
-    generateApplication(
-      seed,
-      `app-${index}`,
-      random.below(3) === 0 ? undefined : KINDS[random.below(KINDS.length)],
-      4,
-    ),
-  );
+  const applications = Array.from({ length: form < 2 ? 5 : 2 }, (_, index) => {
+    const kind = random.below(3) === 0 ? undefined : KINDS[random.below(KINDS.length)];
+    // The running pods would break their own anti-affinity. One drain then blocks the next, which single drains miss.
+    const isImpossible =
+      form < 2 && (kind === "tooManyForZones" || (kind === "noZoneForSurge" && shape.zones < 3));
+    return generateApplication(seed, `app-${index}`, isImpossible ? undefined : kind, 4);
+  });
   if (form < 2) return generateSnapshot(seed, shape, applications);
   return [...(form === 2 ? generateNodes(shape) : []), ...applications.flatMap(({ manifests }) => manifests)];
 }
