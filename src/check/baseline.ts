@@ -82,8 +82,11 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
       type === "workload" && baseline.workers?.includes(subject) ? subject : [],
     ),
   );
+  // The backend of a Service that has left the input was no more repaired than that Service.
+  const known = new Set([...result.workloads, ...(baseline.workers ?? [])]);
+  const removed = new Set(baseline.workloads.filter((one) => !known.has(one)));
   const isRechecked = ({ subject, workloads }: BaselineFinding): boolean =>
-    (parseSubject(subject).kind !== "service" || checked.has(subject)) &&
+    (parseSubject(subject).kind === "service" ? checked.has(subject) : !removed.has(subject)) &&
     !workloads.some((one) => lostNames.has(one) || skipped.has(one));
   const former = (findings: readonly BaselineFinding[]): FormerFinding[] =>
     findings.map(({ id, severity, subject, title }) => ({ id, severity, subject, title }));
@@ -148,6 +151,9 @@ export function worsening(before: BaselineFinding, after: BaselineFinding): stri
     const sameKind = outcomesOf(before).filter((one) => one.trial.kind === trial.kind);
     const earlier = sameKind.find((one) => needsSlowStart(one) === needsSlowStart(outcome)) ?? sameKind[0];
     if (earlier === undefined && isUnlucky) continue;
+    // Only a Service that survives the usual order of an upgrade is tried in the worst one, whose outage is longer.
+    const needsWorstOrder = before.severity === "critical" && after.severity === "warning";
+    if (needsWorstOrder && [trial, before.trial].every(({ kind }) => kind === "drain")) continue;
     // The figures of a slow start compare only with those of another one.
     if (needsSlowStart(outcome) && !needsSlowStart(earlier)) continue;
     const isNowCertain =

@@ -159,6 +159,24 @@ describe("a baseline", () => {
     ]);
   });
 
+  it("does not compare the worst order of an upgrade with the usual one", () => {
+    const inDrain = (severity: Finding["severity"], seconds: number) =>
+      finding("cart", { rule: "drain-outage", severity, trial: drain.trial, figures: outage(seconds) });
+    const stateAfter = (before: Finding) =>
+      compared(before, inDrain("warning", 443)).findings[0]?.baseline?.state;
+    expect([inDrain("critical", 232), inDrain("warning", 232)].map(stateAfter)).toEqual(["known", "worse"]);
+  });
+
+  it("does not call the Pending pods of a workload fixed if it has left the input", () => {
+    const subject = "deployment/shop/cart";
+    const earlier = baselineOf(finding("cart", { rule: "pods-pending", subject }));
+    const baseline = earlier && { ...earlier, workloads: [subject] };
+    const changesWith = (workloads: string[]) =>
+      reviewCheck(result([], { workloads }), { baseline }).baseline;
+    expect(changesWith([])).toMatchObject({ fixed: [], notRechecked: [{ subject }] });
+    expect(changesWith([subject])).toMatchObject({ fixed: [{ subject }] });
+  });
+
   it("does not call a finding fixed if its Service was not checked", () => {
     const { baseline } = reviewCheck(result([]), { baseline: baselineOf(finding("search")) });
     expect(baseline).toMatchObject({ fixed: [], notRechecked: [{ subject: "service/shop/search" }] });
