@@ -52,7 +52,7 @@ const NOT_COUNTED = [
   /\d+ node\(s\)|\d+ Insufficient \S+|\d+ Too many pods/g,
   /(at least|at most|minimum size of|maximum size of|max\w+:|min\w+:) \d+/g,
   /until 6 minutes after|priority -?\d+|grown from \d+|maxUnavailable is 0/g,
-  /and \d+ more/g,
+  /and \d+ more|\d+ more like this/g,
   // What is left of a range after a claim has read its upper end.
   /\d+ to (?![\w(])/g,
 ];
@@ -155,7 +155,9 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     /(\d+) evictions?/,
-    ([count = 0], _, { run }) => count <= run.pods.filter(({ endedUs }) => endedUs !== null).length,
+    ([count = 0], _, { run }) =>
+      count <=
+      run.pods.filter(({ outcome, endedUs }) => outcome === "Terminating" || endedUs !== null).length,
   ],
   [
     /(\d+) pods? not Ready/,
@@ -251,6 +253,10 @@ const CLAIMS: readonly Claim[] = [
       );
       return done <= all && done <= run.pods.filter(({ workload }) => jobs.has(workload)).length;
     },
+  ],
+  [
+    /had (\d+) failed Jobs?/,
+    ([count = 0], _, { run }) => count <= run.pods.filter(({ outcome }) => outcome !== "Succeeded").length,
   ],
   [/missed (\d+) runs? out of (\d+)/, ([missed = 0, due = 0]) => missed > 0 && missed <= due],
   [
@@ -368,7 +374,11 @@ function subjectOf(name: string): string {
 }
 
 function podsOf({ pods }: Replication, name = ""): PodRow[] {
-  return pods.filter(({ workload }) => workload === subjectOf(name));
+  const subject = subjectOf(name);
+  // The Job of a CronJob has its name, followed by the scheduled minute.
+  return pods.filter(({ workload }) =>
+    [workload, workload.replace(/^(job\/.+)-\d+$/, "cron$1")].includes(subject),
+  );
 }
 
 function isPending({ node, endedUs }: PodRow): boolean {
