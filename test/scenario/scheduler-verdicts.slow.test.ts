@@ -8,12 +8,8 @@ import { VERDICTS } from "./scheduler-verdicts.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-// A run that asks for these cases must not pass without them.
-it.runIf(process.env.SEATRIAL_CASES !== undefined)("has kube-scheduler on the PATH", () => {
-  expect(hasScheduler).toBe(true);
-});
-
-describe.skipIf(!hasScheduler)("a real kube-scheduler", () => {
+// A run that asks for a number of cases fails without the program.
+describe.skipIf(!hasScheduler && process.env.SEATRIAL_CASES === undefined)("a real kube-scheduler", () => {
   it.each(VERDICTS.slice(0, Number(process.env.SEATRIAL_CASES ?? 2)))("confirms $line", ({
     verdict,
     text,
