@@ -78,6 +78,11 @@ export class Zones {
   readonly #zoneOf: readonly number[];
   readonly #excluded: readonly boolean[];
   readonly #zonesCount: number;
+  /**
+   * The zones that nodes can join during the run. Such a zone counts as healthy while it is empty, because whatever adds
+   * the nodes, such as Karpenter or a self-managed control plane, runs on Nodes that the scenario leaves out.
+   */
+  readonly #growing: ReadonlySet<number>;
   #sizes: number[] = [];
   #queues: EvictionQueue[] = [];
   #states: ZoneState[] = [];
@@ -94,6 +99,7 @@ export class Zones {
       return zone;
     });
     this.#zonesCount = ids.size;
+    this.#growing = new Set(this.#zoneOf.filter((_, node) => nodes[node]?.joinsAtUs !== undefined));
   }
 
   /** The states, in the order in which the zones first appear among the nodes. */
@@ -171,12 +177,10 @@ export class Zones {
   }
 
   #statesOf(counts: ZoneCounts): ZoneState[] {
-    return this.#sizes.map((_, zone) =>
-      zoneState(
-        counts.ready[zone] as number,
-        counts.other[zone] as number,
-        this.#model.unhealthyZoneThreshold,
-      ),
-    );
+    return this.#sizes.map((_, zone) => {
+      const [ready, other] = [counts.ready[zone] as number, counts.other[zone] as number];
+      const state = zoneState(ready, other, this.#model.unhealthyZoneThreshold);
+      return state === "Empty" && this.#growing.has(zone) ? "Normal" : state;
+    });
   }
 }
