@@ -82,7 +82,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
       type === "workload" && baseline.workers?.includes(subject) ? subject : [],
     ),
   );
-  // The backend of a Service that has left the input was no more repaired than that Service.
+  // If a Service's workload has left the input, its findings are gone, but nothing shows that they were fixed.
   const known = new Set([...result.workloads, ...(baseline.workers ?? [])]);
   const removed = new Set(baseline.workloads.filter((one) => !known.has(one)));
   const isRechecked = ({ subject, workloads }: BaselineFinding): boolean =>
@@ -152,7 +152,8 @@ export function worsening(before: BaselineFinding, after: BaselineFinding): stri
     const earlier = sameKind.find((one) => needsSlowStart(one) === needsSlowStart(outcome)) ?? sameKind[0];
     if (earlier === undefined && isUnlucky) continue;
     // Only a Service that survives the usual order of an upgrade is tried in the worst one, whose outage is longer.
-    const needsWorstOrder = before.severity === "critical" && after.severity === "warning";
+    const hasEnd = !figures.untilRepair && !figures.neverEnds;
+    const needsWorstOrder = hasEnd && before.severity === "critical" && after.severity === "warning";
     if (needsWorstOrder && [trial, before.trial].every(({ kind }) => kind === "drain")) continue;
     // The figures of a slow start compare only with those of another one.
     if (needsSlowStart(outcome) && !needsSlowStart(earlier)) continue;

@@ -165,6 +165,8 @@ describe("a baseline", () => {
     const stateAfter = (before: Finding) =>
       compared(before, inDrain("warning", 443)).findings[0]?.baseline?.state;
     expect([inDrain("critical", 232), inDrain("warning", 232)].map(stateAfter)).toEqual(["known", "worse"]);
+    const lasting = { ...inDrain("warning", 443), figures: figures({ untilRepair: true }) };
+    expect(compared(inDrain("critical", 232), lasting).findings[0]?.baseline?.state).toBe("worse");
   });
 
   it("does not call the Pending pods of a workload fixed if it has left the input", () => {
