@@ -18,8 +18,7 @@ function randomCluster(seed: string): Record<string, unknown>[] {
   const applications = Array.from({ length: form < 2 ? 5 : 2 }, (_, index) => {
     const kind = random.below(3) === 0 ? undefined : KINDS[random.below(KINDS.length)];
     // The running pods would break their own anti-affinity. One drain then blocks the next, which single drains miss.
-    const isImpossible =
-      form < 2 && (kind === "tooManyForZones" || (kind === "noZoneForSurge" && shape.zones < 3));
+    const isImpossible = form < 2 && kind === "noZoneForSurge" && shape.zones < 3;
     return generateApplication(seed, `app-${index}`, isImpossible ? undefined : kind, 4);
   });
   if (form < 2) return generateSnapshot(seed, shape, applications);
