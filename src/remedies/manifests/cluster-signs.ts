@@ -1,4 +1,4 @@
-/** What the manifests suggest about the cluster that they are for. No result is other text of the input. */
+/** What the manifests suggest about the cluster that they are for. The results quote only the constants below. */
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { groupOf } from "../../kube/read/unmodelled.js";
 import type { WrittenObjects } from "./edits.js";
@@ -8,7 +8,7 @@ const LOCAL_STORAGE_CLASSES = ["local-path", "longhorn", "microk8s-hostpath", "o
 /** The Helm controller of k3s and RKE2, and the load balancer for bare metal. */
 const API_GROUPS = ["helm.cattle.io", "metallb.io"];
 
-/** Common API versions that 1.26 at the latest removed (https://kubernetes.io/docs/reference/using-api/deprecation-guide). */
+/** Common API versions that were removed in 1.26 or earlier (https://kubernetes.io/docs/reference/using-api/deprecation-guide). */
 const REMOVED_VERSIONS = [
   "extensions/v1beta1",
   "apps/v1beta1",

@@ -153,7 +153,7 @@ export class ChartStage {
 const SILENT_ACTION = /\{\{-?\s*(?:\/\*|(?:if|else|end|range|with|fail)\b|\$\w*\s*:?=)[^}]*\}\}/g;
 /** An action that starts a line can print any object, unless it prints a key or indents its output. */
 const OPEN_ACTION = /^(?:--- *)?\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)/m;
-/** On an indented line, that takes the text of another template or file. */
+/** An indented action can do so only if it includes another template or a file. */
 const OPEN_INCLUDE = /^[ \t]+\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)[^}]*\b(?:include|template|tpl|Files)\b/m;
 /** The other templates see a change to the values. */
 const CHANGES_VALUES = /\b(?:set|unset|(?:mustM|m)erge\w*)\s+\$?\.Values\b/;
