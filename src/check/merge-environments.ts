@@ -1,5 +1,7 @@
 /** Joins the reviews of a repository's environments, so that a finding which several of them share appears once. */
+
 import { fail } from "../base/assert.js";
+import { PRODUCTION } from "../base/check/production-name.js";
 import { type CheckResult, type Finding, SEVERITIES, TRIAL_KINDS } from "../base/check/result.js";
 import type {
   AcceptedFinding,
@@ -14,7 +16,6 @@ import { listText } from "../base/words.js";
 import { compareHarm } from "./findings.js";
 import { isUndivided } from "./production.js";
 import { rankedFindings } from "./ranking.js";
-import { PRODUCTION } from "./repository/discovery/stages.js";
 import type { Environment } from "./repository/types.js";
 
 export interface EnvironmentReview extends Pick<Environment, "name" | "exclusion" | "partOf"> {

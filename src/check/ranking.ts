@@ -1,6 +1,6 @@
 /** The order in which a check shows its findings. Findings that tie keep their order by the length of the outage. */
+import { PRODUCTION } from "../base/check/production-name.js";
 import { type Finding, SEVERITIES } from "../base/check/result.js";
-import { PRODUCTION } from "./repository/discovery/stages.js";
 import { ruleOf } from "./rules/list.js";
 
 export function rankedFindings<One extends Finding>(findings: readonly One[]): One[] {

@@ -2,7 +2,9 @@
  * Decides which releases are not production: examples, other stages, and what nothing deploys. An environment that has
  * both kinds is divided, so that an object which is not in production cannot change a finding there.
  */
+
 import { posix } from "node:path";
+import { PRODUCTION } from "../../base/check/production-name.js";
 import type { Exclusion } from "../../base/check/review.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -12,7 +14,7 @@ import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { environmentOfPath, environmentOfValues } from "./discovery/names.js";
 import { undeployedRoots } from "./discovery/not-deployed.js";
 import type { Scan } from "./discovery/scan.js";
-import { differOnlyInStage, hasOtherStage, isExample, isOtherStage, PRODUCTION } from "./discovery/stages.js";
+import { differOnlyInStage, hasOtherStage, isExample, isOtherStage } from "./discovery/stages.js";
 import { commonFolder, isInside } from "./discovery/walk.js";
 import {
   isCompanionKind,

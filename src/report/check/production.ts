@@ -1,4 +1,5 @@
 /** Words which environments a verdict is about. */
+import { PRODUCTION } from "../../base/check/production-name.js";
 import type { Finding, Unchecked } from "../../base/check/result.js";
 import type { CheckedEnvironment, CheckReview, Exclusion } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
@@ -35,7 +36,7 @@ export function missingText(review: CheckReview, gaps: readonly Unchecked[]): st
   if (environments === undefined || !gaps.some(({ type }) => type === "source")) return "";
   const unchecked = environments.flatMap((one) => (one.isProduction && !isChecked(one) ? one.name : []));
   // Environments with unclear names count as production too, and must not displace the real one from a short list.
-  const names = [...new Set([...unchecked.filter((name) => /prod|prd/i.test(name)), ...unchecked])];
+  const names = [...new Set([...unchecked.filter((name) => PRODUCTION.test(name)), ...unchecked])];
   const values = gaps.flatMap(({ subject, isOfProduction }) => (isOfProduction ? subject : []));
   if (names.length === 0 && values.length > 0)
     return `Production may not have been checked: no source uses ${listText([...new Set(values)], 2)}. In all, ${gapsText(gaps)}. `;

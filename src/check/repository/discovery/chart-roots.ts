@@ -1,5 +1,7 @@
 /** Pairs a chart that no deployer names with its values files, by the conventions of their names. */
+
 import { posix } from "node:path";
+import { PRODUCTION } from "../../../base/check/production-name.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isEncryptedDocument } from "../../../kube/read/sops.js";
@@ -7,7 +9,6 @@ import { parseValues } from "../deployers/context.js";
 import type { ChartSource, Source } from "../types.js";
 import { environmentOfValues, isOfEnvironment, isValuesFile } from "./names.js";
 import { chartField, type FoundFolder, type Scan } from "./scan.js";
-import { PRODUCTION } from "./stages.js";
 
 /** Such a file is not an environment, but applies to all of them. */
 export const COMMON = /^(?:common|shared|global|defaults?|all)$/i;

@@ -2,14 +2,15 @@
  * Finds the charts whose values for production no source uses. Something that was not read then deploys production
  * from the chart's defaults, and the releases that were found are most likely for something else.
  */
+
 import { posix } from "node:path";
+import { PRODUCTION } from "../../../base/check/production-name.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { sourcePath } from "../environments.js";
 import { lineageOf } from "../fixes/verify.js";
 import type { Release } from "../types.js";
 import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
 import type { Scan } from "./scan.js";
-import { PRODUCTION } from "./stages.js";
 
 export interface MissedProduction {
   readonly values: string;

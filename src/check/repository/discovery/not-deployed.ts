@@ -2,7 +2,9 @@
  * Finds the sources that the repository's deployers leave out. That no deployer names a source is not enough, because
  * Terraform, a pipeline or another repository may deploy it.
  */
+
 import { posix } from "node:path";
+import { PRODUCTION } from "../../../base/check/production-name.js";
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
@@ -13,7 +15,6 @@ import { deployersIn } from "../deployers/registry.js";
 import { sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
 import type { Release, Source } from "../types.js";
-import { PRODUCTION } from "./stages.js";
 import { foldersAbove, isInside } from "./walk.js";
 
 type LeavesOut = (root: Source) => boolean;
