@@ -152,9 +152,9 @@ export class ChartStage {
 /** The actions that print nothing: comments, conditions, loops and assignments. */
 const SILENT_ACTION = /\{\{-?\s*(?:\/\*|(?:if|else|end|range|with|fail)\b|\$\w*\s*:?=)[^}]*\}\}/g;
 /** An action that starts a line can print any object, unless it prints a key or indents its output. */
-const OPEN_ACTION = /^(?:--- *)?\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)/m;
-/** An indented action can do so only if it includes another template or a file. */
-const OPEN_INCLUDE = /^[ \t]+\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)[^}]*\b(?:include|template|tpl|Files)\b/m;
+const OPEN_ACTION = /^(?:---)?[ \t]*\{\{(?!.*indent +[1-9]|[^}]*\}\}\S*:)/m;
+/** A key with a value of several lines, in which an action only prints that value. */
+const BLOCK_SCALAR = /^( *)\S.*: *[|>][-+]?\r?\n(?:\1 +.*(?:\r?\n|$))+/gm;
 /** The other templates see a change to the values. */
 const CHANGES_VALUES = /\b(?:set|unset|(?:mustM|m)erge\w*)\s+\$?\.Values\b/;
 /** Without the template, nothing would show that a fix with more replicas makes it fail. */
@@ -169,8 +169,7 @@ function hasOnlySecrets(template: string): boolean {
     kinds.length > 0 &&
     kinds.length === documents.length &&
     kinds.every((line) => /^kind: *["']?Secret["']?\s*$/.test(line)) &&
-    !OPEN_ACTION.test(text) &&
-    !OPEN_INCLUDE.test(text)
+    !OPEN_ACTION.test(text.replace(BLOCK_SCALAR, ""))
   );
 }
 

@@ -42,6 +42,8 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
       true,
     ],
     ["Secret", '|-\n    {{ required "set it" .Values.password }}', true],
+    ["Secret", '{{ .Values.password | b64enc }}\n{{- $all := include "api" . }}\n  {{ $all }}', false],
+    ["Secret", '|-\n    {{ required "set it" .Values.password }}\n  {{- printf "%s" .Values.extra }}', false],
     ["ConfigMap", "{{ .Values.password | b64enc }}", false],
   ])("does without a %s that has %s, and no such value: %s", async (kind, value, isRendered) => {
     const template = `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
