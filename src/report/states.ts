@@ -114,7 +114,7 @@ function warns({ row, chain }: StateDiagnosis, endUs: Micros): boolean {
   // An objective judges the latency itself, and a ResourceQuota is a limit that the user chose.
   if (condition === "slowResponses" || condition === "overQuota" || isQueueing(row)) return false;
   const root = chain.at(-1);
-  if (root?.kind === "rolloutWait" && root.waitsFor !== "deletion")
+  if (root?.kind === "rolloutWait" && root.waitsFor !== "deletion" && root.waitsFor !== "api")
     return untilUs === null && endUs - (facts?.rollout?.progressUs ?? 0) >= PROGRESS_DEADLINE_US;
   return untilUs === null || facts?.problem?.shortage !== undefined;
 }

@@ -28,7 +28,7 @@ export interface UnfinishedRollout {
   /** Set if all replicas are Ready, and `maxUnavailable` lets none of them go: its value as it was written. */
   readonly zeroMaxUnavailable?: string;
   /** What it waits for, if none of its pods has a problem. */
-  readonly waitsFor?: "newPods" | "oldPods" | "minReadySeconds" | "deletion";
+  readonly waitsFor?: "api" | "newPods" | "oldPods" | "minReadySeconds" | "deletion";
 }
 
 /** A latency objective, in the terms of the simulation. `of` may contain `*`. */

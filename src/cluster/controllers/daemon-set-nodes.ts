@@ -4,8 +4,11 @@
  */
 
 import type { Micros } from "../../base/units/time.js";
+import type { PodSpec } from "../../kube/api/pods.js";
 import { isTerminal } from "../../kube/api/pods.js";
-import type { DaemonEligibility } from "../../kube/rules/daemon-pods.js";
+import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.js";
+import type { NodePredicate } from "../../policies/framework/node-selector.js";
+import type { Model } from "../model/model.js";
 import type { DaemonSetRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import {
@@ -19,6 +22,21 @@ import {
 import { Marks } from "./marks.js";
 import type { PodSlots } from "./pod-slots.js";
 import { isTerminating } from "./pods.js";
+
+/** `affinity` is the compiled nodeSelector and required node affinity of `spec`. */
+export function eligibilityOf(
+  model: Model,
+  store: ClusterStore,
+  node: number,
+  spec: PodSpec,
+  affinity: NodePredicate | undefined,
+): DaemonEligibility {
+  const machine = model.topology.nodes[node];
+  const { taints, unschedulable, exists } = store.node(node);
+  if (machine === undefined || !exists) return NOT_ELIGIBLE;
+  const info = { id: node, name: machine.name, labels: machine.labels, taints, unschedulable, images: [] };
+  return daemonEligibility(spec, info, affinity?.(info) ?? true);
+}
 
 /**
  * Tracks which nodes lack a pod of one DaemonSet, have a surplus pod, or need an update. An instance lasts

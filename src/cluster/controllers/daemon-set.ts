@@ -1,14 +1,14 @@
 /** The DaemonSet controller (pkg/controller/daemon), which keeps one pod on each eligible node. */
 
 import { present } from "../../base/assert.js";
-import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.js";
+import type { DaemonEligibility } from "../../kube/rules/daemon-pods.js";
 import { compileRequiredNodeAffinity, type NodePredicate } from "../../policies/framework/node-selector.js";
 import type { ClusterCore, Controller } from "../core.js";
 import type { DaemonSetRecord, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
-import { DaemonSetNodes } from "./daemon-set-nodes.js";
+import { DaemonSetNodes, eligibilityOf } from "./daemon-set-nodes.js";
 import type { UpdateStep } from "./daemon-set-update.js";
 import { FailedPodsBackoff } from "./failed-pods-backoff.js";
 import { PodSlots } from "./pod-slots.js";
@@ -152,19 +152,11 @@ export class DaemonSetController implements Controller {
     const row = this.#eligible[set.id] ?? [];
     let eligibility = row[node];
     if (eligibility === undefined) {
-      eligibility = this.#computeEligibility(set, node);
+      const { model, store } = this.#core;
+      eligibility = eligibilityOf(model, store, node, set.template.spec, this.#affinity[set.id]);
       row[node] = eligibility;
     }
     return eligibility;
-  }
-
-  #computeEligibility(set: DaemonSetRecord, node: number): DaemonEligibility {
-    const machine = this.#core.model.topology.nodes[node];
-    const { taints, unschedulable, exists } = this.#core.store.node(node);
-    const affinity = this.#affinity[set.id];
-    if (machine === undefined || !exists) return NOT_ELIGIBLE;
-    const info = { id: node, name: machine.name, labels: machine.labels, taints, unschedulable, images: [] };
-    return daemonEligibility(set.template.spec, info, affinity?.(info) ?? true);
   }
 
   #writeStatus(set: DaemonSetRecord, done: (ok: boolean) => void): void {

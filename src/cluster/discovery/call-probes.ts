@@ -213,8 +213,8 @@ export class CallProbes {
   }
 
   #blame({ containers: { pod }, kind }: CallingProbe, call: Call): void {
-    // A pod that is cut off with its node is out of service for that reason.
-    if (!this.#core.network.nodeOnNetwork(pod.node)) return;
+    // A pod that is cut off with its node is out of service for that reason, but its restarts are due to the probe.
+    if (kind === "readiness" && !this.#core.network.nodeOnNetwork(pod.node)) return;
     const { requests } = this.#traffic;
     const failure = requests.diagnose().failureOfCall(call, pod, this.#centreOf(pod));
     const problem = { kind: CAUSE_OF[kind], detail: `Service ${call.namespace}/${call.service}` };

@@ -64,6 +64,7 @@ export class Descheduler {
     observer.evicting(store.pod(pod), { by: "descheduler", ...rule });
     this.#client.submit({ type: "evictPod", pod }, (outcome) => {
       const isGranted = outcome === "ok";
+      if (isGranted) observer.podFailed(store.pod(pod), "descheduled");
       if (isGranted && sim.now >= model.warmUpUs) this.#evictions++;
       this.#evictNext(round, isGranted, granted + Number(isGranted));
     });

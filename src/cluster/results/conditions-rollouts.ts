@@ -5,6 +5,8 @@ import type { UnfinishedRollout } from "../../base/metrics/state-facts.js";
 import type { Micros } from "../../base/units/time.js";
 import { intOrPercentText } from "../../kube/api/int-or-percent.js";
 import { isTerminal } from "../../kube/api/pods.js";
+import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
+import { eligibilityOf } from "../controllers/daemon-set-nodes.js";
 import { maySurge } from "../controllers/daemon-set-update.js";
 import { rollingLimits } from "../controllers/deployment-sizes.js";
 import { isActive, isAvailable, isTerminating } from "../controllers/pods.js";
@@ -86,11 +88,12 @@ function rolloutRow(
   }
   // The change never reached the API if pods from before it are still those of the latest revision.
   if (later === 0 && active.some((pod) => pod.revision === revision && pod.createdUs < atUs)) {
-    const facts = { total: active.length, rollout: { progressUs: atUs } };
+    const facts = { total: active.length, rollout: { progressUs: atUs, waitsFor: "api" } } as const;
     return [{ ...row("underWay", 0, null, `0 of ${active.length}`), facts }];
   }
   // A rollout that a later one has superseded, or that had no pods to update, gets no row.
   if (later > 0 || old.length === 0 || ("replicas" in record && size === 0)) return [];
+  if (!("replicas" in record) && size === 0 && !hasEligibleNode(model, store, record)) return [];
   const lost = all.filter(
     (pod) => !pod.removed && !isTerminal(pod) && pod.node >= 0 && store.node(pod.node).ready !== "True",
   );
@@ -111,6 +114,15 @@ function rolloutRow(
     return unfinished("underWay", facts);
   const nodes = nodesOfPods(model, lost);
   return unfinished("lostPods", { ...facts, nodes }, `${progress}; ${nodes}`);
+}
+
+function hasEligibleNode(
+  model: Model,
+  store: ClusterStore,
+  { template: { spec } }: DaemonSetRecord,
+): boolean {
+  const affinity = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
+  return store.nodes.some(({ id }) => eligibilityOf(model, store, id, spec, affinity).run);
 }
 
 function obstacleOf(

@@ -42,6 +42,8 @@ export class PodProblems {
   >();
   /** The pods whose containers have stopped without a known problem. That is harmless unless they start again. */
   readonly #unexplained = new WeakSet<PodRecord>();
+  /** The descheduler's latest request for each pod. A PodDisruptionBudget may refuse it. */
+  readonly #requested = new WeakMap<PodRecord, Eviction>();
   readonly #series = new Map<string, Series>();
   /** Why the scheduler first preempted a pod of each workload. */
   readonly preemptions = new Map<string, Eviction>();
@@ -53,12 +55,14 @@ export class PodProblems {
   }
 
   failed(pod: PodRecord, problem: PodProblem, now: Micros): void {
-    if (EVICTIONS.includes(problem.kind)) this.#add("evicted", pod, problem, now);
+    const eviction = problem.kind === "descheduled" ? this.#requested.get(pod) : undefined;
+    if (eviction !== undefined) this.#add("evicted", pod, { kind: problem.kind, eviction }, now);
+    else if (EVICTIONS.includes(problem.kind)) this.#add("evicted", pod, problem, now);
     else this.#problems.set(pod, { problem, atUs: now });
   }
 
-  evicting(pod: PodRecord, eviction: Eviction, now: Micros): void {
-    if (eviction.by === "descheduler") this.#add("evicted", pod, { kind: "descheduled", eviction }, now);
+  evicting(pod: PodRecord, eviction: Eviction): void {
+    if (eviction.by === "descheduler") this.#requested.set(pod, eviction);
     else if (eviction.by === "scheduler" && !this.preemptions.has(pod.workload))
       this.preemptions.set(pod.workload, eviction);
   }

@@ -454,7 +454,7 @@ export class ClusterRecorder implements Observer {
 
   evicting(pod: PodRecord, eviction: Eviction): void {
     this.#losses.evicting(pod, eviction);
-    this.#conditions.problems.evicting(pod, eviction, this.#now());
+    this.#conditions.problems.evicting(pod, eviction);
   }
 
   attempt(pod: PodRecord): void {

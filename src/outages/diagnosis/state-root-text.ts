@@ -20,6 +20,7 @@ const NEW_NODES: Readonly<Record<RootOf<"newNodes">["outcome"], string>> = {
 };
 
 const ROLLOUT_WAITS: Readonly<Record<RootOf<"rolloutWait">["waitsFor"], string>> = {
+  api: "no API server has accepted the change",
   newPods: "its new pods are still starting",
   oldPods: "its old pods are still terminating",
   minReadySeconds: "its new pods have not been Ready for minReadySeconds yet",

@@ -189,8 +189,8 @@ class Conditions {
     const { cause, facts = {} } = rows.find(({ condition }) => condition === "rollOut") ?? row;
     const { zeroMaxUnavailable: value, waitsFor } = facts.rollout ?? {};
     if (waitsFor === "deletion") return { chain: [{ kind: "rolloutWait", waitsFor }] };
-    // If it only waits for its old pods, all new ones are available.
-    const [obstacle] = (waitsFor === "oldPods" ? [] : ROLLOUT_OBSTACLES)
+    // If it only waits for its old pods, all new ones are available. If it waits for the API, there are none.
+    const [obstacle] = (waitsFor === "oldPods" || waitsFor === "api" ? [] : ROLLOUT_OBSTACLES)
       .flatMap((name) =>
         rows.filter(
           ({ condition }) => condition === name || (name === "unscheduled" && condition === "scheduledLate"),

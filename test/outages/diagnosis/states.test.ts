@@ -318,6 +318,31 @@ const CASES: readonly Case[] = [
     { workload: [ROLLOUT], spec: [fillingEtcd("12Gi/h")] },
   ],
   [
+    "a rollout that reached no API server",
+    { state: "rollOut", cause: "rolloutWait", warns: true },
+    /cannot finish its rollout because no API server has accepted the change/,
+    {
+      workload: [ROLLOUT],
+      spec: [
+        MANAGED,
+        "failures: [{ kind: certificate, scope: { apiServer: kube-apiserver-managed }, at: 90s }]",
+      ],
+    },
+  ],
+  [
+    "a liveness probe whose call fails because its own node is cut off",
+    { of: "deployment/default/web", state: "restarts", cause: "livenessDependency" },
+    /Service default\/db/,
+    {
+      objects: [
+        ...app("web", { replicas: 3, container: "livenessProbe: { tcpSocket: { port: 80 } }" }),
+        ...app("db", { replicas: 3, resources: SMALL }),
+      ],
+      workload: ["calls: [{ from: deployment/default/web, to: default/db, probes: [liveness] }]"],
+      spec: [MANAGED, "failures: [{ kind: isolate, scope: { node: a-w-0 }, at: 90s }]"],
+    },
+  ],
+  [
     "the loss of etcd's quorum",
     { of: "etcd", state: "noLeader", cause: "leaderless", failures: ["lost"], warns: true },
     /too few etcd members are running/,
@@ -356,6 +381,36 @@ describe("the diagnosis of a bad state", () => {
       3 * MINUTE,
     );
     expect(statesOf(result)).toEqual([]);
+  });
+
+  it("has no unfinished rollout of a DaemonSet that has no node left", () => {
+    const steps = "[{ deleteNode: { node: a-w-0 } }]";
+    const selector = "spec: { nodeSelector: { kubernetes.io/hostname: a-w-0 }, containers";
+    const result = run({
+      ...agentRollout(""),
+      objects: [
+        ...app("web", { resources: SMALL }),
+        daemonSet("1", "type: OnDelete").replace("spec: { containers", selector),
+      ],
+      spec: [MANAGED, `actors: [{ name: remove, at: 3m, do: ${steps} }]`],
+    });
+    expect(result.pods.filter(({ workload }) => workload === "daemonset/default/agent")).toHaveLength(1);
+    expect(statesOf(result)).toEqual([]);
+  });
+
+  it.each([
+    [0, undefined],
+    [1, 1],
+  ])("counts only the evictions of the descheduler that maxUnavailable: %i allows", (maxUnavailable, count) => {
+    const budget = `{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { maxUnavailable: ${maxUnavailable}, selector: { matchLabels: { app: web } } } }`;
+    const { conditions = [] } = run({
+      objects: [...app("web", { replicas: 3, resources: SMALL }), budget],
+      spec: [
+        "descheduler: { every: 1m }",
+        "actors: [{ name: cordon, at: 90s, do: [{ cordon: { node: a-w-0 } }] }]",
+      ],
+    });
+    expect(conditions.find(({ condition }) => condition === "evicted")?.amount).toBe(count);
   });
 
   it("blames no failure unless a run without it was simulated, and lacks the state", () => {
