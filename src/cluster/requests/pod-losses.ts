@@ -12,7 +12,7 @@ import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseFacts, Eviction } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
-import { CAUSES } from "../../base/metrics/conditions.js";
+import { CAUSES, type CauseName } from "../../base/metrics/conditions.js";
 import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import type { PodProblem } from "../../base/metrics/state-facts.js";
 import { durationText } from "../../base/units/duration-text.js";
@@ -304,16 +304,19 @@ export class PodLosses {
       object: outage.of,
       effect: "direct",
       detail: CAUSES[outage.cause],
-      failure: failure === undefined || this.#isChangingByPlan(pod.workload) ? undefined : failure,
+      failure:
+        failure === undefined || this.#isChangingByPlan(pod.workload, outage.cause) ? undefined : failure,
       facts: { outage: outage.cause },
     };
   }
 
   /** Whether the workload lacks a pod because of a planned change such as a rollout, and none because of a failure. */
-  #isChangingByPlan(workload: string): boolean {
+  #isChangingByPlan(workload: string, outage: CauseName): boolean {
     const missing = this.missing(workload, "noReadyPod");
+    // The members that a scale-down removed are not missing as replicas, but they still count for the quorum.
+    const hasShrunk = outage === "tooFewMembers" && this.#workload(workload).scaledDown !== undefined;
     return (
-      missing.some(({ kind }) => PLANNED.includes(kind)) &&
+      (hasShrunk || missing.some(({ kind }) => PLANNED.includes(kind))) &&
       !missing.some(({ failure }) => failure !== undefined)
     );
   }

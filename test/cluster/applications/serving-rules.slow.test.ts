@@ -48,6 +48,14 @@ describe("the rule majority", () => {
     expect(run(PLAIN, spec(majority, [], { actors })).outageSeconds()).toBeCloseTo(0, 6);
   });
 
+  it("does not blame a failure elsewhere for a quorum that a scale-down ended", () => {
+    const actors = [{ name: "shrink", at: "8m", do: [{ scale: { of: DB, replicas: 1 } }] }];
+    const slowLink = { kind: "slow", scope: { between: ["a", "b"] }, latency: 5, at: "5m" };
+    const { causes = [] } = run(PLAIN, spec(majority, [slowLink], { actors })).result;
+    const lasting = causes.filter(({ ongoing }) => ongoing);
+    expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["noQuorum", undefined]]);
+  });
+
   it("serves nothing without a majority, although a pod runs", () => {
     const { outageSeconds, causes } = run(PLAIN, spec(majority, [lost("a"), lost("b")]));
     expect(outageSeconds()).toBeCloseTo(900, 3);
