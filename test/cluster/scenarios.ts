@@ -27,16 +27,21 @@ export function compiledOf(text: string, files: Readonly<Record<string, string>>
   return compiled.compiled;
 }
 
-/** Returns a started cluster that checks every invariant after every event, unless `check` is false. */
+/** Returns a cluster that has not started yet. */
+export function unstartedCluster(compiled: ScenarioModel, replication = 0): Cluster {
+  const policy = compiled.policies[0];
+  if (policy === undefined) throw new Error("a study has a policy");
+  const streams = new RandomStreams(`${compiled.model.seed}/${replication}`);
+  return new Cluster(compiled.model, policy, registryWith(), streams, { events: true });
+}
+
+/** Returns a started cluster that checks every invariant after every event. If `check` is false, it checks only API changes. */
 export function clusterOf(
   compiled: ScenarioModel,
   replication = 0,
   check = true,
 ): { cluster: Cluster; invariants: Invariants } {
-  const policy = compiled.policies[0];
-  if (policy === undefined) throw new Error("a study has a policy");
-  const streams = new RandomStreams(`${compiled.model.seed}/${replication}`);
-  const cluster = new Cluster(compiled.model, policy, registryWith(), streams, { events: true });
+  const cluster = unstartedCluster(compiled, replication);
   const invariants = new Invariants({
     model: compiled.model,
     store: cluster.store,

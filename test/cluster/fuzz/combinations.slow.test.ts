@@ -58,12 +58,10 @@ function faultOf({ files }: Combination, checkInvariants = CHECKS_INVARIANTS): s
   try {
     const compiled = compiledOf(files["scenario.yaml"] ?? "", files);
     const { model, policies } = compiled;
-    const run = simulate(model, present(policies[0], "a scenario has a policy"), 0, {
-      checkInvariants,
-      events: true,
-    });
+    const policy = present(policies[0], "a scenario has a policy");
+    const run = simulate(model, policy, 0, { checkInvariants, events: true });
     for (const [name, property] of Object.entries(PROPERTIES)) {
-      const [counterexample] = property(run, model);
+      const [counterexample] = property(run, model, (changed) => simulate(changed, policy, 0));
       if (counterexample !== undefined) return `${name}: ${JSON.stringify(counterexample).slice(0, 200)}`;
     }
     const [miscounted] = miscountedWrites(compiled);

@@ -13,7 +13,7 @@ import type { ApplicationModel } from "../../../../src/cluster/applications/rule
 import type { Cluster } from "../../../../src/cluster/cluster.js";
 import type { ScenarioModel } from "../../../../src/cluster/model/model.js";
 import type { PodRecord } from "../../../../src/cluster/store/records.js";
-import { clusterOf } from "../../scenarios.js";
+import { unstartedCluster } from "../../scenarios.js";
 
 type Writes = readonly (readonly [fromUs: Micros, untilUs: Micros])[];
 
@@ -35,7 +35,8 @@ export function miscountedWrites(compiled: ScenarioModel): object[] {
   const isFollowed = ({ recovery, writesPerSecond }: ApplicationModel): boolean =>
     recovery !== undefined && writesPerSecond !== undefined;
   if (!compiled.model.applications?.some(isFollowed)) return [];
-  const { cluster } = clusterOf(compiled, 0, false);
+  const cluster = unstartedCluster(compiled);
+  cluster.start();
   const applications = (cluster.applications?.all ?? []).filter(({ model }) => isFollowed(model));
   const references = applications.map((application) => new AcknowledgedWrites(cluster, application));
   cluster.sim.observe(() => {
@@ -146,6 +147,9 @@ class AcknowledgedWrites {
       this.#uncertainUs += model.recovery?.backup?.everyUs ?? 0;
       return;
     }
+    // Writes that were lost at an earlier promotion stay counted, even if a former primary brings them back.
+    const own = this.#of(primary.name);
+    this.#uncertainUs += lengthOf(own) - sharedLength(own, this.#lastWrites);
     if (this.#copying.delete(primary.name)) this.#uncertainUs += lengthOf(this.#of(primary.name));
     if (former !== undefined && model.replication.confirmations !== 0)
       this.#uncertainUs += model.replication.lagUs;

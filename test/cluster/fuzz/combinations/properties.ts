@@ -8,6 +8,7 @@ import { isDown } from "../../../../src/base/metrics/down.js";
 import { amountText } from "../../../../src/base/metrics/metric-text.js";
 import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
 import { durationText } from "../../../../src/base/units/duration-text.js";
+import { groupedBy } from "../../../../src/base/units/lists.js";
 import { MINUTE, type Micros, SECOND } from "../../../../src/base/units/time.js";
 import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
@@ -21,7 +22,8 @@ import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
 import { falseCounts } from "./counts.js";
 
-type Property = (run: Replication, model: Model) => readonly unknown[];
+/** `rerun` simulates a changed model with the same policy and random numbers. */
+type Property = (run: Replication, model: Model, rerun: (model: Model) => Replication) => readonly unknown[];
 
 function metricOf({ metrics }: Replication, name: string, of = "cluster"): number | undefined {
   return metrics.find((one) => one.metric === name && one.of === of)?.value;
@@ -86,6 +88,18 @@ function isCountedUnderLaterFailure(
   });
 }
 
+/** Some causes name whichever failure is in effect. Only a run without that failure shows whether it is to blame. */
+function withoutFailure(model: Model, occurrence: string): Model {
+  return { ...model, failures: model.failures.filter(({ name }) => name !== occurrence.split("#")[0]) };
+}
+
+/** The times of two runs differ a little, because the pods and nodes do. */
+function isDownAround(run: Replication, service: string, atUs: Micros): boolean {
+  return seriesOf(run, service.replace("service/", "availability/")).some(
+    (successRate, index) => isDown(successRate) && Math.abs(index * run.series.intervalUs - atUs) <= MINUTE,
+  );
+}
+
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 export const PROPERTIES: Readonly<Record<string, Property>> = {
@@ -122,15 +136,19 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       .filter(({ lostRequests }) => lostRequests > lost * (1 + 1e-6) + 1e-6)
       .map(({ failure, lostRequests }) => ({ failure, lostRequests, lost }));
   },
-  "a failure that caused a total outage never has an RTO of 0": (run) =>
-    totalOutages(run).flatMap(({ service, failure, fromUs }) =>
+  "a failure that caused a total outage never has an RTO of 0": (run, model, rerun) => {
+    const suspects = totalOutages(run).filter(({ service, failure, fromUs }) =>
       run.failures
         .filter((row) => row.failure === failure && run.backends?.[service]?.includes(row.workload))
         .filter((row) => !isCountedUnderLaterFailure(run, row, service, fromUs))
         .map((row) => recoveryIn(row, service))
-        .filter(({ rtoUs, preShare }) => rtoUs === 0 && !isDown(preShare))
-        .map(() => ({ service, failure, fromUs })),
-    ),
+        .some(({ rtoUs, preShare }) => rtoUs === 0 && !isDown(preShare)),
+    );
+    return [...groupedBy(suspects, ({ failure }) => failure)].flatMap(([failure, outages]) => {
+      const control = rerun(withoutFailure(model, failure));
+      return outages.filter(({ service, fromUs }) => !isDownAround(control, service, fromUs));
+    });
+  },
   "every failed request has a known cause": ({ causes = [] }) =>
     causes.filter(({ kind, failedRequests }) => kind === "unknown" && failedRequests >= 1),
   "every bad state that lasts over a minute has a known cause": (run, { horizonUs }) =>
