@@ -371,19 +371,21 @@ export class Kubelets {
         break;
       }
       case "nodeReady":
-        if (
-          change.ready !== (this.#isReady(change.node) ? "True" : "False") &&
-          this.#isWatching(centre, change.node) &&
-          this.#node(change.node).shutdown === undefined
-        )
-          this.#scheduleStatusUpdate(change.node);
+        if (change.ready !== (this.#isReady(change.node) ? "True" : "False"))
+          this.#correctStatus(centre, change.node);
         break;
+      case "nodeTaints": {
+        // An etcd restore can bring back a Node with other pressure conditions.
+        const { memoryPressure, diskPressure, ready } = this.#core.store.node(change.node);
+        if (ready !== "Unknown" && !this.#hasPressure(change.node, memoryPressure, diskPressure))
+          this.#correctStatus(centre, change.node);
+        break;
+      }
       case "podAdded":
       case "podNominated":
       case "podGates":
       case "nodeAdded":
       case "nodeRemoved":
-      case "nodeTaints":
       case "endpoints":
       case "replicaSet":
       case "workload":
@@ -391,6 +393,18 @@ export class Kubelets {
       default:
         unreachable(change);
     }
+  }
+
+  #correctStatus(centre: number, node: number): void {
+    if (this.#isWatching(centre, node) && this.#node(node).shutdown === undefined)
+      this.#scheduleStatusUpdate(node);
+  }
+
+  #hasPressure(node: number, memory: boolean, disk: boolean): boolean {
+    return (
+      this.isUnderPressure(node, "memory") === memory &&
+      this.isUnderPressure(node, "ephemeral-storage") === disk
+    );
   }
 
   #isWatching(centre: number, node: number): boolean {
@@ -508,10 +522,7 @@ export class Kubelets {
       if (outcome === "ok") {
         kubelet.statusDue = false;
         this.#leases.reported(node);
-        const isCurrent =
-          this.isUnderPressure(node, "memory") === memoryPressure &&
-          this.isUnderPressure(node, "ephemeral-storage") === diskPressure;
-        if (!isCurrent) this.#scheduleStatusUpdate(node);
+        if (!this.#hasPressure(node, memoryPressure, diskPressure)) this.#scheduleStatusUpdate(node);
       } else this.#statusAtNextLoop(node);
     });
   }

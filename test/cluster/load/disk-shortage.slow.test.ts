@@ -55,6 +55,21 @@ describe("a pod that fills its node's disk", () => {
     expect(refused.length).toBeLessThan(16);
   });
 
+  it("taints its node again after a restore of etcd has removed the taint", () => {
+    const steps = [{ backup: "etcd-dc-0" }, { wait: "9m" }, { restore: ["etcd-dc-0"] }];
+    const spec = {
+      controlPlane: { etcd: { members: { dc: 1 } } },
+      actors: [{ name: "restore", at: "5m", do: steps }],
+      workload: {
+        objects: [workload("Deployment", "writer", {}, HOST)],
+        diskWrites: [{ ...WRITES, to: "hostPath" }],
+      },
+    };
+    const { cluster } = started(scenarioOf(spec, 1, [{ used: "75Gi" }]));
+    cluster.sim.run(16 * MINUTE);
+    expect(cluster.store.node(0).taints.map(({ key }) => key)).toEqual(["node.kubernetes.io/disk-pressure"]);
+  });
+
   it("is named as the CronJob if its Jobs leave their data behind", () => {
     const diskWrites = [{ ...WRITES, of: "cronjob/default/backup", to: "hostPath" }];
     const objects = [cronJob("backup", {}, HOST)];
