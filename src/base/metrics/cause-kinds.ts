@@ -31,7 +31,7 @@ export interface CauseKind {
   readonly isIndependent?: true;
   /**
    * True if the cause is not traced to a failure, but names whichever one is in effect. It then starts a later outage
-   * of that failure only while lost pods are missing, or shortly after the repair.
+   * of that failure only while lost pods are missing or the control plane has no leader, or shortly after the repair.
    */
   readonly isCircumstantial?: true;
 }

@@ -3,6 +3,7 @@
 import { recordedKind } from "../../base/failures/failure-kinds.js";
 import { scopeText } from "../../base/failures/target-names.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { isDown } from "../../base/metrics/down.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
@@ -39,6 +40,7 @@ export interface RowContext {
   readonly horizonUs: Micros;
   readonly causes: readonly CauseRow[];
   readonly runbooks: readonly RunbookRun[];
+  readonly conditions: readonly ConditionRow[];
   /** Returns the success rate over time of each Service with traffic that a workload backs. */
   historiesOf(workload: string): ReadonlyMap<string, SuccessHistory>;
   /** Splits the recovery time that users saw (`rtoUs`) into stages. */
@@ -54,6 +56,7 @@ export function failureRows(
     horizonUs,
     causes,
     runbooks,
+    conditions,
     historiesOf,
     userBreakdownOf,
     shortfallOf,
@@ -67,6 +70,7 @@ export function failureRows(
   };
   const byFailure = groupedBy(causes, ({ failure }) => failure);
   const byService = groupedBy(causes, ({ of }) => of);
+  const leaderless = conditions.filter(({ condition }) => condition === "noLeader");
   const promotionDelaysUs = (model.applications ?? []).flatMap(
     (one) => one.acrossClusters?.promoteAfterUs ?? [],
   );
@@ -110,6 +114,9 @@ export function failureRows(
         const aftermath = {
           ...injected,
           responsesUs,
+          leaderless: leaderless.filter(
+            ({ fromUs }) => fromUs >= open.atUs && fromUs <= open.atUs + SETTLE_US,
+          ),
           causes: services.flatMap((of) => byService.get(of) ?? []).sort((a, b) => a.fromUs - b.fromUs),
           replacedUs: ({ object }: CauseRow) =>
             open.atUs + (capacityOf(open.workloads.get(object) ?? loss).fullUs ?? horizonUs),

@@ -8,7 +8,7 @@
  */
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
-import { isOfClusterRole } from "../../base/metrics/conditions.js";
+import { type ConditionRow, isOfClusterRole } from "../../base/metrics/conditions.js";
 import type { InjectedFailure } from "../../base/metrics/replication.js";
 import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -25,6 +25,8 @@ export interface Aftermath extends Pick<InjectedFailure, "failure" | "atUs" | "e
   replacedUs(cause: CauseRow): Micros;
   /** The times of {@link responsesTo}. */
   readonly responsesUs: readonly Micros[];
+  /** The periods that began with the failure, and in which etcd, the controller manager or the scheduler had no leader. */
+  readonly leaderless: readonly Pick<ConditionRow, "fromUs" | "untilUs">[];
 }
 
 /**
@@ -105,9 +107,11 @@ function isMainCause(aftermath: Aftermath, nowUs: Micros): boolean {
 
 /** A circumstantial cause names any failure that is in effect, even one that the cluster has long worked around. */
 function followsFrom(aftermath: Aftermath, cause: CauseRow, nowUs: Micros): boolean {
-  const { failure, endedUs, replacedUs, responsesUs } = aftermath;
+  const { failure, endedUs, replacedUs, responsesUs, leaderless } = aftermath;
   if (cause.failure !== failure) return false;
   if (causeKind(cause.kind).isCircumstantial !== true || nowUs < replacedUs(cause)) return true;
+  // Without its control plane, the cluster cannot work around anything that happens later.
+  if (leaderless.some(({ fromUs, untilUs }) => fromUs <= nowUs && nowUs < (untilUs ?? Infinity))) return true;
   // A response can itself interrupt the Service: a fence, the promotion of a standby, or a shift to too few pods.
   if (isOfClusterRole(cause.facts?.outage)) return true;
   if (responsesUs.some((us) => us <= nowUs && nowUs <= us + REACTION_US)) return true;

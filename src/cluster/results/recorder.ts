@@ -175,8 +175,9 @@ export class ClusterRecorder implements Observer {
     const causes = withFacts(this.#users.causes(), this.#model, this.#store, (failure) =>
       this.#losses.failures.nodesOf(failure),
     );
+    const conditions = this.#conditions.rows(this.#users.histories());
     const failures = this.#recovery.rows(
-      { causes, runbooks },
+      { causes, runbooks, conditions },
       (workload) => this.#users.historiesOf(workload),
       (workload, fault, rtoUs) => this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
       horizonUs,
@@ -208,7 +209,7 @@ export class ClusterRecorder implements Observer {
       failures,
       ...(withoutImpact.length === 0 ? {} : { unfelt: withoutImpact }),
       conditions: [
-        ...this.#conditions.rows(this.#users.histories()),
+        ...conditions,
         ...earlyStopRows(causes, (workload) => this.#losses.earlyExits(workload)),
         ...(this.#model.clusters === undefined ? this.#splitBrains.rows(horizonUs) : []),
       ],

@@ -384,7 +384,7 @@ export class RecoveryTracker {
 
   /** Returns the rows of failures.csv. */
   rows(
-    { causes, runbooks }: Pick<RowContext, "causes" | "runbooks">,
+    tables: Pick<RowContext, "causes" | "runbooks" | "conditions">,
     historiesOf: RowContext["historiesOf"],
     userBreakdownOf: RowContext["userBreakdownOf"],
     horizonUs: Micros,
@@ -394,8 +394,7 @@ export class RecoveryTracker {
       model: this.#model,
       longestGraceUs: this.#longestGraceUs,
       horizonUs,
-      causes,
-      runbooks,
+      ...tables,
       historiesOf,
       userBreakdownOf,
       shortfallOf: (loss: WorkloadLoss) => this.#shortfallOf(loss),

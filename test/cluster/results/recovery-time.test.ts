@@ -175,6 +175,22 @@ describe("a later outage after a first one of 20s", () => {
       undefined,
     ],
     [
+      "follows while the control plane has no leader",
+      LATER,
+      [own("noQuorum", 300, 350)],
+      { leaderless: [{ fromUs: seconds(100), untilUs: null }] },
+      50,
+      200,
+    ],
+    [
+      "does not follow from an election that is over",
+      LATER,
+      [own("noQuorum", 300, 350)],
+      { leaderless: [{ fromUs: seconds(100), untilUs: seconds(115) }] },
+      20,
+      undefined,
+    ],
+    [
       "follows from the promotion of another cluster",
       LATER,
       [{ ...own("noPrimary", 300, 350), facts: { outage: "leftOutCluster" } }],
@@ -199,6 +215,7 @@ describe("a later outage after a first one of 20s", () => {
       causes,
       replacedUs: () => seconds(300),
       responsesUs: [],
+      leaderless: [],
       ...fields,
     };
     const recovery = withLaterOutages(recoveryIn(steps), steps, aftermath, horizonUs, metrics);
@@ -215,6 +232,7 @@ describe("a later outage after a first one of 20s", () => {
       causes,
       replacedUs: () => 0,
       responsesUs: [],
+      leaderless: [],
     };
     expect(withLaterOutages(recoveryIn(steps), steps, aftermath, horizonUs, metrics).lostRequests).toBe(300);
   });

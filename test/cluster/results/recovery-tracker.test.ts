@@ -68,7 +68,7 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   const rows = (...steps: [number, number][]) => {
     const histories = new Map(steps.length === 0 ? [] : [[SERVICE, successHistory(...steps)]]);
     return tracker.rows(
-      { causes: [], runbooks: [] },
+      { causes: [], runbooks: [], conditions: [] },
       () => histories,
       () => [],
       seconds(1000),
