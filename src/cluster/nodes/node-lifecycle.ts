@@ -117,7 +117,8 @@ export class NodeLifecycle implements Controller {
       controllerManager.clientBurst,
     );
     this.#events = new EventRecorder(this.#client);
-    this.#zones = new Zones(core.model.topology.nodes, controllerManager);
+    const autoscaled = core.model.autoscaling?.nodes?.groups.flatMap(({ nodes }) => nodes) ?? [];
+    this.#zones = new Zones(core.model.topology.nodes, controllerManager, autoscaled);
     this.#patcher = new TaintPatcher(core, this.#client);
     this.#noSchedule = new NoScheduleWorkers(core, leases, this.#patcher, (node) => ({
       ready: this.#readyOf(node),

@@ -79,15 +79,15 @@ export class Zones {
   readonly #excluded: readonly boolean[];
   readonly #zonesCount: number;
   /**
-   * The zones that nodes can join during the run. Such a zone counts as healthy while it is empty, because whatever adds
-   * the nodes, such as Karpenter or a self-managed control plane, runs on Nodes that the scenario leaves out.
+   * The zones of an autoscaler's node groups. Such a zone counts as healthy while it is empty, because the autoscaler
+   * runs on Nodes that the scenario leaves out.
    */
   readonly #growing: ReadonlySet<number>;
   #sizes: number[] = [];
   #queues: EvictionQueue[] = [];
   #states: ZoneState[] = [];
 
-  constructor(nodes: readonly TopologyNode[], model: ControllerManagerModel) {
+  constructor(nodes: readonly TopologyNode[], model: ControllerManagerModel, autoscaled: readonly number[]) {
     const ids = new Map<string, number>();
     this.#model = model;
     this.#excluded = nodes.map((node) => LABEL_EXCLUDE_DISRUPTION in node.labels);
@@ -99,7 +99,7 @@ export class Zones {
       return zone;
     });
     this.#zonesCount = ids.size;
-    this.#growing = new Set(this.#zoneOf.filter((_, node) => nodes[node]?.joinsAtUs !== undefined));
+    this.#growing = new Set(autoscaled.flatMap((node) => this.#zoneOf[node] ?? []));
   }
 
   /** The states, in the order in which the zones first appear among the nodes. */

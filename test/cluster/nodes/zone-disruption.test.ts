@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { EvictionBucket, EvictionQueue } from "../../../src/cluster/nodes/eviction-queue.js";
 import { disruptionChange, type ZoneState, zoneState } from "../../../src/cluster/nodes/zone-disruption.js";
+import { run } from "../requests/runs.js";
 
 describe("the state of a zone", () => {
   it.each([
@@ -88,4 +89,17 @@ describe("a zone's queue", () => {
     expect(queue.head()).toBe(1);
     expect(queue.size).toBe(2);
   });
+});
+
+it("evicts nothing when all nodes fail, although a runbook could add nodes to an empty zone", () => {
+  const { metrics } = run({
+    nodes: [2, 0],
+    horizon: "10m",
+    spec: [
+      "controlPlane: { managed: true }",
+      "failures: [{ kind: power, scope: { centre: a }, at: 90s }]",
+      "actors: [{ name: idle, when: { podPendingFor: 1h }, do: [{ addNodes: { like: b/w, count: 1 }, duration: 5m }] }]",
+    ],
+  });
+  expect(metrics.find(({ metric }) => metric === "evictions")?.value).toBe(0);
 });
