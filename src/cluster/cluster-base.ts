@@ -102,7 +102,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   /** Returns the tables of the recorder and of the components. */
   protected tables(replication: number): Replication {
     const { model, policy, components, sim } = this;
-    const { runs: runbooks } = this.actors;
+    const { runs: runbooks, pending } = this.actors;
     const run = this.recorder.finish(
       policy.name,
       replication,
@@ -122,6 +122,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
         conditions: withDatabaseCauses(model, run.conditions ?? []),
         ...end,
         ...(runbooks.length > 0 && { runbooks }),
+        ...(pending.length > 0 && { facts: { ...run.facts, pendingRunbooks: pending } }),
       },
       model.horizonUs,
     );

@@ -92,7 +92,7 @@ function timelineOf(
     runbooks.flatMap(({ actor, steps: own, endUs }) =>
       own.length === 0 && (endUs !== null) === hasEnded ? actor : [],
     );
-  const unfinished = unfinishedRunbooks(failure, runbooks, facts);
+  const unfinished = unfinishedRunbooks(failure, runbooks, run.facts?.pendingRunbooks ?? [], facts);
   return {
     replication: run.replication,
     stages,
@@ -110,13 +110,14 @@ function timelineOf(
 function unfinishedRunbooks(
   { atUs, endedUs }: InjectedFailure,
   executions: readonly RunbookRun[],
+  pending: readonly string[],
   { disruptiveRunbooks = [], horizonUs }: TrialFacts,
 ): string[] {
   const isLasting = endedUs === null;
   return disruptiveRunbooks.flatMap(({ name, lastStep, forUs }) => {
     const own = executions.filter(({ actor }) => actor === name);
-    // A run does not record a trigger whose state has not lasted long enough yet.
-    if (own.length === 0) return isLasting && forUs !== undefined && atUs + forUs >= horizonUs ? name : [];
+    const mayTrigger = pending.includes(name) || (forUs !== undefined && atUs + forUs >= horizonUs);
+    if (own.length === 0) return isLasting && mayTrigger ? name : [];
     const isAhead = (one: RunbookRun): boolean =>
       idleSinceUs(one) === undefined &&
       (isLasting || one.steps.length > 0) &&

@@ -38,7 +38,7 @@ export interface DisruptiveRunbook {
   readonly name: string;
   /** The index of the last such step. */
   readonly lastStep: number;
-  /** How long a state must last to trigger it. It is undefined if the trigger is no state. */
+  /** How long a state of nodes or pods must last to trigger it. Such a state begins only some time after a failure. */
   readonly forUs?: Micros;
 }
 
@@ -103,7 +103,9 @@ const DISRUPTIVE_STEPS: readonly ActorStep["kind"][] = [
 
 function disruptiveRunbookOf({ name, trigger, steps }: ActorModel): DisruptiveRunbook[] {
   const lastStep = steps.findLastIndex(({ kind }) => DISRUPTIVE_STEPS.includes(kind));
-  return lastStep < 0 ? [] : [{ name, lastStep, ...("forUs" in trigger && { forUs: trigger.forUs }) }];
+  const isDelayed =
+    trigger.kind === "nodeNotReady" || trigger.kind === "podTerminating" || trigger.kind === "podPending";
+  return lastStep < 0 ? [] : [{ name, lastStep, ...(isDelayed && { forUs: trigger.forUs }) }];
 }
 
 function failureFactsOf(model: Model): FailureFacts[] {

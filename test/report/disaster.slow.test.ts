@@ -188,11 +188,15 @@ describe("a run that recovers without its runbook", () => {
   async function openingOf(
     steps: string,
     horizon: string,
-    { lasts = "1m", repair = "" } = {},
+    {
+      lasts = "1m",
+      repair = "",
+      when = `unreachable: { location: far, for: ${lasts} }`,
+    }: Record<string, string> = {},
   ): Promise<string> {
     const [head = ""] = scenario({ repair }).split("  actors:");
     const text = `${head.replace("site: city", "centre: far").replace("horizon: 50m", `horizon: ${horizon}`)}  actors:
-    - { name: late, when: { unreachable: { location: far, for: ${lasts} } }, after: 10m, do: [${steps}] }\n`;
+    - { name: late, when: { ${when} }, after: 10m, do: [${steps}] }\n`;
     return prose(await run(text, "--out", "late"));
   }
   const FENCE = `{ wait: 5m }, { fence: { ${PG}, in: city } }`;
@@ -209,6 +213,16 @@ describe("a run that recovers without its runbook", () => {
 
   it("is no PASS either if it is too short for the trigger", async () => {
     expect(await openingOf(FENCE, "10m", { lasts: "15m" })).toMatch(/^WARN The run ended before/);
+  });
+
+  it("is no PASS while a trigger counts that began minutes after the failure", async () => {
+    const opening = await openingOf(FENCE, "20m", { when: "podTerminatingFor: 14m" });
+    expect(opening).toMatch(/^WARN The run ended before/);
+  });
+
+  it("is complete if the state of a slow trigger never began", async () => {
+    const opening = await openingOf(FENCE, "15m", { when: "unreachable: { location: city, for: 30m }" });
+    expect(opening).not.toContain("The run ended before");
   });
 
   it.each([

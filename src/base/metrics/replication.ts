@@ -324,6 +324,8 @@ export interface Replication {
   readonly facts?: {
     /** The times at which an operator intervened. */
     readonly interventionsUs?: readonly Micros[];
+    /** The actors whose trigger matched at the end of the run, but not yet for long enough. */
+    readonly pendingRunbooks?: readonly string[];
     /** An entry for each loss of a centre or site. */
     readonly remainingCapacity?: readonly RemainingCapacity[];
     readonly waits?: readonly WaitHistogram[];

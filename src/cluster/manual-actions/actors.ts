@@ -91,6 +91,13 @@ export class Actors {
     return this.#logs.map((log) => log.toRun());
   }
 
+  /** The names of the actors whose trigger matches, but has not done so for long enough. */
+  get pending(): string[] {
+    return this.#core.model.actors.flatMap(({ name }, index) =>
+      this.#triggers[index]?.isPending ? name : [],
+    );
+  }
+
   /** Returns the last time at which an actor was about to be triggered, was deciding or was at work. */
   get lastBusyUs(): Micros {
     const { now } = this.#core.sim;
