@@ -86,10 +86,14 @@ function rolloutRow(
     const gone = old.map(({ deletingUs, endedUs }) => (deletingUs >= 0 ? deletingUs : endedUs));
     return [row(null, old.length, Math.max(lastUs, ...gone), "")];
   }
-  // The change never reached the API if pods from before it are still those of the latest revision.
+  // The API does not have the change if pods from before it are still those of the latest revision.
   if (later === 0 && active.some((pod) => pod.revision === revision && pod.createdUs < atUs)) {
-    const facts = { total: active.length, rollout: { progressUs: atUs, waitsFor: "api" } } as const;
-    return [{ ...row("underWay", 0, null, `0 of ${active.length}`), facts }];
+    const total = active.filter((pod) => pod.revision <= revision).length;
+    // Pods of a later revision show that it had the change until a restore of etcd.
+    if (all.some((pod) => pod.revision > revision))
+      return [{ ...row("undone", 0, null, `0 of ${total}`), facts: { total } }];
+    const facts = { total, rollout: { progressUs: atUs, waitsFor: "api" } } as const;
+    return [{ ...row("underWay", 0, null, `0 of ${total}`), facts }];
   }
   // A rollout that a later one has superseded, or that had no pods to update, gets no row.
   if (later > 0 || old.length === 0 || ("replicas" in record && size === 0)) return [];

@@ -75,8 +75,10 @@ export class PodProblems {
 
   /** The API does not show every restart, because a kubelet writes no status that differs only in that count. */
   containersStopped(pod: PodRecord, now: Micros): void {
-    if (pod.deletingUs >= 0 || pod.removed) return;
     const latest = this.#problems.get(pod);
+    // A kubelet that is cut off from the API keeps running, and killing, the containers of a deleted pod.
+    const isKilled = latest?.problem.kind === "oomKill" && latest.atUs === now;
+    if ((pod.deletingUs >= 0 || pod.removed) && !isKilled) return;
     if (latest === undefined || latest.isCounted || READINESS_PROBLEMS.includes(latest.problem.kind)) {
       if (pod.template.spec.restartPolicy !== "Never") this.#unexplained.add(pod);
       return;

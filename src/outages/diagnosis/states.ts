@@ -190,13 +190,14 @@ class Conditions {
     const { zeroMaxUnavailable: value, waitsFor } = facts.rollout ?? {};
     if (waitsFor === "deletion") return { chain: [{ kind: "rolloutWait", waitsFor }] };
     // If it only waits for its old pods, all new ones are available. If it waits for the API, there are none.
-    const [obstacle] = (waitsFor === "oldPods" || waitsFor === "api" ? [] : ROLLOUT_OBSTACLES)
+    const [lasting] = (waitsFor === "oldPods" || waitsFor === "api" ? [] : ROLLOUT_OBSTACLES)
       .flatMap((name) =>
         rows.filter(
           ({ condition }) => condition === name || (name === "unscheduled" && condition === "scheduledLate"),
         ),
       )
       .filter((one) => isBadState(one, Number.POSITIVE_INFINITY));
+    const obstacle = lasting ?? (waitsFor === undefined ? this.#backOffCause(row) : undefined);
     const stuckUs = Math.max(row.fromUs, obstacle?.fromUs ?? this.#endUs);
     const down = this.#controlPlaneChain(row, ["kube-controller-manager", "etcd"], stuckUs);
     if (down.length > 0) return { chain: down };
@@ -213,6 +214,14 @@ class Conditions {
     }
     if (cause === "lostPods") return { chain: [{ kind: "lostPods", nodes: facts.nodes ?? "" }] };
     return waitsFor === undefined ? UNKNOWN : { chain: [{ kind: "rolloutWait", waitsFor }] };
+  }
+
+  /** After evictions, a DaemonSet waits for up to 15 minutes before it replaces a pod. */
+  #backOffCause(rollout: BadState): BadState | undefined {
+    if (parseSubject(rollout.of).kind !== "daemonset") return undefined;
+    return this.#overlapping(rollout, rollout.of)
+      .filter((row) => isBadState(row, this.#endUs))
+      .find(({ condition }) => condition === "evicted");
   }
 
   /** A full database comes first, because it takes the leases of the other components. Later trouble than `latestUs` is left out. */

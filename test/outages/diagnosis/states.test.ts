@@ -318,6 +318,31 @@ const CASES: readonly Case[] = [
     { workload: [ROLLOUT], spec: [fillingEtcd("12Gi/h")] },
   ],
   [
+    "the rollout of a DaemonSet that is in back-off after evictions",
+    { state: "rollOut", cause: "shortage" },
+    /cannot finish its rollout because .*disk/,
+    {
+      ...agentRollout(""),
+      disks: "[{ size: 100Gi, used: 65% }, { nodes: a-w-1, growth: 30Gi/min }]",
+      horizon: "7m",
+    },
+  ],
+  [
+    "the OOM kills of a deleted pod whose kubelet is cut off from the API",
+    { of: "deployment/default/worker", state: "restarts", setting: "resources.limits.memory" },
+    /memory of its pods grows/,
+    {
+      ...withWorker(
+        { replicas: 1, resources: "limits: { memory: 512Mi }" },
+        "memory: 200Mi, memoryGrowth: 1Mi/s",
+      ),
+      spec: [
+        "controlPlane: { managed: true, apiServer: { defaultUnreachableTolerationSeconds: 20 } }",
+        "failures: [{ kind: apiUnreachable, scope: { nodeOf: deployment/default/worker }, at: 90s }]",
+      ],
+    },
+  ],
+  [
     "a rollout that reached no API server",
     { state: "rollOut", cause: "rolloutWait", warns: true },
     /cannot finish its rollout because no API server has accepted the change/,
@@ -381,6 +406,21 @@ describe("the diagnosis of a bad state", () => {
       3 * MINUTE,
     );
     expect(statesOf(result)).toEqual([]);
+  });
+
+  it("calls a rollout undone if a restore of etcd took it back", () => {
+    const steps = "[{ backup: etcd-a-0 }, { wait: 2m }, { restore: [etcd-a-0] }]";
+    const { conditions = [] } = run({
+      workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { ready: false } }]"],
+      spec: [
+        "controlPlane: { etcd: { members: { a: 1 } } }",
+        `actors: [{ name: restore, at: 1m, do: ${steps} }]`,
+      ],
+    });
+    expect(conditions.find(({ condition }) => condition === "rollOut")).toMatchObject({
+      cause: "undone",
+      detail: "0 of 2",
+    });
   });
 
   it("has no unfinished rollout of a DaemonSet that has no node left", () => {

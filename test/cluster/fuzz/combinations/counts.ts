@@ -155,9 +155,13 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     /(\d+) evictions?/,
-    ([count = 0], _, { run }) =>
-      count <=
-      run.pods.filter(({ outcome, endedUs }) => outcome === "Terminating" || endedUs !== null).length,
+    ([count = 0], _, { run }) => {
+      // A kubelet evicts pods even while it cannot tell the API.
+      const stopped = subjects(run, "Pod/stopped");
+      const hasEnded = ({ pod, outcome, endedUs }: PodRow): boolean =>
+        outcome === "Terminating" || endedUs !== null || stopped.has(pod);
+      return count <= run.pods.filter(hasEnded).length;
+    },
   ],
   [
     /(\d+) pods? not Ready/,
