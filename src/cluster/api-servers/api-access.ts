@@ -4,11 +4,11 @@ import type { ClusterCore } from "../core.js";
 import { centreAt } from "../network/rules/locations.js";
 
 /**
- * Returns the first powered centre, in the order of the API server instances, from which a new client can
- * connect to an API server, or -1 if there is none. A centre that can write comes first, because an operator
- * does not keep trying an API server that is cut off from the etcd quorum.
+ * Returns a powered centre from which a new client can connect to an API server, or -1 if there is none. It prefers
+ * a centre that can write, because an operator does not keep trying an API server that is cut off from the etcd
+ * quorum. Ties go by the order of the API server instances.
  */
-export function firstCentreWithApi({ model, network, api }: ClusterCore): number {
+export function centreWithApi({ model, network, api }: ClusterCore): number {
   if (model.controlPlane.mode === "ideal") return 0;
   let first = -1;
   for (const instance of model.controlPlane.apiServers.instances) {

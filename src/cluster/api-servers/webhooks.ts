@@ -54,7 +54,6 @@ export class Webhooks {
    * rejected, and how long the server waits for unresponsive webhooks.
    */
   admit(pod: NewPod, location: number): WebhookAnswer {
-    const centre = this.#entryCentre(location);
     let mutatingUs = 0;
     let validatingUs = 0;
     let rejecting: Webhook | undefined;
@@ -64,7 +63,7 @@ export class Webhooks {
         continue;
       called.isRegistered ||= this.#wasReady(service);
       if (!called.isRegistered) continue;
-      const failureUs = this.#callFailureUs(service, centre, webhook);
+      const failureUs = this.#callFailureUs(service, location, webhook);
       if (failureUs === undefined) continue;
       if (isMutating) mutatingUs += failureUs;
       else validatingUs = Math.max(validatingUs, failureUs);
@@ -74,14 +73,16 @@ export class Webhooks {
     return { isRefused: rejecting !== undefined, afterUs: mutatingUs + validatingUs };
   }
 
-  /** The centre in which the calls of an API server enter the pod network. A managed one uses any that it reaches. */
-  #entryCentre(location: number): number {
+  /**
+   * The centre in which the calls of an API server enter the pod network. A managed one uses any that it reaches, and
+   * prefers that of the pod that it calls.
+   */
+  #entryCentre(location: number, preferred = -1): number {
     const { model, network } = this.#core;
     const { centres } = model.topology;
+    const reached = centres.filter(({ id }) => !isForeign(model, id) && network.connected(location, id));
     const own = centres[centreAt(model, location)];
-    return (
-      (own ?? centres.find(({ id }) => !isForeign(model, id) && network.connected(location, id)))?.id ?? 0
-    );
+    return (own ?? reached.find(({ id }) => id === preferred) ?? reached[0])?.id ?? 0;
   }
 
   #wasReady(service: number): boolean {
@@ -95,11 +96,13 @@ export class Webhooks {
    * Simulates one call to a webhook. Returns undefined if the call succeeds. Otherwise returns the time until
    * the call fails, which is 0 or the webhook's timeout.
    */
-  #callFailureUs(service: number, centre: number, { timeoutSeconds }: Webhook): Micros | undefined {
-    const pods = this.#answers.endpointsFor(service, centre, false);
+  #callFailureUs(service: number, location: number, { timeoutSeconds }: Webhook): Micros | undefined {
+    const pods = this.#answers.endpointsFor(service, this.#entryCentre(location), false);
     const picked = pods[Math.floor(this.#core.noise.uniform("webhook") * pods.length)];
     if (picked === undefined) return 0;
-    const fate = this.#answers.fateOf(this.#core.store.pod(picked), centre, IN_CLUSTER, service);
+    const pod = this.#core.store.pod(picked);
+    const centre = this.#entryCentre(location, this.#core.model.topology.nodes[pod.node]?.centre);
+    const fate = this.#answers.fateOf(pod, centre, IN_CLUSTER, service);
     if (fate === "served") return undefined;
     return isSilent(fate) ? timeoutSeconds * SECOND : 0;
   }

@@ -6,7 +6,7 @@
 import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { VolumeTable } from "../../policies/framework/volumes.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
 import type { NodeRecord, PodRecord } from "../store/records.js";
@@ -82,7 +82,7 @@ export class ClusterAutoscaler {
   }
 
   poll(): void {
-    if (firstCentreWithApi(this.#core) >= 0) this.#run();
+    if (centreWithApi(this.#core) >= 0) this.#run();
     this.#scheduleNextPoll();
   }
 

@@ -9,7 +9,7 @@ import type { NodeReplacement } from "../../base/metrics/cause-facts.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { NodePool } from "../../kube/api/karpenter.js";
 import type { VolumesView } from "../../policies/framework/volumes.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { KarpenterProvider } from "./karpenter-provider.js";
@@ -118,7 +118,7 @@ export class Karpenter {
 
   poll(): void {
     this.#view.trackLaunches();
-    if (firstCentreWithApi(this.#core) >= 0) this.#run();
+    if (centreWithApi(this.#core) >= 0) this.#run();
     this.#isAsleep =
       !this.#model.disrupts && !this.#view.hasStartingNodes && !this.#simulations.hasUnboundPods();
     if (!this.#isAsleep) this.#scheduleNextPoll();

@@ -124,13 +124,15 @@ export class NodeGroups {
     return Math.min(maxSize, size + Math.max(0, parent.maxSize - total));
   }
 
-  /** Whether the group gets no requests, because a new node in its zone could not reach an API server. */
+  /** Whether the group gets no requests, because a new node in its zone could not register with an API server. */
   isInFailedZone({ model: { avoidsFailedZone, nodes } }: Group): boolean {
     if (avoidsFailedZone === undefined) return false;
-    const { model, network } = this.#core;
+    const { model, network, api } = this.#core;
     const centre = model.topology.nodes[nodes[0] ?? -1]?.centre ?? 0;
-    const { instances } = model.controlPlane.apiServers;
-    return !instances.some((instance) => network.connected(centre, centreAt(model, instance.centre)));
+    const servers = model.controlPlane.apiServers.instances.map((one) => centreAt(model, one.centre));
+    // While no server can write, as during an election, the zones differ only in whether they reach one.
+    const working = servers.filter((server) => api.writable(server));
+    return !(working.length > 0 ? working : servers).some((server) => network.connected(centre, server));
   }
 
   /** Whether the group has, or has had, a node from which the Cluster Autoscaler can learn its labels. */

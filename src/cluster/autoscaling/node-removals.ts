@@ -9,7 +9,7 @@ import { TAINT_DISRUPTED } from "../../kube/api/karpenter.js";
 import { gracePeriodUs, isTerminal } from "../../kube/api/pods.js";
 import { isTolerated, type Taint } from "../../kube/api/tolerations.js";
 import { TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import { isArrivedJob, replacementOf } from "./arrived-jobs.js";
@@ -91,7 +91,7 @@ export class NodeRemovals {
     this.#options = options;
     this.#core = core;
     this.#groups = groups;
-    this.#client = core.api.client("cluster-autoscaler", () => firstCentreWithApi(core), 0, 0);
+    this.#client = core.api.client("cluster-autoscaler", () => centreWithApi(core), 0, 0);
   }
 
   /** The nodes that are being removed. */

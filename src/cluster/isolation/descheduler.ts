@@ -7,7 +7,7 @@ import { type Measurement, measurement } from "../../base/metrics/metric-table.j
 import type { Labels } from "../../kube/api/metadata.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { DeschedulerModel } from "../model/model.js";
 import type { PodController, PodRecord } from "../store/records.js";
@@ -26,7 +26,7 @@ export class Descheduler {
   constructor(core: ClusterCore, model: DeschedulerModel) {
     this.#core = core;
     this.#model = model;
-    this.#client = core.api.client("descheduler", () => firstCentreWithApi(core), 0, 0);
+    this.#client = core.api.client("descheduler", () => centreWithApi(core), 0, 0);
     for (const { kind, metadata } of core.model.objects)
       if (kind === "Namespace") this.#namespaceLabels.set(metadata.name, metadata.labels);
   }
@@ -46,7 +46,7 @@ export class Descheduler {
   #round(): void {
     const { sim } = this.#core;
     sim.after(this.#model.everyUs, sim.kinds.descheduler, 0);
-    if (this.#isInRound || firstCentreWithApi(this.#core) < 0) return;
+    if (this.#isInRound || centreWithApi(this.#core) < 0) return;
     const view = { nodes: this.#readyNodes(), namespaceLabels: this.#namespaceLabels };
     this.#evictNext(deschedule(view, this.#model), false, 0);
   }

@@ -6,7 +6,7 @@
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import { blockingBudgets, isDrained, podsBlockedByBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
 import type { ConditionFact } from "../observer.js";
@@ -40,7 +40,7 @@ export class Kubectl {
 
   constructor(core: ClusterCore) {
     this.#core = core;
-    this.#client = core.api.client("people", () => firstCentreWithApi(core), 0, 0);
+    this.#client = core.api.client("people", () => centreWithApi(core), 0, 0);
   }
 
   readonly handlers = {

@@ -5,7 +5,7 @@
  */
 import { present, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf, resolveTargets } from "../failures/failure-targets.js";
 import type { AwaitedState, OutageState, ServiceName } from "../model/manual-actions.js";
@@ -53,14 +53,14 @@ export class Monitoring {
       case "etcdHasLeader":
         return this.#core.etcd.leader() >= 0;
       case "podsReady":
-        return firstCentreWithApi(this.#core) >= 0 && this.#areAllReady(state);
+        return centreWithApi(this.#core) >= 0 && this.#areAllReady(state);
       case "nodesReady": {
         const nodes = resolveTargets(state.nodes, store.livePods)
           .flatMap((target) => nodesOf(model.topology, target))
           .map((node) => store.node(node))
           .filter(({ exists }) => exists);
         const areReady = nodes.length > 0 && nodes.every(({ ready }) => ready === "True");
-        return areReady && firstCentreWithApi(this.#core) >= 0;
+        return areReady && centreWithApi(this.#core) >= 0;
       }
       default:
         return unreachable(state);

@@ -4,7 +4,7 @@
  */
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ClusterCore } from "../core.js";
 import type { ActorModel } from "../model/manual-actions.js";
 import type { PodRecord } from "../store/records.js";
@@ -70,7 +70,7 @@ export class Trigger {
       return this.#due(alarms, () => sim.now, trigger.forUs) && NO_OBJECTS;
     }
     // The remaining triggers need the API.
-    if (firstCentreWithApi(this.#core) < 0) return undefined;
+    if (centreWithApi(this.#core) < 0) return undefined;
     if (trigger.kind === "nodeNotReady") {
       const notReady = store.nodes.filter(({ exists, ready }) => exists && ready !== "True");
       const due = this.#due(notReady, () => sim.now, trigger.forUs);

@@ -6,7 +6,7 @@
  * The topology has a fixed set of node ids, so a new instance may get the id of an earlier one. It must
  * inherit neither the pods nor the failures of that instance.
  */
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { Kubelets } from "../kubelets/kubelet.js";
 
@@ -30,7 +30,7 @@ export class Instances {
   constructor(core: ClusterCore, kubelets: Kubelets) {
     this.#core = core;
     this.#kubelets = kubelets;
-    this.#client = core.api.client("cloud-controller-manager", () => firstCentreWithApi(core), 0, 0);
+    this.#client = core.api.client("cloud-controller-manager", () => centreWithApi(core), 0, 0);
   }
 
   readonly handlers = { "instance-check": (node: number) => this.#check(node) };

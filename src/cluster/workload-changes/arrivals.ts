@@ -6,7 +6,7 @@ import type { Job } from "../../kube/api/workloads.js";
 import { jobPodTemplate } from "../../kube/rules/desired-pods.js";
 import { type Arrival, generateArrivals } from "../../kube/traces/generators.js";
 import { KueueJobs } from "../../policies/kueue/jobs.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { ArrivalClass, ArrivalModel } from "../model/workload.js";
 import type { ApiWrite, NewPod } from "../store/writes.js";
@@ -39,7 +39,7 @@ export class Arrivals {
 
   constructor(core: ClusterCore) {
     this.#core = core;
-    this.#client = core.api.client("users", () => firstCentreWithApi(core), 0, 0);
+    this.#client = core.api.client("users", () => centreWithApi(core), 0, 0);
     this.#sources = core.model.arrivals.map((model) => ({
       model,
       list: generateArrivals(model, core.streams, core.model.horizonUs),

@@ -1,7 +1,7 @@
 /** Applies the scenario's changes to workloads during the run: scaling and new template revisions. */
 import { assert } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
-import { firstCentreWithApi } from "../api-servers/api-access.js";
+import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { RolloutModel } from "../model/workload.js";
 import { findRecord } from "../store/scale-targets.js";
@@ -25,7 +25,7 @@ export class Rollouts {
   /** The initial objects must already be in the store. */
   constructor(core: ClusterCore) {
     this.#core = core;
-    this.#client = core.api.client("kubectl", () => firstCentreWithApi(core), 0, 0);
+    this.#client = core.api.client("kubectl", () => centreWithApi(core), 0, 0);
     this.#operations = core.model.rollouts.map((rollout) => operationOf(core.store, rollout));
   }
 
