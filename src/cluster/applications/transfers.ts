@@ -123,7 +123,8 @@ export class Transfers {
       const positionUs = member.positionUs === NO_DATA ? transfer.basePositionUs : member.positionUs;
       const gapBytes = transfer.baseBytes + this.#backlogBytes(member, positionUs);
       const ends = leader !== undefined && gainPerUs > 0 && !this.isOutrun(leader, member);
-      transfer.endsUs = ends ? now + Math.ceil(gapBytes / gainPerUs) : Infinity;
+      // A transfer completes only when time advances, even if it has nothing left to fetch.
+      transfer.endsUs = ends ? now + Math.max(1, Math.ceil(gapBytes / gainPerUs)) : Infinity;
     }
   }
 

@@ -47,6 +47,14 @@ describe("random combinations of features", () => {
       expect(faultOf(combination, true)).toBeUndefined();
   });
 
+  it.each([
+    ["a replica's transfer has nothing left to fetch", 1798701406],
+    ["a former primary brings lost writes back", 1798681779],
+    ["a quorum is lost while there is no scheduler", 1798701139],
+  ])("break no property when %s", (_, seed) => {
+    expect(faultOf(combinationOf(seed))).toBeUndefined();
+  });
+
   it("include every feature within the first 200 seeds", () => {
     const used = new Set(Array.from({ length: 200 }, (_, index) => combinationOf(index + 1).features).flat());
     expect(Object.keys(FEATURES).filter((name) => !used.has(name))).toEqual([]);
