@@ -298,7 +298,11 @@ export class PodLosses {
     const outage = this.#serving.applicationOutage?.(pod, service);
     if (outage === undefined) return undefined;
     const isDueToFullEtcd = outage.cause === "noApiAccess" && this.#core.etcd.isFull;
-    const failure = isDueToFullEtcd ? undefined : this.failures.find()?.name;
+    const partition =
+      outage.cause === "membersCutOff"
+        ? this.failures.find(({ kind }) => hasTrait(kind, "partitionsNetwork"))
+        : undefined;
+    const failure = isDueToFullEtcd ? undefined : (partition ?? this.failures.find())?.name;
     return {
       kind: outage.condition,
       object: outage.of,

@@ -56,6 +56,18 @@ describe("the rule majority", () => {
     expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["noQuorum", undefined]]);
   });
 
+  it("blames the partition for members that are cut off, and not a later failure", () => {
+    const cuts = [
+      ["a", "b"],
+      ["a", "c"],
+      ["b", "c"],
+    ].map((between) => ({ name: `cut-${between.join("")}`, kind: "linkDown", scope: { between }, at: "5m" }));
+    const later = { name: "later", kind: "slow", scope: { centre: "a" }, latency: 5, at: "8m" };
+    const { causes = [] } = run(PLAIN, spec(majority, [...cuts, later])).result;
+    const lasting = causes.filter(({ ongoing, kind }) => ongoing && kind === "noQuorum");
+    expect(lasting.map(({ failure }) => failure)).toEqual(["cut-bc"]);
+  });
+
   it("serves nothing without a majority, although a pod runs", () => {
     const { outageSeconds, causes } = run(PLAIN, spec(majority, [lost("a"), lost("b")]));
     expect(outageSeconds()).toBeCloseTo(900, 3);
