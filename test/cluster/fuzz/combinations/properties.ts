@@ -4,6 +4,7 @@
  * through the scheduler. Each property returns its counterexamples.
  */
 
+import { causeKind } from "../../../../src/base/metrics/cause-kinds.js";
 import { isDown } from "../../../../src/base/metrics/down.js";
 import { amountText } from "../../../../src/base/metrics/metric-text.js";
 import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
@@ -62,27 +63,36 @@ function outagesOf({ failures, causes = [], backends = {} }: Replication, horizo
 /** Returns the intervals of the time series in which no request to a Service succeeded, all because of one failure. */
 function totalOutages(run: Replication) {
   const { intervalUs } = run.series;
-  return Object.keys(run.backends ?? {}).flatMap((service) =>
-    seriesOf(run, service.replace("service/", "availability/")).flatMap((successRate, index) => {
-      const [fromUs, untilUs] = [index * intervalUs, (index + 1) * intervalUs];
-      const causes = successRate > 1e-9 ? [] : rowsWithin(run.causes ?? [], { fromUs, untilUs });
-      const [failure, ...others] = new Set(
-        causes.filter(({ of }) => of === service).map((one) => one.failure),
-      );
-      return failure === undefined || others.length > 0 ? [] : { service, failure, fromUs };
-    }),
-  );
+  return Object.keys(run.backends ?? {}).flatMap((service) => {
+    const own = (run.causes ?? []).filter(({ of }) => of === service);
+    const rates = seriesOf(run, service.replace("service/", "availability/"));
+    const causesIn = (index: number) =>
+      rowsWithin(own, { fromUs: index * intervalUs, untilUs: (index + 1) * intervalUs });
+    return rates.flatMap((successRate, index) => {
+      const causes = successRate > 1e-9 ? [] : causesIn(index);
+      const [failure, ...others] = new Set(causes.map((one) => one.failure));
+      if (failure === undefined || others.length > 0) return [];
+      const isTraced = causes.some(({ kind }) => causeKind(kind).isCircumstantial !== true);
+      // A circumstantial cause that only continues an outage gives its failure no RTO (docs/concepts/recovery.md).
+      const firstIndex = rates.findLastIndex((rate, before) => before < index && !isDown(rate)) + 1;
+      const isBegunByIt = causesIn(firstIndex).some((one) => one.failure === failure);
+      return isTraced || isBegunByIt ? { service, failure, fromUs: index * intervalUs, isTraced } : [];
+    });
+  });
 }
 
-/** An outage has one RTO. It belongs to the failure that began it, even if an earlier one comes to prolong it. */
-function isCountedUnderLaterFailure(
+/**
+ * An outage has one RTO. It belongs to the failure that began it, even if an earlier one comes to prolong it. A cause
+ * that is not traced names the latest failure, although the outage may be that of an earlier one.
+ */
+function isCountedUnderOtherFailure(
   { failures }: Replication,
   own: Replication["failures"][number],
-  service: string,
-  nowUs: Micros,
+  { service, fromUs: nowUs, isTraced }: ReturnType<typeof totalOutages>[number],
 ): boolean {
   return failures.some((row) => {
-    if (row.workload !== own.workload || row.atUs <= own.atUs || row.atUs > nowUs) return false;
+    if (row.workload !== own.workload || row === own || row.atUs > nowUs) return false;
+    if (isTraced && row.atUs <= own.atUs) return false;
     const { rtoUs, censored } = recoveryIn(row, service);
     return censored || nowUs < row.atUs + (rtoUs ?? 0);
   });
@@ -137,11 +147,13 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       .map(({ failure, lostRequests }) => ({ failure, lostRequests, lost }));
   },
   "a failure that caused a total outage never has an RTO of 0": (run, model, rerun) => {
-    const suspects = totalOutages(run).filter(({ service, failure, fromUs }) =>
+    const suspects = totalOutages(run).filter((outage) =>
       run.failures
-        .filter((row) => row.failure === failure && run.backends?.[service]?.includes(row.workload))
-        .filter((row) => !isCountedUnderLaterFailure(run, row, service, fromUs))
-        .map((row) => recoveryIn(row, service))
+        .filter(
+          (row) => row.failure === outage.failure && run.backends?.[outage.service]?.includes(row.workload),
+        )
+        .filter((row) => !isCountedUnderOtherFailure(run, row, outage))
+        .map((row) => recoveryIn(row, outage.service))
         .some(({ rtoUs, preShare }) => rtoUs === 0 && !isDown(preShare)),
     );
     return [...groupedBy(suspects, ({ failure }) => failure)].flatMap(([failure, outages]) => {
