@@ -203,6 +203,8 @@ export class DataSteps {
     const obstacle = members.isStandby(target) ? this.#obstacleTo(target) : this.#lockObstacle(target);
     if (obstacle !== undefined) return obstacle;
     pending.successor = target;
+    // A replica that has reconnected at this very instant is in step, although the log has not advanced it yet.
+    replication.log.bringUpToDate(target, members.lagOf(target));
     leadership.order(target, true);
     return "acted";
   }

@@ -140,6 +140,13 @@ describe("a step that cannot work is refused", () => {
   });
 });
 
+it("pauses the writes of a switchover only for the lag, even at the instant at which the link returns", () => {
+  const failures = [cut("a", "c", { for: "3m" })];
+  const { values } = disaster({ rule: ASYNC, failures, runbooks: { "7m30s": [inZone("switchover", "c")] } });
+  expect(values("writesStopped")[0]).toBeLessThan(10);
+  expect(values("writesStopped")[0]).toBeGreaterThan(2);
+});
+
 describe("two writers", () => {
   const manual = { ...ASYNC, election: "none" };
 
