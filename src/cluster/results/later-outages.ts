@@ -15,7 +15,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ActorModel } from "../model/manual-actions.js";
 import type { MetricsModel } from "../model/model.js";
 import { AFTERMATH_US } from "../requests/recent-failures.js";
-import { dropsIn, type Recovery, recoveryOf, type WorkloadHistory } from "./recovery-time.js";
+import { downSinceUs, dropsIn, type Recovery, recoveryOf, type WorkloadHistory } from "./recovery-time.js";
 import { REACTION_US } from "./runbook-credit.js";
 
 export interface Aftermath extends Pick<InjectedFailure, "failure" | "atUs" | "endedUs"> {
@@ -64,7 +64,8 @@ export function withLaterOutages(
   for (const cause of causes) {
     if (cause.failure !== failure || cause.untilUs <= recoveredUs) continue;
     // Something else may have lowered the success rate since the recovery.
-    const levelAtUs = cause.fromUs > recoveredUs ? cause.fromUs : atUs;
+    const levelAtUs =
+      cause.fromUs > recoveredUs ? levelTimeOf(cause, history, aftermath, recoveredUs, horizonUs) : atUs;
     for (const dropUs of dropsIn(history, cause, levelAtUs, horizonUs, metrics)) {
       if (dropUs < recoveredUs || isSwitchover(causes, dropUs) || !isMainCause(aftermath, dropUs)) continue;
       const later = recoveryOf(history, dropUs, horizonUs, metrics, dropUs, levelAtUs);
@@ -81,6 +82,26 @@ export function withLaterOutages(
     }
   }
   return { ...longest, lostRequests };
+}
+
+/**
+ * Returns the time before which the level to return to is measured. If a cause that is traced to the failure prolongs an
+ * outage that no failure began, such as that of a rollout, this is the start of that outage.
+ */
+function levelTimeOf(
+  cause: CauseRow,
+  history: WorkloadHistory,
+  { causes }: Aftermath,
+  recoveredUs: Micros,
+  horizonUs: Micros,
+): Micros {
+  const { fromUs, kind } = cause;
+  if (causeKind(kind).isCircumstantial === true) return fromUs;
+  const sinceUs = downSinceUs(history, recoveredUs, fromUs, horizonUs) ?? fromUs;
+  const isOfAnother = causes.some(
+    (one) => (one.failure ?? cause.failure) !== cause.failure && one.fromUs < fromUs && one.untilUs > sinceUs,
+  );
+  return isOfAnother ? fromUs : sinceUs;
 }
 
 /** The proxies learn of a new primary within this time. */

@@ -175,6 +175,14 @@ describe("a later outage after a first one of 20s", () => {
       undefined,
     ],
     [
+      "continues an outage that no failure began",
+      "240=0 300=0 350=1",
+      [own("partition", 300, 350)],
+      {},
+      50,
+      200,
+    ],
+    [
       "follows while the control plane has no leader",
       LATER,
       [own("noQuorum", 300, 350)],
