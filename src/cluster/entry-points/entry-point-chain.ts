@@ -40,7 +40,8 @@ export type EntryLoss = {
 } & (
   | { readonly kind: "centre"; readonly centre: number }
   | { readonly kind: "ingress"; readonly service: number; readonly centre: number }
-  | { readonly kind: "down" | "capacity"; readonly name: string }
+  | { readonly kind: "down"; readonly name: string; readonly centre: number }
+  | { readonly kind: "capacity"; readonly name: string }
   /** A DNS name had no healthy centre. `centre` is its answer or -1, and `unused` the best one that has power. */
   | {
       readonly kind: "noHealthyCentre" | "manualFailback";
@@ -227,7 +228,7 @@ export class EntryPointChain {
       // Health checks drop every backend if the entry points behind them are down, so those are to blame.
       if (isPowered && this.#route(position + 1, centre, service).length === 0)
         return this.#losses(position + 1, centre, service, lost);
-      return [{ kind: "down", name, fraction: lost }];
+      return [{ kind: "down", name, centre, fraction: lost }];
     };
     const noTarget = {
       kind: "noTarget",

@@ -159,13 +159,9 @@ export class PathDiagnosis {
         });
       default: {
         const kind = ENTRY_CAUSES[loss.kind];
-        const ofHosts = loss.kind === "down" ? this.#failureOfHosts(loss.name) : undefined;
-        return Blame.of({
-          kind,
-          object: `entryPoint/${loss.name}`,
-          effect: "direct",
-          failure: ofHosts ?? failure,
-        });
+        const own =
+          loss.kind === "down" ? this.#failureOfEntryPoint(loss.name, loss.centre, failure) : failure;
+        return Blame.of({ kind, object: `entryPoint/${loss.name}`, effect: "direct", failure: own });
       }
     }
   }
@@ -175,13 +171,16 @@ export class PathDiagnosis {
     return this.#losses.failures.find(({ nodes }) => dead.some((node) => nodes.has(node)))?.name;
   }
 
-  /** Dedicated hosts that are down, or still booting after a repair, are not down because of a node's failure. */
-  #failureOfHosts(entryPoint: string): string | undefined {
-    const { hosts = [] } =
-      this.#core.model.network.entryPoints?.find(({ name }) => name === entryPoint) ?? {};
-    if (hosts.some(({ node }) => node >= 0)) return undefined;
-    return this.#losses.failures.find(({ kind, isOnHosts }) => isOnHosts && hasTrait(kind, "disruptsPods"))
-      ?.name;
+  /** `likely` is the failure to blame unless the kind of the entry point says more. */
+  #failureOfEntryPoint(name: string, centre: number, likely: string | undefined): string | undefined {
+    const { network, topology } = this.#core.model;
+    const { kind, hosts = [] } = network.entryPoints?.find((one) => one.name === name) ?? {};
+    if (kind === "nodePort")
+      return this.#failureOfNodes(topology.nodes.flatMap((node) => (node.centre === centre ? node.id : [])));
+    if (hosts.some(({ node }) => node >= 0)) return likely;
+    // Dedicated hosts that are down, or still booting after a repair, are not down because of a node's failure.
+    const ofHosts = this.#losses.failures.find((one) => one.isOnHosts && hasTrait(one.kind, "disruptsPods"));
+    return ofHosts?.name ?? likely;
   }
 
   #ofService(service: number, centre: number, client: Client): Blame {

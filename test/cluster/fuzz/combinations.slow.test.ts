@@ -50,6 +50,7 @@ describe("random combinations of features", () => {
   it.each([
     ["a replica's transfer has nothing left to fetch", 1798701406],
     ["a former primary brings lost writes back", 1798681779],
+    ["an autoscaler removes the last node behind a NodePort", 1798710272],
     ["a quorum is lost while there is no scheduler", 1798701139],
   ])("break no property when %s", (_, seed) => {
     expect(faultOf(combinationOf(seed))).toBeUndefined();

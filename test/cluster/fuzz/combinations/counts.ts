@@ -51,7 +51,7 @@ const NOT_COUNTED = [
   /0\/\d+ nodes are available: .*?(?=\. [A-Z]|\.?$|\), so)/g,
   /\d+ node\(s\)|\d+ Insufficient \S+|\d+ Too many pods/g,
   /(at least|at most|minimum size of|maximum size of|max\w+:|min\w+:) \d+/g,
-  /until 6 minutes after|priority -?\d+|grown from \d+|maxUnavailable is 0/g,
+  /until 6 minutes after|priority -?\d+|grown from \d+|maxUnavailable is 0|% of \d+, rounded down/g,
   /and \d+ more|\d+ more like this/g,
   // What is left of a range after a claim has read its upper end.
   /\d+ to (?![\w(])/g,
