@@ -216,12 +216,13 @@ class Conditions {
     return waitsFor === undefined ? UNKNOWN : { chain: [{ kind: "rolloutWait", waitsFor }] };
   }
 
-  /** After evictions, a DaemonSet waits for up to 15 minutes before it replaces a pod. */
+  /** A controller backs off for minutes after a pod was refused, and that of a DaemonSet after an eviction too. */
   #backOffCause(rollout: BadState): BadState | undefined {
-    if (parseSubject(rollout.of).kind !== "daemonset") return undefined;
+    const causes: ConditionName[] = ["refused", "overQuota"];
+    if (parseSubject(rollout.of).kind === "daemonset") causes.push("evicted");
     return this.#overlapping(rollout, rollout.of)
       .filter((row) => isBadState(row, this.#endUs))
-      .find(({ condition }) => condition === "evicted");
+      .findLast(({ condition }) => causes.includes(condition));
   }
 
   /** A full database comes first, because it takes the leases of the other components. Later trouble than `latestUs` is left out. */

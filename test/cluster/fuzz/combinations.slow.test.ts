@@ -51,6 +51,7 @@ describe("random combinations of features", () => {
     ["a replica's transfer has nothing left to fetch", 1798701406],
     ["a former primary brings lost writes back", 1798681779],
     ["an autoscaler removes the last node behind a NodePort", 1798710272],
+    ["a rollout is in back-off after a quota refused its pod", 1798711987],
     ["a quorum is lost while there is no scheduler", 1798701139],
   ])("break no property when %s", (_, seed) => {
     expect(faultOf(combinationOf(seed))).toBeUndefined();

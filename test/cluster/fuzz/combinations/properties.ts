@@ -93,8 +93,9 @@ function isCountedUnderOtherFailure(
   return failures.some((row) => {
     if (row.workload !== own.workload || row === own || row.atUs > nowUs) return false;
     if (isTraced && row.atUs <= own.atUs) return false;
-    const { rtoUs, censored } = recoveryIn(row, service);
-    return censored || nowUs < row.atUs + (rtoUs ?? 0);
+    const { rtoUs, censored, outageAfterUs = 0 } = recoveryIn(row, service);
+    const startUs = row.atUs + outageAfterUs;
+    return startUs <= nowUs && (censored || nowUs < startUs + rtoUs);
   });
 }
 
