@@ -33,4 +33,9 @@ describe("the pruned set of trials", () => {
     expect(verdicts(pruned)).toEqual(verdicts(exhaustive));
     expect(pruned.runs).toBeLessThan(exhaustive.runs);
   });
+
+  it("calls an outage a warning if it needs an earlier drain whose replacement is still starting", async () => {
+    const result = await assessed(randomCluster("1798700015"));
+    expect(verdicts(result)).toEqual(["warning drain-outage:deployment/team-1/app-1"]);
+  });
 });

@@ -21,10 +21,13 @@ export function unluckyOrder({ setup, run, timed, target, figures }: Impact): Un
   const isOneDrain = timed.nodes === undefined;
   const drained = (all: readonly string[]): number => all.filter((one) => one === timed.trial.target).length;
   const haveGathered = isOneDrain && drained(nodesAt(timed.fromUs)) > Math.max(1, drained(nodes));
-  if (pool === undefined && isOneDrain)
-    return haveGathered
-      ? unlucky(" It happens if an earlier drain moves several of them to one node.")
+  if (pool === undefined && isOneDrain) {
+    if (haveGathered) return unlucky(" It happens if an earlier drain moves several of them to one node.");
+    const isStillStarting = nodesAt(timed.fromUs).length < nodes.length && drained(nodes) <= 1;
+    return isStillStarting
+      ? unlucky(" It happens if the replacement from an earlier drain is not Ready yet.")
       : undefined;
+  }
   if (pool === undefined) {
     const why = ` It happens if their nodes are drained ${gap} apart, as a script without reboots can; \`provider\` in seatrial.yaml sets another pace.`;
     return { ...unlucky(why), assumesGap: true };
