@@ -23,7 +23,9 @@ export function unluckyOrder({ setup, run, timed, target, figures }: Impact): Un
   const haveGathered = isOneDrain && drained(nodesAt(timed.fromUs)) > Math.max(1, drained(nodes));
   if (pool === undefined && isOneDrain) {
     if (haveGathered) return unlucky(" It happens if an earlier drain moves several of them to one node.");
-    const isStillStarting = nodesAt(timed.fromUs).length < nodes.length && drained(nodes) <= 1;
+    // A pod that is still starting would have prevented the outage only if any pod can serve.
+    const areAlike = !target.backends.some((workload) => setup.members.has(workload));
+    const isStillStarting = areAlike && nodesAt(timed.fromUs).length < nodes.length;
     return isStillStarting
       ? unlucky(" It happens if the replacement from an earlier drain is not Ready yet.")
       : undefined;
