@@ -143,15 +143,10 @@ export class PodLosses {
     const { kind, detail, shortage } = problem;
     for (const listener of this.#problemListeners) listener(pod, problem);
     if (!this.#workloads.get(pod.workload)?.active.has(pod)) return;
-    // If a failure has taken other pods of the workload, this pod most likely failed under their load.
-    const failure =
-      kind === "crash"
-        ? this.failures.find(({ isOnPods }) => isOnPods)?.name
-        : this.#failureBehind(pod.workload);
     this.#reasons.set(pod, {
       kind,
       detail,
-      failure: knownFailure ?? failure,
+      failure: knownFailure ?? this.#failureOfProblem(pod, kind),
       ...(shortage && { facts: { shortage } }),
     });
     this.#onChange(pod.workload);
@@ -365,6 +360,12 @@ export class PodLosses {
 
   #nodeText({ node }: PodRecord): string {
     return `on node ${this.#core.model.topology.nodes[node]?.name}`;
+  }
+
+  #failureOfProblem({ workload }: PodRecord, kind: CauseKindName): string | undefined {
+    if (kind === "crash") return this.failures.find(({ isOnPods }) => isOnPods)?.name;
+    // If a failure has taken other pods of the workload, this pod most likely failed under their load.
+    return kind === "brokenVersion" ? undefined : this.#failureBehind(workload);
   }
 
   /** Returns an injected failure to which the workload has lost pods that are still missing. */

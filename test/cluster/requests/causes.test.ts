@@ -23,6 +23,17 @@ const fail = (kind: string, scope: string, rest = "at: 2m"): string =>
   `failures: [{ kind: ${kind}, scope: { ${scope} }, ${rest} }]`;
 const WEB_NODE = "nodeOf: deployment/default/web";
 
+it("blames no failure for a broken version whose image it delayed", () => {
+  const { causes = [] } = run({
+    objects: app("web", { deployment: "strategy: { type: Recreate }" }),
+    nodes: [2, 0],
+    workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { ready: false, image: 'c:2' } }]"],
+    spec: [MANAGED, "kubelet: { registry: b }", fail("power", "centre: b", "at: 90s, for: 90s")],
+  });
+  const lasting = causes.filter(({ ongoing }) => ongoing);
+  expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", undefined]]);
+});
+
 const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: Parts][] = [
   [
     "a node failure",
