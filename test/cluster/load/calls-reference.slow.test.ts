@@ -32,7 +32,11 @@ describe("the load of calls", () => {
     const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
     const policy = present(policies[0], "a scenario has a policy");
     const run = simulate(model, policy, 0, { events: true });
-    for (const [name, property] of Object.entries(PROPERTIES)) expect(property(run, model), name).toEqual([]);
+    for (const [name, property] of Object.entries(PROPERTIES))
+      expect(
+        property(run, model, (changed) => simulate(changed, policy, 0)),
+        name,
+      ).toEqual([]);
     const { requests: exact = [] } = simulate(model, policy, 0, { reference: true });
     expect(run.requests?.map(({ of }) => of)).toEqual(exact.map(({ of }) => of));
     for (const [index, expected] of exact.entries()) {
