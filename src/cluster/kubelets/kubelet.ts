@@ -377,7 +377,7 @@ export class Kubelets {
       case "nodeTaints": {
         // An etcd restore can bring back a Node with other pressure conditions.
         const { memoryPressure, diskPressure, ready } = this.#core.store.node(change.node);
-        if (ready !== "Unknown" && !this.#hasPressure(change.node, memoryPressure, diskPressure))
+        if (ready !== "Unknown" && !this.#matchesPressure(change.node, memoryPressure, diskPressure))
           this.#correctStatus(centre, change.node);
         break;
       }
@@ -400,7 +400,7 @@ export class Kubelets {
       this.#scheduleStatusUpdate(node);
   }
 
-  #hasPressure(node: number, memory: boolean, disk: boolean): boolean {
+  #matchesPressure(node: number, memory: boolean, disk: boolean): boolean {
     return (
       this.isUnderPressure(node, "memory") === memory &&
       this.isUnderPressure(node, "ephemeral-storage") === disk
@@ -522,7 +522,7 @@ export class Kubelets {
       if (outcome === "ok") {
         kubelet.statusDue = false;
         this.#leases.reported(node);
-        if (!this.#hasPressure(node, memoryPressure, diskPressure)) this.#scheduleStatusUpdate(node);
+        if (!this.#matchesPressure(node, memoryPressure, diskPressure)) this.#scheduleStatusUpdate(node);
       } else this.#statusAtNextLoop(node);
     });
   }
