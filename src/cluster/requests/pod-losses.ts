@@ -362,10 +362,12 @@ export class PodLosses {
     return `on node ${this.#core.model.topology.nodes[node]?.name}`;
   }
 
-  #failureOfProblem({ workload }: PodRecord, kind: CauseKindName): string | undefined {
+  #failureOfProblem(pod: PodRecord, kind: CauseKindName): string | undefined {
     if (kind === "crash") return this.failures.find(({ isOnPods }) => isOnPods)?.name;
+    // A failure is to blame for a broken version only if it took the pod that this one replaces.
+    if (kind === "brokenVersion") return this.#reasons.get(pod)?.failure;
     // If a failure has taken other pods of the workload, this pod most likely failed under their load.
-    return kind === "brokenVersion" ? undefined : this.#failureBehind(workload);
+    return this.#failureBehind(pod.workload);
   }
 
   /** Returns an injected failure to which the workload has lost pods that are still missing. */

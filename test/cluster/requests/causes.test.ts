@@ -34,6 +34,22 @@ it("blames no failure for a broken version whose image it delayed", () => {
   expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", undefined]]);
 });
 
+it("blames a failure that replaces a healthy pod with one of a broken version", () => {
+  const template = `{ metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: "c:1", ${READINESS} }] } }`;
+  const spec = "replicas: 1, serviceName: web, updateStrategy: { type: OnDelete }";
+  const { causes = [], failures } = run({
+    objects: [
+      `{ apiVersion: apps/v1, kind: StatefulSet, metadata: { name: web }, spec: { ${spec}, selector: { matchLabels: { app: web } }, template: ${template} } }`,
+      ...app("web").slice(1),
+    ],
+    workload: ["rollouts: [{ at: 90s, statefulSet: default/web, change: { ready: false } }]"],
+    spec: [MANAGED, fail("drain", "nodeOf: statefulset/default/web", "name: drain, at: 2m")],
+  });
+  const lasting = causes.filter(({ ongoing }) => ongoing);
+  expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", "drain"]]);
+  expect(failures).toMatchObject([{ rtoUs: null, censored: true }]);
+});
+
 const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: Parts][] = [
   [
     "a node failure",
