@@ -38,33 +38,4 @@ describe("the pruned set of trials", () => {
     const result = await assessed(randomCluster("1798700015"));
     expect(verdicts(result)).toEqual(["warning drain-outage:deployment/team-1/app-1"]);
   });
-
-  it("calls it critical if the pod that is still starting could not have served", async () => {
-    const manifests = `
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: { name: db }
-spec:
-  replicas: 2
-  serviceName: db
-  podManagementPolicy: Parallel
-  selector: { matchLabels: { app: db } }
-  template:
-    metadata: { labels: { app: db } }
-    spec:
-      containers: [{ name: db, image: db, readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 240 } }]
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: db } } }
----
-apiVersion: v1
-kind: Service
-metadata: { name: db }
-spec: { selector: { statefulset.kubernetes.io/pod-name: db-1 }, ports: [{ port: 80 }] }
-`;
-    const { findings } = await assessed(manifests);
-    expect(findings.map(({ severity }) => severity)).toContain("critical");
-    expect(findings.map(({ why }) => why).join()).not.toContain("an earlier drain");
-  });
 });

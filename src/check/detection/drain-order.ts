@@ -1,5 +1,6 @@
 /** Tells the harm of one drain from harm that needs several drains in an unlucky order. */
 import { durationText } from "../../base/units/duration-text.js";
+import { quorumOf } from "../../cluster/applications/rules/model.js";
 import type { Explanation, Impact } from "../rules/rule.js";
 import { startedAt } from "../trials/setup.js";
 import { fastestPaceOf, paceOf } from "../trials/upgrades.js";
@@ -8,9 +9,9 @@ import { fastestPaceOf, paceOf } from "../trials/upgrades.js";
 export type UnluckyOrder = Pick<Explanation, "why" | "isWorstCase" | "assumesGap">;
 
 /** Says under which condition the drains of several nodes add up to the harm. It is undefined if one drain suffices. */
-export function unluckyOrder({ setup, run, timed, target, figures }: Impact): UnluckyOrder | undefined {
-  const nodesAt = (atUs: number): string[] =>
-    target.backends.flatMap((workload) => startedAt(run.pods.get(workload), atUs)).map(({ node }) => node);
+export function unluckyOrder(impact: Impact): UnluckyOrder | undefined {
+  const { setup, timed, target, figures } = impact;
+  const nodesAt = (atUs: number): string[] => nodesOfStarted(impact, target.backends, atUs);
   const nodes = nodesAt(setup.warmUpUs);
   if (timed.trial.kind !== "drain" || new Set(nodes).size < 2 || figures.untilRepair) return undefined;
   const [first = ""] = nodes;
@@ -23,10 +24,7 @@ export function unluckyOrder({ setup, run, timed, target, figures }: Impact): Un
   const haveGathered = isOneDrain && drained(nodesAt(timed.fromUs)) > Math.max(1, drained(nodes));
   if (pool === undefined && isOneDrain) {
     if (haveGathered) return unlucky(" It happens if an earlier drain moves several of them to one node.");
-    // A pod that is still starting would have prevented the outage only if any pod can serve.
-    const areAlike = !target.backends.some((workload) => setup.members.has(workload));
-    const isStillStarting = areAlike && nodesAt(timed.fromUs).length < nodes.length;
-    return isStillStarting
+    return needsStartingPod(impact)
       ? unlucky(" It happens if the replacement from an earlier drain is not Ready yet.")
       : undefined;
   }
@@ -42,4 +40,23 @@ export function unluckyOrder({ setup, run, timed, target, figures }: Impact): Un
     );
   const pace = atOnce > 1 ? `drains ${atOnce} nodes at once` : `can start a drain ${gap} after the last`;
   return unlucky(` ${pool.provider.title} ${pace}, and may pick theirs together.`);
+}
+
+/** Whether a pod that was still starting would have kept the target serving through the drain. */
+function needsStartingPod(impact: Impact): boolean {
+  const { setup, timed, target } = impact;
+  const voters = target.application && quorumOf(target.application);
+  // No other pod can stand in for a named pod, and the drain of a primary is an outage by itself.
+  if (target.isForOnePod === true || (target.application !== undefined && voters === undefined)) return false;
+  const workloads = voters?.workloads ?? target.backends;
+  const started = nodesOfStarted(impact, workloads, timed.fromUs);
+  const starting = nodesOfStarted(impact, workloads, setup.warmUpUs).length - started.length;
+  if (voters === undefined) return starting > 0;
+  const left = started.filter((node) => node !== timed.trial.target).length;
+  return left < voters.quorum && left + starting >= voters.quorum;
+}
+
+/** Returns the node of each pod that had become Ready by a time, and still existed. */
+function nodesOfStarted({ run }: Impact, workloads: readonly string[], atUs: number): string[] {
+  return workloads.flatMap((workload) => startedAt(run.pods.get(workload), atUs)).map(({ node }) => node);
 }

@@ -1,0 +1,71 @@
+/** Tests the severity of an outage in an upgrade that reaches a node before the last node's replacement is Ready. */
+import { describe, expect, it } from "vitest";
+import type { Assessment } from "../../src/check/types.js";
+import { assessed } from "./harness.js";
+
+/** Each pod has a node of its own, and takes longer to become Ready than the upgrade waits between two nodes. */
+function slowPods(replicas: number, annotations = ""): string {
+  return `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: db, annotations: { ${annotations} } }
+spec:
+  replicas: ${replicas}
+  serviceName: db
+  podManagementPolicy: Parallel
+  selector: { matchLabels: { app: db } }
+  template:
+    metadata: { labels: { app: db } }
+    spec:
+      containers: [{ name: db, image: db, readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 420 } }]
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: db } } }
+`;
+}
+
+function service(name: string, selector: string): string {
+  return `---
+{ apiVersion: v1, kind: Service, metadata: { name: ${name} }, spec: { selector: { ${selector} }, ports: [{ port: 80 }] } }
+`;
+}
+
+const ALL_PODS = service("db", "app: db");
+const ONE_POD = service("one", "statefulset.kubernetes.io/pod-name: db-1");
+
+function members(count: number): Promise<Assessment> {
+  const workload = { timings: [{ of: "statefulset/default/db", listen: "400s" }] };
+  return assessed(slowPods(count, "seatrial.dev/application: majority") + ALL_PODS, {
+    cluster: { workload },
+  });
+}
+
+function expectOneDrainSuffices({ findings }: Assessment): void {
+  expect(findings.map(({ severity }) => severity)).toContain("critical");
+  expect(findings.map(({ why }) => why).join()).not.toContain("an earlier drain");
+}
+
+function expectEarlierDrainNeeded({ findings }: Assessment): void {
+  expect(findings.filter(({ rule }) => rule === "drain-outage")).toMatchObject([
+    { severity: "warning", why: expect.stringContaining("an earlier drain") },
+  ]);
+}
+
+describe("a drain while the replacement from an earlier drain is still starting", () => {
+  it("is critical for a Service of one pod", async () => {
+    expectOneDrainSuffices(await assessed(slowPods(2) + ONE_POD));
+  });
+
+  it("is a warning for a Service of all pods, although another Service selects one of them", async () => {
+    expectEarlierDrainNeeded(await assessed(slowPods(2) + ALL_PODS + ONE_POD));
+  });
+
+  it("is a warning for a quorum of three members", async () => {
+    expectEarlierDrainNeeded(await members(3));
+  });
+
+  it("is critical for a quorum of two members", async () => {
+    expectOneDrainSuffices(await members(2));
+  });
+});
