@@ -74,6 +74,22 @@ async function answerOf(text: string, ...options: string[]) {
   return { answer, failures, code };
 }
 
+describe("an outage that ends only with the repair", () => {
+  const shared = (...failures: string[]): string =>
+    scenario(failures).replace("at: 2m, separateRuns: true", "at: 80s").replace(", separateRuns: true", "");
+  const CUT = "name: cut, kind: isolate, scope: { centre: c }, for: 5s";
+
+  it("is said to last until the repair", async () => {
+    const { answer } = await answerOf(shared(CUT));
+    expect(answer.verdict.text).toContain("db did not recover until the failure was repaired.");
+  });
+
+  it("is told apart from a longer one that ended by itself", async () => {
+    const { answer } = await answerOf(shared(CUT, PRIMARY));
+    expect(answer.verdict.text).toMatch(/A shorter outage of db \([\d.]+s\) lasted until its failure was/);
+  });
+});
+
 describe("the recovery table", () => {
   it("has each failure's RTO, RPO and quorum, the worst first, within 40 lines and in recovery.csv", async () => {
     const { stdout, code } = await run(scenario([REPLICA, PRIMARY, SITE], objectives("2s")));

@@ -1,5 +1,6 @@
 /** What the recovery table says about the failures as a whole. */
 
+import { secondsText } from "../../../base/units/duration-text.js";
 import { inClustersText, listText, nameText } from "../../../base/words.js";
 import type { FailureOutcome } from "../../../outages/types.js";
 import { failureCount } from "../../failure-groups.js";
@@ -39,7 +40,7 @@ export function pendingRunbookFacts(sources: FactSources): Fact[] {
 const NAMED_MAX = 2;
 
 /** The sentences about the requests describe one failure. This names all from which the cluster did not recover. */
-export function manualActionFacts({ recovery, underFailures }: FactSources): Fact[] {
+export function manualActionFacts({ recovery, underFailures, services }: FactSources): Fact[] {
   const failures = recovery?.failures ?? [];
   const [repaired] = failures.filter(({ rto }) => rto?.end === "repair");
   if (underFailures === undefined) {
@@ -50,7 +51,7 @@ export function manualActionFacts({ recovery, underFailures }: FactSources): Fac
       ];
       return noQuorum ? [{ severity: "problem", of: "etcd", sentences, warns: true, isEssential: true }] : [];
     }
-    const sentence = `${nameText(repaired.of)} did not recover until the failure was repaired.`;
+    const sentence = untilRepairSentence(repaired, services);
     return [{ severity: "problem", of: repaired.of, sentences: [sentence], warns: true, isEssential: true }];
   }
   const manual = failures.filter(({ manualAction }) => manualAction === "yes");
@@ -74,4 +75,12 @@ export function manualActionFacts({ recovery, underFailures }: FactSources): Fac
       rto?.end === "repair" || rto?.end === "none" || noQuorum?.censored || didNotOccur,
   );
   return sentences.length === 0 ? [] : [{ severity: "problem", sentences, warns, isEssential: true }];
+}
+
+/** The other sentences describe the Service's longest outage, which need not be the one that waited for a repair. */
+function untilRepairSentence({ of, rto }: FailureOutcome, services: FactSources["services"]): string {
+  const longest = services.find((service) => service.of === of)?.recovery?.worst.value ?? 0;
+  return rto !== null && rto.value < longest
+    ? `A shorter outage of ${nameText(of)} (${secondsText(rto.value)}) lasted until its failure was repaired.`
+    : `${nameText(of)} did not recover until the failure was repaired.`;
 }
