@@ -71,7 +71,7 @@ interface Workload {
   replicas: number;
   readonly active: Set<PodRecord>;
   /** Why pods were lost whose replacements do not exist yet, oldest first. */
-  readonly unreplaced: Reason[];
+  readonly unreplaced: { readonly reason: Reason; readonly hadBeenReady: boolean }[];
   /** Set from a scale-down until the workload has as many pods again. */
   scaledDown: { readonly from: number; readonly to: number; readonly reason: Reason } | undefined;
   /** The ids of the pods that got requests after the warm-up although they had exited. */
@@ -100,6 +100,8 @@ export class PodLosses {
   readonly #pending = new WeakMap<PodRecord, Pick<Reason, "detail" | "facts">>();
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
   readonly #ready = new Set<PodRecord>();
+  /** The replacements for pods that had been Ready. */
+  readonly #replacesReady = new WeakSet<PodRecord>();
   readonly #obstacleOwners = new Map<string, Workload>();
   readonly #listeners: ((workload?: string) => void)[] = [];
   readonly #problemListeners: ((pod: PodRecord, problem: PodProblem) => void)[] = [];
@@ -252,7 +254,7 @@ export class PodLosses {
     }
     const wanted = spec?.replicas ?? active.size + unreplaced.length;
     const absent = Math.max(0, wanted - active.size);
-    for (const reason of unreplaced.slice(Math.max(0, unreplaced.length - absent))) add(reason, 1);
+    for (const { reason } of unreplaced.slice(Math.max(0, unreplaced.length - absent))) add(reason, 1);
     // A scale-down explains only the absence of the pods that it removed and that are now wanted again.
     const isScaledUpAgain = scaledDown !== undefined && wanted > scaledDown.to;
     if (blame.total === 0) add(isScaledUpAgain ? scaledDown.reason : { kind: "notCreated" }, absent);
@@ -364,8 +366,9 @@ export class PodLosses {
 
   #failureOfProblem(pod: PodRecord, kind: CauseKindName): string | undefined {
     if (kind === "crash") return this.failures.find(({ isOnPods }) => isOnPods)?.name;
-    // A failure is to blame for a broken version only if it took the pod that this one replaces.
-    if (kind === "brokenVersion") return this.#reasons.get(pod)?.failure;
+    // A failure is to blame for a broken version only if it took a healthy pod, which this one replaces.
+    if (kind === "brokenVersion")
+      return this.#replacesReady.has(pod) ? this.#reasons.get(pod)?.failure : undefined;
     // If a failure has taken other pods of the workload, this pod most likely failed under their load.
     return this.#failureBehind(pod.workload);
   }
@@ -409,7 +412,9 @@ export class PodLosses {
 
   #created(pod: PodRecord, workload: Workload): void {
     const { active, unreplaced, scaledDown } = workload;
-    const reason = unreplaced.shift() ?? scaledDown?.reason;
+    const lost = unreplaced.shift();
+    if (lost?.hadBeenReady === true) this.#replacesReady.add(pod);
+    const reason = lost?.reason ?? scaledDown?.reason;
     if (reason !== undefined) this.#reasons.set(pod, reason);
     active.add(pod);
     if (active.size >= (scaledDown?.from ?? 0)) workload.scaledDown = undefined;
@@ -449,9 +454,10 @@ export class PodLosses {
     const reason = this.#whyEnded(pod, active.size >= (spec?.replicas ?? Number.POSITIVE_INFINITY));
     this.#ready.delete(pod);
     this.#reasons.set(pod, reason);
+    const lost = { reason, hadBeenReady: pod.readyUs >= 0 };
     if (spec !== undefined ? active.size < spec.replicas : pod.owner.kind === "DaemonSet")
-      unreplaced.push(reason);
-    else if (spec === undefined) unreplaced.splice(0, unreplaced.length, reason);
+      unreplaced.push(lost);
+    else if (spec === undefined) unreplaced.splice(0, unreplaced.length, lost);
     // A replacement that was created before this pod ended, such as a surge pod, takes over its reason.
     else if (reason.kind === "rollout") this.#passOn(reason, active);
   }

@@ -50,6 +50,19 @@ it("blames a failure that replaces a healthy pod with one of a broken version", 
   expect(failures).toMatchObject([{ rtoUs: null, censored: true }]);
 });
 
+it.each([
+  { when: "was broken already", drain: "4m", rollout: "2m" },
+  { when: "had a replacement that the rollout deleted", drain: "2m", rollout: "140s" },
+])("blames no failure for a broken version if the pod that it took $when", ({ drain, rollout }) => {
+  const { causes = [] } = run({
+    objects: app("web", { replicas: 1, deployment: "strategy: { type: Recreate }" }),
+    workload: [`rollouts: [{ at: ${rollout}, deployment: default/web, change: { ready: false } }]`],
+    spec: [MANAGED, SLOW_START, fail("drain", WEB_NODE, `at: ${drain}`)],
+  });
+  const lasting = causes.filter(({ ongoing }) => ongoing);
+  expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", undefined]]);
+});
+
 const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: Parts][] = [
   [
     "a node failure",
