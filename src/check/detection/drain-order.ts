@@ -24,7 +24,7 @@ export function unluckyOrder(impact: Impact): UnluckyOrder | undefined {
   const haveGathered = isOneDrain && drained(nodesAt(timed.fromUs)) > Math.max(1, drained(nodes));
   if (pool === undefined && isOneDrain) {
     if (haveGathered) return unlucky(" It happens if an earlier drain moves several of them to one node.");
-    return needsStartingPod(impact)
+    return startingPodWouldServe(impact)
       ? unlucky(" It happens if the replacement from an earlier drain is not Ready yet.")
       : undefined;
   }
@@ -43,7 +43,7 @@ export function unluckyOrder(impact: Impact): UnluckyOrder | undefined {
 }
 
 /** Whether a pod that was still starting would have kept the target serving through the drain. */
-function needsStartingPod(impact: Impact): boolean {
+function startingPodWouldServe(impact: Impact): boolean {
   const { setup, timed, target } = impact;
   const voters = target.application && quorumOf(target.application);
   // No other pod can stand in for a named pod, and the drain of a primary is an outage by itself.

@@ -86,7 +86,7 @@ describe("an outage that ends only with the repair", () => {
 
   it("is told apart from a longer one that ended by itself", async () => {
     const { answer } = await answerOf(shared(CUT, PRIMARY));
-    expect(answer.verdict.text).toMatch(/A shorter outage of db \([\d.]+s\) lasted until its failure was/);
+    expect(answer.verdict.text).toMatch(/The [\d.]+s outage of db ended only when its failure was repaired/);
   });
 });
 

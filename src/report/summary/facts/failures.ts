@@ -81,6 +81,6 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
 function untilRepairSentence({ of, rto }: FailureOutcome, services: FactSources["services"]): string {
   const longest = services.find((service) => service.of === of)?.recovery?.worst.value ?? 0;
   return rto !== null && rto.value < longest
-    ? `A shorter outage of ${nameText(of)} (${secondsText(rto.value)}) lasted until its failure was repaired.`
+    ? `The ${secondsText(rto.value)} outage of ${nameText(of)} ended only when its failure was repaired.`
     : `${nameText(of)} did not recover until the failure was repaired.`;
 }
