@@ -43,12 +43,12 @@ function members(count: number): Promise<Assessment> {
 
 function expectOneDrainSuffices({ findings }: Assessment): void {
   expect(findings.map(({ severity }) => severity)).toContain("critical");
-  expect(findings.map(({ why }) => why).join()).not.toContain("an earlier drain");
+  expect(findings.map(({ why }) => why).join()).not.toContain("It happens if");
 }
 
 function expectEarlierDrainNeeded({ findings }: Assessment): void {
   expect(findings.filter(({ rule }) => rule === "drain-outage")).toMatchObject([
-    { severity: "warning", why: expect.stringContaining("an earlier drain") },
+    { severity: "warning", why: expect.stringContaining("It happens if their nodes are drained") },
   ]);
 }
 
@@ -59,6 +59,16 @@ describe("a drain while the replacement from an earlier drain is still starting"
 
   it("is a warning for a Service of all pods, although another Service selects one of them", async () => {
     expectEarlierDrainNeeded(await assessed(slowPods(2) + ALL_PODS + ONE_POD));
+  });
+
+  it("is reported with the outage of the fastest upgrade, which more replicas do not prolong", async () => {
+    const downSeconds = async (replicas: number): Promise<number> => {
+      const { findings } = await assessed(slowPods(replicas) + ALL_PODS);
+      return findings.find(({ rule }) => rule === "drain-outage")?.figures.downSeconds ?? Number.NaN;
+    };
+    // The pods need 420 s, and the drains follow each other within seconds.
+    expect(await downSeconds(2)).toBeGreaterThan(360);
+    expect(await downSeconds(3)).toBeLessThanOrEqual(await downSeconds(2));
   });
 
   it("is a warning for a quorum of three members", async () => {

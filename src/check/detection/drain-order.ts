@@ -6,7 +6,7 @@ import { startedAt } from "../trials/setup.js";
 import { fastestPaceOf, paceOf } from "../trials/upgrades.js";
 
 /** `why` is a sentence that starts with a space. */
-export type UnluckyOrder = Pick<Explanation, "why" | "isWorstCase" | "assumesGap">;
+export type UnluckyOrder = Pick<Explanation, "why" | "isWorstCase" | "assumesGap" | "dependsOnPace">;
 
 /** Says under which condition the drains of several nodes add up to the harm. It is undefined if one drain suffices. */
 export function unluckyOrder(impact: Impact): UnluckyOrder | undefined {
@@ -24,9 +24,9 @@ export function unluckyOrder(impact: Impact): UnluckyOrder | undefined {
   const haveGathered = isOneDrain && drained(nodesAt(timed.fromUs)) > Math.max(1, drained(nodes));
   if (pool === undefined && isOneDrain) {
     if (haveGathered) return unlucky(" It happens if an earlier drain moves several of them to one node.");
-    return startingPodWouldServe(impact)
-      ? unlucky(" It happens if the replacement from an earlier drain is not Ready yet.")
-      : undefined;
+    if (!startingPodWouldServe(impact)) return undefined;
+    const why = " It happens if the replacement from an earlier drain is not Ready yet.";
+    return { ...unlucky(why), dependsOnPace: true };
   }
   if (pool === undefined) {
     const why = ` It happens if their nodes are drained ${gap} apart, as a script without reboots can; \`provider\` in seatrial.yaml sets another pace.`;

@@ -115,9 +115,10 @@ export class Trials {
     return found;
   }
 
-  /** Drains the nodes of each unprotected Service as fast as an upgrade can, unless `known` has its outage. */
+  /** Drains the nodes of each unprotected Service as fast as an upgrade can, unless `known` has an outage at any pace. */
   unluckyDrains(placement: Placement, known: Evidence): Evidence {
-    const down = new Set(known.symptoms.filter(isOutage).map(({ service }) => service));
+    const outages = known.symptoms.filter((one) => isOutage(one) && one.dependsOnPace !== true);
+    const down = new Set(outages.map(({ service }) => service));
     const targets = this.#setup.targets.filter(({ service }) => !down.has(service));
     const found = new Collected();
     for (const trials of unluckyUpgrades(this.#setup, placement, targets))

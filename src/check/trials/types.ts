@@ -85,6 +85,8 @@ export interface Weakness
   readonly isWorstCase?: true;
   /** Set if the outage rests on the gap between drains that is assumed without a provider. */
   readonly assumesGap?: true;
+  /** Set if the outage lasts until the replacement from an earlier drain is Ready, so that a faster upgrade prolongs it. */
+  readonly dependsOnPace?: true;
   /** Set if serving after SIGTERM removes the weakness by its nature, so that no further trial needs to show it. */
   readonly needsEarlyExit?: true;
   /** Set if the severity rests on a new pod needing more than this to listen. */
