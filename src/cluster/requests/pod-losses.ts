@@ -71,7 +71,7 @@ interface Workload {
   replicas: number;
   readonly active: Set<PodRecord>;
   /** Why pods were lost whose replacements do not exist yet, oldest first. */
-  readonly unreplaced: { readonly reason: Reason; readonly hadBeenReady: boolean }[];
+  readonly unreplaced: { readonly reason: Reason; readonly wasHealthy: boolean }[];
   /** Set from a scale-down until the workload has as many pods again. */
   scaledDown: { readonly from: number; readonly to: number; readonly reason: Reason } | undefined;
   /** The ids of the pods that got requests after the warm-up although they had exited. */
@@ -100,8 +100,8 @@ export class PodLosses {
   readonly #pending = new WeakMap<PodRecord, Pick<Reason, "detail" | "facts">>();
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
   readonly #ready = new Set<PodRecord>();
-  /** The replacements for pods that had been Ready. */
-  readonly #replacesReady = new WeakSet<PodRecord>();
+  /** The replacements for pods that had been Ready, and whose version was not broken. */
+  readonly #replacesHealthy = new WeakSet<PodRecord>();
   readonly #obstacleOwners = new Map<string, Workload>();
   readonly #listeners: ((workload?: string) => void)[] = [];
   readonly #problemListeners: ((pod: PodRecord, problem: PodProblem) => void)[] = [];
@@ -368,7 +368,7 @@ export class PodLosses {
     if (kind === "crash") return this.failures.find(({ isOnPods }) => isOnPods)?.name;
     // A failure is to blame for a broken version only if it took a healthy pod, which this one replaces.
     if (kind === "brokenVersion")
-      return this.#replacesReady.has(pod) ? this.#reasons.get(pod)?.failure : undefined;
+      return this.#replacesHealthy.has(pod) ? this.#reasons.get(pod)?.failure : undefined;
     // If a failure has taken other pods of the workload, this pod most likely failed under their load.
     return this.#failureBehind(pod.workload);
   }
@@ -413,7 +413,7 @@ export class PodLosses {
   #created(pod: PodRecord, workload: Workload): void {
     const { active, unreplaced, scaledDown } = workload;
     const lost = unreplaced.shift();
-    if (lost?.hadBeenReady === true) this.#replacesReady.add(pod);
+    if (lost?.wasHealthy === true) this.#replacesHealthy.add(pod);
     const reason = lost?.reason ?? scaledDown?.reason;
     if (reason !== undefined) this.#reasons.set(pod, reason);
     active.add(pod);
@@ -454,7 +454,7 @@ export class PodLosses {
     const reason = this.#whyEnded(pod, active.size >= (spec?.replicas ?? Number.POSITIVE_INFINITY));
     this.#ready.delete(pod);
     this.#reasons.set(pod, reason);
-    const lost = { reason, hadBeenReady: pod.readyUs >= 0 };
+    const lost = { reason, wasHealthy: pod.readyUs >= 0 && this.#core.store.defectOf(pod) === undefined };
     if (spec !== undefined ? active.size < spec.replicas : pod.owner.kind === "DaemonSet")
       unreplaced.push(lost);
     else if (spec === undefined) unreplaced.splice(0, unreplaced.length, lost);
