@@ -41,9 +41,8 @@ function members(count: number): Promise<Assessment> {
   });
 }
 
-function expectOneDrainSuffices({ findings }: Assessment): void {
-  expect(findings.map(({ severity }) => severity)).toContain("critical");
-  expect(findings.map(({ why }) => why).join()).not.toContain("It happens if");
+function expectOnlyCritical({ findings }: Assessment, rule: string): void {
+  expect(findings).toMatchObject([{ rule, severity: "critical" }]);
 }
 
 function expectEarlierDrainNeeded({ findings }: Assessment): void {
@@ -54,7 +53,7 @@ function expectEarlierDrainNeeded({ findings }: Assessment): void {
 
 describe("a drain while the replacement from an earlier drain is still starting", () => {
   it("is critical for a Service of one pod", async () => {
-    expectOneDrainSuffices(await assessed(slowPods(2) + ONE_POD));
+    expectOnlyCritical(await assessed(slowPods(2) + ONE_POD), "no-failover");
   });
 
   it("is a warning for a Service of all pods, although another Service selects one of them", async () => {
@@ -76,6 +75,6 @@ describe("a drain while the replacement from an earlier drain is still starting"
   });
 
   it("is critical for a quorum of two members", async () => {
-    expectOneDrainSuffices(await members(2));
+    expectOnlyCritical(await members(2), "quorum-size");
   });
 });
