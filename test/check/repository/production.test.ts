@@ -205,14 +205,25 @@ describe("production", () => {
       ["apps/old"],
     ],
     [
-      "a folder that a git generator excludes",
+      "no folder that a git generator excludes, because something else may deploy it",
       {
         "set.yaml": generator({
           git: { directories: [{ path: "apps/*" }, { path: "apps/old", exclude: true }] },
         }),
         ...folders("apps/web", "apps/old"),
       },
-      ["apps/old"],
+      [],
+    ],
+    [
+      "no second cluster whose root the first one excludes",
+      {
+        "old/set.yaml": generator({
+          git: { directories: [{ path: "apps/web" }, { path: "new", exclude: true }] },
+        }),
+        "new/set.yaml": generator({ git: { directories: [{ path: "apps/chat" }] } }),
+        ...folders("apps/web", "apps/chat"),
+      },
+      [],
     ],
   ])("leaves out %s", async (_, files, expected) => {
     expect(await leftOut(files)).toEqual(expected);

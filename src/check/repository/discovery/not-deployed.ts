@@ -1,16 +1,16 @@
 /**
- * Finds the sources that the repository's deployers leave out. That no deployer names a source is not enough, because
- * Terraform, a pipeline or another repository may deploy it.
+ * Finds the sources that the repository's kustomizations leave out. That no deployer names a source is not enough, because
+ * Terraform, a pipeline or another repository may deploy it. Nor is the `exclude` of an ApplicationSet, which applies
+ * only to its own generator.
  */
 
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { valueAt } from "../../../base/units/plain-data.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
 import { listAt, localPath, OTHER_REPOSITORY, type RepositoryLayout, textAt } from "../deployers/context.js";
-import { matcherOf } from "../deployers/patterns.js";
 import { deployersIn } from "../deployers/registry.js";
 import { sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
@@ -33,12 +33,7 @@ export function undeployedRoots(
   const doubtful = trees.flatMap((tree) => doubtfulPaths(tree, layout));
   const evidence = trees.map((tree) => {
     const rendered = tree.releases.filter((one) => one.failure === undefined && counts(one));
-    const sets = new Set(rendered.flatMap(({ deployer }) => deployer?.document ?? []));
-    const tests = [
-      ...rendered.flatMap((release) => omissionsOf(release, layout)),
-      ...[...sets].flatMap(({ data }) => exclusionsOf(valueAt(data, ["spec", "generators"]), layout)),
-    ];
-    return { tree, tests };
+    return { tree, tests: rendered.flatMap((release) => omissionsOf(release, layout)) };
   });
   const roots = trees.flatMap((tree) =>
     tree.releases.slice(0, 1).filter(({ source }) => {
@@ -106,19 +101,4 @@ function pathsNamedIn(file: string, layout: RepositoryLayout): string[] {
       ...listAt(data, "spec", "sources"),
     ])
     .flatMap((one) => (textAt(one, "path") === "" ? [] : (localPath(textAt(one, "path"), layout) ?? [])));
-}
-
-/** The folders that the git generators of an ApplicationSet exclude, at any depth of its generators. */
-function exclusionsOf(generators: unknown, layout: RepositoryLayout): LeavesOut[] {
-  if (!Array.isArray(generators) && !isMapping(generators)) return [];
-  const patterns = listAt(generators, "git", "directories").flatMap((rule) =>
-    valueAt(rule, ["exclude"]) === true ? textAt(rule, "path") || [] : [],
-  );
-  const excludes = patterns.length === 0 ? undefined : matcherOf(patterns, false);
-  if (excludes === undefined) return Object.values(generators).flatMap((one) => exclusionsOf(one, layout));
-  return layout.roots.map((start) => (source) => {
-    const path = posix.relative(start, sourceFolder(source));
-    // A generator for the other stages excludes production, which is then deployed in another way.
-    return !PRODUCTION.test(path) && [path, ...foldersAbove(path)].some((one) => excludes(one));
-  });
 }
