@@ -248,10 +248,11 @@ function locator(
     const place = nearestField(field, path ?? ["metadata", "name"]);
     const origin = field.origin(path ?? ["metadata", "name"]);
     const { value } = field.manifest();
+    const template = origin.document.generated?.template;
     return {
       file: place.file,
       line: place.line(),
-      ...origin.document.generated,
+      ...(template !== undefined && { template }),
       written: isMapping(value) ? { object: keyOfManifest(value), path: origin.path } : undefined,
     };
   };

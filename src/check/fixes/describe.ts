@@ -7,7 +7,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { listText, nameText } from "../../base/words.js";
-import { type Generated, isVendored } from "../../kube/read/generated-text.js";
+import type { Generated } from "../../kube/read/generated-text.js";
 import { addedResources } from "../../remedies/manifests/added-resources.js";
 import type { Manifests } from "../../remedies/manifests/targets.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
@@ -101,9 +101,9 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
 }
 
 /** Says where to make a change to a generated file. */
-export function generatedText(file: string, { template }: Generated): string {
+export function generatedText(file: string, { template, isVendored }: Generated): string {
   const name = file === "-" ? "The standard input" : file;
-  if (template === undefined && isVendored(file))
+  if (isVendored)
     return `${name} seems to be vendored, so an update would undo an edit. Apply the patch with kustomize.`;
   return template === undefined
     ? `${name} is marked as generated. Change what generates it, or apply the patch with kustomize.`

@@ -1,8 +1,10 @@
-/** Recognises YAML that a program has written, and will overwrite, by its folder or by the comments that such programs leave. */
+/** Recognises YAML that a program or an update will overwrite, by its folder, its comments or its objects. */
 
 export interface Generated {
   /** The template that Helm names, such as `shop/templates/deployment.yaml`. */
   readonly template?: string;
+  /** Set for a copy of another project's release. */
+  readonly isVendored?: true;
 }
 
 /** The comments, blank lines and document markers before the first content. */
@@ -14,14 +16,26 @@ const MARKS = [/\bDO NOT EDIT\b/, /@generated\b/, /generated\b.*\bdo not (?:edit
 /** The folders that hold copies of other projects' releases. */
 const VENDORED = /(?:^|\/)(?:vendor|vendored|third[-_]party)\//;
 
-/** Whether the file's folder or its first comments forbid editing it. */
-export function isMarkedAsGenerated(file: string, fileText: string): boolean {
+const KIND = /^kind: *["']?(\w+)/gm;
+const API_EXTENSION = /^(?:APIService|\w+WebhookConfiguration)$/;
+/** In a role, these subresources show a controller whose CustomResourceDefinitions are in another file. */
+const CONTROLLER_RIGHT = /(?:- |[[,] ?)["']?[a-z]+\/(?:status|finalizers)\b/;
+
+/** Returns undefined if the file may be edited. */
+export function generatedMarkOf(file: string, fileText: string): Generated | undefined {
   const header = headerOf(fileText);
-  return isVendored(file) || MARKS.some((mark) => mark.test(header));
+  if (VENDORED.test(file)) return { isVendored: true };
+  if (MARKS.some((mark) => mark.test(header))) return {};
+  return isOperatorRelease(fileText) ? { isVendored: true } : undefined;
 }
 
-export function isVendored(file: string): boolean {
-  return VENDORED.test(file);
+/** An operator is released as one file, which has its workload together with its API or its rights. */
+function isOperatorRelease(fileText: string): boolean {
+  const kinds = new Set(Array.from(fileText.matchAll(KIND), ([, kind = ""]) => kind));
+  if (!["Deployment", "StatefulSet", "DaemonSet"].some((kind) => kinds.has(kind))) return false;
+  if (kinds.has("CustomResourceDefinition")) return true;
+  const extendsApi = [...kinds].some((kind) => API_EXTENSION.test(kind));
+  return kinds.has("ClusterRole") && (extendsApi || CONTROLLER_RIGHT.test(fileText));
 }
 
 /** Returns the template in the comment that Helm puts before each document. */

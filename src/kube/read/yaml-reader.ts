@@ -6,7 +6,7 @@
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { encryptionOf } from "./encrypted-files.js";
 import { formatPath } from "./field.js";
-import { helmTemplateOf, isMarkedAsGenerated } from "./generated-text.js";
+import { generatedMarkOf, helmTemplateOf } from "./generated-text.js";
 import { JsonLocator, jsonErrorOffset } from "./json-locator.js";
 import { omittedPath } from "./omissions.js";
 import { type Problem, Problems, showValue } from "./problems.js";
@@ -61,12 +61,12 @@ function readParts(
     return documents;
   }
   const syntaxProblems = new Problems();
-  const isMarked = isMarkedAsGenerated(file, clean);
+  const mark = generatedMarkOf(file, clean);
   for (const part of splitDocuments(clean)) {
     const document = readDocument(part, file, syntaxProblems, allowsDuplicateKeys);
     if (document === undefined || document.data === null) continue;
     const template = helmTemplateOf(part.text);
-    const generated = template === undefined ? isMarked && {} : { template };
+    const generated = template === undefined ? mark : { template };
     documents.push(generated ? { ...document, generated } : document);
   }
   const first = syntaxProblems.list().find(({ severity }) => severity === "error");

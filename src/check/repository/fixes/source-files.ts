@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../../base/units/text.js";
-import { isMarkedAsGenerated } from "../../../kube/read/generated-text.js";
+import { generatedMarkOf } from "../../../kube/read/generated-text.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
@@ -99,8 +99,7 @@ export class SourceFiles {
     const { file, document } = write;
     const place = this.placeOf(write.op === "patch" ? { file, document, path: ["patches"] } : write);
     const text = this.text(file) ?? "";
-    const generated =
-      this.documents(file)[document]?.generated ?? (isMarkedAsGenerated(file, text) ? {} : undefined);
+    const generated = this.documents(file)[document]?.generated ?? generatedMarkOf(file, text);
     if (generated !== undefined) return { place, routes: [], obstacle: generatedText(file, generated) };
     const reader = this.#blockedReader(file);
     if (reader !== undefined) {
