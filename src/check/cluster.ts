@@ -131,6 +131,7 @@ export function readObjects(documents: CheckInput["documents"]) {
   const problems = new Problems();
   const fields = new Map<KubernetesObject, Field>();
   const read = readWithGroups(documents, problems, {
+    skipsNodePatches: true,
     onObject: (object, field) => fields.set(object, field),
   });
   stopOnErrors(problems);

@@ -8,6 +8,8 @@ import { findManifests } from "../scenario/init/manifests.js";
 import type { CheckInput, CheckSettings } from "./types.js";
 import { hasWorkload, unreadFiles, unreadObjects } from "./unread.js";
 
+export const CHECK_READING = { sizeLimits: CHECK_LIMITS, skipsNodePatches: true } as const;
+
 export interface CheckInputOptions {
   readonly name: string;
   readonly settings: CheckSettings;
@@ -29,7 +31,7 @@ export function readCheckInput(
   { name, settings, strict = false, warn }: CheckInputOptions,
 ): CheckInput {
   const inputs = paths.length === 0 ? [""] : paths;
-  const found = findManifests(inputs, from, CHECK_LIMITS);
+  const found = findManifests(inputs, from, CHECK_READING);
   const errors = [...found.pathErrors, ...found.errors, ...(strict ? found.unmodelled : [])];
   if (errors.length > 0) {
     const folders = new Set([...found.files, ...found.conflicting].map(posix.dirname));

@@ -5,11 +5,11 @@ import { isMeshObject } from "../kube/api/meshes.js";
 import { Field } from "../kube/read/field.js";
 import { omissionAt, omittedPath } from "../kube/read/omissions.js";
 import { failsStrict, formatProblem, type Problem, Problems } from "../kube/read/problems.js";
-import { CHECK_LIMITS } from "../kube/read/size-limits.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { keyOfManifest } from "../remedies/manifests/edits.js";
 import { isManifest, readWithGroups } from "../scenario/init/manifests.js";
+import { CHECK_READING } from "./input.js";
 import { textAt } from "./repository/deployers/context.js";
 import { readerOf } from "./repository/deployers/registry.js";
 import { sourceFolder } from "./repository/environments.js";
@@ -37,7 +37,7 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
     const documents = distinct.filter((document) => !invalid.has(document));
     const problems = new Problems();
     const { objects } = readWithGroups(documents, problems, {
-      sizeLimits: CHECK_LIMITS,
+      ...CHECK_READING,
       listsOmissions: true,
     });
     if (problems.hasErrors) {
@@ -109,7 +109,7 @@ function culprits(
   const suspects = documents.filter(({ file }) => files.has(file));
   const alone = suspects.flatMap((document): [YamlDocument, Problem[]][] => {
     const problems = new Problems();
-    readWithGroups([document], problems, { sizeLimits: CHECK_LIMITS });
+    readWithGroups([document], problems, CHECK_READING);
     return problems.hasErrors ? [[document, errorsOf(problems)]] : [];
   });
   return alone.length > 0

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { describeCluster } from "../../src/check/cluster.js";
 import { readCheckInput } from "../../src/check/input.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { application } from "./fixes/applications.js";
+import { inputOf } from "./harness.js";
 
 function read(paths: readonly string[], files: Readonly<Record<string, string>>) {
   const from = withTexts(
@@ -21,6 +23,16 @@ function read(paths: readonly string[], files: Readonly<Record<string, string>>)
 }
 
 describe("the input of a check", () => {
+  it.each([
+    ["", false],
+    ["status: {}", false],
+    ["status: { capacity: { cpu: 4, memory: 8Gi, pods: 110 } }", true],
+  ])("takes a Node for the cluster only if it has a status, given '%s'", (status, knowsNodes) => {
+    const text = `${application("a")}\n---\napiVersion: v1\nkind: Node\nmetadata: { name: worker }\n${status}\n`;
+    expect(describeCluster(inputOf(text), []).facts.knowsNodes).toBe(knowsNodes);
+    expect(read([], { "a.yaml": text }).warnings.join().includes("Node without a status")).toBe(!knowsNodes);
+  });
+
   it("does not suggest leaving an invalid manifest out", () => {
     const files = { "a/a.yaml": application("a"), "b/b.yaml": application("b", { spec: { replicas: "x" } }) };
     expect(() => read([], files)).toThrow(/^b\/b.yaml[^\n]*$/);

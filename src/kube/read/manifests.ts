@@ -15,6 +15,7 @@ import { GatedFeatures } from "./gated-features.js";
 import { transientKindOf } from "./install-hooks.js";
 import { readDocuments } from "./json-documents.js";
 import { isModelled, KINDS } from "./kind-readers.js";
+import { isNodePatch } from "./kinds/cluster.js";
 import { hasDurationAnnotation } from "./kinds/cron-job.js";
 import { checkNodePorts } from "./node-ports.js";
 import { CustomResources, type ObjectStore, type ReadObject } from "./operators/custom-resources.js";
@@ -201,6 +202,8 @@ class ManifestReader {
     if (transient !== undefined) {
       object.tolerant().withoutDuplicateProblems((field) => checkObject(field, kind, rules));
       this.#ignored.count(object, transient);
+    } else if (kind === "Node" && this.#options.skipsNodePatches && isNodePatch(object)) {
+      this.#ignored.count(object, "Node without a status");
     } else if (kind === "CronJob" && !hasDurationAnnotation(object)) {
       object.tolerant().withoutDuplicateProblems((field) => checkObject(field, kind, rules));
       this.#ignore(object, kind);

@@ -15,6 +15,8 @@ export interface ReadOptions {
   readonly onUnmodelledField?: (field: Field, message: string) => void;
   /** Receives the objects that describe node groups, which are then not reported as ignored. */
   readonly nodeGroups?: NodeGroupReader;
+  /** True if a Node without a status is ignored, instead of being read as a node without resources. */
+  readonly skipsNodePatches?: boolean;
   /** Is offered each object that has no reader. If it returns true, the object is not reported as ignored. */
   readonly claims?: (object: Field, kind: string) => boolean;
   /** Called for each object that is kept, with the field that it was read from. */

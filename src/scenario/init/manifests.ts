@@ -59,7 +59,7 @@ export const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)
 export function findManifests(
   inputs: readonly string[],
   from: FileSource,
-  sizeLimits = SIMULATION_LIMITS,
+  options: ReadOptions = { sizeLimits: SIMULATION_LIMITS },
 ): FoundManifests {
   const notes = new Problems();
   const documents = new Map<string, readonly YamlDocument[]>();
@@ -91,7 +91,7 @@ export function findManifests(
     const problems = new Problems();
     const read = [...readDocuments(file, from, problems)].filter(isManifest);
     if (read.length > 0) syntaxWarnings.push(...problems.list().filter(failsStrict));
-    const snapshot = readWithGroups(read, problems, { sizeLimits, listsOmissions: paths.length === 1 });
+    const snapshot = readWithGroups(read, problems, { ...options, listsOmissions: paths.length === 1 });
     const reason =
       problems.hasErrors && !inputs.includes(file) && whyNoManifest(from.readFile(file), problems);
     if (reason) {
@@ -106,7 +106,7 @@ export function findManifests(
     const problems = new Problems();
     for (const warning of syntaxWarnings) if (documents.has(warning.file)) problems.add(warning);
     const snapshot = readWithGroups([...documents.values()].flat(), problems, {
-      sizeLimits,
+      ...options,
       listsOmissions: true,
     });
     const conflicts = problems.list().filter(({ severity }) => severity === "error");

@@ -11,6 +11,11 @@ import { readTaint } from "./affinity.js";
 import { readIntOrPercent, readLabelSelector, readMetadata, readResourceList } from "./metadata.js";
 import { conditionOf } from "./pod.js";
 
+/** Only a kubelet reports resources. A manifest without any sets the labels or taints of a node that exists already. */
+export function isNodePatch(object: Field): boolean {
+  return !["allocatable", "capacity", "conditions"].some((key) => object.in("status", key).present);
+}
+
 /** Reads a Node. If its status has no `allocatable`, its `capacity` is used. */
 export function readNode(object: Field): Node {
   const status = object.at("status");
